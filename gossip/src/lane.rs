@@ -3,10 +3,8 @@
 //! Invariant: the live dots at sequence number n are a function of (replica, n) alone. So any node that holds a lane at
 //! n can serve it, and two nodes that hold it at n must have equal hashes.
 
+mod dot_map;
 mod staging;
-
-use std::collections::BTreeMap;
-use std::ops::Bound::{Excluded, Included};
 
 use crate::delta::{Frontier, Interval, element_weight};
 use crate::dots::{DotBitmapBuilder, DotList};
@@ -14,6 +12,7 @@ use crate::element::Element;
 use crate::hash::{LaneKey, SetHash};
 use crate::head::Head;
 use crate::history::History;
+use dot_map::DotMap;
 use staging::Staged;
 
 /// The limits of a copy of a lane.
@@ -42,7 +41,7 @@ pub struct Lane {
     key: LaneKey,
     seq: u64,
     hash: SetHash,
-    elements: BTreeMap<u64, Element>,
+    elements: DotMap,
     /// Length of all keys and values.
     bytes: usize,
     history: History,
@@ -95,7 +94,7 @@ impl Lane {
             key,
             seq: 0,
             hash: SetHash::default(),
-            elements: BTreeMap::new(),
+            elements: DotMap::default(),
             bytes: 0,
             history: History::new(0, limits.remove_window),
             limits,
@@ -111,12 +110,12 @@ impl Lane {
 
     /// Returns the element of a live dot.
     pub fn element(&self, dot: u64) -> Option<&Element> {
-        self.elements.get(&dot)
+        self.elements.get(dot)
     }
 
     /// Returns the live dots and their elements, ascending.
     pub fn elements(&self) -> impl ExactSizeIterator<Item = (u64, &Element)> {
-        self.elements.iter().map(|(dot, element)| (*dot, element))
+        self.elements.iter()
     }
 
     /// Returns whether the copy was found to differ from its owner's lane and waits for a snapshot.
@@ -150,12 +149,12 @@ impl Lane {
     }
 
     /// Ends the lane and returns its live elements.
-    pub(crate) fn into_elements(self) -> BTreeMap<u64, Element> {
-        self.elements
+    pub(crate) fn into_elements(self) -> impl Iterator<Item = (u64, Element)> {
+        self.elements.into_elements()
     }
 
     fn drop_dot(&mut self, dot: u64) -> Option<Element> {
-        let element = self.elements.remove(&dot)?;
+        let element = self.elements.remove(dot)?;
         self.hash.remove(self.key.element_hash(dot, &element));
         self.bytes -= element.len();
         Some(element)
@@ -213,20 +212,20 @@ impl Lane {
         let mut covered = from.covered;
 
         let mut kept = DotBitmapBuilder::new();
-        for (dot, _) in self.elements.range((Excluded(covered), Included(held))) {
+        for (dot, _) in self.elements.between(covered, held) {
             if kept.written_len() > budget / 2 {
                 break;
             }
-            kept.push(*dot);
-            covered = *dot;
+            kept.push(dot);
+            covered = dot;
         }
-        let all_kept = self.elements.range((Excluded(covered), Included(held))).next().is_none();
+        let all_kept = self.elements.between(covered, held).next().is_none();
         budget = budget.saturating_sub(kept.written_len());
 
         let mut added = Vec::new();
         if all_kept {
             covered = held;
-            let mut more = self.elements.range((Excluded(covered), Included(self.seq)));
+            let mut more = self.elements.between(covered, self.seq);
             covered = loop {
                 let Some((dot, element)) = more.next() else { break self.seq };
                 let weight = element_weight(element);
@@ -234,8 +233,8 @@ impl Lane {
                     break covered;
                 }
                 budget = budget.saturating_sub(weight);
-                added.push((*dot, element.clone()));
-                covered = *dot;
+                added.push((dot, element.clone()));
+                covered = dot;
             };
         }
         let to = Frontier { covered, version: self.seq };
@@ -299,7 +298,7 @@ impl Lane {
         // The removed elements are measured only if they can make the difference.
         elements > self.limits.max_elements.saturating_add(staged.removed.len())
             || (bytes > self.limits.max_bytes && {
-                let removed = staged.removed.iter().filter_map(|dot| self.elements.get(dot));
+                let removed = staged.removed.iter().filter_map(|dot| self.elements.get(*dot));
                 bytes - removed.map(Element::len).sum::<usize>() > self.limits.max_bytes
             })
     }
@@ -308,12 +307,12 @@ impl Lane {
     fn commit(&mut self, staged: Staged, seq: u64, expected: SetHash) -> Outcome {
         let mut hash = self.hash;
         for dot in &staged.removed {
-            if let Some(element) = self.elements.get(dot) {
+            if let Some(element) = self.elements.get(*dot) {
                 hash.remove(self.key.element_hash(*dot, element));
             }
         }
-        for (dot, element) in &staged.added {
-            hash.add(self.key.element_hash(*dot, element));
+        for (dot, element) in staged.added.iter() {
+            hash.add(self.key.element_hash(dot, element));
         }
         if hash != expected {
             self.doubt = Some(if self.doubt.is_none() { Doubt::Dots } else { Doubt::Elements });
@@ -321,11 +320,13 @@ impl Lane {
         }
 
         let removed: Vec<(u64, Element)> =
-            staged.removed.iter().filter_map(|dot| Some((*dot, self.elements.remove(dot)?))).collect();
-        let added = staged.added.iter().map(|(dot, element)| (*dot, element.clone())).collect();
+            staged.removed.iter().filter_map(|dot| Some((*dot, self.elements.remove(*dot)?))).collect();
+        let added = staged.added.iter().map(|(dot, element)| (dot, element.clone())).collect();
         let removed_bytes: usize = removed.iter().map(|(_, element)| element.len()).sum();
         self.bytes = self.bytes - removed_bytes + staged.added_bytes;
-        self.elements.extend(staged.added);
+        for (dot, element) in staged.added.into_elements() {
+            self.elements.insert(dot, element);
+        }
         self.hash = hash;
         self.seq = seq;
         if self.doubt.take().is_some() {

@@ -151,9 +151,9 @@ impl ReplicatedSet {
     pub(crate) fn restart(&mut self, me: ReplicaId) -> Vec<(u64, u64)> {
         let key = LaneKey::new(&me, self.name);
         let mut index = self.index.is_some().then(|| KeyIndex { key, dots: HashTable::new() });
-        let old = self.lanes.remove(&self.me).map(Lane::into_elements).unwrap_or_default();
+        let old = self.lanes.remove(&self.me).into_iter().flat_map(Lane::into_elements);
         let mut own = Lane::new(key, self.limits);
-        let mut renumbered = Vec::with_capacity(old.len());
+        let mut renumbered = Vec::new();
         for (former, element) in old {
             if let Some(index) = &mut index {
                 index.insert(element.key(), own.head().seq + 1);

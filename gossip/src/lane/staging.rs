@@ -1,10 +1,9 @@
 //! The pieces of an interval that have arrived. They are kept beside the lane until the last one is there.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Bound::{Excluded, Included};
+use std::collections::BTreeSet;
 
+use super::dot_map::DotMap;
 use crate::delta::{Frontier, Interval};
-use crate::element::Element;
 
 /// The changes that the pieces so far make to the lane. Readers of the lane see none of them.
 #[derive(Clone, Debug)]
@@ -16,43 +15,43 @@ pub(super) struct Staged {
     /// Dots of the lane that are no longer live.
     pub removed: BTreeSet<u64>,
     /// Dots that the lane lacks, or has with another element.
-    pub added: BTreeMap<u64, Element>,
+    pub added: DotMap,
     /// Length of their keys and values.
     pub added_bytes: usize,
 }
 
 impl Staged {
     pub fn new(frontier: Frontier, held: u64) -> Staged {
-        Staged { frontier, held, removed: BTreeSet::new(), added: BTreeMap::new(), added_bytes: 0 }
+        Staged { frontier, held, removed: BTreeSet::new(), added: DotMap::default(), added_bytes: 0 }
     }
 
     /// Adds a piece, which must fit at the frontier. `lane` has the elements of the lane.
-    pub fn add(&mut self, lane: &BTreeMap<u64, Element>, piece: &Interval) {
+    pub fn add(&mut self, lane: &DotMap, piece: &Interval) {
         for dot in piece.removed.iter() {
             self.forget(dot);
-            if lane.contains_key(&dot) {
+            if lane.get(dot).is_some() {
                 self.removed.insert(dot);
             }
         }
 
-        let exact = (Excluded(piece.from.covered), Included(piece.to.covered));
-        if piece.from.covered < piece.to.covered {
-            self.removed.extend(lane.range(exact).map(|(dot, _)| *dot).filter(|dot| !piece.lists(*dot)));
-            let gone: Vec<u64> =
-                self.added.range(exact).map(|(dot, _)| *dot).filter(|dot| !piece.lists(*dot)).collect();
-            gone.into_iter().for_each(|dot| self.forget(dot));
-        }
+        let unlisted = |elements: &DotMap| -> Vec<u64> {
+            let covered = elements.between(piece.from.covered, piece.to.covered);
+            covered.map(|(dot, _)| dot).filter(|dot| !piece.lists(*dot)).collect()
+        };
+        self.removed.extend(unlisted(lane));
+        unlisted(&self.added).into_iter().for_each(|dot| self.forget(dot));
 
         for (dot, element) in &piece.added {
-            match lane.get(dot) {
+            match lane.get(*dot) {
                 Some(present) if present == element => {}
                 present => {
                     if present.is_some() {
                         self.removed.insert(*dot);
                     }
-                    self.forget(*dot);
                     self.added_bytes += element.len();
-                    self.added.insert(*dot, element.clone());
+                    if let Some(replaced) = self.added.insert(*dot, element.clone()) {
+                        self.added_bytes -= replaced.len();
+                    }
                 }
             }
         }
@@ -62,7 +61,7 @@ impl Staged {
     }
 
     fn forget(&mut self, dot: u64) {
-        if let Some(element) = self.added.remove(&dot) {
+        if let Some(element) = self.added.remove(dot) {
             self.added_bytes -= element.len();
         }
     }

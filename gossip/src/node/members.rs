@@ -541,7 +541,7 @@ impl Node {
                 registers.drop_lane(&self.sets[index], replica, lane, now, &mut tell(&mut self.events, set));
                 continue;
             }
-            let removed: Vec<_> = lane.into_elements().into_iter().collect();
+            let removed: Vec<_> = lane.into_elements().collect();
             if !removed.is_empty() {
                 let change = Change { added: Vec::new(), removed };
                 self.events.push_back(Event::Changed { set, replica: replica.clone(), change });
