@@ -282,10 +282,13 @@ impl Replication {
                 let identity = identity_of(replica.name.as_str());
                 // Add routes first. A route that has a new value, or was only removed for a moment, must not be missing
                 // in between.
-                let mut kept = HashSet::new();
+                let mut gone: HashSet<&[u8]> =
+                    change.removed.iter().map(|(_, element)| element.key()).collect();
                 for (_, element) in &change.added {
                     let Some(filter) = filter_of(element.key()) else { continue };
-                    kept.insert(element.key());
+                    if !gone.is_empty() {
+                        gone.remove(element.key());
+                    }
                     if filter.share.is_none() {
                         host.insert_route(&filter.filter, index);
                     } else {
@@ -294,7 +297,7 @@ impl Replication {
                     }
                 }
                 for (_, element) in &change.removed {
-                    if kept.contains(element.key()) {
+                    if !gone.contains(element.key()) {
                         continue;
                     }
                     let Some(filter) = filter_of(element.key()) else { continue };

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use slab::Slab;
 use smallvec::SmallVec;
 
 use super::peer::PeerIndex;
@@ -15,16 +16,27 @@ use crate::topic::{Level, ShareName, SubscriptionFilter, Topic, TopicFilter};
 
 /// The trie. Branches that lead to no entry are removed.
 pub(super) struct FilterTrie<S> {
-    tree: LevelTree<FilterNode<S>>,
+    tree: LevelTree<FilterNode>,
+    entries: Slab<Entry<S>>,
     filters: usize,
     groups: usize,
 }
 
-struct FilterNode<S> {
+struct FilterNode {
     /// The children for the wildcards; [`ROOT`] if there is none.
     single_level: NodeId,
     multi_level: NodeId,
-    entry: Option<Box<Entry<S>>>,
+    receivers: Receivers,
+}
+
+/// The receivers of the filter that ends at a node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Receivers {
+    None,
+    /// Only this peer. In a large cluster most filters belong to one device on another node, and need no entry.
+    Peer(PeerIndex),
+    /// The index of the filter's entry.
+    Entry(u32),
 }
 
 /// The subscribers and peers of one filter. An entry in the trie is never empty.
@@ -42,13 +54,13 @@ pub(super) struct Groups<S>(Vec<Arc<ShareGroup<S>>>);
 
 impl<S> Default for FilterTrie<S> {
     fn default() -> Self {
-        FilterTrie { tree: LevelTree::default(), filters: 0, groups: 0 }
+        FilterTrie { tree: LevelTree::default(), entries: Slab::new(), filters: 0, groups: 0 }
     }
 }
 
-impl<S> Default for FilterNode<S> {
+impl Default for FilterNode {
     fn default() -> Self {
-        FilterNode { single_level: ROOT, multi_level: ROOT, entry: None }
+        FilterNode { single_level: ROOT, multi_level: ROOT, receivers: Receivers::None }
     }
 }
 
@@ -75,8 +87,18 @@ impl<S> Default for Entry<S> {
 }
 
 impl<S: Subscriber> Entry<S> {
-    fn is_empty(&self) -> bool {
-        !self.has_plain() && self.groups.is_none()
+    fn of_peer(peer: PeerIndex) -> Self {
+        Entry { peers: SmallVec::from_slice(&[peer]), ..Entry::default() }
+    }
+
+    /// Returns the receivers in a form that needs no entry, if they have one.
+    fn simplified(&self) -> Option<Receivers> {
+        match self.peers[..] {
+            _ if !self.locals.is_empty() || self.groups.is_some() => None,
+            [] => Some(Receivers::None),
+            [peer] => Some(Receivers::Peer(peer)),
+            _ => None,
+        }
     }
 
     /// Returns whether the filter has subscribers or peers in addition to the members of groups.
@@ -107,7 +129,8 @@ impl<S: Subscriber> FilterTrie<S> {
         subscriber: S,
         subscription: Subscription,
     ) -> Option<Subscription> {
-        self.entry_or_new(hasher, filter).locals.insert(subscriber, subscription)
+        let id = self.node_or_new(hasher, filter);
+        self.change_entry(hasher, id, |entry| entry.locals.insert(subscriber, subscription))
     }
 
     pub(super) fn unsubscribe(&mut self, hasher: &LevelHasher, filter: &TopicFilter, subscriber: &S) -> bool {
@@ -120,14 +143,14 @@ impl<S: Subscriber> FilterTrie<S> {
         filter: &TopicFilter,
         peer: PeerIndex,
     ) -> bool {
-        let peers = &mut self.entry_or_new(hasher, filter).peers;
-        match peers.binary_search(&peer) {
+        let id = self.node_or_new(hasher, filter);
+        self.change_entry(hasher, id, |entry| match entry.peers.binary_search(&peer) {
             Ok(_) => false,
             Err(position) => {
-                peers.insert(position, peer);
+                entry.peers.insert(position, peer);
                 true
             }
-        }
+        })
     }
 
     pub(super) fn remove_route(
@@ -150,15 +173,18 @@ impl<S: Subscriber> FilterTrie<S> {
         filter: &TopicFilter,
         change: impl FnOnce(&mut ShareGroup<S>) -> R,
     ) -> R {
-        let groups = self.entry_or_new(hasher, filter).groups.get_or_insert_default();
-        let position = groups.position(name);
-        let at = position.unwrap_or_else(|| {
-            let share = SubscriptionFilter { share: Some(name.clone()), filter: filter.clone() };
-            groups.0.push(Arc::new(ShareGroup::new(share)));
-            groups.0.len() - 1
+        let id = self.node_or_new(hasher, filter);
+        let (result, is_new) = self.change_entry(hasher, id, |entry| {
+            let groups = entry.groups.get_or_insert_default();
+            let position = groups.position(name);
+            let at = position.unwrap_or_else(|| {
+                let share = SubscriptionFilter { share: Some(name.clone()), filter: filter.clone() };
+                groups.0.push(Arc::new(ShareGroup::new(share)));
+                groups.0.len() - 1
+            });
+            (change(Arc::make_mut(&mut groups.0[at])), position.is_none())
         });
-        let result = change(Arc::make_mut(&mut groups.0[at]));
-        self.groups += usize::from(position.is_none());
+        self.groups += usize::from(is_new);
         result
     }
 
@@ -194,8 +220,8 @@ impl<S: Subscriber> FilterTrie<S> {
         name: &ShareName,
         filter: &TopicFilter,
     ) -> Option<&Arc<ShareGroup<S>>> {
-        let node = filter.levels().try_fold(ROOT, |id, level| self.child(hasher, id, level))?;
-        let groups = self.tree[node].entry.as_ref()?.groups.as_ref()?;
+        let Receivers::Entry(index) = self.tree[self.node(hasher, filter)?].receivers else { return None };
+        let groups = self.entries[index as usize].groups.as_ref()?;
         groups.position(name).map(|at| &groups.0[at])
     }
 
@@ -246,44 +272,55 @@ impl<S: Subscriber> FilterTrie<S> {
     }
 
     fn visit_entry(&self, id: NodeId, visit: &mut impl FnMut(NodeId, &Entry<S>)) {
-        if let Some(entry) = &self.tree[id].entry {
-            visit(id, entry);
+        match self.tree[id].receivers {
+            Receivers::None => {}
+            Receivers::Peer(peer) => visit(id, &Entry::of_peer(peer)),
+            Receivers::Entry(index) => visit(id, &self.entries[index as usize]),
         }
     }
 
-    fn entry_or_new(&mut self, hasher: &LevelHasher, filter: &TopicFilter) -> &mut Entry<S> {
-        let mut id = ROOT;
-        for level in filter.levels() {
-            id = match self.child(hasher, id, level) {
-                Some(child) => child,
-                None => self.add_child(hasher, id, level),
-            };
-        }
-        let entry = &mut self.tree[id].entry;
-        if entry.is_none() {
-            self.filters += 1;
-        }
-        entry.get_or_insert_default()
-    }
-
-    /// Passes the filter's entry to `take`, which removes something, and removes what is empty afterwards. Returns the
-    /// result of `take`.
+    /// Passes the filter's entry to `take`, which removes something. Returns the result of `take`.
     fn take_from_entry(
         &mut self,
         hasher: &LevelHasher,
         filter: &TopicFilter,
         take: impl FnOnce(&mut Entry<S>) -> bool,
     ) -> bool {
-        let node = filter.levels().try_fold(ROOT, |id, level| self.child(hasher, id, level));
-        let Some((id, slot)) = node.map(|id| (id, &mut self.tree[id].entry)) else { return false };
-        let Some(entry) = slot else { return false };
-        let taken = take(entry);
-        if entry.is_empty() {
-            *slot = None;
-            self.filters -= 1;
-            self.prune(hasher, id);
-        }
-        taken
+        self.node(hasher, filter).is_some_and(|id| self.change_entry(hasher, id, take))
+    }
+
+    /// Passes the receivers of a node to `change` as an entry. Afterwards, stores them in their smallest form, and
+    /// removes the branch if it is empty.
+    fn change_entry<R>(
+        &mut self,
+        hasher: &LevelHasher,
+        id: NodeId,
+        change: impl FnOnce(&mut Entry<S>) -> R,
+    ) -> R {
+        let before = self.tree[id].receivers;
+        let mut entry = match before {
+            Receivers::None => Entry::default(),
+            Receivers::Peer(peer) => Entry::of_peer(peer),
+            Receivers::Entry(index) => self.entries.remove(index as usize),
+        };
+        let result = change(&mut entry);
+        // There are no more entries than nodes, whose index has the same size.
+        let after = entry.simplified().unwrap_or_else(|| Receivers::Entry(self.entries.insert(entry) as u32));
+        self.tree[id].receivers = after;
+        self.filters += usize::from(after != Receivers::None);
+        self.filters -= usize::from(before != Receivers::None);
+        self.prune(hasher, id);
+        result
+    }
+
+    fn node(&self, hasher: &LevelHasher, filter: &TopicFilter) -> Option<NodeId> {
+        filter.levels().try_fold(ROOT, |id, level| self.child(hasher, id, level))
+    }
+
+    fn node_or_new(&mut self, hasher: &LevelHasher, filter: &TopicFilter) -> NodeId {
+        filter.levels().fold(ROOT, |id, level| {
+            self.child(hasher, id, level).unwrap_or_else(|| self.add_child(hasher, id, level))
+        })
     }
 
     fn child(&self, hasher: &LevelHasher, id: NodeId, level: Level<'_>) -> Option<NodeId> {
@@ -327,8 +364,8 @@ impl<S: Subscriber> FilterTrie<S> {
     }
 }
 
-impl<S> FilterNode<S> {
+impl FilterNode {
     fn is_empty(&self) -> bool {
-        self.entry.is_none() && self.single_level == ROOT && self.multi_level == ROOT
+        self.receivers == Receivers::None && self.single_level == ROOT && self.multi_level == ROOT
     }
 }

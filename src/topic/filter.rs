@@ -6,6 +6,9 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use super::{MAX_LEN, Topic};
 
+/// An array is searched with a plain loop. For short levels, that is faster than the search for a single `char`.
+const SEPARATOR: [char; 1] = ['/'];
+
 /// A valid topic filter (4.7). A `$share/` prefix has no special meaning here; [`SubscriptionFilter`] interprets it.
 /// Clones share the text.
 ///
@@ -70,7 +73,7 @@ impl TopicFilter {
 
     /// Returns the levels, first to last.
     pub fn levels(&self) -> Levels<'_> {
-        Levels(self.0.split('/'))
+        Levels(self.0.split(SEPARATOR))
     }
 
     /// Returns whether any level is a wildcard.
@@ -145,7 +148,7 @@ impl TopicFilter {
 
 /// The levels of a filter; see [`TopicFilter::levels`].
 #[derive(Clone, Debug)]
-pub struct Levels<'a>(Split<'a, char>);
+pub struct Levels<'a>(Split<'a, [char; 1]>);
 
 impl<'a> Iterator for Levels<'a> {
     type Item = Level<'a>;
@@ -169,7 +172,7 @@ fn check(filter: &str) -> Result<(), FilterError> {
     if filter.contains('\0') {
         return Err(FilterError::Null);
     }
-    let mut levels = filter.split('/');
+    let mut levels = filter.split(SEPARATOR);
     while let Some(level) = levels.next() {
         match level {
             "+" => {}
