@@ -1,6 +1,9 @@
 //! Everything that reads what strangers, peers and people write, as functions of any bytes. They end without a panic.
 //! `fuzz/run` looks for input that breaks this, and the tests here replay what it has found.
 
+mod other_codec;
+
+use std::collections::BTreeSet;
 use std::time::Instant;
 
 use postcard::from_bytes;
@@ -18,8 +21,8 @@ use crate::cluster::link::frame::Frame;
 use crate::cluster::link::hello::Hello;
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
-use crate::router::{Router, Subscription};
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
+use crate::router::{PeerIndex, PeerSet, Router, Subscription};
+use crate::topic::{Topic, TopicFilter};
 
 /// A function with its name. The folder `fuzz/corpus` has one of this name.
 pub type Target = (&'static str, fn(&[u8]));
@@ -41,13 +44,15 @@ pub const TARGETS: &[Target] = &[
     ("web_socket", crate::net::web_socket::fuzz),
 ];
 
-/// Decodes a packet, and encodes and decodes it again. The first byte is the version.
+/// Decodes a packet, compares it with the result of another codec, and encodes and decodes it again. The
+/// first byte is the version.
 fn packet(data: &[u8]) {
     let Some((version, frame)) = data.split_first() else { return };
     let version = if version & 1 == 0 { ProtocolVersion::V311 } else { ProtocolVersion::V500 };
     let Ok(packet) = decode(frame, version) else { return };
     // CONNECT states its own version.
     let version = if let Packet::Connect(connect) = &packet { connect.version } else { version };
+    other_codec::assert_agrees(&packet, frame, version);
     let mut again = Vec::new();
     encode(&packet, version, u32::MAX, &mut again).expect("what was decoded can be encoded");
     assert_eq!(decode(&again, version), Ok(packet));
@@ -99,10 +104,11 @@ fn password_file(data: &[u8]) {
     let _ = crate::access::password_file::edit(text, "u", &[]);
 }
 
-/// Compares the trie with a list. Each line is a topic or, after a `+` or a `-`, a filter that is added or removed.
+/// Compares the trie with a list. Each line is a topic, or a sign and a filter that is added or removed: `+` and `-` for a
+/// subscriber, `(` and `)` for one peer, `[` and `]` for another.
 fn router(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
-    let (router, mut list) = (Router::<u32>::new(), Vec::<TopicFilter>::new());
+    let (router, mut list) = (Router::<u32>::new(), BTreeSet::<(TopicFilter, Option<PeerIndex>)>::new());
     let subscription = Subscription {
         qos: crate::codec::packet::QoS::AtMostOnce,
         no_local: false,
@@ -111,29 +117,28 @@ fn router(data: &[u8]) {
         restricted: false,
     };
     for line in text.lines() {
-        let filter = |text| SubscriptionFilter::parse(text).ok().filter(|filter| filter.share.is_none());
-        match (line.strip_prefix('+'), line.strip_prefix('-')) {
-            (Some(text), _) => {
-                if let Some(SubscriptionFilter { filter, .. }) = filter(text) {
-                    router.subscribe(&filter, 1, subscription);
-                    list.retain(|other| *other != filter);
-                    list.push(filter);
-                }
-            }
-            (_, Some(text)) => {
-                if let Some(SubscriptionFilter { filter, .. }) = filter(text) {
-                    router.unsubscribe(&filter, &1);
-                    list.retain(|other| *other != filter);
-                }
-            }
-            _ => {
-                let Ok(topic) = Topic::new(line) else { continue };
-                let expected = list.iter().any(|filter| filter.matches(topic));
-                assert_eq!(!router.matches(topic, None).locals.is_empty(), expected, "{line}");
-            }
+        if let Some(sign) = "+-()[]".chars().position(|sign| line.starts_with(sign)) {
+            let Ok(filter) = TopicFilter::parse(&line[1..]) else { continue };
+            let (adds, peer) = (sign % 2 == 0, (sign / 2).checked_sub(1).and_then(PeerIndex::new));
+            let changed = match (adds, peer) {
+                (true, None) => router.subscribe(&filter, 1, subscription),
+                (false, None) => router.unsubscribe(&filter, &1),
+                (true, Some(peer)) => router.insert_route(&filter, peer),
+                (false, Some(peer)) => router.remove_route(&filter, peer),
+            };
+            assert_eq!(
+                changed,
+                if adds { list.insert((filter, peer)) } else { list.remove(&(filter, peer)) }
+            );
+        } else if let Ok(topic) = Topic::new(line) {
+            let receivers = || list.iter().filter(|(filter, _)| filter.matches(topic)).map(|(_, peer)| *peer);
+            let matched = router.matches(topic, None);
+            assert_eq!(!matched.locals.is_empty(), receivers().any(|peer| peer.is_none()), "{line}");
+            assert_eq!(matched.peers, receivers().flatten().collect::<PeerSet>(), "{line}");
         }
-        assert_eq!(router.filter_count(), list.len());
     }
+    let filters: BTreeSet<&TopicFilter> = list.iter().map(|(filter, _)| filter).collect();
+    assert_eq!(router.filter_count(), filters.len());
 }
 
 #[cfg(test)]
