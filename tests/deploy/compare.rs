@@ -1,4 +1,4 @@
-//! `benches/compare`, which puts the same load on several brokers, and `benches/growth`.
+//! `benches/compare`, which puts the same load on several brokers, `benches/growth` and `benches/cluster`.
 
 use std::process::Command;
 
@@ -48,4 +48,23 @@ fn costs_are_drawn_over_sizes() {
     let drawn = std::fs::read_to_string(&picture).expect("a picture");
     let _ = std::fs::remove_file(&picture);
     assert_eq!(drawn.matches("<circle").count(), 2, "{drawn}");
+}
+
+#[test]
+fn clusters_are_measured() {
+    if !is_installed("python3", true) {
+        return;
+    }
+    let measured = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/benches/cluster"))
+        .args(["--rumormq", env!("CARGO_BIN_EXE_rumormq"), "--runs", "1", "--duration", "1"])
+        .args(["--part", "members", "--nodes", "2", "--part", "routes", "--routes", "2500"])
+        .output()
+        .expect("it starts");
+    let table = String::from_utf8_lossy(&measured.stdout);
+    assert!(measured.status.success(), "{table}{}", String::from_utf8_lossy(&measured.stderr));
+    for figure in ["% of a processor", "SUBACK", "a crash is known", "has 2,500 routes"] {
+        let median = table.lines().find(|row| row.contains(figure)).and_then(|row| row.split('|').nth(2));
+        let median: Option<f64> = median.and_then(|cell| cell.trim().replace(',', "").parse().ok());
+        assert!(median > Some(0.0), "{figure}: {table}");
+    }
 }
