@@ -25,8 +25,8 @@ pub struct Batch {
     pub postponed: Vec<Arc<Client>>,
     /// The connection whose packets this turn handles, if it may postpone output.
     source: OutputSource,
-    /// The number of filters that clients have subscribed to or unsubscribed from.
-    filters: usize,
+    /// The work of this turn, in packets. Expensive packets count several times.
+    work: usize,
     /// Whether to note clients that are connected and cannot take their messages at once.
     pub notes_crowd: bool,
     /// The noted clients.
@@ -54,8 +54,10 @@ pub struct Batch {
 const DROP_REASONS: [DropReason; 4] =
     [DropReason::Offline, DropReason::SlowConsumer, DropReason::QueueFull, DropReason::PacketTooLarge];
 
-/// Number of filters after which a turn handles no more. It takes about a millisecond to subscribe to them.
-const FILTERS_A_TURN: usize = 256;
+/// The work after which a connection lets other tasks run. It takes about a tenth of a millisecond.
+const WORK_A_TURN: usize = 384;
+/// The work of changing a subscription or a retained message.
+const WORK_A_CHANGE: usize = 12;
 /// Number of sockets that one turn writes to before other tasks get a chance to run.
 const FLUSHES_A_TURN: usize = 64;
 
@@ -74,7 +76,7 @@ impl Batch {
             touched: Vec::new(),
             postponed: Vec::new(),
             source: OutputSource::NONE,
-            filters: 0,
+            work: 0,
             notes_crowd: false,
             crowd: Vec::new(),
             bytes_in: 0,
@@ -97,7 +99,7 @@ impl Batch {
         self.now = now;
         self.timed = delivery_time::is_due(now);
         self.unsaved = None;
-        self.filters = 0;
+        self.work = 0;
         self.reader = Some(Reader::begin());
     }
 
@@ -163,16 +165,17 @@ impl Batch {
     #[inline]
     pub fn count_packet(&mut self, first: u8) {
         self.packets_in[usize::from(first >> 4)] += 1;
+        self.work += 1;
     }
 
-    /// Counts filters that a client subscribes to or unsubscribes from.
-    pub fn count_filters(&mut self, filters: usize) {
-        self.filters += filters;
+    /// Counts subscriptions or retained messages that a client asks to change.
+    pub fn count_changes(&mut self, changes: usize) {
+        self.work += changes * WORK_A_CHANGE;
     }
 
-    /// Returns whether further filters have to wait for the next turn, because other clients would wait for too long.
-    pub fn has_many_filters(&self) -> bool {
-        self.filters >= FILTERS_A_TURN
+    /// Returns whether further packets have to wait for the next turn, because other clients would wait for too long.
+    pub fn is_used_up(&self) -> bool {
+        self.work >= WORK_A_TURN
     }
 
     /// Counts a publish that arrived.

@@ -186,7 +186,7 @@ impl ClientConnection {
                 if self.was_told() {
                     self.limits.capabilities.check_subscribe(subscribe)?;
                 }
-                batch.count_filters(subscribe.filters.len());
+                batch.count_changes(subscribe.filters.len());
                 let is_forbidden = |filter: &str| {
                     self.opinions.forbid(broker.routing.asked_filter(filter), Action::Subscribe)
                 };
@@ -204,7 +204,7 @@ impl ClientConnection {
                 if unsubscribe.filters.len() > self.limits.max_filters_per_subscribe {
                     return Err(End::Violation(ReasonCode::QuotaExceeded));
                 }
-                batch.count_filters(unsubscribe.filters.len());
+                batch.count_changes(unsubscribe.filters.len());
                 broker.unsubscribe(&self.client, self.epoch, unsubscribe, now);
                 batch.touch(&self.client);
             }

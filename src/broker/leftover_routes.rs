@@ -13,7 +13,7 @@ use super::subscriber::Subscriber;
 use crate::topic::SubscriptionFilter;
 
 /// How many routes are removed at a time.
-const AT_ONCE: usize = 256;
+const AT_ONCE: usize = 64;
 
 /// Subscriptions of ended sessions that are still routed. Their clients get nothing any more.
 #[derive(Debug, Default)]

@@ -138,6 +138,9 @@ impl PublishRules {
             }
             cached = self.matches.position(topic);
         }
+        if publish.retain {
+            batch.count_changes(1);
+        }
         let retained = broker.routing.retain(&application, batch.now);
         if retained.is_some() {
             batch.note_change(&broker.storage.withheld);

@@ -2,9 +2,9 @@
 //! get all of them, the node's memory has to stay within a limit, and a counter has to show what happened.
 //!
 //! Each test prints the delays of the other client's messages before and during the abuse. They mean something if
-//! nothing else runs:
+//! nothing else runs, and the node has a processor to itself:
 //!
-//! `cargo test --release --test abuse -- --test-threads 1 --nocapture`
+//! `CLIENT_CPU=1 taskset -c 0 cargo test --release --test abuse -- --test-threads 1 --nocapture`
 
 mod access;
 mod connections;

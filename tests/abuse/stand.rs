@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::Packet;
+use rustix::thread::{CpuSet, sched_setaffinity};
 
 use crate::processes::Process;
 use crate::support::client::{Client, Q1, ack, connect, options, publish};
@@ -18,6 +19,7 @@ const PAUSE: Duration = Duration::from_millis(2);
 /// Lets `abuse` happen while another client exchanges messages. The node's memory may grow by this many MiB.
 #[track_caller]
 pub fn endures(node: &Process, growth_max: u64, abuse: impl FnOnce()) {
+    move_to_client_processor();
     let before = exchange(node.mqtt_addr(), |began| began.elapsed() > QUIET);
     let memory = node.resident_bytes();
     let is_over = AtomicBool::new(false);
@@ -39,6 +41,14 @@ pub fn endures(node: &Process, growth_max: u64, abuse: impl FnOnce()) {
         during.0.len(),
     );
     assert!(growth <= growth_max, "{growth} MiB more memory");
+}
+
+/// Moves this thread and the threads that it starts to the processor `CLIENT_CPU`, if that variable is set.
+fn move_to_client_processor() {
+    let Ok(number) = std::env::var("CLIENT_CPU") else { return };
+    let mut processors = CpuSet::new();
+    processors.set(number.parse().expect("CLIENT_CPU is a number"));
+    sched_setaffinity(None, &processors).expect("CLIENT_CPU is a processor of this machine");
 }
 
 /// The times from a publish to its delivery, sorted.

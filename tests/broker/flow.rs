@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use rumormq::broker::Limits;
-use rumormq::codec::packet::{Packet, Publish, QoS};
+use rumormq::codec::packet::{Packet, ProtocolVersion, Publish, QoS};
 use rumormq::session::SessionLimits;
 
 use crate::support::client::{Client, Q0, Q1, Q2, ack, options, publish};
@@ -25,6 +25,27 @@ fn counts(client: &mut Client, from: u32, until: u32) {
             _ => {}
         }
     }
+}
+
+/// The node handles such a burst in several turns, and finds the socket closed when it writes the first answers.
+#[test]
+fn a_burst_arrives_although_its_publisher_leaves_without_reading() {
+    const MESSAGES: u32 = 1500;
+    let node = Node::with(Limits::default());
+    let mut subscriber = node.connect("s");
+    subscriber.subscribes(&[("t", options(Q0))], "0x00");
+    let mut burst = Vec::new();
+    for number in 0..MESSAGES {
+        let payload = number.to_be_bytes();
+        let message = Publish { payload: &payload, ..publish(1, Q0, "t", "") };
+        for packet in [Packet::Publish(message), Packet::PingReq] {
+            rumormq::codec::encode(&packet, ProtocolVersion::V500, u32::MAX, &mut burst).expect("a packet");
+        }
+    }
+    let mut publisher = node.connect("p");
+    publisher.sends_bytes(&burst);
+    publisher.disappears();
+    counts(&mut subscriber, 0, MESSAGES);
 }
 
 /// [MQTT-4.6.0-5].

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use bytes::BytesMut;
 use tokio::io::ReadBuf;
 
-use super::{CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, try_write};
+use super::{CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, try_write, wake_after_others};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Close, write_out};
 use crate::broker::connection::{ClientConnection, End};
@@ -23,6 +23,17 @@ use crate::session::outbox::Outbox;
 const LINGER: Duration = Duration::from_secs(1);
 
 impl<T: Transport> Connection<T> {
+    /// Returns the close that another task has requested, if it is to be handled now.
+    pub(super) fn due_close(&self, cx: &mut Context<'_>) -> Option<Close> {
+        let why = self.signal.closing().filter(|_| !matches!(self.phase, Phase::Closing { .. }))?;
+        // A client may send many packets and leave without reading the answers. Packets that were read still count.
+        if why == Close::Broken && self.was_interrupted {
+            wake_after_others(cx);
+            return None;
+        }
+        Some(why)
+    }
+
     /// Returns whether the close must wait until another task has written. After half a packet, no DISCONNECT with a
     /// server reference can be sent.
     pub(super) fn puts_off_close(&mut self, why: Close) -> bool {
@@ -186,7 +197,7 @@ impl<T: Transport> Connection<T> {
                     Poll::Ready(_) => return Poll::Ready(()),
                 }
             }
-            cx.waker().wake_by_ref();
+            wake_after_others(cx);
             Poll::Pending
         })
     }

@@ -38,6 +38,8 @@ pub struct Connection<T> {
     partial: BytesMut,
     /// Whether `partial` may begin with a complete packet.
     held_back: bool,
+    /// Whether the packets in `partial` wait only because the last turn was used up.
+    was_interrupted: bool,
     /// Whether the client has closed its side. Nothing follows the bytes in `partial`.
     has_ended: bool,
     /// Whether the first packet in `partial` waits until the node has caught up with its peers.
@@ -112,6 +114,7 @@ impl<T: Transport> Connection<T> {
             phase: Phase::Connecting,
             partial: BytesMut::new(),
             held_back: false,
+            was_interrupted: false,
             has_ended: false,
             waits: false,
             touched: Vec::new(),
@@ -132,7 +135,7 @@ impl<T: Transport> Connection<T> {
             // The connection is about to end, and its messages must not be late for the next one.
             open.pace = None;
         }
-        if let (Some(why), false) = (self.signal.closing(), matches!(self.phase, Phase::Closing { .. })) {
+        if let Some(why) = self.due_close(cx) {
             if self.puts_off_close(why) {
                 batch.flush();
                 self.timer.as_mut().reset((Instant::now() + CLOSE_AGAIN).into());
@@ -152,7 +155,7 @@ impl<T: Transport> Connection<T> {
             return self.poll_closing(cx);
         }
         if !batch.flush_some() {
-            cx.waker().wake_by_ref();
+            wake_after_others(cx);
             return Poll::Pending;
         }
         if matches!(self.phase, Phase::Open(_)) {
@@ -163,6 +166,7 @@ impl<T: Transport> Connection<T> {
             self.end(stop, batch);
             return self.poll_closing(cx);
         }
+        self.was_interrupted = false;
         for _ in 0..READS_PER_POLL {
             if self.is_throttled(cx, batch) {
                 return self.poll_timer(cx, batch);
@@ -177,7 +181,10 @@ impl<T: Transport> Connection<T> {
                     return self.poll_timer(cx, batch);
                 }
                 // The next poll begins with what the connect waits for.
-                Poll::Ready(Ok(())) if matches!(self.phase, Phase::Pending(_)) => break,
+                Poll::Ready(Ok(())) if matches!(self.phase, Phase::Pending(_)) => {
+                    cx.waker().wake_by_ref();
+                    return Poll::Pending;
+                }
                 Poll::Ready(Ok(())) => {
                     if !self.partial.is_empty() && self.progress.handle_bytes(self.partial.len(), batch.now) {
                         self.last_read = batch.now;
@@ -190,11 +197,12 @@ impl<T: Transport> Connection<T> {
                     return self.poll_closing(cx);
                 }
             }
-            if !batch.flush_some() || batch.has_many_filters() {
+            self.was_interrupted = self.held_back && batch.is_used_up();
+            if !batch.flush_some() || batch.is_used_up() {
                 break;
             }
         }
-        cx.waker().wake_by_ref();
+        wake_after_others(cx);
         Poll::Pending
     }
 
@@ -307,7 +315,8 @@ fn note_pause(broker: &Broker, client: &str, limit: &'static str, is_first: bool
     );
 }
 
-/// Wakes this task when the tasks that are ready now have run.
+/// Wakes this task when the tasks that are ready now have run, and the runtime has looked at the sockets. A task that wakes
+/// itself directly may run dozens of times before the runtime notices the packets of other clients.
 fn wake_after_others(cx: &mut Context<'_>) {
     let _ = pin!(tokio::task::yield_now()).poll(cx);
 }

@@ -4,7 +4,7 @@ use std::future::Future;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll};
 
-use bytes::{Bytes, BytesMut};
+use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncReadExt, ReadBuf};
 
 use super::{Connection, Phase, READ, READ_BUFFER};
@@ -48,22 +48,7 @@ impl<T: Transport> Connection<T> {
                 return Poll::Ready(Err(Stop::Lost));
             }
             batch.bytes_in += count as u64;
-            let mut input = &memory[..begun + count];
-            while let Some(length) = self.frame_len(input)? {
-                if input.len() < length {
-                    break;
-                }
-                let (frame, rest) = input.split_at(length);
-                match self.handle_frame(frame, None, batch) {
-                    Err(Stop::Wait) => {
-                        self.held_back = true;
-                        break;
-                    }
-                    result => result?,
-                }
-                input = rest;
-            }
-            match input {
+            match self.handle_frames(&memory[..begun + count], None, batch)? {
                 [] => self.partial = BytesMut::new(),
                 rest => {
                     self.partial.clear();
@@ -93,26 +78,40 @@ impl<T: Transport> Connection<T> {
 
     /// Handles the complete packets in `partial`.
     fn handle_partial(&mut self, batch: &mut Batch) -> Result<(), Stop> {
-        while let Some(length) = self.frame_len(&self.partial)? {
-            if self.partial.len() < length {
-                break;
-            }
-            let frame = self.partial.split_to(length).freeze();
-            match self.handle_frame(&frame, Some(&frame), batch) {
+        if self.frame_len(&self.partial)?.is_none_or(|length| self.partial.len() < length) {
+            return Ok(());
+        }
+        let mut input = std::mem::take(&mut self.partial).freeze();
+        let left = self.handle_frames(&input, Some(&input), batch)?.len();
+        if left > 0 {
+            input.advance(input.len() - left);
+            self.partial = input.into();
+        }
+        Ok(())
+    }
+
+    /// Handles the complete packets in `input` until one has to wait, and returns the rest. If `input` is part of
+    /// `memory`, large payloads are not copied.
+    #[inline]
+    fn handle_frames<'a>(
+        &mut self,
+        mut input: &'a [u8],
+        memory: Option<&Bytes>,
+        batch: &mut Batch,
+    ) -> Result<&'a [u8], Stop> {
+        while let Some((frame, rest)) =
+            self.frame_len(input)?.and_then(|length| input.split_at_checked(length))
+        {
+            match self.handle_frame(frame, memory.filter(|_| frame.len() > LARGE_FRAME), batch) {
                 Err(Stop::Wait) => {
-                    let mut whole = BytesMut::from(&frame[..]);
-                    whole.extend_from_slice(&self.partial);
-                    self.partial = whole;
                     self.held_back = true;
                     break;
                 }
                 result => result?,
             }
+            input = rest;
         }
-        if self.partial.is_empty() {
-            self.partial = BytesMut::new();
-        }
-        Ok(())
+        Ok(input)
     }
 
     /// Returns the length of the first packet in `input`, if that is known already.
@@ -193,9 +192,7 @@ impl<T: Transport> Connection<T> {
     ) -> Result<(), Stop> {
         match &mut self.phase {
             Phase::Open(open) => {
-                if batch.has_many_filters()
-                    || open.pace.as_ref().is_some_and(|pace| pace.is_used_up(batch.now))
-                {
+                if batch.is_used_up() || open.pace.as_ref().is_some_and(|pace| pace.is_used_up(batch.now)) {
                     return Err(Stop::Wait);
                 }
                 // The packet is large, so it is used where it was decoded.
