@@ -6,9 +6,11 @@ use crate::broker::Limits;
 
 /// Files that a node needs in addition to its clients: listeners, links, HTTP and data.
 const OTHERS: u64 = 600;
+/// Most files for which room is made in advance. Each takes 8 bytes in the kernel.
+const RESERVED_MAX: u64 = 1 << 17;
 
-/// Raises the limit as far as the process may. Logs a warning if it does not suffice for `max_connections`.
-pub(super) fn raise(max_connections: usize) {
+/// Raises the limit as far as the process may, and returns it. This is quickest while the process has one thread.
+pub(super) fn raise() -> u64 {
     let limit = getrlimit(Resource::Nofile);
     let wanted = Rlimit { current: limit.maximum, maximum: limit.maximum };
     let granted = match setrlimit(Resource::Nofile, wanted) {
@@ -16,7 +18,13 @@ pub(super) fn raise(max_connections: usize) {
         Err(_) => limit.current,
     };
     // `None` means that there is no limit.
-    let Some(files) = granted else { return };
+    let files = granted.unwrap_or(u64::MAX);
+    reserve(files);
+    files
+}
+
+/// Logs a warning if this number of files does not suffice for `max_connections`.
+pub(super) fn warn_if_too_few(files: u64, max_connections: usize) {
     let needed = u64::try_from(max_connections).unwrap_or(u64::MAX).saturating_add(OTHERS);
     let is_asked_for = max_connections != Limits::default().max_connections;
     if is_asked_for && files < needed {
@@ -28,4 +36,12 @@ pub(super) fn raise(max_connections: usize) {
             files.saturating_sub(OTHERS)
         );
     }
+}
+
+/// Makes room for this many files in the kernel's table. Linux doubles the table when it is full, and in a process with
+/// several threads that stops the caller for 10 to 30 ms. The first 10,000 clients would cause eight such pauses.
+fn reserve(files: u64) {
+    let highest = files.clamp(1, RESERVED_MAX) - 1;
+    // The table keeps its size when the copy is closed. Without it, the node only is slower.
+    let _ = rustix::io::fcntl_dupfd_cloexec(std::io::stderr(), highest as i32);
 }

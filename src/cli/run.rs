@@ -34,7 +34,9 @@ pub(super) struct Run {
 impl Run {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let config = self.resolve()?;
+        let files = open_files::raise();
         let log = logging::init(&config.log_level, config.log_format);
+        open_files::warn_if_too_few(files, config.limits.max_connections);
         self.given.warn_of_misspelled();
         runtime()?.block_on(async {
             tokio::select! {
@@ -79,7 +81,6 @@ impl Run {
     }
 
     async fn serve(&self, config: Config, log: &Log) -> Result<(), Failure> {
-        open_files::raise(config.limits.max_connections);
         let mut stop = Stop::new(self.until_stdin_ends)?;
         let mut hang_up = listen(SignalKind::hangup())?;
         let mut manager = ServiceManager::of_this_process();

@@ -35,6 +35,8 @@ impl Listener {
         )?;
         socket.set_reuse_address(true)?;
         socket.set_nonblocking(true)?;
+        // Otherwise small packets would wait for acknowledgements. Accepted sockets inherit the option.
+        socket.set_tcp_nodelay(true)?;
         socket.bind(&address.into())?;
         socket.listen(BACKLOG)?;
         let listener = TcpListener::from_std(socket.into())?;
@@ -54,9 +56,6 @@ impl Listener {
             match self.listener.accept().await {
                 Ok((stream, peer)) => {
                     let Some(permit) = admission.enter(&self.port) else { continue };
-                    // Otherwise small packets would wait for acknowledgements. A socket that refuses this has been
-                    // closed already.
-                    let _ = stream.set_nodelay(true);
                     opening::serve(&admission, &self.protocol, stream, peer, permit);
                     // A client's connections are to be read in the order in which it opened them. Without this, the
                     // runtime begins with the last one of those that are accepted together.
@@ -72,5 +71,19 @@ impl Listener {
                 }
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn accepted_sockets_send_small_packets_at_once() {
+        let bound =
+            Listener::bind("mqtt".into(), ([127, 0, 0, 1], 0).into(), Protocol::Mqtt).expect("a port");
+        let _client = tokio::net::TcpStream::connect(bound.address()).await.expect("a connection");
+        let (accepted, _) = bound.listener.accept().await.expect("a connection");
+        assert!(accepted.nodelay().expect("an option"));
     }
 }
