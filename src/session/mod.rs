@@ -29,10 +29,12 @@ mod window;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{HashMap, VecDeque};
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
+
+use hashbrown::HashSet;
 
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use ack_ring::{AckRing, Owed, Slot};

@@ -159,8 +159,8 @@ impl Outbox {
 
 /// Most bytes in unused buffers that a thread keeps.
 const SPARE_BYTES: usize = 4 << 20;
-/// Larger buffers are freed.
-const SPARE_BUFFER_MAX: usize = 64 << 10;
+/// Larger buffers are freed. A buffer doubles when it is full, so one read of 64 KiB from a publisher can lead to this size.
+const SPARE_BUFFER_MAX: usize = 128 << 10;
 
 thread_local! {
     static SPARE: RefCell<(usize, Vec<Vec<u8>>)> = const { RefCell::new((0, Vec::new())) };
