@@ -3,11 +3,11 @@
 use std::fmt;
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, de};
 
 /// A node's name in the cluster, in the form `name@host`. Cheap to clone.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(transparent)]
 pub struct NodeName(Arc<str>);
 
 /// A text that is not a valid [`NodeName`].
@@ -27,7 +27,7 @@ impl NodeName {
             .split_once('@')
             .is_some_and(|(name, host)| !name.is_empty() && !host.is_empty() && !host.contains('@'))
             && text.len() <= NodeName::MAX_LEN
-            && text.chars().all(|c| c.is_ascii_graphic());
+            && text.bytes().all(|byte| byte.is_ascii_graphic());
         if well_formed { Ok(NodeName(text.into())) } else { Err(InvalidNodeName(text.to_owned())) }
     }
 
@@ -45,6 +45,27 @@ impl NodeName {
 impl fmt::Display for NodeName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
+    }
+}
+
+/// Reads a name without a `String` in between. Each digest of each peer names all members.
+impl<'de> Deserialize<'de> for NodeName {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<NodeName, D::Error> {
+        deserializer.deserialize_str(NameVisitor)
+    }
+}
+
+struct NameVisitor;
+
+impl de::Visitor<'_> for NameVisitor {
+    type Value = NodeName;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a string")
+    }
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<NodeName, E> {
+        NodeName::parse(text).map_err(E::custom)
     }
 }
 

@@ -148,6 +148,11 @@ fn digest(body: &[u8]) -> Result<(Vec<Entry<'_>>, &[u8]), Rejection> {
     Ok((entries, rest))
 }
 
+/// Returns whether a message is the last one of an exchange, and has no news.
+pub(super) fn is_empty_ack(message: &[u8]) -> bool {
+    matches!(message.split_at_checked(HEAD_LEN), Some(([.., ACK], [0])))
+}
+
 /// Checks a delta: blocks of kind (1 byte), length (2 bytes) and bytes, up to a kind of zero.
 fn vet_delta(mut rest: &[u8]) -> Result<(), Rejection> {
     for _ in 0..=MAX_DELTA_BLOCKS {
@@ -196,6 +201,12 @@ mod tests {
     #[test]
     fn test_messages_are_valid_for_chitchat() {
         ChitchatMessage::deserialize(&mut &syn("c", &members(0..3))[..]).unwrap();
+    }
+
+    #[test]
+    fn only_an_ack_without_a_delta_is_empty() {
+        assert!(is_empty_ack(&ChitchatMessage::Ack { delta: Default::default() }.serialize_to_vec()));
+        assert!(!is_empty_ack(&[0x53, 0xb0, 0, ACK, 2, 1, 0, 0xff, 0]) && !is_empty_ack(&syn("c", &[])));
     }
 
     #[test]

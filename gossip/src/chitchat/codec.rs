@@ -8,7 +8,7 @@ use std::time::Duration;
 use ::chitchat::{ChitchatMessage, Deserializable, Serializable};
 use tokio::time::Instant;
 
-use super::admission::{Admission, MAX_MEMBERS};
+use super::admission::{Admission, MAX_MEMBERS, is_empty_ack};
 use super::counters::GossipCounters;
 use super::fragment::{Fragmenter, Reassembly};
 use crate::seal::{ClusterKeys, ClusterTag, Opener, Rejection, Sealer};
@@ -66,6 +66,10 @@ impl Codec {
     pub(super) fn encode(&mut self, message: &ChitchatMessage, mut send: impl FnMut(&[u8])) {
         self.message.clear();
         message.serialize(&mut self.message);
+        // Most exchanges end like this. The peer does not wait for the message, and would wake for nothing.
+        if is_empty_ack(&self.message) {
+            return;
+        }
         let cut = self.fragmenter.cut(&self.message, |piece| {
             self.sealer.seal(piece, &mut self.datagram);
             send(&self.datagram);

@@ -29,8 +29,11 @@ use crate::cluster::source::{Source, read_body};
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
 /// A link on which nothing arrives for this long is closed. Relays are used sooner.
 const SILENCE_MAX: Duration = Duration::from_secs(15);
-/// Time between two pings. Both ends send them.
-const PING_INTERVAL: Duration = Duration::from_millis(500);
+/// Longest time between two pings. Both ends send them.
+const PING_INTERVAL: Duration = Duration::from_millis(550);
+/// After this time, a ping is sent together with other frames. On an idle link these are the digests, one in 500 ms. Then
+/// the ping needs no packet of its own, and its answer saves the [probe](LossProbes) for the digest.
+const PING_ALONG_AFTER: Duration = Duration::from_millis(400);
 /// Time between two checks whether to send an acknowledgement that is held back.
 const HELD_LOOK: Duration = Duration::from_millis(5);
 /// Most bytes that are read at once.
@@ -101,6 +104,7 @@ async fn write_frames(
     let (mut frames, mut sealed, mut relayed) = (Vec::new(), Vec::new(), Vec::new());
     let mut ping = tokio::time::interval(PING_INTERVAL);
     ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut pinged = Instant::now();
     let mut probes = LossProbes::new(Instant::now());
     let probe = tokio::time::sleep_until(link.started.into());
     tokio::pin!(probe);
@@ -117,18 +121,22 @@ async fn write_frames(
             }
         }
         loop {
+            let now = Instant::now();
             frames.clear();
-            if !peer.take_queue(link.id, &mut frames, Instant::now()) {
+            if !peer.take_queue(link.id, &mut frames, now) {
                 return Err(LinkError::Superseded);
             }
             if link.carried.is_any() {
                 // Relayed frames are taken after the peer's own frames, and written before them: the peer passes them
                 // on before it reads what this node told it later.
-                link.carried.take(link.id, &mut relayed, Instant::now());
+                link.carried.take(link.id, &mut relayed, now);
                 relayed.append(&mut frames);
                 std::mem::swap(&mut frames, &mut relayed);
             }
+            due |= now >= pinged + PING_ALONG_AFTER && !frames.is_empty() && !is_pong(&frames);
             if std::mem::take(&mut due) {
+                pinged = now;
+                ping.reset();
                 let sent_micros = link.started.elapsed().as_micros() as u64;
                 wire::append_small(&mut frames, kind::PING, &sent_micros);
             }
