@@ -439,11 +439,25 @@ impl Node {
 
     /// Returns when to call [`handle_tick`](Node::handle_tick) next, unless other input comes first.
     pub fn poll_timeout(&self) -> Option<Instant> {
+        self.next_deadline().into_iter().chain([self.next_digest, self.next_review]).min()
+    }
+
+    /// Like [`poll_timeout`](Node::poll_timeout), for a caller that ticks about once a second anyway. While the node knows
+    /// no other one, its periodic work waits for those ticks.
+    pub fn poll_urgent_timeout(&self) -> Option<Instant> {
+        if self.members.is_empty() && self.links.is_empty() {
+            self.next_deadline()
+        } else {
+            self.poll_timeout()
+        }
+    }
+
+    /// Returns when the next work is due that is not periodic.
+    fn next_deadline(&self) -> Option<Instant> {
         let settling = self.settlement.iter().filter_map(Settlement::next_check);
         let repairs = self.repairs.values().map(|repair| repair.due);
-        let periodic = [self.next_digest, self.next_review];
         let other = self.next_flush.into_iter().chain(self.next_upkeep());
-        settling.chain(repairs).chain(periodic).chain(other).min()
+        settling.chain(repairs).chain(other).min()
     }
 
     /// Returns the next message for a linked peer. A link that is full may drop it: the loss is made up for within

@@ -199,14 +199,14 @@ impl Replication {
 
     /// Returns when to do the next periodic work, at the latest at `latest`.
     pub fn plan(&mut self, latest: Instant) -> Instant {
-        let due = self.node.poll_timeout().map_or(latest, |timeout| timeout.min(latest));
+        let due = self.node.poll_urgent_timeout().map_or(latest, |timeout| timeout.min(latest));
         self.planned = Some(due);
         due
     }
 
     /// Returns whether work is due before the planned time.
     pub fn is_due_earlier(&mut self) -> bool {
-        let earlier = match (self.planned, self.node.poll_timeout()) {
+        let earlier = match (self.planned, self.node.poll_urgent_timeout()) {
             (Some(planned), Some(timeout)) => timeout < planned,
             _ => false,
         };
