@@ -205,7 +205,7 @@ impl Broker {
             }
             let publisher = publisher.upgrade().map(Subscriber);
             message.with_application(|application| {
-                let retained = self.routing.retain(application, batch.now);
+                let retained = self.routing.retain(application, publisher.as_deref(), batch.now);
                 let matches = self.routing.router.matches(application.topic, publisher.as_ref());
                 self.publish(application, &matches, publisher.as_deref(), retained, None, batch);
             });

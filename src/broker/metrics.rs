@@ -87,7 +87,9 @@ const PACKETS_IN: [&str; 16] = [
 ];
 
 /// The limits that are counted when they take effect.
-const ABUSE_LIMITS: [&str; 9] = [
+const ABUSE_LIMITS: [&str; 11] = [
+    "max_subscriptions",
+    "max_filters_per_subscribe",
     "max_connect_rate",
     "max_connect_rate_per_address",
     "max_connections_per_address",

@@ -182,7 +182,7 @@ impl Broker {
                 self.context.metrics.messages_dropped.with_label_values(&[why]).inc();
                 return Err(Unpublished::ForwardFull);
             }
-            let retained = self.routing.retain(application, batch.now);
+            let retained = self.routing.retain(application, Some(client), batch.now);
             // A client that has subscribed since the first match gets the message as a retained or as a live one.
             let matches = self.routing.router.matches(topic, Some(&Subscriber(client.clone())));
             self.publish(application, &matches, Some(client), retained, publisher, &mut batch);

@@ -176,7 +176,7 @@ impl Broker {
                 let _ = self.routing.delay(application, delay, client, batch.now);
                 return;
             }
-            let retained = self.routing.retain(application, batch.now);
+            let retained = self.routing.retain(application, Some(client), batch.now);
             let matches = self.routing.router.matches(topic, Some(&Subscriber(client.clone())));
             self.publish(application, &matches, Some(client), retained, None, batch);
         });

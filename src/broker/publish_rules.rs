@@ -141,7 +141,7 @@ impl PublishRules {
         if publish.retain {
             batch.count_changes(1);
         }
-        let retained = broker.routing.retain(&application, batch.now);
+        let retained = broker.routing.retain(&application, Some(client), batch.now);
         if retained.is_some() {
             batch.note_change(&broker.storage.withheld);
         }

@@ -5,6 +5,7 @@ use std::time::Instant;
 use rumormq_gossip::{Entry, Stamp};
 
 use super::Routing;
+use super::client::Client;
 use super::retained::value::{self, Summary};
 use crate::cluster::Retained;
 use crate::cluster::host::{HybridTime, RetainedSource};
@@ -14,14 +15,24 @@ use crate::topic::{Topic, TopicFilter};
 impl Routing {
     /// Stores the message as the retained one of its topic if its retain flag is set, or clears that one if the payload
     /// is empty [MQTT-3.3.1-5, MQTT-3.3.1-6]. Call this before the subscribers are looked up. Then a client that
-    /// subscribes in between gets the message as a retained or as a live one.
+    /// subscribes in between gets the message as a retained or as a live one. `from` is the client that published it.
     #[inline]
-    pub(super) fn retain(&self, application: &Application<'_>, now: Instant) -> Option<Retained> {
-        if application.retain { self.set_retained(application, now) } else { None }
+    pub(super) fn retain(
+        &self,
+        application: &Application<'_>,
+        from: Option<&Client>,
+        now: Instant,
+    ) -> Option<Retained> {
+        if application.retain { self.set_retained(application, from, now) } else { None }
     }
 
     #[cold]
-    fn set_retained(&self, application: &Application<'_>, now: Instant) -> Option<Retained> {
+    fn set_retained(
+        &self,
+        application: &Application<'_>,
+        from: Option<&Client>,
+        now: Instant,
+    ) -> Option<Retained> {
         let topic = application.topic;
         let value = (!application.payload.is_empty()).then(|| value::write(application, now));
         let fits = value.as_ref().is_none_or(|value| {
@@ -36,6 +47,7 @@ impl Routing {
             // Subscribers get the message in any case.
             self.context.metrics.messages_dropped.with_label_values(&["retained_full"]).inc();
             tracing::warn!(
+                client = from.map(Client::id),
                 topic = topic.as_str(),
                 "a message is not retained, for there is no room: raise max_retained_messages or max_retained_bytes, or \
                  forbid its publisher to retain messages"

@@ -113,6 +113,9 @@ impl Broker {
             };
             subscribed.reasons.push(granted.unwrap_or_else(|reason| reason));
         }
+        if !surplus.is_empty() {
+            self.report_too_many(&client, "max_filters_per_subscribe");
+        }
         subscribed.reasons.extend(surplus.iter().map(|_| ReasonCode::QuotaExceeded));
         let Some(cluster) = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty()) else {
             drop(changing);
@@ -205,10 +208,7 @@ impl Broker {
                 self.routing.release_exclusive(&filter, &subscribed.client, now);
             }
             if reason == ReasonCode::QuotaExceeded {
-                tracing::info!(
-                    client = subscribed.client.id(),
-                    "subscription refused: the client has as many as it may; raise max_subscriptions if it needs more"
-                );
+                self.report_too_many(&subscribed.client, "max_subscriptions");
             }
             return Err(reason);
         }
@@ -233,6 +233,15 @@ impl Broker {
         }
         subscribed.granted.push(filter);
         Ok(granted(subscription.qos))
+    }
+
+    /// Counts and logs that a client asks for more subscriptions than the setting `limit` allows.
+    fn report_too_many(&self, client: &Client, limit: &'static str) {
+        self.context.metrics.limits_reached.with_label_values(&[limit]).inc();
+        tracing::info!(
+            client = client.id(),
+            "subscription refused: the client asks for too many; raise {limit} if it needs more"
+        );
     }
 
     /// Sends SUBACK. `missed` is the number of live nodes that have not confirmed the routes in time.
@@ -422,7 +431,7 @@ mod tests {
             properties: &set,
             expires_at: None,
         };
-        broker.routing.retain(&application, now);
+        broker.routing.retain(&application, None, now);
         let broker = Arc::new(broker);
         let ClientConnection { client, epoch, .. } = connect(&broker, None);
         let options = SubscriptionOptions {

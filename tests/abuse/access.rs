@@ -113,6 +113,9 @@ fn gossip_that_is_replayed_or_forged() {
         }
     });
     awaits("they are refused", PATIENCE, || node.metric("gossip_rejected_total", &[]) > 100.0);
+    for reason in ["replay", "wrong_key"] {
+        node.logs(&["gossip datagram refused", &format!("address={seed}"), reason]);
+    }
     // The first copy is as good as the recorded datagram, so the node may know its sender. The others do not revive it.
     let members = node.cluster().members;
     let alive: Vec<&str> = members

@@ -22,6 +22,7 @@ fn a_subscription_bomb() {
             assert_eq!(refused, if packet < 10 { 0 } else { 1000 });
         }
     });
+    assert_eq!(node.metric("limits_reached_total", &["limit=\"max_subscriptions\""]), 90_000.0);
     node.logs(&["subscription refused", "raise max_subscriptions", "client=\"bomb\""]);
 }
 
@@ -71,7 +72,7 @@ fn a_flood_of_retained_messages_and_wills() {
         node.metric("messages_dropped_total", &["reason=\"retained_full\""]) == 20_000.0
     });
     assert_eq!(node.metric("retained_messages", &[]), 1000.0);
-    node.logs(&["a message is not retained", "topic=\"flood/"]);
+    node.logs(&["a message is not retained", "client=\"flood\"", "topic=\"flood/"]);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use super::counters::GossipCounters;
 use super::fragment::{Fragmenter, Reassembly};
 use crate::seal::{ClusterKeys, ClusterTag, Opener, Rejection, Sealer};
 
-/// Least time between two log messages about refused members.
+/// Least time between two log messages about refused members, or about datagrams that are refused for one reason.
 const COMPLAINT_INTERVAL: Duration = Duration::from_secs(60);
 
 pub(super) struct Codec {
@@ -25,7 +25,10 @@ pub(super) struct Codec {
     counters: Arc<GossipCounters>,
     message: Vec<u8>,
     datagram: Vec<u8>,
+    /// When refused members were last logged.
     complained: Option<Instant>,
+    /// When refused datagrams were last logged, by reason.
+    rejections_logged: [Option<Instant>; Rejection::ALL.len()],
 }
 
 impl Codec {
@@ -50,6 +53,7 @@ impl Codec {
             message: Vec::new(),
             datagram: Vec::new(),
             complained: None,
+            rejections_logged: Default::default(),
         }
     }
 
@@ -93,7 +97,16 @@ impl Codec {
         self.counters.received(datagram.len());
         self.try_decode(from, datagram, now).unwrap_or_else(|rejection| {
             self.counters.rejected().count(rejection);
-            tracing::debug!(%from, reason = rejection.reason(), "refused a gossip datagram");
+            let reason = rejection.reason();
+            if may_log(&mut self.rejections_logged[rejection as usize], now) {
+                tracing::info!(
+                    address = %from,
+                    reason,
+                    "gossip datagram refused: {rejection}; if this continues, check the sender, or keep it from the cluster port"
+                );
+            } else {
+                tracing::debug!(%from, reason, "refused a gossip datagram");
+            }
             None
         })
     }
@@ -118,8 +131,7 @@ impl Codec {
 
     fn complain(&mut self, from: SocketAddr, refused: usize, now: Instant) {
         self.counters.refused(refused as u64);
-        if self.complained.is_none_or(|at| now.duration_since(at) >= COMPLAINT_INTERVAL) {
-            self.complained = Some(now);
+        if may_log(&mut self.complained, now) {
             tracing::error!(
                 %from,
                 refused,
@@ -129,6 +141,15 @@ impl Codec {
             );
         }
     }
+}
+
+/// Returns whether the `last` log message was long enough ago. If so, notes the next one.
+fn may_log(last: &mut Option<Instant>, now: Instant) -> bool {
+    let may = last.is_none_or(|at| now.duration_since(at) >= COMPLAINT_INTERVAL);
+    if may {
+        *last = Some(now);
+    }
+    may
 }
 
 /// Takes pieces of a message from a member that knows the cluster. Each piece ends with the byte 255, which belongs to

@@ -185,7 +185,7 @@ impl Routing {
         }
         let expires_at = ends_ms.map(|ends_ms| clocks.to_instant(ends_ms));
         let retained =
-            value::with_application(&entry, expires_at, |message| self.retain(message, clocks.now));
+            value::with_application(&entry, expires_at, |message| self.retain(message, None, clocks.now));
         match retained {
             None => Err(NotRestored::Malformed),
             Some(None) => Err(NotRestored::RetainedFull),
