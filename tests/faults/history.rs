@@ -115,6 +115,8 @@ pub struct Subscribed {
     pub at: Option<Moment>,
     /// Whether the SUBACK reported that a node may not have the route.
     pub unconfirmed: bool,
+    /// Whether the protocol version has no way to report that.
+    pub cannot_report: bool,
 }
 
 /// An UNSUBACK, for one filter.

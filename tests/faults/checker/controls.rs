@@ -69,8 +69,17 @@ impl Tale {
     ) -> &mut Tale {
         let (filter, at) = (filter.to_owned(), at * SECOND);
         let connection = client as Connection;
-        let subscribed =
-            Subscribed { client, connection, node, filter, qos: 2, asked_at: at, at: Some(at), unconfirmed };
+        let subscribed = Subscribed {
+            client,
+            connection,
+            node,
+            filter,
+            qos: 2,
+            asked_at: at,
+            at: Some(at),
+            unconfirmed,
+            cannot_report: false,
+        };
         self.tells(Event::Subscribed(subscribed))
     }
 
@@ -171,6 +180,20 @@ fn a_lost_message_is_caught() {
     tale("a/+").publishes(1, 0, 3).is_kept();
     tale("a/c").publishes(1, 2, 3).is_kept();
     tale("a/+").publishes(1, 2, 1).is_kept();
+}
+
+#[test]
+fn during_packet_loss_only_a_suback_that_can_report_a_timeout_binds_other_nodes() {
+    let lost = |cannot_report, lossy_node| {
+        let mut tale = tale("a/+");
+        let Some(Event::Subscribed(subscribed)) = tale.0.events.last_mut() else { panic!("a SUBACK") };
+        subscribed.cannot_report = cannot_report;
+        tale.suffers(FaultKind::Loss { node: lossy_node, share: 0.3 }, 1, Some(5)).publishes(1, 1, 3);
+        tale
+    };
+    lost(true, 0).is_kept();
+    lost(false, 0).is_caught(OWED);
+    lost(true, 2).is_caught(OWED);
 }
 
 #[test]
@@ -284,6 +307,7 @@ fn a_lost_session_is_caught() {
             asked_at,
             at,
             unconfirmed: false,
+            cannot_report: false,
         }));
         moved.connects_as(SUBSCRIBER, 21, 2, 10, false);
         moved

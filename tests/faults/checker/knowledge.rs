@@ -51,7 +51,10 @@ impl<'a> Knowledge<'a> {
         let came_with_subscribe = wanted.at >= stay.at && wanted.node == stay.node;
         let (asked_at, since, confirmed) = if came_with_subscribe {
             let apart = self.troubles.apart(by, stay.node, wanted.asked_at, wanted.at);
-            (wanted.asked_at, wanted.at, !wanted.unconfirmed && !apart)
+            // A node that has missed an earlier route is not waited for. Then even a prompt SUBACK is unconfirmed.
+            let unreported =
+                wanted.cannot_report && self.troubles.hindered(by, stay.node, wanted.asked_at, wanted.at);
+            (wanted.asked_at, wanted.at, !wanted.unconfirmed && !apart && !unreported)
         } else {
             // CONNACK waits for routes like SUBACK, but cannot report that the wait timed out. A session that moves to
             // another node gets new routes there.

@@ -51,6 +51,7 @@ pub struct Subscription {
     /// The time of the SUBACK; never, if none came.
     pub at: Moment,
     pub unconfirmed: bool,
+    pub cannot_report: bool,
     /// When the client began to unsubscribe.
     pub unwanted_at: Option<Moment>,
     /// When the broker confirmed the end.
@@ -139,6 +140,7 @@ impl Sessions {
                         asked_at: subscribed.asked_at,
                         at: subscribed.at.unwrap_or(Moment::MAX),
                         unconfirmed: subscribed.unconfirmed,
+                        cannot_report: subscribed.cannot_report,
                         unwanted_at: None,
                         gone_at: None,
                     });

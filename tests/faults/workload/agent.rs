@@ -286,6 +286,7 @@ impl Agent {
                     asked_at: asked.at,
                     at: None,
                     unconfirmed: true,
+                    cannot_report: false,
                 }),
                 false => Event::Unsubscribed(Unsubscribed {
                     client,
@@ -523,7 +524,8 @@ impl Agent {
         }
         let at = self.recorder.now();
         // 3.1.1 has no reason string. If the wait for other nodes timed out, SUBACK came late.
-        let waited = self.version != ProtocolVersion::V500 && at - asked.at > micros(SUBACK_PROMPT);
+        let cannot_report = self.version != ProtocolVersion::V500;
+        let waited = cannot_report && at - asked.at > micros(SUBACK_PROMPT);
         self.recorder.record(Event::Subscribed(Subscribed {
             client: self.number,
             connection,
@@ -533,6 +535,7 @@ impl Agent {
             asked_at: asked.at,
             at: Some(at),
             unconfirmed: unconfirmed || waited,
+            cannot_report,
         }));
     }
 
