@@ -104,6 +104,7 @@ fn run(rounds: u32) {
         .flag("--log-level", "info,rumormq::node::disk=trace")
         .flag("--fsync", "interval")
         .flag("--max-queued-messages", "1000000")
+        .flag("--max-queued-bytes", "1GiB")
         .start();
     let address = node.mqtt_addr();
     Client::connect(address, lasting("subscriber", 3600)).subscribes(&[("t", options(Q1))], "0x01");
