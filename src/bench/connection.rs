@@ -25,6 +25,8 @@ const READ_IDLE: usize = 512;
 const PACKET_MAX: u32 = 268_435_460;
 /// Longest time for connecting, and for an answer.
 const ANSWER_MAX: Duration = Duration::from_secs(30);
+/// The longest Keep Alive, so that pings add no load. Some brokers refuse clients that have none.
+const KEEP_ALIVE_SECS: u16 = u16::MAX;
 
 /// Why a client stopped early.
 #[derive(Debug, thiserror::Error)]
@@ -125,7 +127,7 @@ impl Connection {
         let connect = Connect {
             version: plan.version,
             clean_start: true,
-            keep_alive_secs: 0,
+            keep_alive_secs: KEEP_ALIVE_SECS,
             client_id,
             will: None,
             username: plan.username.as_deref(),
@@ -156,9 +158,10 @@ impl Connection {
         .await?;
         if let Some((receive_maximum, keep_alive)) = accepted {
             self.receive_maximum = receive_maximum.map_or(u16::MAX, NonZeroU16::get);
-            self.pings = keep_alive.filter(|secs| *secs > 0).map(|secs| {
+            self.pings = keep_alive.or(Some(KEEP_ALIVE_SECS)).filter(|secs| *secs > 0).map(|secs| {
                 let mut pings = interval(Duration::from_secs(u64::from(secs)) / 2);
                 pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
+                pings.reset();
                 pings
             });
         }
