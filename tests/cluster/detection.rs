@@ -269,7 +269,7 @@ fn p6_death_and_leave_times_to_notice() {
 /// P3 on networks that lose packets. Measures how long clients wait for a SUBACK which confirms that all nodes have the
 /// route.
 #[test]
-#[ignore = "a minute"]
+#[ignore = "five minutes"]
 fn p3_suback_means_routed_on_lossy_networks() {
     for percent in losses() {
         let Some(nodes) = lossy(f64::from(percent) / 100.0) else { return };
@@ -293,6 +293,9 @@ fn p3_suback_means_routed_on_lossy_networks() {
             all(&nodes).into_iter().map(links_up).sum::<usize>() - before,
             began.elapsed()
         );
-        await_converged(&all(&nodes));
+        // While packets are lost, some link is always replaced by a relay. So only the routes are compared.
+        awaits("the routes of the clients are gone everywhere", Duration::from_secs(60), || {
+            all(&nodes).into_iter().all(|node| node.metric("trie_filters", &[]) == 0.0)
+        });
     }
 }
