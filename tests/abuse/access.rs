@@ -101,10 +101,15 @@ fn gossip_that_is_replayed_or_forged() {
     let mut datagram = [0; 2048];
     let length = recorder.recv(&mut datagram).expect("it looks for its cluster");
     drop(stranger);
+    let send = |bytes: &[u8]| {
+        recorder.send_to(bytes, node.cluster_addr()).expect("sent");
+    };
+    // A node that is alone begins to gossip at the first datagram, and drops those that arrive meanwhile.
+    awaits("the node reads gossip", PATIENCE, || {
+        send(&datagram[..length]);
+        node.metric("gossip_rejected_total", &[]) > 0.0
+    });
     endures(&node, 32, || {
-        let send = |bytes: &[u8]| {
-            recorder.send_to(bytes, node.cluster_addr()).expect("sent");
-        };
         for number in 0..10_000 {
             send(&datagram[..length]);
             let mut forged = datagram[..length].to_vec();
