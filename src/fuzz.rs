@@ -22,7 +22,7 @@ use crate::cluster::link::hello::Hello;
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
 use crate::router::{PeerIndex, PeerSet, Router, Subscription};
-use crate::topic::{Topic, TopicFilter};
+use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// A function with its name. The folder `fuzz/corpus` has one of this name.
 pub type Target = (&'static str, fn(&[u8]));
@@ -52,9 +52,11 @@ fn packet(data: &[u8]) {
     let Ok(packet) = decode(frame, version) else { return };
     // CONNECT states its own version.
     let version = if let Packet::Connect(connect) = &packet { connect.version } else { version };
-    other_codec::assert_agrees(&packet, frame, version);
     let mut again = Vec::new();
     encode(&packet, version, u32::MAX, &mut again).expect("what was decoded can be encoded");
+    for frame in [frame, &again] {
+        other_codec::assert_agrees(&packet, frame, version);
+    }
     assert_eq!(decode(&again, version), Ok(packet));
 }
 
@@ -118,7 +120,9 @@ fn router(data: &[u8]) {
     };
     for line in text.lines() {
         if let Some(sign) = "+-()[]".chars().position(|sign| line.starts_with(sign)) {
-            let Ok(filter) = TopicFilter::parse(&line[1..]) else { continue };
+            let Ok(SubscriptionFilter { share: None, filter }) = SubscriptionFilter::parse(&line[1..]) else {
+                continue;
+            };
             let (adds, peer) = (sign % 2 == 0, (sign / 2).checked_sub(1).and_then(PeerIndex::new));
             let changed = match (adds, peer) {
                 (true, None) => router.subscribe(&filter, 1, subscription),
@@ -136,9 +140,9 @@ fn router(data: &[u8]) {
             assert_eq!(!matched.locals.is_empty(), receivers().any(|peer| peer.is_none()), "{line}");
             assert_eq!(matched.peers, receivers().flatten().collect::<PeerSet>(), "{line}");
         }
+        let filters: BTreeSet<&TopicFilter> = list.iter().map(|(filter, _)| filter).collect();
+        assert_eq!(router.filter_count(), filters.len());
     }
-    let filters: BTreeSet<&TopicFilter> = list.iter().map(|(filter, _)| filter).collect();
-    assert_eq!(router.filter_count(), filters.len());
 }
 
 #[cfg(test)]

@@ -7,18 +7,14 @@ use rumqttc::mqttbytes::v4;
 use rumqttc::v5::mqttbytes::v5;
 
 use crate::codec::packet::{Connect, Packet, ProtocolVersion};
-use crate::codec::{decode, encode, has_bridge_bit};
+use crate::codec::{decode, has_bridge_bit};
 
 /// Lets the other codec read the frame and write it again. Panics unless the result is decoded as the same packet.
 pub(super) fn assert_agrees(packet: &Packet<'_>, frame: &[u8], version: ProtocolVersion) {
     if !is_supported(packet) || matches!(packet, Packet::Connect(_)) && has_bridge_bit(frame) {
         return;
     }
-    let mut own = Vec::new();
-    encode(packet, version, u32::MAX, &mut own).expect("a decoded packet can be encoded");
-    for frame in [frame, &own] {
-        assert_eq!(decode(&rewritten(frame, version), version).as_ref(), Ok(packet));
-    }
+    assert_eq!(decode(&rewritten(frame, version), version).as_ref(), Ok(packet));
 }
 
 fn rewritten(frame: &[u8], version: ProtocolVersion) -> BytesMut {
