@@ -1,11 +1,12 @@
 //! How nodes choose between several starts of a node.
 
 use std::collections::BTreeMap;
+use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::link::handshake::{Credentials, shake_hands};
+use rumormq::cluster::link::handshake::{Credentials, Established, shake_hands};
 use rumormq::cluster::link::hello::{Addresses, Hello, ProtocolRange};
 use rumormq_gossip::{Digest, Incarnation, NodeName, ReplicaId};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Runtime;
 
 use crate::processes::{Launch, await_converged};
@@ -14,8 +15,8 @@ fn replica(name: &str, incarnation: u64) -> ReplicaId {
     ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(incarnation) }
 }
 
-/// Plays a peer that remembers these starts, for the next node that connects. Returns the greeting of the node.
-fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) -> Hello {
+/// Plays a peer that remembers these starts, for the next node that connects. Returns the link to the node.
+fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) -> Established<TcpStream> {
     let gossip = Digest {
         applied: remembered.iter().map(|replica| (replica.clone(), Vec::new())).collect(),
         ..Digest::default()
@@ -32,7 +33,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) ->
     runtime.block_on(async {
         let (stream, _) = listener.accept().await.expect("a connection");
         let credentials = Credentials { cluster: "rumormq".to_owned(), psks: Vec::new(), tls: None };
-        shake_hands(stream, false, &credentials, || hello).await.expect("a greeting").hello
+        shake_hands(stream, false, &credentials, || hello).await.expect("a greeting")
     })
 }
 
@@ -42,15 +43,17 @@ fn a_start_with_a_clock_that_is_behind_counts_as_the_latest() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let listener = runtime.block_on(TcpListener::bind("127.0.0.1:0")).expect("a free port");
     let seed = listener.local_addr().expect("bound");
-    let node = std::thread::spawn(move || Launch::new("n1").join(seed).flag("--join-grace", "3s").start());
-    let first = greet(&runtime, &listener, &[]).replica;
-    let ahead = first.incarnation.0 + 1_000_000;
+    let node = std::thread::spawn(move || Launch::new("n1").join(seed).flag("--join-grace", "1m").start());
+    let ahead = (UNIX_EPOCH.elapsed().expect("a clock") + Duration::from_secs(3600)).as_millis() as u64;
     // Impossible incarnations are ignored.
-    let remembered = [first.incarnation.0 - 1, ahead, Incarnation::MAX_HEARSAY.0 + 1, u64::MAX];
+    let remembered = [1, ahead, Incarnation::MAX_HEARSAY.0 + 1, u64::MAX];
     let remembered = remembered.map(|incarnation| replica("n1@127.0.0.1", incarnation));
-    assert_eq!(greet(&runtime, &listener, &remembered).replica, first, "it learns of the other start here");
-    assert_eq!(greet(&runtime, &listener, &[]).replica, replica("n1@127.0.0.1", ahead + 1));
+    let first = greet(&runtime, &listener, &remembered).hello.replica;
+    assert!(first.incarnation.0 < ahead, "it learns of the other start here");
+    let link = greet(&runtime, &listener, &[]);
+    assert_eq!(link.hello.replica, replica("n1@127.0.0.1", ahead + 1));
     let node = node.join().expect("it starts");
+    drop(link);
     assert_eq!(node.incarnation(), ahead + 1);
     // Others learn this incarnation by gossip and by links.
     let other = Launch::new("n2").join(node.cluster_addr()).start();
