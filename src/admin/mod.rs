@@ -51,6 +51,7 @@ pub use page::{FirstEntries, next_page};
 pub use question::answer;
 #[doc(hidden)]
 pub use server::HttpServer;
+pub(crate) use server::RunningServer;
 pub use view::{DrainStage, DrainView, LeaveRefused, LeaveRequest};
 
 use std::future::Future;

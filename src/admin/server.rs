@@ -11,8 +11,8 @@ use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::Semaphore;
-use tokio::task::JoinSet;
+use tokio::sync::{Semaphore, watch};
+use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
 use super::guard::{Caller, Guard};
@@ -24,6 +24,13 @@ pub struct HttpServer {
     listener: TcpListener,
 }
 
+/// A server that runs in a task. If it is dropped, its connections end at once.
+#[derive(Debug)]
+pub(crate) struct RunningServer {
+    stop: watch::Sender<()>,
+    task: JoinHandle<()>,
+}
+
 /// Most connections that are served at a time. Further ones wait to be accepted.
 const MAX_CONNECTIONS: usize = 256;
 /// Time for the head of a request, and between two requests of a connection.
@@ -32,6 +39,8 @@ const REQUEST_MAX: Duration = Duration::from_secs(30);
 const CONNECTION_MAX: Duration = Duration::from_secs(300);
 /// Time for a running answer when its connection must end.
 const GRACE: Duration = Duration::from_secs(10);
+/// Time for running answers when the server stops.
+const STOP_MAX: Duration = Duration::from_secs(1);
 /// Most headers of a request.
 const MAX_HEADERS: usize = 64;
 /// Most bytes of a request's head.
@@ -52,17 +61,40 @@ impl HttpServer {
 
     /// Answers requests until it is dropped, which also ends its connections.
     pub async fn run(self, view: Arc<dyn NodeView>, guard: Guard) {
-        let router = router(view, guard);
+        let (_stop, stopping) = watch::channel(());
+        self.accept(router(view, guard), stopping, &mut JoinSet::new()).await;
+    }
+
+    /// Answers requests in a new task.
+    pub(crate) fn spawn(self, view: Arc<dyn NodeView>, guard: Guard) -> RunningServer {
+        let (stop, mut stopping) = watch::channel(());
+        let task = tokio::spawn(async move {
+            let mut connections = JoinSet::new();
+            tokio::select! {
+                () = self.accept(router(view, guard), stopping.clone(), &mut connections) => {}
+                _ = stopping.changed() => {}
+            }
+            while connections.join_next().await.is_some() {}
+        });
+        RunningServer { stop, task }
+    }
+
+    async fn accept(
+        self,
+        router: axum::Router,
+        stopping: watch::Receiver<()>,
+        connections: &mut JoinSet<()>,
+    ) {
         let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
-        let mut connections = JoinSet::new();
         loop {
             let Ok(permit) = permits.clone().acquire_owned().await else { return };
             match self.listener.accept().await {
                 Ok((stream, address)) => {
                     let Ok(reached) = stream.local_addr() else { continue };
                     let router = router.clone().layer(Extension(Caller { address, reached }));
+                    let stopping = stopping.clone();
                     connections.spawn(async move {
-                        serve(stream, router).await;
+                        serve(stream, router, stopping).await;
                         drop(permit);
                     });
                 }
@@ -76,7 +108,22 @@ impl HttpServer {
     }
 }
 
-async fn serve(stream: TcpStream, router: axum::Router) {
+impl RunningServer {
+    /// Stops the server when the running answers are written, or after [`STOP_MAX`]. These include the answer to the
+    /// request that ends the node, and the last message to watchers of events.
+    pub async fn stop(&mut self) {
+        self.stop.send_replace(());
+        let _ = timeout(STOP_MAX, &mut self.task).await;
+    }
+}
+
+impl Drop for RunningServer {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+async fn serve(stream: TcpStream, router: axum::Router, mut stopping: watch::Receiver<()>) {
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(REQUEST_MAX)
@@ -84,9 +131,11 @@ async fn serve(stream: TcpStream, router: axum::Router) {
         .max_buf_size(MAX_HEAD)
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
     let mut connection = pin!(connection);
-    // It does not matter how the client ends the connection.
-    if timeout(CONNECTION_MAX, connection.as_mut()).await.is_err() {
-        connection.as_mut().graceful_shutdown();
-        let _ = timeout(GRACE, connection).await;
+    tokio::select! {
+        // It does not matter how the client ends the connection.
+        _ = connection.as_mut() => return,
+        _ = timeout(CONNECTION_MAX, stopping.changed()) => {}
     }
+    connection.as_mut().graceful_shutdown();
+    let _ = timeout(GRACE, connection).await;
 }

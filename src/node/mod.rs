@@ -33,7 +33,7 @@ use rumormq_gossip::{LaneLimits, NodeName, ReplicaId};
 use tokio::task::JoinHandle;
 
 use crate::access::Access;
-use crate::admin::{Guard, HttpServer, NodeView};
+use crate::admin::{Guard, HttpServer, NodeView, RunningServer};
 use crate::bridge::{Bridges, RemoteError};
 use crate::broker::client::Close;
 use crate::broker::{Broker, Limits, Load};
@@ -188,6 +188,7 @@ pub struct Node {
     guard: Guard,
     tls: ListenerTls,
     http: SocketAddr,
+    http_server: RunningServer,
     cluster_addr: SocketAddr,
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
@@ -265,8 +266,8 @@ impl Node {
         let guard = Guard::new(config.http_token.clone(), config.http_read_token.clone())
             .with_hosts(own_hosts(&name, config.advertise_http.as_ref()))
             .with_counter(broker.context.metrics.http_refused.clone());
+        let http_server = http.spawn(view.clone(), guard.clone());
         let tasks = vec![
-            tokio::spawn(http.run(view.clone(), guard.clone())),
             tokio::spawn(tick(broker.clone())),
             tokio::spawn({
                 let broker = broker.clone();
@@ -293,6 +294,7 @@ impl Node {
             guard,
             tls,
             http: http_addr,
+            http_server,
             cluster_addr,
             broker,
             cluster,
@@ -407,6 +409,7 @@ impl Node {
         if let Some(identity_writer) = self.identity_writer.take() {
             identity_writer.stop().await;
         }
+        self.http_server.stop().await;
         tracing::info!(node = %self.name, "stopped");
     }
 
@@ -436,6 +439,7 @@ impl Node {
         if let Some(identity_writer) = self.identity_writer.take() {
             identity_writer.leave().await;
         }
+        self.http_server.stop().await;
         tracing::info!(node = %self.name, "left the cluster");
     }
 

@@ -217,3 +217,17 @@ fn reads_need_a_token_where_one_is_configured() {
     assert_eq!(paths.map(|path| get(path, None)), [200, 401, 401, 401]);
     std::fs::remove_file(file).expect("it is there");
 }
+
+/// A node without peers and clients has nothing else to wait for when it ends.
+#[test]
+fn a_lone_node_finishes_its_answers_before_it_ends() {
+    let ends: [fn(&Process); 2] =
+        [|node| node.terminate(), |node| assert_eq!(node.post("/api/v1/leave"), 202)];
+    for end in ends {
+        let node = Launch::new("n1").start();
+        let watcher = ureq::get(format!("http://{}/api/v1/events/stream", node.http_addr())).call();
+        end(&node);
+        let events = watcher.expect("a stream").body_mut().read_to_string().expect("a complete answer");
+        assert!(events.ends_with("event: end\ndata: {}\n\n"), "{events}");
+    }
+}
