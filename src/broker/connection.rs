@@ -20,6 +20,7 @@ use crate::access::Scope;
 use crate::access::acl::Refusal;
 use crate::access::callout::actions::Action;
 use crate::codec::packet::{Disconnect, Packet, Properties, Publish, QoS, ReasonCode, Subscribe};
+use crate::codec::{AckKind, PlainAck};
 use crate::observation::trace::{self, Happening, TraceEvent};
 use crate::session::Session;
 use crate::session::ack_ring::Owed;
@@ -143,7 +144,7 @@ impl ClientConnection {
         backing: Option<&Bytes>,
         batch: &mut Batch,
     ) -> Result<(), End> {
-        if broker.context.tracer.is_on_clients() | broker.context.slow.is_on() {
+        if is_watched(broker) {
             self.watch(broker, packet, batch.now);
         }
         let now = batch.now;
@@ -154,13 +155,36 @@ impl ClientConnection {
                     Some(scope) => self.handle_mounted(&scope.mountpoint, broker, publish, backing, batch),
                 };
             }
-            Packet::PubAck(ack) => self.with_session(batch, |session| session.handle_puback(ack, now)),
-            Packet::PubRec(ack) => self.with_session(batch, |session| session.handle_pubrec(ack, now)),
-            Packet::PubRel(ack) => self.with_session(batch, |session| session.handle_pubrel(ack)),
-            Packet::PubComp(ack) => self.with_session(batch, |session| session.handle_pubcomp(ack, now)),
+            Packet::PubAck(ack) => self.with_session(batch, |session, _| session.handle_puback(ack, now)),
+            Packet::PubRec(ack) => self.with_session(batch, |session, _| session.handle_pubrec(ack, now)),
+            Packet::PubRel(ack) => self.with_session(batch, |session, _| session.handle_pubrel(ack)),
+            Packet::PubComp(ack) => self.with_session(batch, |session, _| session.handle_pubcomp(ack, now)),
             _ => return self.handle_rare(broker, packet, batch),
         }
         Ok(())
+    }
+
+    /// Handles the [`PlainAck`]s at the beginning of `input`, as far as the turn lasts, and returns the other bytes. A
+    /// busy client sends many in a row, and here they share one lock. Packets that are watched are left to
+    /// [`ClientConnection::handle_packet`].
+    pub fn handle_plain_acks<'a>(&self, broker: &Broker, mut input: &'a [u8], batch: &mut Batch) -> &'a [u8] {
+        if is_watched(broker) {
+            return input;
+        }
+        self.with_session(batch, |session, batch| {
+            while let Some((plain, rest)) = PlainAck::split(input).filter(|_| !batch.is_used_up()) {
+                let ack = &plain.to_ack();
+                match plain.kind {
+                    AckKind::PubAck => session.handle_puback(ack, batch.now),
+                    AckKind::PubRec => session.handle_pubrec(ack, batch.now),
+                    AckKind::PubRel => session.handle_pubrel(ack),
+                    AckKind::PubComp => session.handle_pubcomp(ack, batch.now),
+                }
+                batch.count_packet(plain.kind as u8);
+                input = rest;
+            }
+        });
+        input
     }
 
     /// Handles a packet that does not belong to the delivery of a message. These are apart, so that the frequent ones
@@ -276,10 +300,10 @@ impl ClientConnection {
 
     /// Lets `handle` change the session, and flushes its output. Does nothing if another connection has the session by
     /// now, because late packets of this connection do not concern the new one.
-    fn with_session(&self, batch: &mut Batch, handle: impl FnOnce(&mut Session)) {
+    fn with_session(&self, batch: &mut Batch, handle: impl FnOnce(&mut Session, &mut Batch)) {
         let mut state = self.client.lock();
         if state.epoch == self.epoch {
-            handle(&mut state.session);
+            handle(&mut state.session, batch);
             state.note_answered();
             if state.touch() {
                 batch.touched.push(self.client.clone());
@@ -423,6 +447,12 @@ impl ClientConnection {
         let publish_will = disconnect.reason != ReasonCode::Success;
         End::Disconnected(Ending { publish_will, expiry_secs, cause: "normal" })
     }
+}
+
+/// Returns whether traces or the list of slow subscribers have to see the packets of clients.
+#[inline]
+fn is_watched(broker: &Broker) -> bool {
+    broker.context.tracer.is_on_clients() | broker.context.slow.is_on()
 }
 
 /// Returns the topic that a publish names by its alias, as the client writes it.

@@ -18,6 +18,7 @@ mod disconnect;
 mod error;
 mod fixed_header;
 pub mod packet;
+mod plain_ack;
 mod property;
 mod publish;
 mod reader;
@@ -31,6 +32,7 @@ pub use connect::{connect_version, has_bridge_bit, set_bridge_bit};
 pub use error::{DecodeError, EncodeError};
 pub use fixed_header::{frame_len, is_publish, may_be_connect};
 pub use packet::Packet;
+pub(crate) use plain_ack::{AckKind, PlainAck};
 pub use publish::{PublishHead, encode_publish_head};
 
 use fixed_header::{FixedHeader, PacketType};
@@ -75,14 +77,30 @@ pub fn decode(frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, Deco
 /// # Errors
 /// The caller's fault, except for [`EncodeError::TooLarge`]: that results from the receiver's limit, and
 /// [MQTT-3.1.2-25] says what to do then. After an error `out` is unchanged.
+#[inline]
 pub fn encode(
     packet: &Packet<'_>,
     version: ProtocolVersion,
     max_packet_size: u32,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
-    let start = out.len();
     let limit = max_packet_size as usize;
+    match PlainAck::of(packet).map(PlainAck::to_bytes) {
+        Some(bytes) if bytes.len() <= limit => out.extend_from_slice(&bytes),
+        _ => append_within(packet, version, limit, out)?,
+    }
+    Ok(())
+}
+
+/// Appends a packet, and omits as much as it must to stay within `limit`.
+#[inline(never)]
+fn append_within(
+    packet: &Packet<'_>,
+    version: ProtocolVersion,
+    limit: usize,
+    out: &mut Vec<u8>,
+) -> Result<(), EncodeError> {
+    let start = out.len();
     for &omit in &Omit::STEPS {
         let result = append(packet, version, limit, omit, out);
         if result.is_ok() && out.len() - start <= limit {

@@ -231,6 +231,7 @@ impl Properties<'_> {
     pub const NONE: Self = Properties(None);
 
     /// Returns whether no property is set.
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.0.as_deref().is_none_or(|set| *set == PropertySet::EMPTY)
     }

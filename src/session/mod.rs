@@ -420,6 +420,7 @@ impl Session {
     /// Appends a packet that the broker sends by itself. [`Sent`] does not count it. Returns `false` if nothing is
     /// sent: the client is not connected, its version has no such packet, or the packet exceeds its limits
     /// [MQTT-3.1.2-24].
+    #[inline]
     pub fn send(&mut self, packet: &Packet<'_>) -> bool {
         self.negotiated.is_some_and(|negotiated| {
             let buffer = self.outbox.buffer();
@@ -517,6 +518,7 @@ impl Session {
         self.sent.pubrel += u32::from(self.answer(Packet::PubRel, packet_id, reason));
     }
 
+    #[inline]
     fn answer(
         &mut self,
         packet: fn(Ack<'static>) -> Packet<'static>,

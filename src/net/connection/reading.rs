@@ -11,7 +11,7 @@ use super::{Connection, Phase, READ, READ_BUFFER};
 use crate::broker::batch::Batch;
 use crate::broker::{PendingConnect, Refused};
 use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
-use crate::codec::{self, DecodeError};
+use crate::codec::{self, DecodeError, PlainAck};
 use crate::net::progress::PacketProgress;
 use crate::net::stop::Stop;
 use crate::net::transport::Transport;
@@ -102,6 +102,10 @@ impl<T: Transport> Connection<T> {
         while let Some((frame, rest)) =
             self.frame_len(input)?.and_then(|length| input.split_at_checked(length))
         {
+            if let Some(rest) = self.handle_plain_acks(input, batch) {
+                input = rest;
+                continue;
+            }
             match self.handle_frame(frame, memory.filter(|_| frame.len() > LARGE_FRAME), batch) {
                 Err(Stop::Wait) => {
                     self.held_back = true;
@@ -112,6 +116,23 @@ impl<T: Transport> Connection<T> {
             input = rest;
         }
         Ok(input)
+    }
+
+    /// Handles acknowledgements at the beginning of `input` together, and returns the rest. Returns `None` if the first
+    /// packet has to be handled by itself.
+    #[inline]
+    fn handle_plain_acks<'a>(&mut self, input: &'a [u8], batch: &mut Batch) -> Option<&'a [u8]> {
+        PlainAck::split(input)?;
+        let rest = match &self.phase {
+            Phase::Open(open) if open.pace.is_none() => {
+                open.client.handle_plain_acks(&self.broker, input, batch)
+            }
+            _ => input,
+        };
+        (rest.len() < input.len()).then(|| {
+            self.note_whole_packet(batch);
+            rest
+        })
     }
 
     /// Returns the length of the first packet in `input`, if that is known already.
@@ -178,10 +199,14 @@ impl<T: Transport> Connection<T> {
         let result = self.handle_packet(frame, backing, batch);
         if !matches!(result, Err(Stop::Wait)) {
             batch.count_packet(frame[0]);
-            self.last_read = batch.now;
-            self.progress = PacketProgress::default();
+            self.note_whole_packet(batch);
         }
         result
+    }
+
+    fn note_whole_packet(&mut self, batch: &Batch) {
+        self.last_read = batch.now;
+        self.progress = PacketProgress::default();
     }
 
     fn handle_packet(
