@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
 
 use crate::codec::packet::{Properties, PropertySet, QoS};
 use crate::topic::{Topic, discouraged_character};
@@ -89,7 +90,7 @@ pub struct PublishId {
 /// An owned application message.
 #[derive(Clone, Debug)]
 pub struct Message {
-    topic: Box<str>,
+    topic: SmolStr,
     payload: Bytes,
     /// QoS of the publish.
     pub qos: QoS,
@@ -127,7 +128,7 @@ impl PortableMessage {
     pub fn of(message: &Message, now: Instant) -> PortableMessage {
         let remaining = message.expires_at.map(|expires_at| expires_at.saturating_duration_since(now));
         PortableMessage {
-            topic: message.topic.clone(),
+            topic: message.topic().into(),
             payload: message.payload.to_vec(),
             qos: message.qos,
             retain: message.retain,
@@ -161,7 +162,7 @@ impl PortableMessage {
             Some(remaining) => Some(now.checked_add(Duration::from_millis(remaining))?),
         };
         Some(Message {
-            topic: self.topic,
+            topic: self.topic.into(),
             payload: self.payload.into(),
             qos: self.qos,
             retain: self.retain,

@@ -141,8 +141,12 @@ impl Batch {
 
     /// Notes that the client has new output, which this task will flush.
     pub fn touch(&mut self, client: &Arc<Client>) {
-        let mut state = client.lock();
-        self.withhold(client, &mut state);
+        self.touch_locked(client, &mut client.lock());
+    }
+
+    /// Like [`Batch::touch`], for callers that have the client's locked `state`.
+    pub fn touch_locked(&mut self, client: &Arc<Client>, state: &mut ClientState) {
+        self.withhold(client, state);
         let expired = state.session.take_expired();
         if expired > 0 {
             self.expired += expired;

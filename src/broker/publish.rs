@@ -5,7 +5,7 @@ use std::sync::Arc;
 use rumormq_gossip::Stamp;
 
 use super::batch::Batch;
-use super::client::Client;
+use super::client::{Client, ClientState};
 use super::detour::Detour;
 use super::rewrite::RewriteCache;
 use super::session_record::PendingWill;
@@ -116,8 +116,9 @@ impl Broker {
             return cluster.streams.forward_at_most_once(destinations, application, retained, batch.now);
         }
         let waits = destinations.len() as u32 + u32::from(retained.is_some());
-        let slot =
-            publisher.and_then(|publisher| publisher.acknowledge(application.qos, reason, waits, batch));
+        let slot = publisher.and_then(|publisher| {
+            publisher.acknowledge(&mut publisher.client.lock(), application.qos, reason, waits, batch)
+        });
         let receipt = || {
             let to: Arc<dyn Confirm> = publisher?.client.clone();
             Some(Receipt { to, slot: slot?.0 })
@@ -190,6 +191,9 @@ impl Broker {
         matches: &Match<Subscriber>,
         batch: &mut Batch,
     ) -> Option<Arc<Message>> {
+        if matches.locals.is_empty() {
+            return None;
+        }
         let mut scratch = std::mem::take(&mut batch.scratch);
         let mut frames = Frames::new(application, &mut scratch, batch.now);
         frames.set_publish(publish);
@@ -221,8 +225,9 @@ impl BrokerContext {
 /// Acknowledges a publish that need not wait for other nodes.
 pub(super) fn acknowledge(publisher: Option<Publisher<'_>>, qos: QoS, reason: ReasonCode, batch: &mut Batch) {
     if let Some(publisher) = publisher {
-        publisher.acknowledge(qos, reason, 0, batch);
-        batch.touch(publisher.client);
+        let mut state = publisher.client.lock();
+        publisher.acknowledge(&mut state, qos, reason, 0, batch);
+        batch.touch_locked(publisher.client, &mut state);
     }
 }
 
@@ -260,13 +265,19 @@ impl Publisher<'_> {
         }
     }
 
-    fn acknowledge(&self, qos: QoS, reason: ReasonCode, pending: u32, batch: &mut Batch) -> Option<Slot> {
+    fn acknowledge(
+        &self,
+        state: &mut ClientState,
+        qos: QoS,
+        reason: ReasonCode,
+        pending: u32,
+        batch: &mut Batch,
+    ) -> Option<Slot> {
         let owed = Owed { packet_id: self.packet_id, qos, reason };
-        let mut state = self.client.lock();
         if qos == QoS::ExactlyOnce {
-            batch.note_unsaved(&mut state);
+            batch.note_unsaved(state);
         }
-        batch.withhold(self.client, &mut state);
+        batch.withhold(self.client, state);
         match state.epoch == self.epoch {
             true => state.session.acknowledge(owed, pending),
             false => state.session.acknowledge_former(owed, pending),

@@ -5,8 +5,7 @@ use super::fixed_header::{PUBLISH, PacketType};
 use super::packet::{PacketId, ProtocolVersion, Publish, QoS};
 use super::property::{self, Omit};
 use super::reader::Reader;
-use super::variable_byte_integer::width_of;
-use super::writer::{put_string, put_u16, set_length};
+use super::writer::{put_length, put_string, put_u16, set_length};
 
 const DUP: u8 = 0b1000;
 const RETAIN: u8 = 0b0001;
@@ -102,18 +101,17 @@ fn append_head(
         + if acknowledged { 2 } else { 0 }
         + usize::from(version == ProtocolVersion::V500)
         + publish.payload.len();
-    let reserved = width_of(expected);
     let start = out.len();
-    out.reserve(1 + reserved + expected - publish.payload.len());
     out.push(first_byte(publish));
-    out.resize(start + 1 + reserved, 0);
+    let reserved = put_length(expected, out)?;
     put_string(topic, out)?;
     if acknowledged {
         put_u16(publish.packet_id.map_or(0, PacketId::get), out);
     }
     property::encode(&publish.properties, PUBLISH, version, Omit::Nothing, out)?;
     let remaining = out.len() - start - 1 - reserved + publish.payload.len();
-    let width = set_length(out, start + 1, reserved, remaining)?;
+    let width =
+        if remaining == expected { reserved } else { set_length(out, start + 1, reserved, remaining)? };
     let packet_id_at = if acknowledged { Some(start + 1 + width + 2 + topic.len()) } else { None };
     let topic_alias_at = if alias { Some(out.len() - 2) } else { None };
     Ok(PublishHead { packet_id_at, topic_alias_at, frame_len: 1 + width + remaining })

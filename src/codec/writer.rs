@@ -22,6 +22,21 @@ pub(super) fn put_string(text: &str, out: &mut Vec<u8>) -> Result<(), EncodeErro
     put_binary(text.as_bytes(), out)
 }
 
+/// Appends `len` as a variable byte integer, and returns its width.
+#[inline]
+pub(super) fn put_length(len: usize, out: &mut Vec<u8>) -> Result<usize, EncodeError> {
+    if len > MAX_VARIABLE_BYTE_INTEGER {
+        return Err(EncodeError::TooLarge);
+    }
+    let mut rest = len;
+    while rest > 0x7F {
+        out.push(rest as u8 | 0x80);
+        rest >>= 7;
+    }
+    out.push(rest as u8);
+    Ok(width_of(len))
+}
+
 /// Appends the fixed header of a packet, and then the output of `body`.
 pub(super) fn frame(
     packet_type: PacketType,

@@ -45,12 +45,14 @@ pub struct Copy<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooLarge;
 
-/// The encoded forms of one message. Each is created when the first subscriber needs it.
+/// The encoded forms of one message. Each is created when a subscriber needs it.
 #[derive(Debug)]
 pub struct Frames<'a> {
     application: &'a Application<'a>,
     now: Instant,
     scratch: &'a mut Vec<u8>,
+    /// Whether a subscriber has got a copy.
+    has_copy: bool,
     /// One entry for each variant that was needed. There are rarely more than two.
     encoded: SmallVec<[Encoded; 2]>,
     topic_hash: Option<u64>,
@@ -86,6 +88,7 @@ impl<'a> Frames<'a> {
             application,
             now,
             scratch,
+            has_copy: false,
             encoded: SmallVec::new(),
             topic_hash: None,
             message: None,
@@ -140,7 +143,9 @@ impl<'a> Frames<'a> {
 
     /// Appends the subscriber's copy to `outbox`.
     pub fn append(&mut self, copy: &Copy<'_>, outbox: &mut Outbox) -> Result<(), TooLarge> {
-        if !copy.identifiers.is_empty() || copy.dup || matches!(copy.naming, Naming::Set(_)) {
+        // Most messages have one subscriber, so the first copy is encoded in place and not kept.
+        let is_first = !std::mem::replace(&mut self.has_copy, true);
+        if is_first || !copy.identifiers.is_empty() || copy.dup || matches!(copy.naming, Naming::Set(_)) {
             let backing = match self.application.payload.len() >= SHARED_PAYLOAD_MIN {
                 true => Some(self.shared_payload()),
                 false => None,
