@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::directory::Directory;
 use crate::processes::{Launch, PATIENCE, awaits};
 use crate::service::{Service, ok};
-use crate::stand::endures;
+use crate::stand::{endures, launch};
 use crate::support::client::{Client, connect};
 use crate::support::tokens::{hs256, token};
 
@@ -25,7 +25,7 @@ fn tokens_that_are_wrong_expired_unsigned_or_signed_with_the_public_key() {
     let key = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &key.serialize_der(), &random);
     let key = key.expect("a key of this kind");
     let sign = |text: &[u8]| key.sign(&random, text).expect("a signature").as_ref().to_vec();
-    let node = Launch::new("n1")
+    let node = launch()
         .flag("--jwt-key-file", &files.write("key", &public))
         .flag("--allow-anonymous", "true")
         .start();
@@ -62,7 +62,7 @@ fn a_service_that_hangs_lies_or_answers_with_a_megabyte() {
          [[listener]]\nname = 'asked'\nprotocol = 'mqtt'\naddress = '127.0.0.1:0'\nauthenticators = ['http']\n",
         service.url
     );
-    let node = Launch::new("n1")
+    let node = launch()
         .flag("--config", &files.write("rumormq.toml", &config))
         .flag("--allow-anonymous", "true")
         .start();
@@ -93,7 +93,7 @@ fn a_service_that_hangs_lies_or_answers_with_a_megabyte() {
 #[test]
 fn gossip_that_is_replayed_or_forged() {
     const COOKIE: &str = "the cookie of this cluster";
-    let node = Launch::new("n1").cookie(COOKIE).start();
+    let node = launch().cookie(COOKIE).start();
     let recorder = UdpSocket::bind("127.0.0.1:0").expect("a port");
     recorder.set_read_timeout(Some(PATIENCE)).expect("a timeout");
     let seed = recorder.local_addr().expect("bound");
@@ -135,7 +135,7 @@ fn gossip_that_is_replayed_or_forged() {
 fn http_requests_without_a_token() {
     let files = Directory::new("abuse-http");
     let token = files.write("token", "the-token-for-changes");
-    let node = Launch::new("n1").flag("--http-token-file", &token).start();
+    let node = launch().flag("--http-token-file", &token).start();
     endures(&node, 32, || {
         for _ in 0..1000 {
             assert_eq!(node.delete("/api/v1/clients/well-behaved"), 401);

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-use crate::processes::{Launch, PATIENCE, Process, awaits};
-use crate::stand::endures;
+use crate::processes::{PATIENCE, Process, awaits};
+use crate::stand::{endures, launch};
 use crate::support::client::{Client, connect, tcp};
 use crate::support::random::Random;
 
@@ -47,7 +47,7 @@ fn await_closed(streams: Vec<TcpStream>) {
 
 #[test]
 fn garbage_on_every_port() {
-    let node = Launch::new("n1").flag("--ws", "127.0.0.1:0").flag("--connect-timeout", "1s").start();
+    let node = launch().flag("--ws", "127.0.0.1:0").flag("--connect-timeout", "1s").start();
     let mut random = Random::seeded();
     endures(&node, 64, || {
         let ports = [node.mqtt_addr(), node.listener("ws"), node.http_addr(), node.cluster_addr()];
@@ -77,7 +77,7 @@ fn garbage_on_every_port() {
 #[test]
 fn ten_thousand_silent_connections() {
     let count = open_files().min(10_500) - 500;
-    let node = Launch::new("n1").flag("--connect-timeout", "2s").start();
+    let node = launch().flag("--connect-timeout", "2s").start();
     endures(&node, 128, || await_closed(open(node.mqtt_addr(), count, &CONNECT[..5])));
     assert!(disconnects(&node, "not_connected") >= count as f64);
     node.logs(&SILENT);
@@ -85,7 +85,7 @@ fn ten_thousand_silent_connections() {
 
 #[test]
 fn one_byte_at_a_time() {
-    let node = Launch::new("n1").flag("--connect-timeout", "1s").start();
+    let node = launch().flag("--connect-timeout", "1s").start();
     endures(&node, 32, || {
         let mut streams = open(node.mqtt_addr(), 500, &[]);
         for byte in &CONNECT[..CONNECT.len() - 1] {
@@ -102,7 +102,7 @@ fn one_byte_at_a_time() {
 
 #[test]
 fn a_claimed_length_of_256_mib() {
-    let node = Launch::new("n1").start();
+    let node = launch().start();
     endures(&node, 32, || {
         await_closed(open(node.mqtt_addr(), 1000, HUGE));
         for number in 0..100 {

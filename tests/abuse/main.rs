@@ -4,7 +4,7 @@
 //! Each test prints the delays of the other client's messages before and during the abuse. They mean something if
 //! nothing else runs, and the node has a processor to itself:
 //!
-//! `CLIENT_CPU=1 taskset -c 0 cargo test --release --test abuse -- --test-threads 1 --nocapture`
+//! `CLIENT_CPU=1 taskset -c 0 cargo test --profile dist --test abuse -- --test-threads 1 --nocapture`
 
 mod access;
 mod connections;

@@ -3,13 +3,13 @@
 use rumormq::codec::packet::{Connect, Packet, Properties, Publish, Will};
 use rumormq::topic::Topic;
 
-use crate::processes::{Launch, PATIENCE, awaits};
-use crate::stand::endures;
+use crate::processes::{PATIENCE, awaits};
+use crate::stand::{endures, launch};
 use crate::support::client::{Client, Q0, Q1, Q2, connect, options, publish, subscribe};
 
 #[test]
 fn a_subscription_bomb() {
-    let node = Launch::new("n1").flag("--max-subscriptions", "10000").start();
+    let node = launch().flag("--max-subscriptions", "10000").start();
     endures(&node, 64, || {
         let mut client = Client::connect(node.mqtt_addr(), connect("bomb"));
         for packet in 0..100 {
@@ -28,7 +28,7 @@ fn a_subscription_bomb() {
 
 #[test]
 fn packet_identifiers_that_are_never_released() {
-    let node = Launch::new("n1").start();
+    let node = launch().start();
     endures(&node, 32, || {
         for number in 0..20 {
             let id = format!("greedy-{number}");
@@ -47,7 +47,7 @@ fn packet_identifiers_that_are_never_released() {
 
 #[test]
 fn a_flood_of_retained_messages_and_wills() {
-    let node = Launch::new("n1").flag("--max-retained-messages", "1000").start();
+    let node = launch().flag("--max-retained-messages", "1000").start();
     let payload = "x".repeat(1024);
     endures(&node, 64, || {
         let mut client = Client::connect(node.mqtt_addr(), connect("flood"));
@@ -77,7 +77,7 @@ fn a_flood_of_retained_messages_and_wills() {
 
 #[test]
 fn a_subscriber_to_everything_that_never_reads() {
-    let node = Launch::new("n1").start();
+    let node = launch().start();
     let payload = "x".repeat(16 << 10);
     endures(&node, 64, || {
         let mut deaf = Client::connect(node.mqtt_addr(), connect("deaf"));
@@ -96,7 +96,7 @@ fn a_subscriber_to_everything_that_never_reads() {
 
 #[test]
 fn a_storm_of_one_client_identifier() {
-    let node = Launch::new("n1").start();
+    let node = launch().start();
     endures(&node, 32, || {
         std::thread::scope(|scope| {
             for _ in 0..4 {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use rumormq::codec::packet::Packet;
 use rustix::thread::{CpuSet, sched_setaffinity};
 
-use crate::processes::Process;
+use crate::processes::{Launch, Process};
 use crate::support::client::{Client, Q1, ack, connect, options, publish};
 
 const MIB: u64 = 1 << 20;
@@ -15,6 +15,11 @@ const MIB: u64 = 1 << 20;
 const QUIET: Duration = Duration::from_secs(1);
 /// The pause between two messages.
 const PAUSE: Duration = Duration::from_millis(2);
+
+/// Returns the command line of the node. It has the default log level, because operators have to find offenders there.
+pub fn launch() -> Launch {
+    Launch::new("n1").without_log_level()
+}
 
 /// Lets `abuse` happen while another client exchanges messages. The node's memory may grow by this many MiB.
 #[track_caller]
