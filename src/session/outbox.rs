@@ -36,6 +36,7 @@ impl Outbox {
     }
 
     /// Returns the buffer to which encoders append. Bytes that it has already must not be changed.
+    #[inline]
     pub fn buffer(&mut self) -> &mut Vec<u8> {
         if self.buffer.capacity() == 0 {
             self.buffer = spare_buffer();
@@ -166,6 +167,7 @@ thread_local! {
     static SPARE: RefCell<(usize, Vec<Vec<u8>>)> = const { RefCell::new((0, Vec::new())) };
 }
 
+#[inline(never)]
 fn spare_buffer() -> Vec<u8> {
     SPARE.with_borrow_mut(|(total, buffers)| match buffers.pop() {
         Some(buffer) => {

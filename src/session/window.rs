@@ -104,6 +104,7 @@ impl Window {
     }
 
     /// Adds a message and returns its packet identifier. Check [`Window::has_room`] before.
+    #[inline]
     pub fn push(&mut self, message: QueuedMessage) -> PacketId {
         if self.leaps {
             (self.first, self.leaps) = (self.id_at(LEAP).get(), false);
@@ -127,7 +128,8 @@ impl Window {
     }
 
     fn place(&self, id: PacketId) -> usize {
-        ((u32::from(id.get()) + IDS - u32::from(self.first)) % IDS) as usize
+        let (distance, wraps) = id.get().overflowing_sub(self.first);
+        usize::from(distance) - usize::from(wraps) // There is no identifier 0.
     }
 
     /// Removes the message of `id`, because the client has it. Its PUBCOMP is still to come.
@@ -136,12 +138,13 @@ impl Window {
     }
 
     /// Completes the entry of `id`.
+    #[inline]
     pub fn complete(&mut self, id: PacketId) -> Option<InFlight> {
         let done = self.replace(id, InFlight::Done)?;
         self.in_flight -= 1;
         while matches!(self.ring.front(), Some(InFlight::Done)) {
             self.ring.pop_front();
-            self.first = self.id_at(1).get();
+            self.first = self.first.checked_add(1).unwrap_or(1);
         }
         if self.ring.is_empty() && self.ring.capacity() > 64 {
             self.ring = VecDeque::new();
@@ -149,6 +152,7 @@ impl Window {
         Some(done)
     }
 
+    #[inline(always)]
     fn replace(&mut self, id: PacketId, by: InFlight) -> Option<InFlight> {
         let former = std::mem::replace(self.get_mut(id)?, by);
         if let InFlight::Published(message) = &former {
