@@ -4,7 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 21] = [
+const LAYERS: [&str; 22] = [
+    "sparse",
     "text_file",
     "pki",
     "http_client",

@@ -72,7 +72,7 @@ impl ClientConnection {
         let scope = client.lock().record.identity.scope().cloned();
         let mounted = scope.filter(|scope| !scope.mountpoint.is_empty());
         ClientConnection {
-            rules: PublishRules::new(&client),
+            rules: PublishRules::default(),
             opinions: Opinions::default(),
             client,
             epoch,

@@ -24,8 +24,8 @@ impl Broker {
             let Some(client) = client.upgrade() else { continue };
             let mut state = client.lock();
             match due {
-                Due::Will if state.record.will_timer == Some(key) => {
-                    state.record.will_timer = None;
+                Due::Will if state.record.timers.will == Some(key) => {
+                    state.record.timers.allocate().will = None;
                     let will = state.record.will.take();
                     state.note_record_unsaved();
                     drop(state);
@@ -35,18 +35,18 @@ impl Broker {
                 }
                 // The client may have connected to another node in time. Then the session ends there. If the handover
                 // fails, it ends here.
-                Due::SessionExpiry if state.record.expiry_timer == Some(key) && state.record.departs => {
+                Due::SessionExpiry if state.record.timers.expiry == Some(key) && state.record.departs => {
                     let timer =
                         self.sessions.timers.lock().set(batch.now + DEPARTING, due, Arc::downgrade(&client));
-                    state.record.expiry_timer = Some(timer);
+                    state.record.timers.allocate().expiry = Some(timer);
                 }
-                Due::SessionExpiry if state.record.expiry_timer == Some(key) => {
+                Due::SessionExpiry if state.record.timers.expiry == Some(key) => {
                     self.context.metrics.sessions_expired.inc();
                     state.tell(|_| TraceEvent::of(Happening::SessionExpired, client.id()));
                     self.end_session(&client, state, batch);
                 }
-                Due::TokenExpiry if state.record.token_timer == Some(key) => {
-                    state.record.token_timer = None;
+                Due::TokenExpiry if state.record.timers.token == Some(key) => {
+                    state.record.timers.allocate().token = None;
                     if let Some(attachment) = &state.attachment {
                         attachment.signal.close(Close::TokenExpired);
                     }
@@ -93,9 +93,10 @@ impl Broker {
 
 impl Sessions {
     pub(super) fn cancel_timers(&self, state: &mut ClientState) {
+        let Some(set) = state.record.timers.if_allocated() else { return };
         let mut timers = self.timers.lock();
-        timers.cancel(state.record.will_timer.take());
-        timers.cancel(state.record.expiry_timer.take());
-        timers.cancel(state.record.token_timer.take());
+        timers.cancel(set.will.take());
+        timers.cancel(set.expiry.take());
+        timers.cancel(set.token.take());
     }
 }

@@ -89,12 +89,12 @@ impl Broker {
             (state.record.shipped, state.record.departs) = (false, true);
             // As in a takeover on one node, only a delayed will is cancelled [MQTT-3.1.3-9]. If the client has not
             // connected to the other node, a will that waits goes on waiting.
-            let waits = purpose == Purpose::Keep && state.record.will_timer.is_some();
+            let waits = purpose == Purpose::Keep && state.record.timers.will.is_some();
             let will = state.record.will.take_if(|_| !waits).filter(|will| will.delay.is_zero());
-            let called_off = state.record.will_timer.take_if(|_| !waits);
+            let called_off = state.record.timers.allocate().will.take_if(|_| !waits);
             self.sessions.timers.lock().cancel(called_off);
             // The expiry began when the connection ended. Offering the session again does not restart it.
-            if state.record.expiry_timer.is_none() {
+            if state.record.timers.expiry.is_none() {
                 self.sessions.set_expiry_timer(&client, &mut state, batch.now);
             }
             let (epoch, claim) = (state.epoch, client.claim());
@@ -286,7 +286,7 @@ impl Sessions {
                 return; // A stale session is expected again.
             }
             state.session.forget_publishes();
-            state.record.lineage.unsubscribed.clear();
+            state.record.lineage.unsubscribed.take();
         }
     }
 }
@@ -328,7 +328,8 @@ impl Departing for Kept {
             return;
         }
         (state.record.shipped, state.record.departs) = (false, false);
-        if let Some((due, broker)) = state.record.will_due.take().zip(self.broker.upgrade()) {
+        if let Some((due, broker)) = state.record.timers.allocate().will_due.take().zip(self.broker.upgrade())
+        {
             broker.sessions.set_will_timer(&self.client, &mut state, due);
         }
     }
@@ -344,12 +345,12 @@ impl Departing for Kept {
         if portion == Portion::StaleSession {
             state.record.will = None; // The client is connected, or has another will.
         }
-        let timer = state.record.will_timer.take();
+        let timer = state.record.timers.allocate().will.take();
         if let Some(broker) = self.broker.upgrade() {
             broker.sessions.timers.lock().cancel(timer);
         }
-        state.record.will_due = timer.map(TimerKey::at);
-        let will = state.record.will.as_ref().zip(state.record.will_due);
+        state.record.timers.allocate().will_due = timer.map(TimerKey::at);
+        let will = state.record.will.as_ref().zip(state.record.timers.will_due);
         let will = will.map(|(will, due)| PortableWill::of(will, due.saturating_duration_since(now), now));
         let stale_session =
             (portion == Portion::StaleSession).then(|| PortableStaleSession::of(&state.record, self.claim));

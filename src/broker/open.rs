@@ -237,7 +237,7 @@ impl Broker {
         let former = state.record.connection.replace(Box::new(connection));
         if let Some(former) = former.filter(|_| state.attachment.is_some()) {
             let epoch = state.epoch;
-            state.record.former_connections.push((epoch, former));
+            state.record.former_connections.allocate().push((epoch, former));
         }
         state.take_over();
         let mounted = self.will(connect, &identity);
@@ -343,8 +343,8 @@ impl Broker {
         batch: &mut Batch,
     ) -> bool {
         state.note_heard();
-        if state.record.token_timer.is_some() {
-            self.sessions.timers.lock().cancel(state.record.token_timer.take());
+        if state.record.timers.token.is_some() {
+            self.sessions.timers.lock().cancel(state.record.timers.allocate().token.take());
         }
         state.attachment = None;
         state.withheld = None;
@@ -427,14 +427,14 @@ impl Sessions {
     /// Lets the session end at this time.
     pub(super) fn set_expiry_timer_at(&self, client: &Arc<Client>, state: &mut ClientState, at: Instant) {
         let timer = self.timers.lock().set(at, Due::SessionExpiry, Arc::downgrade(client));
-        state.record.expiry_timer = Some(timer);
+        state.record.timers.allocate().expiry = Some(timer);
         state.note_record_unsaved();
     }
 
     /// Lets the will be published at this time.
     pub(super) fn set_will_timer(&self, client: &Arc<Client>, state: &mut ClientState, due: Instant) {
         let timer = self.timers.lock().set(due, Due::Will, Arc::downgrade(client));
-        state.record.will_timer = Some(timer);
+        state.record.timers.allocate().will = Some(timer);
         state.note_record_unsaved();
     }
 

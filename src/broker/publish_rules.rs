@@ -24,9 +24,22 @@ use crate::router::MatchCache;
 use crate::topic::Topic;
 
 /// The rules for the publishes of one connection.
+#[derive(Default)]
 pub(super) struct PublishRules {
+    check: PublishCheck,
+    /// `None` while the client does not publish.
+    recent: Option<Box<RecentTopics>>,
+}
+
+/// The results for the recent topics of a connection.
+struct RecentTopics {
     matches: MatchCache<Subscriber>,
     rewrites: RewriteCache,
+}
+
+/// The check whether a connection may send a publish.
+#[derive(Default)]
+struct PublishCheck {
     /// The client's permissions. `None` if everything is allowed.
     permits: Option<Box<Permits>>,
     /// The generation of the ACL that the permissions are from.
@@ -47,35 +60,20 @@ pub(super) enum Unrouted {
 }
 
 impl PublishRules {
-    /// Creates the rules for a client that may publish everything.
-    pub fn new(client: &Arc<Client>) -> PublishRules {
-        let subscriber = Some(Subscriber(client.clone()));
-        PublishRules {
-            matches: MatchCache::new(subscriber, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES),
-            rewrites: RewriteCache::default(),
-            permits: None,
-            generation: 0,
-        }
-    }
-
-    /// Takes over the client's present permissions.
-    #[cold]
+    /// Takes over the client's present permissions. Until then, it may publish everything.
     pub fn update(&mut self, broker: &Broker, client: &Client) {
-        // The generation is read first, so that rules which change meanwhile are noticed at the next publish.
-        self.generation = broker.permissions.rules.load(Ordering::Acquire);
-        self.permits = broker.permissions.permits(client);
+        self.check.update(broker, client);
     }
 
     /// Returns whether matches are cached.
     pub fn remembers_matches(&self) -> bool {
-        !self.matches.is_empty()
+        self.recent.is_some()
     }
 
     /// Clears the caches.
     pub fn forget(&mut self) {
-        self.matches.clear();
-        self.rewrites.clear();
-        if let Some(permits) = &mut self.permits {
+        self.recent = None;
+        if let Some(permits) = &mut self.check.permits {
             permits.clear();
         }
     }
@@ -100,16 +98,23 @@ impl PublishRules {
         batch: &mut Batch,
     ) -> Result<(), Unrouted> {
         let properties = &publish.properties;
-        let (mut topic, mut cached) = (topic, self.matches.position(topic));
+        let recent = &mut **self.recent.get_or_insert_with(|| RecentTopics::new(client));
+        let (mut topic, mut cached) = (topic, recent.matches.position(topic));
         let mut detour = None;
         // Only topics that may be delivered to are in the cache.
         if cached.is_none() || broker.routing.may_detour(topic, properties) {
-            detour = self.detour(broker, topic, publish, client)?;
+            std::hint::cold_path();
+            detour =
+                broker.routing.detour(client, topic, properties, &mut recent.rewrites).or_else(|reason| {
+                    // A client that may not publish to the topic learns no more about it.
+                    self.check.run(broker, topic, publish, client)?;
+                    Err(Unrouted::Refused(reason))
+                })?;
             if let Some(renamed) = detour.as_ref().and_then(Detour::topic) {
-                (topic, cached) = (renamed, self.matches.position(renamed));
+                (topic, cached) = (renamed, recent.matches.position(renamed));
             }
         }
-        self.check(broker, topic, publish, client)?;
+        self.check.run(broker, topic, publish, client)?;
         let expiry = properties.message_expiry_interval_secs.map(|secs| Duration::from_secs(secs.into()));
         let application = Application {
             topic,
@@ -132,11 +137,11 @@ impl PublishRules {
         }
         if publisher.is_some() && broker.may_refuse() {
             if let Some(why) =
-                broker.refuses(publish.retain, self.matches.look_up(&broker.routing.router, topic))
+                broker.refuses(publish.retain, recent.matches.look_up(&broker.routing.router, topic))
             {
                 return Err(Unrouted::NoRoom(why));
             }
-            cached = self.matches.position(topic);
+            cached = recent.matches.position(topic);
         }
         if publish.retain {
             batch.count_changes(1);
@@ -145,30 +150,32 @@ impl PublishRules {
         if retained.is_some() {
             batch.note_change(&broker.storage.withheld);
         }
-        let matches = self.matches.look_up_at(cached, &broker.routing.router, topic);
+        let matches = recent.matches.look_up_at(cached, &broker.routing.router, topic);
         broker.publish(&application, matches, Some(&**client), retained, publisher, batch);
         Ok(())
     }
+}
 
-    /// Returns how a publish is changed, if it is.
+impl RecentTopics {
     #[cold]
-    fn detour(
-        &mut self,
-        broker: &Broker,
-        topic: Topic<'_>,
-        publish: &Publish<'_>,
-        client: &Client,
-    ) -> Result<Option<Detour>, Unrouted> {
-        broker.routing.detour(client, topic, &publish.properties, &mut self.rewrites).or_else(|reason| {
-            // A client that may not publish to the topic learns no more about it.
-            self.check(broker, topic, publish, client)?;
-            Err(Unrouted::Refused(reason))
-        })
+    fn new(client: &Arc<Client>) -> Box<RecentTopics> {
+        let subscriber = Some(Subscriber(client.clone()));
+        let matches = MatchCache::new(subscriber, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES);
+        Box::new(RecentTopics { matches, rewrites: RewriteCache::default() })
+    }
+}
+
+impl PublishCheck {
+    #[cold]
+    fn update(&mut self, broker: &Broker, client: &Client) {
+        // The generation is read first, so that rules which change meanwhile are noticed at the next publish.
+        self.generation = broker.permissions.rules.load(Ordering::Acquire);
+        self.permits = broker.permissions.permits(client);
     }
 
     /// Checks that the client may publish to the topic, and that the payload is what the publish says.
     #[inline(always)]
-    fn check(
+    fn run(
         &mut self,
         broker: &Broker,
         topic: Topic<'_>,

@@ -1,7 +1,7 @@
 //! The broker's record of a session, in addition to the protocol state. It is boxed, because it is used when a client
 //! connects, subscribes or disconnects, but not for each message.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -12,6 +12,7 @@ use crate::access::Identity;
 use crate::codec::packet::{ProtocolVersion, QoS, ReasonCode, Will};
 use crate::message::{Application, Message};
 use crate::router::Subscription;
+use crate::sparse::{Empty, Sparse};
 use crate::topic::SubscriptionFilter;
 
 /// The subscriptions, will and lifetime of a session.
@@ -32,17 +33,11 @@ pub struct SessionRecord {
     /// The current connection for operators, or the last one.
     pub connection: Option<Box<ConnectionRecord>>,
     /// Connections that were taken over and have not ended yet, by their epoch.
-    pub former_connections: Vec<(u64, Box<ConnectionRecord>)>,
+    pub former_connections: Sparse<Vec<(u64, Box<ConnectionRecord>)>>,
     /// How long the session outlives its connection.
     pub expiry: Duration,
-    /// The timer that ends the session.
-    pub expiry_timer: Option<TimerKey>,
-    /// The timer that ends the connection when the client's token expires.
-    pub token_timer: Option<TimerKey>,
-    /// The timer that publishes the will.
-    pub will_timer: Option<TimerKey>,
-    /// When to publish the will if it stays here. Another node may have it by now, with the session.
-    pub will_due: Option<Instant>,
+    /// The timers that are set.
+    pub timers: Sparse<SessionTimers>,
     /// Whether the session is being handed over to another node.
     pub departs: bool,
     /// Whether the session's state has been sent to its next owner. New messages for a shared subscription must not go
@@ -56,6 +51,24 @@ pub struct SessionRecord {
     pub lineage: Lineage,
 }
 
+/// The timers of a session.
+#[derive(Debug, Default)]
+pub struct SessionTimers {
+    /// The timer that ends the session.
+    pub expiry: Option<TimerKey>,
+    /// The timer that ends the connection when the client's token expires.
+    pub token: Option<TimerKey>,
+    /// The timer that publishes the will.
+    pub will: Option<TimerKey>,
+    /// When to publish the will if it stays here. Another node may have it by now, with the session.
+    pub will_due: Option<Instant>,
+}
+
+impl Empty for SessionTimers {
+    const EMPTY: &'static SessionTimers =
+        &SessionTimers { expiry: None, token: None, will: None, will_due: None };
+}
+
 /// Relates a session to others that the client has had on nodes which could not be reached.
 #[derive(Clone, Debug, Default)]
 pub struct Lineage {
@@ -65,7 +78,7 @@ pub struct Lineage {
     pub unconfirmed: bool,
     /// Filters that the client has unsubscribed from while it may have another session, in which the subscription still
     /// exists.
-    pub unsubscribed: HashSet<SubscriptionFilter>,
+    pub unsubscribed: Sparse<BTreeSet<SubscriptionFilter>>,
 }
 
 /// A connection as operators see it.
@@ -132,7 +145,14 @@ impl Lineage {
     /// Notes that the client has unsubscribed from a filter.
     pub fn note_unsubscribed(&mut self, filter: &SubscriptionFilter) {
         if self.unsubscribed.len() < Lineage::UNSUBSCRIBED_MAX {
-            self.unsubscribed.insert(filter.clone());
+            self.unsubscribed.allocate().insert(filter.clone());
+        }
+    }
+
+    /// Notes that the client has subscribed to a filter.
+    pub fn note_subscribed(&mut self, filter: &SubscriptionFilter) {
+        if let Some(unsubscribed) = self.unsubscribed.if_allocated() {
+            unsubscribed.remove(filter);
         }
     }
 
@@ -161,7 +181,7 @@ impl SessionRecord {
             return self.connection.as_deref().cloned();
         }
         let at = self.former_connections.iter().position(|(former, _)| *former == epoch)?;
-        Some(*self.former_connections.swap_remove(at).1)
+        Some(*self.former_connections.allocate().swap_remove(at).1)
     }
 
     /// Updates the record for a CONNECT that opens the session.

@@ -214,7 +214,7 @@ impl Broker {
         }
         state.record.subscriptions.insert(filter.clone(), subscription);
         state.record.lineage.unconfirmed &= subscribed.packet_id.is_none();
-        state.record.lineage.unsubscribed.remove(&filter);
+        state.record.lineage.note_subscribed(&filter);
         state.note_record_unsaved();
         let connected = state.attachment.is_some();
         drop(state);

@@ -19,8 +19,9 @@ impl Sessions {
         // A token that outlives the clock does not expire.
         let Some(due) = Instant::now().checked_add(left) else { return };
         let mut timers = self.timers.lock();
-        timers.cancel(state.record.token_timer.take());
-        state.record.token_timer = Some(timers.set(due, Due::TokenExpiry, Arc::downgrade(client)));
+        timers.cancel(state.record.timers.allocate().token.take());
+        state.record.timers.allocate().token =
+            Some(timers.set(due, Due::TokenExpiry, Arc::downgrade(client)));
     }
 }
 
@@ -53,7 +54,7 @@ impl Broker {
         }
         let has_rules = identity.has_own_rules() || state.record.identity.has_own_rules();
         state.record.identity = identity;
-        self.sessions.timers.lock().cancel(state.record.token_timer.take());
+        self.sessions.timers.lock().cancel(state.record.timers.allocate().token.take());
         self.sessions.set_token_timer(client, &mut state);
         drop(state);
         if has_rules {

@@ -61,7 +61,7 @@ pub struct ConnectionPermit {
     _used: Option<UsedPermit>,
     _permit: Option<OwnedSemaphorePermit>,
     /// Set if the connections of its address are limited.
-    _address: Option<AddressPermit>,
+    _address: Option<Box<AddressPermit>>,
 }
 
 impl ConnectionPermit {
@@ -193,7 +193,7 @@ impl Admission {
         now: Instant,
     ) -> Option<ConnectionPermit> {
         match self.addresses.enter(peer.ip(), &self.broker.context.limits().rates, now) {
-            Ok(address) => Some(ConnectionPermit { _address: address, ..permit }),
+            Ok(address) => Some(ConnectionPermit { _address: address.map(Box::new), ..permit }),
             Err(limit) => {
                 self.broker.context.metrics.limits_reached.with_label_values(&[limit]).inc();
                 if let Some(unreported) = self.reports.lock().begin(now) {

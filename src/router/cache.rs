@@ -13,7 +13,7 @@ use crate::topic::Topic;
 /// are removed first (by the clock algorithm). Repeating the last topic costs a string comparison, and another cached
 /// topic costs a hash. Each also costs as many atomic loads as the topic has levels, plus one.
 ///
-/// A cached match keeps its subscribers alive until it is looked up again, evicted or cleared.
+/// A cached match keeps its subscribers alive until it is looked up again or evicted, or the cache is dropped.
 pub struct MatchCache<S> {
     publisher: Option<S>,
     capacity_bytes: usize,
@@ -81,18 +81,6 @@ impl<S: Subscriber> MatchCache<S> {
         };
         self.last = if self.bytes > self.capacity_bytes { self.shrink(position) } else { position };
         &self.slots[self.last].matched
-    }
-
-    /// Returns whether no match is cached.
-    pub fn is_empty(&self) -> bool {
-        self.slots.is_empty()
-    }
-
-    /// Drops all matches and releases their memory, as for a connection that has become idle.
-    pub fn clear(&mut self) {
-        self.slots = Vec::new();
-        self.index = HashTable::new();
-        self.bytes = 0;
     }
 
     /// Returns the position of a topic's match, if it is cached. It changes with the next topic that is looked up.
@@ -187,8 +175,6 @@ mod tests {
             assert_eq!(cache.index.len(), cache.slots.len());
         }
         assert!(cache.slots.len() > 20);
-        cache.clear();
-        assert_eq!((cache.bytes, cache.slots.capacity(), cache.index.capacity()), (0, 0, 0));
     }
 
     #[test]

@@ -7,6 +7,7 @@
 use std::collections::VecDeque;
 
 use crate::codec::packet::{PacketId, QoS, ReasonCode};
+use crate::sparse::Empty;
 
 /// Identifies one publish of one session, by its position among all publishes that ever entered the ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,6 +40,10 @@ pub struct AckRing {
     first: u64,
     /// Number of QoS 1 entries from the current connection.
     at_least_once: usize,
+}
+
+impl Empty for AckRing {
+    const EMPTY: &'static AckRing = &AckRing { entries: VecDeque::new(), first: 0, at_least_once: 0 };
 }
 
 impl AckRing {

@@ -221,7 +221,7 @@ impl Session {
     /// Notes publishes that the client has got from a stale session. They are not sent again.
     pub fn note_delivered(&mut self, publishes: HashSet<PublishId>) {
         // A message for a shared subscription came to this session alone.
-        self.queue.take_if(|queued| {
+        self.take_queued_if(|queued| {
             queued.token.is_none()
                 && queued.message.publish.is_some_and(|publish| publishes.contains(&publish))
         });
@@ -416,7 +416,7 @@ impl Session {
         if let Err(queued) = kept {
             self.note(named);
             // Until now the message belonged to another session, so its number on disk does not count.
-            self.queue.push(queued.saved_as(0));
+            self.queue.allocate().push(queued.saved_as(0));
         }
     }
 
@@ -507,7 +507,7 @@ impl Session {
             });
             if is_new {
                 self.note(queued.message.publish);
-                self.queue.push(queued);
+                self.queue.allocate().push(queued);
             }
         }
         self.end_coverage();
@@ -521,7 +521,7 @@ impl Session {
         for queued in uncovered.map(Uncovered::end_wait).unwrap_or_default() {
             if !queued.message.publish.is_some_and(|publish| self.has_had(publish)) {
                 self.note(queued.message.publish);
-                self.queue.push(queued);
+                self.queue.allocate().push(queued);
             }
         }
         self.pump(now);
@@ -578,7 +578,7 @@ impl Session {
         self.inherit(coverage.unwrap_or_default(), false);
         for queued in held {
             self.note(queued.message.publish);
-            self.queue.push(queued);
+            self.queue.allocate().push(queued);
         }
     }
 

@@ -37,6 +37,7 @@ use std::time::Instant;
 use hashbrown::HashSet;
 
 use crate::message::{DeliveryToken, Message, QueuedMessage};
+use crate::sparse::Sparse;
 use ack_ring::{AckRing, Owed, Slot};
 use coverage::{Coverage, MessageSource};
 use frames::{Copy, Frames, TooLarge, append_queued};
@@ -126,18 +127,18 @@ pub struct Session {
     outbox: Outbox,
     /// `None` if the client accepts no topic aliases. An alias is set when its packet is in the outbox.
     aliases: Option<Box<OutboundAliases>>,
-    acks: AckRing,
+    acks: Sparse<AckRing>,
     /// The client's QoS 2 publishes without a PUBREL.
     unreleased: HashSet<PacketId>,
     /// The same identifiers as they were on disk when the node started, sorted. PUBREL may have arrived after they were
     /// written, and then the client may use the identifier for another publish.
-    in_doubt: Vec<PacketId>,
+    in_doubt: Sparse<Vec<PacketId>>,
     /// Set if messages may arrive from other sources than the session's routes.
     coverage: Option<Box<Coverage>>,
     window: Window,
     /// Messages of the window that were not sent on the current connection yet.
-    resend: VecDeque<PacketId>,
-    queue: Queue,
+    resend: Sparse<VecDeque<PacketId>>,
+    queue: Sparse<Queue>,
     limits: Arc<SessionLimits>,
     /// The beginning of topics that the client does not see; empty if it sees them whole.
     mountpoint: Box<str>,
@@ -152,13 +153,13 @@ impl Session {
             negotiated: None,
             outbox: Outbox::default(),
             aliases: None,
-            acks: AckRing::default(),
+            acks: Sparse::default(),
             unreleased: HashSet::new(),
-            in_doubt: Vec::new(),
+            in_doubt: Sparse::default(),
             coverage: None,
             window: Window::default(),
-            resend: VecDeque::new(),
-            queue: Queue::default(),
+            resend: Sparse::default(),
+            queue: Sparse::default(),
             limits,
             mountpoint: Box::default(),
             expired: 0,
@@ -202,8 +203,10 @@ impl Session {
         self.negotiated = None;
         self.outbox.recycle();
         self.aliases = None;
-        self.acks.forget_connection();
-        self.resend = VecDeque::new();
+        if let Some(acks) = self.acks.if_allocated() {
+            acks.forget_connection();
+        }
+        self.resend = Sparse::default();
     }
 
     // Inputs: packets of the client.
@@ -214,7 +217,7 @@ impl Session {
             self.unreleased.insert(packet_id); // [MQTT-3.3.1-1]: it is the same publish.
         }
         if qos == QoS::ExactlyOnce && self.unreleased.contains(&packet_id) {
-            if !self.acks.ask_again(packet_id) {
+            if !self.acks.allocate().ask_again(packet_id) {
                 self.send_pubrec(packet_id, ReasonCode::Success);
             }
             return Incoming::Duplicate;
@@ -236,7 +239,7 @@ impl Session {
             self.send_owed(owed);
             return None;
         }
-        Some(self.acks.push(owed, pending, true))
+        Some(self.acks.allocate().push(owed, pending, true))
     }
 
     /// Like [`Session::acknowledge`], for a publish from an earlier connection. The acknowledgement is only sent if the
@@ -246,13 +249,13 @@ impl Session {
             self.unreleased.remove(&owed.packet_id);
         }
         let asked_again_for = owed.qos == QoS::ExactlyOnce && pending > 0 && !owed.reason.is_error();
-        asked_again_for.then(|| self.acks.push(owed, pending, false))
+        asked_again_for.then(|| self.acks.allocate().push(owed, pending, false))
     }
 
     /// Notes one confirmation for a waiting publish.
     pub fn confirm(&mut self, slot: Slot) {
-        self.acks.confirm(slot);
-        while let Some(owed) = self.acks.pop_ready() {
+        self.acks.allocate().confirm(slot);
+        while let Some(owed) = self.acks.allocate().pop_ready() {
             self.send_owed(owed);
         }
     }
@@ -303,7 +306,7 @@ impl Session {
     fn resolve_doubt(&mut self, packet_id: PacketId) -> bool {
         match self.in_doubt.binary_search(&packet_id) {
             Ok(at) => {
-                self.in_doubt.remove(at);
+                self.in_doubt.allocate().remove(at);
                 true
             }
             Err(_) => false,
@@ -538,15 +541,20 @@ impl Session {
                 || queue.bytes() + queued.size() > limits.max_queued_bytes
         };
         if is_full(&self.queue) {
-            self.expired += self.queue.purge_expired(frames.now());
+            self.expired += self.queue.allocate().purge_expired(frames.now());
             if is_full(&self.queue) {
                 return Delivered::Dropped(DropReason::QueueFull);
             }
         }
         let publish = queued.message.publish.filter(|_| queued.token.is_none());
-        self.queue.push(queued);
+        self.queue.allocate().push(queued);
         self.note(publish);
         Delivered::Queued
+    }
+
+    /// Removes the queued messages for which `take` returns `true`. Returns them in order.
+    fn take_queued_if(&mut self, take: impl FnMut(&QueuedMessage) -> bool) -> Vec<QueuedMessage> {
+        self.queue.if_allocated().map(|queue| queue.take_if(take)).unwrap_or_default()
     }
 
     #[inline]
@@ -589,14 +597,17 @@ impl Session {
                 if on_the_way >= receive_maximum {
                     return;
                 }
-                self.resend.pop_front();
+                self.resend.allocate().pop_front();
                 self.send_again(packet_id, negotiated, now);
                 continue;
             }
             if !self.window.has_room(receive_maximum, self.limits.max_queued_bytes) {
                 return;
             }
-            let Some(queued) = self.queue.pop(now, &mut self.expired) else { return };
+            let Some(queued) = self.queue.if_allocated().and_then(|queue| queue.pop(now, &mut self.expired))
+            else {
+                return;
+            };
             let packet_id = self.window.push(queued.clone());
             self.forget_elsewhere(packet_id);
             if !self.append(&queued, packet_id, false, negotiated, now) {
@@ -616,8 +627,10 @@ impl Session {
     /// Ends a delivery, and sends messages that waited for it.
     fn complete(&mut self, packet_id: PacketId, now: Instant) {
         self.end(packet_id);
-        self.forget_resend(packet_id);
-        self.pump(now);
+        if !(self.queue.is_empty() && self.resend.is_empty()) {
+            self.forget_resend(packet_id);
+            self.pump(now);
+        }
     }
 
     /// Ends a delivery for good. No other member of a shared subscription gets the message, even if it was refused
@@ -632,7 +645,7 @@ impl Session {
     /// this one.
     fn forget_resend(&mut self, packet_id: PacketId) {
         if !self.resend.is_empty() {
-            self.resend.retain(|&other| other != packet_id);
+            self.resend.allocate().retain(|&other| other != packet_id);
         }
     }
 

@@ -77,7 +77,8 @@ impl Session {
 
     /// Returns the client's QoS 2 publishes without a PUBREL. Those from before the start of the node are included.
     pub(super) fn received(&self) -> Vec<PacketId> {
-        let mut received: Vec<PacketId> = self.unreleased.iter().chain(&self.in_doubt).copied().collect();
+        let mut received: Vec<PacketId> =
+            self.unreleased.iter().chain(self.in_doubt.iter()).copied().collect();
         received.sort_unstable();
         received
     }
@@ -108,7 +109,7 @@ impl Session {
     /// to twice the messages and bytes that the limits allow.
     pub fn absorb(&mut self, mut other: Session, waited: Vec<QueuedMessage>, now: Instant) {
         let known: HashSet<PublishId> = self.publishes().collect();
-        for queued in waited.into_iter().chain(other.queue.take_all()) {
+        for queued in waited.into_iter().chain(other.queue.take().into_messages()) {
             // A message for a shared subscription went to this session only, even if its other subscriptions match it
             // as well.
             let publish = queued.message.publish.filter(|_| queued.token.is_none());

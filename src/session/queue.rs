@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use crate::message::QueuedMessage;
+use crate::sparse::Empty;
 
 /// How often a full queue is searched for expired messages.
 const PURGE_INTERVAL: Duration = Duration::from_secs(1);
@@ -16,6 +17,11 @@ pub struct Queue {
     purged_at: Option<Instant>,
     /// The numbers on disk of messages that were removed, but not from the front.
     removed: Vec<u64>,
+}
+
+impl Empty for Queue {
+    const EMPTY: &'static Queue =
+        &Queue { messages: VecDeque::new(), bytes: 0, purged_at: None, removed: Vec::new() };
 }
 
 impl FromIterator<QueuedMessage> for Queue {
@@ -74,9 +80,9 @@ impl Queue {
         taken
     }
 
-    /// Removes all messages. Returns them oldest first.
-    pub fn take_all(&mut self) -> VecDeque<QueuedMessage> {
-        std::mem::take(self).messages
+    /// Returns all messages, oldest first.
+    pub fn into_messages(self) -> VecDeque<QueuedMessage> {
+        self.messages
     }
 
     /// Drops expired messages, which must not be delivered [MQTT-3.3.2-5]. Returns their number. Searches at most once

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::coverage::CoverageState;
 use super::portable::{InvalidState, PortableQueued};
+use super::queue::Queue;
 use super::window::{InFlight, Window};
 use super::{Session, SessionLimits};
 use crate::codec::packet::{PacketId, QoS};
@@ -153,7 +154,8 @@ impl Session {
     /// Compares the session with its copy on disk. Returns the difference, and treats it as written.
     pub fn save(&mut self, saved: &mut SavedMessages, now: Instant) -> Difference {
         let mut difference = Difference::default();
-        for queued in self.window.published_mut().chain(self.queue.unsaved_mut()).filter(|it| it.saved == 0) {
+        let waiting = self.queue.if_allocated().into_iter().flat_map(Queue::unsaved_mut);
+        for queued in self.window.published_mut().chain(waiting).filter(|it| it.saved == 0) {
             saved.last += 1;
             queued.saved = saved.last;
             // A message with a copy elsewhere is not stored. If this node is lost, the node that has a copy of the
@@ -164,7 +166,7 @@ impl Session {
         }
         let queue_from = self.queue.iter().next().map_or(saved.last + 1, |queued| queued.saved);
         let progress = self.progress(|queued| queued.saved, queue_from, now);
-        difference.removed = self.queue.take_removed();
+        difference.removed = self.queue.if_allocated().map(Queue::take_removed).unwrap_or_default();
         if saved.progress.as_ref() != Some(&progress) {
             // Numbers rise from the front of the window to the end of the queue.
             let in_flight: Vec<u64> = progress.in_flight().collect();
@@ -196,7 +198,7 @@ impl Session {
         let mut session = Session {
             window: Window::restore(progress.first, entries.collect()).ok_or(InvalidState)?,
             queue: waiting.into_values().collect(),
-            in_doubt: progress.unreleased.clone(),
+            in_doubt: progress.unreleased.iter().copied().collect(),
             ..Session::new(limits)
         };
         session.release_elsewhere(progress.unreleased_elsewhere.clone());

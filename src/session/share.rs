@@ -52,13 +52,13 @@ impl Session {
             }
             self.forget_resend(packet_id);
         }
-        taken.extend(self.queue.take_if(is_of));
+        taken.extend(self.take_queued_if(is_of));
         taken
     }
 
     /// Removes the messages that were not sent and for which `is_chosen` returns `true`. Returns them in order.
     pub fn take_queued(&mut self, is_chosen: impl FnMut(&QueuedMessage) -> bool) -> Vec<QueuedMessage> {
-        self.queue.take_if(is_chosen)
+        self.take_queued_if(is_chosen)
     }
 
     /// Settles the messages that were sent and not acknowledged, because the session ends. No other member gets them

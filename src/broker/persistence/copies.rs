@@ -295,7 +295,7 @@ impl Broker {
         drop(arriving.finish(&state, claim, &[])?);
         if let Some(client) = self.sessions.registry.find(id) {
             let mut state = client.lock();
-            if let Some(timer) = state.record.expiry_timer.take() {
+            if let Some(timer) = state.record.timers.allocate().expiry.take() {
                 self.sessions.timers.lock().cancel(Some(timer));
                 self.sessions.set_expiry_timer_at(&client, &mut state, ends);
             }

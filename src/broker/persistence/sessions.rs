@@ -153,7 +153,7 @@ impl UnsavedSessions {
 impl ClientState {
     /// Returns when the will is published. `None` while its client is connected.
     fn will_due(&self) -> Option<Instant> {
-        self.record.will_timer.map(TimerKey::at).or(self.record.will_due)
+        self.record.timers.will.map(TimerKey::at).or(self.record.timers.will_due)
     }
 
     /// Returns the rest of the will's delay, or the whole delay while its client is connected.
@@ -175,7 +175,7 @@ impl SavedSession {
             discard_below: 0,
             record: PortableRecord::write(record).unwrap_or_default(),
             exclusive: Vec::new(),
-            ends_ms: record.expiry_timer.map(|timer| clocks.to_wall_ms(timer.at())),
+            ends_ms: record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
             will,
             will_due_ms: state.will_due().map(|due| clocks.to_wall_ms(due)),
         }

@@ -121,7 +121,7 @@ impl Sessions {
     ) {
         self.set_will_timer(client, state, due.max(now + TOLD_WITHIN));
         state.record.will = Some(Box::new(will));
-        if let Some(timer) = state.record.will_timer {
+        if let Some(timer) = state.record.timers.will {
             let restored =
                 RestoredWill { client: Arc::downgrade(client), timer, listed_until: now + LISTED_FOR };
             self.orphaned_wills.of_sessions.lock().push(restored);
@@ -144,8 +144,8 @@ impl Broker {
             let Some(client) = client.upgrade() else { continue };
             let mut state = client.lock();
             // If the client has connected since, it has another will.
-            if state.record.will_timer == Some(timer) {
-                self.sessions.timers.lock().cancel(state.record.will_timer.take());
+            if state.record.timers.will == Some(timer) {
+                self.sessions.timers.lock().cancel(state.record.timers.allocate().will.take());
                 state.record.will = None;
                 state.note_record_unsaved();
             }

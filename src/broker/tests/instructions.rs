@@ -16,13 +16,13 @@ use crate::topic::TopicFilter;
 type Path = (&'static str, fn() -> Round, u64);
 
 const PATHS: [Path; 7] = [
-    ("QoS 0", || pass_on(QoS::AtMostOnce), 23_000),
-    ("QoS 1", || pass_on(QoS::AtLeastOnce), 37_000),
-    ("QoS 2", || pass_on(QoS::ExactlyOnce), 55_000),
+    ("QoS 0", || pass_on(QoS::AtMostOnce), 20_800),
+    ("QoS 1", || pass_on(QoS::AtLeastOnce), 32_100),
+    ("QoS 2", || pass_on(QoS::ExactlyOnce), 48_700),
     ("a message for 100 subscribers", fan_out, 366_000),
-    ("a message from another node", receive_forward, 13_700),
+    ("a message from another node", receive_forward, 11_900),
     ("a match among 10,000 filters", find_match, 35_100),
-    ("a change of the routes, on two nodes", replicate, 24_600),
+    ("a change of the routes, on two nodes", replicate, 20_700),
 ];
 /// How much more than that is a regression. Two runs differ by less than a hundredth.
 const TOLERANCE_PERCENT: u64 = 5;

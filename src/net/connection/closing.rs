@@ -139,9 +139,9 @@ impl<T: Transport> Connection<T> {
                 let peer = self.transport.peer().map(tracing::field::display);
                 tracing::debug!(peer, ?stop, "connection ends before CONNECT was accepted");
             }
-            Phase::Closing { rest: left, .. } => rest = left,
+            Phase::Closing { rest: left, .. } => rest = *left,
         }
-        self.phase = Phase::Closing { rest, shut: false };
+        self.phase = Phase::Closing { rest: Box::new(rest), shut: false };
         self.partial = BytesMut::new();
         let _ = self.hold();
         self.timer.as_mut().reset((Instant::now() + LINGER).into());

@@ -67,7 +67,7 @@ enum Phase {
     /// The last packets are written. Further input is read and dropped, so that the peer's network stack does not
     /// discard them.
     Closing {
-        rest: Outbox,
+        rest: Box<Outbox>,
         shut: bool,
     },
 }
