@@ -37,6 +37,8 @@ struct Subscribed {
     granted: Vec<SubscriptionFilter>,
     /// Filters for which retained messages are sent after SUBACK.
     retained: Vec<TopicFilter>,
+    /// Number of filters that were refused because of `max_subscriptions`.
+    too_many: u64,
 }
 
 impl Subscribed {
@@ -49,6 +51,7 @@ impl Subscribed {
             new: Vec::new(),
             granted: Vec::new(),
             retained: Vec::new(),
+            too_many: 0,
         }
     }
 }
@@ -113,8 +116,11 @@ impl Broker {
             };
             subscribed.reasons.push(granted.unwrap_or_else(|reason| reason));
         }
+        if subscribed.too_many > 0 {
+            self.report_too_many(&client, "max_subscriptions", subscribed.too_many);
+        }
         if !surplus.is_empty() {
-            self.report_too_many(&client, "max_filters_per_subscribe");
+            self.report_too_many(&client, "max_filters_per_subscribe", 1);
         }
         subscribed.reasons.extend(surplus.iter().map(|_| ReasonCode::QuotaExceeded));
         let Some(cluster) = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty()) else {
@@ -207,9 +213,7 @@ impl Broker {
             if new {
                 self.routing.release_exclusive(&filter, &subscribed.client, now);
             }
-            if reason == ReasonCode::QuotaExceeded {
-                self.report_too_many(&subscribed.client, "max_subscriptions");
-            }
+            subscribed.too_many += u64::from(reason == ReasonCode::QuotaExceeded);
             return Err(reason);
         }
         state.record.subscriptions.insert(filter.clone(), subscription);
@@ -236,8 +240,8 @@ impl Broker {
     }
 
     /// Counts and logs that a client asks for more subscriptions than the setting `limit` allows.
-    fn report_too_many(&self, client: &Client, limit: &'static str) {
-        self.context.metrics.limits_reached.with_label_values(&[limit]).inc();
+    fn report_too_many(&self, client: &Client, limit: &'static str, times: u64) {
+        self.context.metrics.limits_reached.with_label_values(&[limit]).inc_by(times);
         tracing::info!(
             client = client.id(),
             "subscription refused: the client asks for too many; raise {limit} if it needs more"
@@ -399,13 +403,8 @@ mod tests {
             let broker = Broker::new(Limits::default());
             let ClientConnection { client, epoch, .. } = connect(&broker, asked);
             let subscribed = Subscribed {
-                client: client.clone(),
-                epoch,
-                packet_id: Some(PacketId::MIN),
                 reasons: vec![ReasonCode::Success],
-                new: Vec::new(),
-                granted: Vec::new(),
-                retained: Vec::new(),
+                ..Subscribed::new(&client, epoch, Some(PacketId::MIN))
             };
             broker.finish_subscribe(subscribed, 2, Instant::now());
             let mut state = client.lock();
