@@ -1,7 +1,6 @@
 //! Clients, services and peers that are not what they say.
 
 use std::net::UdpSocket;
-use std::time::Duration;
 
 use rcgen::KeyPair;
 use ring::rand::SystemRandom;
@@ -36,7 +35,7 @@ fn tokens_that_are_wrong_expired_unsigned_or_signed_with_the_public_key() {
         token(&json!({"alg": "none"}), &alice, |_| Vec::new()),
         token(&json!({"alg": "HS256"}), &alice, hs256(public.as_bytes())),
     ];
-    endures(&node, 32, || {
+    let rounds = endures(&node, 32, || {
         for number in 0..2000 {
             let token = &tokens[number % tokens.len()];
             let connect =
@@ -44,7 +43,7 @@ fn tokens_that_are_wrong_expired_unsigned_or_signed_with_the_public_key() {
             Client::start(node.mqtt_addr(), connect).gets("CONNACK 0x86");
         }
     });
-    assert_eq!(node.metric("auth_total", &["result=\"wrong_token\""]), 2000.0);
+    assert_eq!(node.metric("auth_total", &["result=\"wrong_token\""]), 2000.0 * rounds);
     // The log has one line a second about tokens. The first one is about the first token.
     node.logs(&["its token has expired", "client=\"c\"", "peer=127.0.0.1"]);
 }
@@ -52,10 +51,11 @@ fn tokens_that_are_wrong_expired_unsigned_or_signed_with_the_public_key() {
 /// Clients of one listener depend on a service, and those of the other one do not.
 #[test]
 fn a_service_that_hangs_lies_or_answers_with_a_megabyte() {
-    let service = Service::start(|_| {
-        std::thread::sleep(Duration::from_secs(3600));
+    let hang = |_: &str| {
+        std::thread::sleep(PATIENCE);
         String::new()
-    });
+    };
+    let service = Service::start(hang);
     let files = Directory::new("abuse-service");
     let config = format!(
         "[access]\nauth_url = '{}'\nauth_timeout = '300ms'\nauthenticators = []\n\
@@ -77,6 +77,7 @@ fn a_service_that_hangs_lies_or_answers_with_a_megabyte() {
         }
     };
     endures(&node, 64, || {
+        service.answers(hang);
         refuses(200);
         for lie in ["{\"result\": \"perhaps\"}", "[[[[", "allow"] {
             service.answers(|_| ok(lie));
@@ -136,12 +137,12 @@ fn http_requests_without_a_token() {
     let files = Directory::new("abuse-http");
     let token = files.write("token", "the-token-for-changes");
     let node = launch().flag("--http-token-file", &token).start();
-    endures(&node, 32, || {
+    let rounds = endures(&node, 32, || {
         for _ in 0..1000 {
             assert_eq!(node.delete("/api/v1/clients/well-behaved"), 401);
             assert_eq!(node.post("/api/v1/bans"), 401);
         }
     });
-    assert_eq!(node.metric("http_refused_total", &[]), 2000.0);
+    assert_eq!(node.metric("http_refused_total", &[]), 2000.0 * rounds);
     node.logs(&["HTTP request refused", "address=127.0.0.1", "path=\"/api/v1/bans\""]);
 }

@@ -10,7 +10,7 @@ use crate::support::client::{Client, Q0, Q1, Q2, connect, options, publish, subs
 #[test]
 fn a_subscription_bomb() {
     let node = launch().flag("--max-subscriptions", "10000").start();
-    endures(&node, 64, || {
+    let rounds = endures(&node, 64, || {
         let mut client = Client::connect(node.mqtt_addr(), connect("bomb"));
         for packet in 0..100 {
             let filters: Vec<String> = (0..1000).map(|number| format!("+/{packet}/{number}/#")).collect();
@@ -22,14 +22,14 @@ fn a_subscription_bomb() {
             assert_eq!(refused, if packet < 10 { 0 } else { 1000 });
         }
     });
-    assert_eq!(node.metric("limits_reached_total", &["limit=\"max_subscriptions\""]), 90_000.0);
+    assert_eq!(node.metric("limits_reached_total", &["limit=\"max_subscriptions\""]), 90_000.0 * rounds);
     node.logs(&["subscription refused", "raise max_subscriptions", "client=\"bomb\""]);
 }
 
 #[test]
 fn packet_identifiers_that_are_never_released() {
     let node = launch().start();
-    endures(&node, 32, || {
+    let rounds = endures(&node, 32, || {
         for number in 0..20 {
             let id = format!("greedy-{number}");
             let mut client = Client::connect(node.mqtt_addr(), connect(&id));
@@ -41,7 +41,7 @@ fn packet_identifiers_that_are_never_released() {
             while client.frame().is_some() {}
         }
     });
-    assert_eq!(node.metric("disconnects_total", &["reason=\"quota_exceeded\""]), 20.0);
+    assert_eq!(node.metric("disconnects_total", &["reason=\"quota_exceeded\""]), 20.0 * rounds);
     node.logs(&["greedy-19"]);
 }
 
@@ -49,7 +49,7 @@ fn packet_identifiers_that_are_never_released() {
 fn a_flood_of_retained_messages_and_wills() {
     let node = launch().flag("--max-retained-messages", "1000").start();
     let payload = "x".repeat(1024);
-    endures(&node, 64, || {
+    let rounds = endures(&node, 64, || {
         let mut client = Client::connect(node.mqtt_addr(), connect("flood"));
         for number in 0..20_000 {
             let topic = format!("flood/{number}");
@@ -69,7 +69,7 @@ fn a_flood_of_retained_messages_and_wills() {
         }
     });
     awaits("the surplus is counted", PATIENCE, || {
-        node.metric("messages_dropped_total", &["reason=\"retained_full\""]) == 20_000.0
+        node.metric("messages_dropped_total", &["reason=\"retained_full\""]) == 20_000.0 * rounds
     });
     assert_eq!(node.metric("retained_messages", &[]), 1000.0);
     node.logs(&["a message is not retained", "client=\"flood\"", "topic=\"flood/"]);

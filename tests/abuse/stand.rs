@@ -1,40 +1,56 @@
 //! A node, and a client that behaves well.
 
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::Packet;
-use rustix::thread::{CpuSet, sched_setaffinity};
+use rustix::process::{Pid, getpid, setpriority_process};
+use rustix::thread::{CpuSet, gettid, sched_setaffinity};
 
 use crate::processes::{Launch, Process};
 use crate::support::client::{Client, Q1, ack, connect, options, publish};
 
 const MIB: u64 = 1 << 20;
-/// The time for which delays are measured without abuse.
-const QUIET: Duration = Duration::from_secs(1);
 /// The pause between two messages.
 const PAUSE: Duration = Duration::from_millis(2);
+/// Least number of messages before and during the abuse, if their delays are measured.
+const SAMPLES: usize = 1000;
+/// Most repetitions of an abuse.
+const ROUNDS_MAX: f64 = 200.0;
+/// The priority of abusers. They are other machines in reality, so they must not take the processor from the client.
+const LOWEST: i32 = 19;
 
 /// Returns the command line of the node. It has the default log level, because operators have to find offenders there.
 pub fn launch() -> Launch {
     Launch::new("n1").without_log_level()
 }
 
-/// Lets `abuse` happen while another client exchanges messages. The node's memory may grow by this many MiB.
+/// Lets `abuse` happen while another client exchanges messages. The node's memory may grow by this many MiB. If delays
+/// are measured, the abuse is repeated until there are enough of them. Returns how often it has happened.
 #[track_caller]
-pub fn endures(node: &Process, growth_max: u64, abuse: impl FnOnce()) {
-    move_to_client_processor();
-    let before = exchange(node.mqtt_addr(), |began| began.elapsed() > QUIET);
+pub fn endures(node: &Process, growth_max: u64, mut abuse: impl FnMut() + Send) -> f64 {
+    let processor =
+        std::env::var("CLIENT_CPU").ok().map(|text| text.parse().expect("CLIENT_CPU is a number"));
+    let samples = processor.map_or(0, |_| SAMPLES);
+    if let Some(processor) = processor {
+        move_threads_to(processor);
+    }
+    let before = exchange(node.mqtt_addr(), |count| count >= samples);
     let memory = node.resident_bytes();
-    let is_over = AtomicBool::new(false);
+    let (exchanged, mut rounds) = (AtomicUsize::new(0), 0.0);
     let during = std::thread::scope(|scope| {
-        let other = scope.spawn(|| exchange(node.mqtt_addr(), |_| is_over.load(Ordering::Relaxed)));
-        // Abusers are other machines in reality. So they must not take the processor from this client.
-        let _ = rustix::process::nice(19);
-        abuse();
-        is_over.store(true, Ordering::Relaxed);
-        other.join().expect("the other client gets its messages")
+        let abuser = scope.spawn(|| {
+            let _ = setpriority_process(Some(gettid()), LOWEST);
+            while rounds == 0.0 || exchanged.load(Ordering::Relaxed) < samples && rounds < ROUNDS_MAX {
+                abuse();
+                rounds += 1.0;
+            }
+        });
+        exchange(node.mqtt_addr(), |count| {
+            exchanged.store(count, Ordering::Relaxed);
+            abuser.is_finished()
+        })
     });
     let growth = node.resident_bytes().saturating_sub(memory) / MIB;
     println!(
@@ -46,14 +62,22 @@ pub fn endures(node: &Process, growth_max: u64, abuse: impl FnOnce()) {
         during.0.len(),
     );
     assert!(growth <= growth_max, "{growth} MiB more memory");
+    rounds
 }
 
-/// Moves this thread and the threads that it starts to the processor `CLIENT_CPU`, if that variable is set.
-fn move_to_client_processor() {
-    let Ok(number) = std::env::var("CLIENT_CPU") else { return };
+/// Moves the threads of this test to a processor. Threads other than this one play services or read the log, and get the
+/// priority of abusers. The main thread stays, because the next test's node inherits its processor.
+fn move_threads_to(processor: usize) {
     let mut processors = CpuSet::new();
-    processors.set(number.parse().expect("CLIENT_CPU is a number"));
+    processors.set(processor);
     sched_setaffinity(None, &processors).expect("CLIENT_CPU is a processor of this machine");
+    let threads = std::fs::read_dir("/proc/self/task").expect("Linux").flatten();
+    let threads = threads.filter_map(|entry| Pid::from_raw(entry.file_name().to_str()?.parse().ok()?));
+    for thread in threads.filter(|thread| ![getpid(), gettid()].contains(thread)) {
+        // It may have ended.
+        let _ = sched_setaffinity(Some(thread), &processors);
+        let _ = setpriority_process(Some(thread), LOWEST);
+    }
 }
 
 /// The times from a publish to its delivery, sorted.
@@ -65,12 +89,12 @@ impl Delays {
     }
 }
 
-/// Sends messages to itself until `is_over`, and expects each of them.
-fn exchange(address: SocketAddr, is_over: impl Fn(Instant) -> bool) -> Delays {
+/// Sends messages to itself until `is_over` for their number, and expects each of them.
+fn exchange(address: SocketAddr, is_over: impl Fn(usize) -> bool) -> Delays {
     let mut client = Client::connect(address, connect("well-behaved"));
     client.subscribes(&[("well/behaved", options(Q1))], "0x01");
-    let (began, mut delays) = (Instant::now(), Vec::new());
-    while delays.is_empty() || !is_over(began) {
+    let mut delays = Vec::new();
+    while delays.is_empty() || !is_over(delays.len()) {
         let number = delays.len().to_string();
         let sent = Instant::now();
         client.sends(Packet::Publish(publish(1, Q1, "well/behaved", &number)));
