@@ -58,6 +58,8 @@ const DROP_REASONS: [DropReason; 4] =
 const WORK_A_TURN: usize = 384;
 /// The work of changing a subscription or a retained message.
 const WORK_A_CHANGE: usize = 12;
+/// The number of such changes that use up a turn.
+pub(super) const CHANGES_A_TURN: usize = WORK_A_TURN.div_ceil(WORK_A_CHANGE);
 /// Number of sockets that one turn writes to before other tasks get a chance to run.
 const FLUSHES_A_TURN: usize = 64;
 
@@ -172,9 +174,9 @@ impl Batch {
         self.work += 1;
     }
 
-    /// Counts subscriptions or retained messages that a client asks to change.
-    pub fn count_changes(&mut self, changes: usize) {
-        self.work += changes * WORK_A_CHANGE;
+    /// Counts a subscription or retained message that a client asks to change.
+    pub fn count_change(&mut self) {
+        self.work += WORK_A_CHANGE;
     }
 
     /// Returns whether further packets have to wait for the next turn, because other clients would wait for too long.

@@ -10,6 +10,7 @@ use super::Broker;
 use super::authentication::auth;
 use super::batch::Batch;
 use super::client::Client;
+use super::long_request::LongRequest;
 use super::open::{Connected, Ending};
 use super::opinions::{self, Opinions};
 use super::publish::{Publisher, acknowledge};
@@ -42,6 +43,8 @@ pub struct ClientConnection {
     limits: Arc<Limits>,
     /// The state of re-authentication. `None` if the client used no Authentication Method.
     reauthentication: Option<Box<ReAuthentication>>,
+    /// The rest of the last packet, if that has used up its turn.
+    long_request: Option<Box<LongRequest>>,
     /// The client's listener, if it has a mountpoint.
     mounted: Option<Arc<Scope>>,
     /// Whether the client is a bridge of 3.1 or 3.1.1. Its subscriptions get the options that bridges of 5.0 request.
@@ -79,6 +82,7 @@ impl ClientConnection {
             aliases: TopicAliases::default(),
             limits,
             reauthentication: None,
+            long_request: None,
             mounted,
             is_bridge: false,
         }
@@ -195,7 +199,6 @@ impl ClientConnection {
         packet: &Packet<'_>,
         batch: &mut Batch,
     ) -> Result<(), End> {
-        let now = batch.now;
         match packet {
             Packet::PingReq => {
                 let mut state = self.client.lock();
@@ -210,17 +213,13 @@ impl ClientConnection {
                 if self.was_told() {
                     self.limits.capabilities.check_subscribe(subscribe)?;
                 }
-                batch.count_changes(subscribe.filters.len());
                 let is_forbidden = |filter: &str| {
                     self.opinions.forbid(broker.routing.asked_filter(filter), Action::Subscribe)
                 };
-                match self.is_bridge {
-                    true => {
-                        let subscribe = of_bridge(subscribe);
-                        broker.subscribe(&self.client, self.epoch, &subscribe, &is_forbidden, now);
-                    }
-                    false => broker.subscribe(&self.client, self.epoch, subscribe, &is_forbidden, now),
-                }
+                let of_bridge = self.is_bridge.then(|| of_bridge(subscribe));
+                let subscribe = of_bridge.as_ref().unwrap_or(subscribe);
+                self.long_request =
+                    broker.subscribe(&self.client, self.epoch, subscribe, &is_forbidden, batch).map(Box::new);
                 batch.touch(&self.client);
             }
             Packet::Unsubscribe(unsubscribe) => {
@@ -228,8 +227,8 @@ impl ClientConnection {
                 if unsubscribe.filters.len() > self.limits.max_filters_per_subscribe {
                     return Err(End::Violation(ReasonCode::QuotaExceeded));
                 }
-                batch.count_changes(unsubscribe.filters.len());
-                broker.unsubscribe(&self.client, self.epoch, unsubscribe, now);
+                self.long_request =
+                    broker.unsubscribe(&self.client, self.epoch, unsubscribe, batch).map(Box::new);
                 batch.touch(&self.client);
             }
             Packet::Disconnect(disconnect) => return Err(self.handle_disconnect(disconnect)),
@@ -309,6 +308,21 @@ impl ClientConnection {
                 batch.touched.push(self.client.clone());
             }
         }
+    }
+
+    /// Continues a packet that needs several turns. Returns whether there was one: then this turn must handle no other.
+    #[inline]
+    pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut Batch) -> bool {
+        let Some(request) = self.long_request.take() else { return false };
+        self.long_request = request.proceed(broker, batch).map(Box::new);
+        batch.touch(&self.client);
+        batch.flush();
+        true
+    }
+
+    /// Returns whether a packet needs further turns.
+    pub fn has_long_request(&self) -> bool {
+        self.long_request.is_some()
     }
 
     /// Continues to send retained messages that the client still has to get. Returns the reason if the node must not

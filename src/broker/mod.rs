@@ -59,6 +59,7 @@ mod delayed;
 mod detour;
 mod exclusive;
 mod held_shares;
+mod long_request;
 mod mountpoint;
 mod publish;
 mod publish_rules;
@@ -72,6 +73,7 @@ mod subscribe;
 mod subscriber;
 mod system;
 mod topic_memo;
+mod unsubscribe;
 
 // Sessions, on this node and on their way.
 pub mod client;

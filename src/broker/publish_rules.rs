@@ -144,7 +144,7 @@ impl PublishRules {
             cached = recent.matches.position(topic);
         }
         if publish.retain {
-            batch.count_changes(1);
+            batch.count_change();
         }
         let retained = broker.routing.retain(&application, Some(client), batch.now);
         if retained.is_some() {

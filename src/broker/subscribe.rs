@@ -1,13 +1,14 @@
-//! Handles SUBSCRIBE and UNSUBSCRIBE.
+//! Handles SUBSCRIBE.
 
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
 
 use super::Limits;
-use super::batch::Batch;
+use super::batch::{Batch, CHANGES_A_TURN};
 use super::client::{Client, Close};
 use super::exclusive::Held;
+use super::long_request::LongRequest;
 use super::mountpoint::mounted_filter;
 use super::rewrite::Rewritten;
 use super::session_record::granted;
@@ -18,20 +19,29 @@ use super::{Broker, Routing};
 use crate::access::acl::Refusal;
 use crate::codec::packet::{
     Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, Subscribe,
-    SubscriptionOptions, Unsubscribe,
+    SubscriptionOptions,
 };
 use crate::router::Subscription;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
 
-/// A SUBSCRIBE whose subscriptions exist, and whose SUBACK waits until other nodes know of them. If the session is
-/// stored, SUBACK then waits for that, too, like all output.
-struct Subscribed {
+/// A filter of a SUBSCRIBE.
+pub(super) struct Requested<Text> {
+    text: Text,
+    options: SubscriptionOptions,
+    /// Whether the operator's service forbids it.
+    is_forbidden: bool,
+}
+
+/// A SUBSCRIBE, as far as its filters are handled. Its SUBACK waits until other nodes know of the subscriptions. If the
+/// session is stored, SUBACK then waits for that, too, like all output.
+pub(super) struct Subscribed {
     client: Arc<Client>,
     epoch: u64,
     /// `None` for automatic subscriptions, which get no SUBACK.
     packet_id: Option<PacketId>,
+    identifier: Option<NonZeroU32>,
     reasons: Vec<ReasonCode>,
-    /// Filters that the client had not subscribed to before.
+    /// Filters that the client had not subscribed to before, until the cluster is told of them.
     new: Vec<SubscriptionFilter>,
     /// All granted filters, new or not.
     granted: Vec<SubscriptionFilter>,
@@ -39,6 +49,8 @@ struct Subscribed {
     retained: Vec<TopicFilter>,
     /// Number of filters that were refused because of `max_subscriptions`.
     too_many: u64,
+    /// Number of filters beyond `max_filters_per_subscribe`.
+    surplus: usize,
 }
 
 impl Subscribed {
@@ -47,29 +59,43 @@ impl Subscribed {
             client: client.clone(),
             epoch,
             packet_id,
+            identifier: None,
             reasons: Vec::new(),
             new: Vec::new(),
             granted: Vec::new(),
             retained: Vec::new(),
             too_many: 0,
+            surplus: 0,
         }
     }
 }
 
 impl Broker {
     /// Adds subscriptions. When they are routed, SUBACK is sent, followed by the matching retained messages. Filters
-    /// that the operator's service forbids are refused.
+    /// that the operator's service forbids are refused. Returns the rest of the request if it needs further turns.
     pub(super) fn subscribe(
         self: &Arc<Self>,
         client: &Arc<Client>,
         epoch: u64,
         subscribe: &Subscribe<'_>,
         is_forbidden: &dyn Fn(&str) -> bool,
-        now: Instant,
-    ) {
-        let identifier = subscribe.properties.subscription_identifiers.first().copied();
-        let subscribed = Subscribed::new(client, epoch, Some(subscribe.packet_id));
-        self.add_subscriptions(subscribed, &subscribe.filters, identifier, is_forbidden, now);
+        batch: &mut Batch,
+    ) -> Option<LongRequest> {
+        let taken = subscribe.filters.iter().take(self.context.limits().max_filters_per_subscribe);
+        let mut filters =
+            taken.map(|&(text, options)| Requested { text, options, is_forbidden: is_forbidden(text) });
+        let subscribed = Subscribed {
+            identifier: subscribe.properties.subscription_identifiers.first().copied(),
+            surplus: subscribe.filters.len() - filters.len(),
+            ..Subscribed::new(client, epoch, Some(subscribe.packet_id))
+        };
+        let subscribed = self.add_subscriptions(subscribed, &mut filters, CHANGES_A_TURN, batch)?;
+        let rest = filters.map(|Requested { text, options, is_forbidden }| Requested {
+            text: text.into(),
+            options,
+            is_forbidden,
+        });
+        Some(LongRequest::Subscribe(subscribed, rest.collect::<Vec<_>>().into_iter()))
     }
 
     /// Adds the automatic subscriptions of a client that has just connected. Bridges get none: they would not pass the
@@ -83,54 +109,63 @@ impl Broker {
             return;
         }
         let names = Names { client_id: client.id(), user_name: identity.username() };
-        let filters: Vec<(String, SubscriptionOptions)> = self
-            .routing
-            .auto_subscribe
-            .iter()
-            .filter_map(|each| Some((each.filter(names)?, each.options)))
-            .collect();
-        let filters: Vec<(&str, SubscriptionOptions)> =
-            filters.iter().map(|(filter, options)| (filter.as_str(), *options)).collect();
-        let subscribed = Subscribed::new(client, epoch, None);
-        self.add_subscriptions(subscribed, &filters, None, &|_| false, batch.now);
+        let filters = self.routing.auto_subscribe.iter().filter_map(|each| {
+            Some(Requested { text: each.filter(names)?, options: each.options, is_forbidden: false })
+        });
+        let mut filters = filters.collect::<Vec<_>>().into_iter();
+        self.add_subscriptions(Subscribed::new(client, epoch, None), &mut filters, usize::MAX, batch);
     }
 
-    fn add_subscriptions(
+    /// Handles `at_most` of the `filters`. Returns `subscribed` if some are left, and answers it otherwise.
+    pub(super) fn add_subscriptions(
         self: &Arc<Self>,
         mut subscribed: Subscribed,
-        filters: &[(&str, SubscriptionOptions)],
-        identifier: Option<NonZeroU32>,
-        is_forbidden: &dyn Fn(&str) -> bool,
-        now: Instant,
-    ) {
-        let client = subscribed.client.clone();
+        filters: &mut impl ExactSizeIterator<Item = Requested<impl AsRef<str>>>,
+        at_most: usize,
+        batch: &mut Batch,
+    ) -> Option<Subscribed> {
+        let (client, now) = (subscribed.client.clone(), batch.now);
         let changing = client.change_subscriptions();
         let limits = self.context.limits();
-        let (taken, surplus) = filters.split_at(filters.len().min(limits.max_filters_per_subscribe));
-        for (text, options) in taken {
-            let granted = if is_forbidden(text) {
-                self.permissions.report_denied(&client, "subscribe", text, Refusal::Service);
+        let announced = subscribed.granted.len();
+        for Requested { text, options, is_forbidden } in filters.take(at_most) {
+            batch.count_change();
+            let granted = if is_forbidden {
+                self.permissions.report_denied(&client, "subscribe", text.as_ref(), Refusal::Service);
                 Err(ReasonCode::NotAuthorized)
             } else {
-                self.subscribe_one(&mut subscribed, &limits, text, *options, identifier, now)
+                self.subscribe_one(&mut subscribed, &limits, text.as_ref(), options, now)
             };
             subscribed.reasons.push(granted.unwrap_or_else(|reason| reason));
         }
+        let is_complete = filters.len() == 0;
+        // The routes are looked up at the end, because a new incarnation gives them other sequence numbers.
+        let awaited = if is_complete { &subscribed.granted[..] } else { &[] };
+        let cluster = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty());
+        let sequence = cluster.map(|cluster| cluster.add_interest(&subscribed.new, awaited, now));
+        subscribed.new.clear();
+        drop(changing);
+        self.announce_subscriptions(&client, &subscribed.granted[announced..], now);
+        if !is_complete {
+            return Some(subscribed);
+        }
+        self.answer_when_routed(subscribed, sequence, now);
+        None
+    }
+
+    /// Sends SUBACK when other nodes have the route with this sequence number, or at once if there is none.
+    fn answer_when_routed(self: &Arc<Self>, mut subscribed: Subscribed, sequence: Option<u64>, now: Instant) {
+        let client = &subscribed.client;
         if subscribed.too_many > 0 {
-            self.report_too_many(&client, "max_subscriptions", subscribed.too_many);
+            self.report_too_many(client, "max_subscriptions", subscribed.too_many);
         }
-        if !surplus.is_empty() {
-            self.report_too_many(&client, "max_filters_per_subscribe", 1);
+        if subscribed.surplus > 0 {
+            self.report_too_many(client, "max_filters_per_subscribe", 1);
+            subscribed.reasons.extend(std::iter::repeat_n(ReasonCode::QuotaExceeded, subscribed.surplus));
         }
-        subscribed.reasons.extend(surplus.iter().map(|_| ReasonCode::QuotaExceeded));
-        let Some(cluster) = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty()) else {
-            drop(changing);
-            self.announce_subscriptions(&client, &subscribed.granted, now);
+        let Some((cluster, sequence)) = self.context.cluster.get().zip(sequence) else {
             return self.finish_subscribe(subscribed, 0, now);
         };
-        let sequence = cluster.add_interest(&subscribed.new, &subscribed.granted, now);
-        drop(changing);
-        self.announce_subscriptions(&client, &subscribed.granted, now);
         client.lock().pending_subscribes += 1;
         let broker = self.clone();
         let then = move |missed| {
@@ -147,7 +182,6 @@ impl Broker {
         limits: &Limits,
         text: &str,
         options: SubscriptionOptions,
-        identifier: Option<NonZeroU32>,
         now: Instant,
     ) -> Result<ReasonCode, ReasonCode> {
         if text.len() > limits.max_filter_len {
@@ -194,7 +228,7 @@ impl Broker {
             qos: options.qos.min(capabilities.max_qos), // [MQTT-3.2.2-10]
             no_local: options.no_local,
             retain_as_published: options.retain_as_published,
-            identifier,
+            identifier: subscribed.identifier,
             restricted: restriction.is_some(),
         };
         let mut state = subscribed.client.lock();
@@ -287,59 +321,6 @@ impl Broker {
         batch.flush();
         batch.report(&self.context.metrics);
     }
-
-    /// Removes subscriptions and answers with UNSUBACK.
-    pub(super) fn unsubscribe(
-        &self,
-        client: &Arc<Client>,
-        epoch: u64,
-        unsubscribe: &Unsubscribe<'_>,
-        now: Instant,
-    ) {
-        let changing = client.change_subscriptions();
-        if client.lock().epoch != epoch {
-            return;
-        }
-        let subscriber = Subscriber(client.clone());
-        let mut reasons = Vec::with_capacity(unsubscribe.filters.len());
-        let mut removed = Vec::new();
-        for text in &unsubscribe.filters {
-            reasons.push(match self.routing.requested_filter(client, text) {
-                Ok((filter, _)) => {
-                    let mut state = client.lock();
-                    if filter.share.is_none() {
-                        state.record.owed_retained.forget(&filter.filter);
-                        state.session.forget_filter(filter.filter.as_str());
-                    }
-                    let former = state.record.subscriptions.remove(&filter);
-                    if state.session.expects_stale_session() {
-                        state.record.lineage.note_unsubscribed(&filter);
-                    }
-                    state.note_record_unsaved();
-                    drop(state);
-                    match former {
-                        Some(_) => {
-                            self.routing.unroute(&filter, &subscriber);
-                            self.routing.release_exclusive(&filter, client, now);
-                            removed.push(filter);
-                            ReasonCode::Success
-                        }
-                        None => ReasonCode::NoSubscriptionExisted,
-                    }
-                }
-                Err(reason) => reason,
-            });
-        }
-        self.routing.remove_interest(&removed, now);
-        drop(changing);
-        self.announce_subscriptions(client, &removed, now);
-        let packet_id = unsubscribe.packet_id;
-        let answer = ReasonCodes { packet_id, reasons, properties: Properties::NONE };
-        let mut state = client.lock();
-        if state.epoch == epoch && state.session.send(&Packet::UnsubAck(answer)) {
-            self.context.metrics.packets_out.unsuback.inc();
-        }
-    }
 }
 
 impl Routing {
@@ -366,17 +347,6 @@ impl Routing {
             };
         }
         Ok((requested, exclusive))
-    }
-
-    /// Tells the cluster that local subscribers of these filters are gone.
-    pub(super) fn remove_interest<'a>(
-        &self,
-        filters: impl IntoIterator<Item = &'a SubscriptionFilter>,
-        now: Instant,
-    ) {
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.remove_interest(filters, now);
-        }
     }
 }
 
@@ -441,10 +411,10 @@ mod tests {
         };
         let subscribe = Subscribe {
             packet_id: PacketId::MIN,
-            filters: vec![("#", options); 100],
+            filters: vec![("#", options); CHANGES_A_TURN],
             properties: Properties::NONE,
         };
-        broker.subscribe(&client, epoch, &subscribe, &|_| false, now);
+        assert!(broker.subscribe(&client, epoch, &subscribe, &|_| false, &mut Batch::new(now)).is_none());
         let taken = client.lock().session.outbox().len();
         let mut batch = Batch::new(now);
         assert!(client.lock().owes_retained);

@@ -265,3 +265,15 @@ fn unread_answers_stop_the_reading() {
         answers += 1;
     }
 }
+
+/// They take several turns of the connection.
+#[test]
+fn thousands_of_acknowledgements_in_a_row_are_answered_in_order() {
+    let node = Node::start();
+    let mut client = node.connect_v311("c");
+    let releases = || (1..=2000).map(|id| Packet::PubRel(ack(id)));
+    client.sends_together(releases().chain([Packet::PingReq]).chain(releases()));
+    (1..=2000).for_each(|id| client.gets(&format!("PUBCOMP {id}")));
+    client.gets("PINGRESP");
+    (1..=2000).for_each(|id| client.gets(&format!("PUBCOMP {id}")));
+}

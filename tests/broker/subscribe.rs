@@ -270,3 +270,28 @@ fn a_bridge_of_3_1_1_gets_nothing_back_and_keeps_the_retain_flag() {
     bridge.gets("PUBLISH 1 q1 t/2 kept retain");
     bridge.waits();
 }
+
+/// Such requests take several turns of the connection.
+#[test]
+fn packets_wait_for_a_request_with_many_filters_before_them() {
+    let node = Node::start();
+    for count in [32, 33, 64, 1000] {
+        let mut texts: Vec<String> = (0..count).map(|number| format!("t/{number}")).collect();
+        texts[count - 2] = "#/invalid".to_owned();
+        let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
+        let filters: Vec<_> = texts.iter().map(|text| (*text, options(Q0))).collect();
+        let last = texts[count - 1];
+        let mut client = node.connect("c");
+        client.sends_together([
+            Packet::Subscribe(subscribe(1, &filters)),
+            Packet::Publish(publish(0, Q0, last, "first")),
+            Packet::Unsubscribe(unsubscribe(2, &texts)),
+            Packet::Publish(publish(0, Q0, last, "second")),
+        ]);
+        let reasons = format!("{}0x8f 0x00", "0x00 ".repeat(count - 2));
+        client.gets(&format!("SUBACK 1 {reasons}"));
+        client.gets(&format!("PUBLISH q0 {last} first"));
+        client.gets(&format!("UNSUBACK 2 {reasons}"));
+        client.waits();
+    }
+}

@@ -135,6 +135,16 @@ impl<S: Stream> Client<S> {
         self.try_sends(packet).expect("the broker reads");
     }
 
+    /// Sends packets in one write.
+    #[track_caller]
+    pub fn sends_together<'a>(&mut self, packets: impl IntoIterator<Item = Packet<'a>>) {
+        let mut bytes = Vec::new();
+        for packet in packets {
+            codec::encode(&packet, self.version, u32::MAX, &mut bytes).expect("a valid packet");
+        }
+        self.sends_bytes(&bytes);
+    }
+
     #[track_caller]
     pub fn sends_bytes(&mut self, bytes: &[u8]) {
         self.stream.write_all(bytes).expect("the broker reads");

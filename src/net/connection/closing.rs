@@ -27,7 +27,8 @@ impl<T: Transport> Connection<T> {
     pub(super) fn due_close(&self, cx: &mut Context<'_>) -> Option<Close> {
         let why = self.signal.closing().filter(|_| !matches!(self.phase, Phase::Closing { .. }))?;
         // A client may send many packets and leave without reading the answers. Packets that were read still count.
-        if why == Close::Broken && self.was_interrupted {
+        let is_within_packet = matches!(&self.phase, Phase::Open(open) if open.client.has_long_request());
+        if why == Close::Broken && (self.was_interrupted || is_within_packet) {
             wake_after_others(cx);
             return None;
         }

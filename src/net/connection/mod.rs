@@ -166,6 +166,13 @@ impl<T: Transport> Connection<T> {
             self.end(stop, batch);
             return self.poll_closing(cx);
         }
+        if let Phase::Open(open) = &mut self.phase
+            && open.client.continue_long_request(&self.broker, batch)
+        {
+            self.last_read = batch.now; // A client that is not read from is not silent.
+            wake_after_others(cx);
+            return Poll::Pending;
+        }
         self.was_interrupted = false;
         for _ in 0..READS_PER_POLL {
             if self.is_throttled(cx, batch) {
