@@ -1,5 +1,6 @@
 //! The routes of ended sessions. Removing 100,000 subscriptions takes a third of a second, in which no other client
-//! should have to wait. So most of them are removed later, a few at a time.
+//! should have to wait. So most of them are removed later, a few at a time. Each new subscription removes one, too.
+//! So they cannot pile up, however fast clients subscribe and leave.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -12,8 +13,10 @@ use super::client::Client;
 use super::subscriber::Subscriber;
 use crate::topic::SubscriptionFilter;
 
-/// How many routes are removed at a time.
+/// How many routes are removed when a session ends.
 const AT_ONCE: usize = 64;
+/// How many routes are removed in each turn after that.
+const A_TURN: usize = 16;
 
 /// Subscriptions of ended sessions that are still routed. Their clients get nothing any more.
 #[derive(Debug, Default)]
@@ -47,24 +50,24 @@ impl Routing {
     pub async fn remove_leftovers(&self) {
         loop {
             self.leftover_routes.are_there.notified().await;
-            while self.remove_some_leftovers(Instant::now()) {
+            while self.remove_some_leftovers(A_TURN, Instant::now()) {
                 tokio::task::yield_now().await;
             }
         }
     }
 
-    /// Returns whether there are more.
-    fn remove_some_leftovers(&self, now: Instant) -> bool {
-        let (subscriber, filters) = {
+    /// Removes `count` of these routes. Returns `false` if there were fewer.
+    pub(super) fn remove_some_leftovers(&self, mut count: usize, now: Instant) -> bool {
+        while count > 0 {
             let mut routes = self.leftover_routes.routes.lock();
             let Some((subscriber, rest)) = routes.last_mut() else { return false };
-            let next = (subscriber.clone(), rest.split_off(rest.len().saturating_sub(AT_ONCE)));
-            if rest.is_empty() {
-                routes.pop();
-            }
-            next
-        };
-        self.unroute_some(&subscriber, &filters, now);
+            let (subscriber, filters) =
+                (subscriber.clone(), rest.split_off(rest.len().saturating_sub(count)));
+            routes.pop_if(|(_, rest)| rest.is_empty());
+            drop(routes);
+            self.unroute_some(&subscriber, &filters, now);
+            count -= filters.len();
+        }
         true
     }
 
@@ -77,7 +80,7 @@ impl Routing {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::broker::tests::{broker, connect_with};
+    use crate::broker::tests::{broker, connect_with, handle, subscribe_to};
     use crate::codec::packet::{PropertySet, QoS};
     use crate::router::tests::plain;
 
@@ -96,9 +99,11 @@ mod tests {
         assert_eq!(count(), 3 * AT_ONCE + 1);
         broker.routing.unroute_all(&client, filters(3 * AT_ONCE), now);
         assert_eq!(count(), 2 * AT_ONCE);
-        assert!(broker.routing.remove_some_leftovers(now));
+        assert!(broker.routing.remove_some_leftovers(AT_ONCE, now));
         assert_eq!(count(), AT_ONCE);
-        assert!(broker.routing.remove_some_leftovers(now) && !broker.routing.remove_some_leftovers(now));
-        assert_eq!(count(), 0);
+        handle(&broker, &mut connect_with(&broker, true, PropertySet::EMPTY), subscribe_to("new"));
+        assert_eq!(count(), AT_ONCE, "a new route takes the place of an old one");
+        assert!(!broker.routing.remove_some_leftovers(AT_ONCE, now));
+        assert_eq!(count(), 1);
     }
 }

@@ -143,8 +143,9 @@ impl Broker {
         let awaited = if is_complete { &subscribed.granted[..] } else { &[] };
         let cluster = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty());
         let sequence = cluster.map(|cluster| cluster.add_interest(&subscribed.new, awaited, now));
-        subscribed.new.clear();
         drop(changing);
+        self.routing.remove_some_leftovers(subscribed.new.len(), now);
+        subscribed.new.clear();
         self.announce_subscriptions(&client, &subscribed.granted[announced..], now);
         if !is_complete {
             return Some(subscribed);

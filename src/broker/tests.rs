@@ -80,7 +80,7 @@ fn connect_by(broker: &Broker, connect: Connect<'_>) -> ClientConnection {
     ClientConnection::new(connected.client, connected.epoch, connected.limits)
 }
 
-fn handle(broker: &Arc<Broker>, connection: &mut ClientConnection, packet: Packet<'_>) {
+pub(super) fn handle(broker: &Arc<Broker>, connection: &mut ClientConnection, packet: Packet<'_>) {
     connection.handle_packet(broker, &packet, None, &mut batch()).expect("no violation");
 }
 
@@ -124,7 +124,7 @@ fn subscribe() -> Packet<'static> {
     subscribe_to("t")
 }
 
-fn subscribe_to(filter: &str) -> Packet<'_> {
+pub(super) fn subscribe_to(filter: &str) -> Packet<'_> {
     let options = SubscriptionOptions {
         qos: QoS::ExactlyOnce,
         no_local: false,
