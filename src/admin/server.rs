@@ -97,6 +97,7 @@ impl HttpServer {
                         serve(stream, router, stopping).await;
                         drop(permit);
                     });
+                    tokio::task::yield_now().await; // A flood of connections must not hold up clients.
                 }
                 Err(error) => {
                     tracing::warn!(%error, "cannot accept an HTTP connection: raise the limit of open files (ulimit -n, LimitNOFILE=)");

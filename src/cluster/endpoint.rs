@@ -52,6 +52,7 @@ pub(super) async fn accept(cluster: Arc<Cluster>, listener: TcpListener) {
                     let result = driver::run(cluster.clone(), stream, false).await;
                     cluster.linking.handle_link_end(address, false, result);
                 });
+                tokio::task::yield_now().await; // A flood of connections must not hold up clients.
             }
             Err(error) => {
                 tracing::warn!(%error, "cannot accept a link: raise the limit of open files (ulimit -n, LimitNOFILE=)");

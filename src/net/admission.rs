@@ -20,6 +20,8 @@ use crate::cluster::handshakes::Handshakes;
 const HANDSHAKES_MAX: usize = 4096;
 /// Most clients that are being told that the node is full. Further ones are disconnected without an answer.
 const REFUSALS_MAX: usize = 256;
+/// Most sockets that are closed between two looks of the runtime at the others. A listener accepts one in that time.
+const CLOSES_A_TURN: usize = 8;
 /// Least time between two log messages about failed handshakes.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 
@@ -43,6 +45,8 @@ pub struct Admission {
     addresses: Arc<Addresses>,
     /// For clients that are told that the node is full.
     refusals: Arc<Semaphore>,
+    /// The turns for closing sockets.
+    closes: Semaphore,
     pub(super) handshakes: Handshakes,
     pub(super) proxies: TrustedProxies,
     /// The lock guards only the rate of log messages.
@@ -59,7 +63,7 @@ pub struct ConnectionPermit {
     /// The port of the listener.
     pub(super) port: Option<u16>,
     _used: Option<UsedPermit>,
-    _permit: Option<OwnedSemaphorePermit>,
+    _permit: Option<Box<OwnedSemaphorePermit>>,
     /// Set if the connections of its address are limited.
     _address: Option<Box<AddressPermit>>,
 }
@@ -117,6 +121,7 @@ impl Admission {
             accepted: Mutex::new(TokenBucket::new(Instant::now())),
             addresses: Arc::default(),
             refusals: Arc::new(Semaphore::new(REFUSALS_MAX)),
+            closes: Semaphore::new(CLOSES_A_TURN),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
             proxies,
             reports: Mutex::default(),
@@ -153,7 +158,16 @@ impl Admission {
             Some(limit) => self.broker.context.metrics.limits_reached.with_label_values(&[limit]).inc(),
             None => self.report_full(&port.listener),
         }
-        Some(ConnectionPermit { _permit: Some(self.refusals.clone().try_acquire_owned().ok()?), ..permit })
+        let refusal = self.refusals.clone().try_acquire_owned().ok()?;
+        Some(ConnectionPermit { _permit: Some(Box::new(refusal)), ..permit })
+    }
+
+    /// Drops a connection that has ended, when it is its turn. Closing a socket costs as much as several messages, and
+    /// thousands may end at once. The connection keeps its permit until then.
+    pub(super) async fn close(self: Arc<Self>, connection: impl Send) {
+        let _turn = self.closes.acquire().await;
+        drop(connection);
+        tokio::task::yield_now().await;
     }
 
     /// Counts a connection for which there is no room, and logs one in each second.

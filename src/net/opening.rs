@@ -82,5 +82,11 @@ fn open<T: Send + 'static>(
 }
 
 fn connect<T: Transport>(admission: &Arc<Admission>, transport: T, permit: ConnectionPermit) {
-    tokio::spawn(Connection::new(admission.broker().clone(), transport, permit));
+    let admission = admission.clone();
+    let mut connection = Connection::new(admission.broker().clone(), transport, permit);
+    tokio::spawn(async move {
+        (&mut connection).await;
+        // The box keeps the task small while the connection is open.
+        Box::pin(admission.close(connection)).await;
+    });
 }
