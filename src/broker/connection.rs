@@ -168,7 +168,7 @@ impl ClientConnection {
         Ok(())
     }
 
-    /// Handles the [`PlainAck`]s at the beginning of `input`, as far as the turn lasts, and returns the other bytes. A
+    /// Handles the plain acknowledgements at the beginning of `input`, as far as the turn lasts, and returns the rest. A
     /// busy client sends many in a row, and here they share one lock. Packets that are watched are left to
     /// [`ClientConnection::handle_packet`].
     pub fn handle_plain_acks<'a>(&self, broker: &Broker, mut input: &'a [u8], batch: &mut Batch) -> &'a [u8] {
