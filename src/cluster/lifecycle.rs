@@ -120,7 +120,7 @@ impl Cluster {
             seeds: self.linking.seeds(),
             gossip_interval: self.context.config.gossip_interval,
             phi: self.context.config.phi,
-            initial_interval: 2 * self.context.config.gossip_interval,
+            initial_interval: self.context.config.gossip_interval,
             forget_after: self.context.config.gossip.forget_after,
             silent: true,
             keys: self.linking.secrets.keys(),

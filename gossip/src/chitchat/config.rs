@@ -21,13 +21,13 @@ pub struct MembershipConfig {
     /// together again.
     pub seeds: Vec<String>,
     /// How often a node gossips with three others. A shorter interval costs CPU and bandwidth; a longer one delays
-    /// everything here in proportion. Keep `initial_interval` at about twice this.
+    /// everything here in proportion. Keep `initial_interval` equal to this.
     pub gossip_interval: Duration,
     /// How many times the usual interval between two heartbeats a member may be silent before it counts as dead. At 8
     /// and below, packet loss makes live members count as dead; at 20, a crash is noticed after five seconds.
     pub phi: f64,
-    /// The interval between heartbeats that is assumed for a new member. If it is too short, members count as dead
-    /// while they join; if it is too long, a crash shortly after a join is noticed late.
+    /// The interval between heartbeats that is assumed for a member that is new or has returned. If it is too short,
+    /// members count as dead while they join; if it is too long, a crash shortly after a join is noticed late.
     pub initial_interval: Duration,
     /// How long a dead member is remembered. Newcomers are told of it for half of that time.
     pub forget_after: Duration,
@@ -57,7 +57,7 @@ impl MembershipConfig {
             seeds: Vec::new(),
             gossip_interval: Duration::from_millis(150),
             phi: 12.0,
-            initial_interval: Duration::from_millis(300),
+            initial_interval: Duration::from_millis(150),
             forget_after: Duration::from_secs(3600),
             silent: false,
             keys: None,

@@ -144,13 +144,16 @@ async fn false_deaths(size: usize, loss_percent: u64, minutes: u64, phi: f64) ->
     deaths
 }
 
-async fn time_to_detect(size: usize, loss_percent: u64, trials: usize) {
+/// The age of a cluster whose members have learned the intervals between heartbeats.
+const ESTABLISHED: Duration = Duration::from_secs(20);
+
+/// Checks how soon all members notice a crash in a cluster of this `age`.
+async fn time_to_detect(size: usize, loss_percent: u64, age: Duration, trials: usize) {
     let mut times = Vec::new();
     for _ in 0..trials {
         let network = Network::new(loss_percent, seed());
         let mut nodes = cluster(&network, size).await;
-        // This is long enough to learn the intervals between heartbeats.
-        tokio::time::sleep(Duration::from_secs(20)).await;
+        tokio::time::sleep(age).await;
         let victim = nodes.pop().unwrap();
         network.cut_off(victim.address);
         let elapsed = until(&mut nodes, "all notice the crash", |nodes| {
@@ -214,7 +217,12 @@ async fn a_hasty_detector_declares_live_members_dead() {
 
 #[tokio::test(start_paused = true)]
 async fn a_crash_is_noticed_within_five_seconds() {
-    time_to_detect(4, 30, 20).await;
+    time_to_detect(4, 30, ESTABLISHED, 20).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_crash_right_after_a_join_is_noticed_in_time() {
+    time_to_detect(4, 30, Duration::ZERO, 100).await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -229,7 +237,7 @@ async fn no_false_death_in_larger_clusters_and_at_50_percent_loss() {
 #[ignore = "takes minutes"]
 async fn a_crash_is_noticed_in_larger_clusters() {
     for (size, loss_percent) in [(3, 0), (3, 30), (10, 30), (30, 30), (50, 30)] {
-        time_to_detect(size, loss_percent, 20).await;
+        time_to_detect(size, loss_percent, ESTABLISHED, 20).await;
     }
 }
 
