@@ -12,7 +12,7 @@ use super::client::{Client, Handled};
 use super::inbound::LinkInbound;
 use crate::cluster::host::{
     Acquaintance, Arriving, Confirm, Departing, ForwardHost, Host, HybridTime, Inbound, MalformedSession,
-    Merged, Purpose, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
+    Merged, Purpose, Receipt, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
 };
 use crate::cluster::unacknowledged_shares::SharedMessage;
 use crate::message::{Origin, PortableMessage};
@@ -164,14 +164,14 @@ impl SessionHost for ClusterHost {
 
 /// Confirms publishes of a client when they are safe on other nodes.
 impl Confirm for Client {
-    fn confirm(&self, slot: u64) {
+    fn confirm(&self, receipts: &[Receipt], now: Instant) {
         let mut state = self.lock();
-        state.session.confirm(Slot(slot));
+        for receipt in receipts {
+            state.session.confirm(Slot(receipt.slot));
+        }
         // The state on disk includes a QoS 2 publish only when other nodes have it.
         state.note_answered();
-    }
-
-    fn flush(&self, now: Instant) {
+        drop(state);
         self.flush_uncounted(now);
         self.unthrottle();
     }

@@ -330,11 +330,9 @@ pub trait Inbound: Send {
 
 /// A publisher that waits until its publishes are safe.
 pub trait Confirm: Send + Sync {
-    /// Confirms the publish in `slot` for one destination. That node has it, or it is in the buffer for that node.
-    fn confirm(&self, slot: u64);
-
-    /// Sends the acknowledgements that are complete.
-    fn flush(&self, now: Instant);
+    /// Confirms the publishes of these receipts, each for one destination. That node has the publish, or it is in the
+    /// buffer for that node. Then sends the acknowledgements that are complete.
+    fn confirm(&self, receipts: &[Receipt], now: Instant);
 }
 
 /// An outstanding confirmation.
@@ -351,16 +349,13 @@ impl std::fmt::Debug for Receipt {
     }
 }
 
-/// Confirms all receipts in order. Each publisher is flushed once.
-pub fn confirm_all(receipts: Vec<Receipt>, now: Instant) {
-    let mut waiting: Vec<Arc<dyn Confirm>> = Vec::new();
-    for receipt in receipts {
-        receipt.to.confirm(receipt.slot);
-        if !waiting.iter().any(|other| Arc::ptr_eq(other, &receipt.to)) {
-            waiting.push(receipt.to);
-        }
-    }
-    for receiver in waiting {
-        receiver.flush(now);
+/// Confirms all receipts, those of each publisher in order. Each publisher is locked and flushed once.
+#[inline]
+pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
+    let publisher = |receipt: &Receipt| Arc::as_ptr(&receipt.to).addr();
+    // One acknowledgement of a peer may be for thousands of publishers.
+    receipts.sort_by_key(publisher);
+    for of_one in receipts.chunk_by(|one, next| publisher(one) == publisher(next)) {
+        of_one[0].to.confirm(of_one, now);
     }
 }

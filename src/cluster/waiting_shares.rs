@@ -38,9 +38,7 @@ impl UntilConfirmed {
 }
 
 impl Confirm for UntilConfirmed {
-    fn confirm(&self, _slot: u64) {}
-
-    fn flush(&self, _now: Instant) {}
+    fn confirm(&self, _receipts: &[Receipt], _now: Instant) {}
 }
 
 impl WaitingShares {

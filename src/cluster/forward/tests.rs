@@ -12,7 +12,7 @@ use super::inbound::{Admission, HighWater};
 use super::limits::{ForwardLimits, ForwardOverflow};
 use super::stream::{Backlog, ForwardStream, Outgoing};
 use super::wire::{ForwardAck, Publication};
-use crate::cluster::host::{Confirm, Receipt};
+use crate::cluster::host::{Confirm, Receipt, confirm_all};
 use crate::codec::packet::{PropertySet, QoS};
 use crate::message::{Application, Message};
 use crate::topic::Topic;
@@ -22,11 +22,9 @@ use crate::topic::Topic;
 struct Publisher(Mutex<Vec<u64>>);
 
 impl Confirm for Publisher {
-    fn confirm(&self, slot: u64) {
-        self.0.lock().push(slot);
+    fn confirm(&self, receipts: &[Receipt], _: Instant) {
+        self.0.lock().extend(receipts.iter().map(|receipt| receipt.slot));
     }
-
-    fn flush(&self, _: Instant) {}
 }
 
 fn message(number: u64) -> Arc<Message> {
@@ -146,7 +144,7 @@ impl World {
     }
 
     fn confirm(&self, done: Vec<Receipt>) {
-        done.into_iter().for_each(|receipt| receipt.to.confirm(receipt.slot));
+        confirm_all(done, Instant::now());
     }
 
     fn step(&mut self, step: Step) {
@@ -423,4 +421,23 @@ fn what_nobody_waits_for_comes_late_and_little_at_a_time() {
     assert!(!world.stream.is_late(), "the last one is not");
     world.settle();
     assert_eq!(world.delivered.len(), 1001);
+}
+
+#[test]
+fn each_publisher_gets_its_receipts_together_and_in_order() {
+    #[derive(Default)]
+    struct Calls(Mutex<Vec<Vec<u64>>>);
+
+    impl Confirm for Calls {
+        fn confirm(&self, receipts: &[Receipt], _: Instant) {
+            self.0.lock().push(receipts.iter().map(|receipt| receipt.slot).collect());
+        }
+    }
+
+    let publishers: [Arc<Calls>; 3] = Default::default();
+    let receipts = (0..300).map(|slot| Receipt { to: publishers[slot as usize % 3].clone(), slot });
+    confirm_all(receipts.collect(), Instant::now());
+    for (first, publisher) in (0..).zip(publishers) {
+        assert_eq!(*publisher.0.lock(), [Vec::from_iter((first..300).step_by(3))]);
+    }
 }

@@ -125,9 +125,7 @@ mod tests {
     struct Publisher;
 
     impl Confirm for Publisher {
-        fn confirm(&self, _: u64) {}
-
-        fn flush(&self, _: Instant) {}
+        fn confirm(&self, _: &[Receipt], _: Instant) {}
     }
 
     fn receipt(slot: u64) -> Receipt {
