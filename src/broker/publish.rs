@@ -113,7 +113,7 @@ impl Broker {
         };
         let destinations = cluster.streams.destinations_of(peers, shares);
         if application.qos == QoS::AtMostOnce {
-            return cluster.streams.forward_at_most_once(destinations, application, retained, batch.now);
+            return cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);
         }
         let waits = destinations.len() as u32 + u32::from(retained.is_some());
         let slot = publisher.and_then(|publisher| {

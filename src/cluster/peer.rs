@@ -180,7 +180,9 @@ impl Peer {
         if wire::append(queue, place, application, shares, now).is_err() {
             return Err(ForwardDrop::LinkFull);
         }
-        self.counters.relayed.inc_by(u64::from(relay.is_some()));
+        if relay.is_some() {
+            self.counters.relayed.inc();
+        }
         state.wake();
         self.counters.sent.inc();
         Ok(())
@@ -204,7 +206,9 @@ impl Peer {
             state.stream.confirm_last(done);
         }
         // If the peer is alive, its publishers are slowed down before messages are dropped.
-        self.counters.dropped_overflow.inc_by(state.stream.trim(reachable, done));
+        if let dropped @ 1.. = state.stream.trim(reachable, done) {
+            self.counters.dropped_overflow.inc_by(dropped);
+        }
         self.fill(&mut state, now);
     }
 
@@ -509,8 +513,12 @@ impl Peer {
                         frame::mark_late(&mut queue[start..]);
                     }
                     self.counters.sent.inc();
-                    self.counters.resent.inc_by(u64::from(again));
-                    self.counters.relayed.inc_by(u64::from(is_relayed));
+                    if again {
+                        self.counters.resent.inc();
+                    }
+                    if is_relayed {
+                        self.counters.relayed.inc();
+                    }
                 }
             }
         }

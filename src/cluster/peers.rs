@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use parking_lot::RwLock;
 use rumormq_gossip::{NodeName, ReplicaId};
-use smallvec::SmallVec;
 
 use super::forward::budget::ForwardBudget;
 use super::forward::limits::ForwardLimits;
 use super::peer::Peer;
+use super::shares::Destinations;
 use crate::router::{PeerIndex, PeerSet};
 
 /// The table of peers. Its locks are only held for look-ups.
@@ -113,13 +113,14 @@ impl Peers {
     }
 
     /// Returns the nodes of a match. Each node is included once, even if several of its incarnations have routes.
-    pub fn destinations(&self, matched: &PeerSet) -> SmallVec<[Arc<Peer>; 4]> {
+    #[inline]
+    pub fn destinations(&self, matched: &PeerSet) -> Destinations {
         let indexes = self.indexes.read();
-        let mut destinations: SmallVec<[Arc<Peer>; 4]> = SmallVec::new();
+        let mut destinations = Destinations::new();
         for index in matched.iter() {
             let Some(Some((_, peer))) = indexes.peers.get(index.index()) else { continue };
-            if !destinations.iter().any(|other| Arc::ptr_eq(other, peer)) {
-                destinations.push(peer.clone());
+            if !destinations.iter().any(|(other, _)| Arc::ptr_eq(other, peer)) {
+                destinations.push((peer.clone(), None));
             }
         }
         destinations

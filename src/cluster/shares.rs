@@ -48,9 +48,9 @@ impl Streams {
     }
 
     /// Returns the nodes of a match, each with the shared subscriptions for which it is to choose a member.
+    #[inline]
     pub fn destinations_of(&self, matched: &PeerSet, shares: Vec<(Arc<Peer>, Share)>) -> Destinations {
-        let plain = self.context.destinations(matched);
-        let mut destinations: Destinations = plain.into_iter().map(|peer| (peer, None)).collect();
+        let mut destinations = self.context.peers.destinations(matched);
         for (peer, share) in shares {
             let found = destinations.iter().position(|(other, _)| Arc::ptr_eq(other, &peer));
             let at = found.unwrap_or_else(|| {

@@ -44,7 +44,7 @@ impl Streams {
     /// Sends a QoS 0 message to these nodes.
     pub fn forward_at_most_once(
         &self,
-        destinations: Destinations,
+        destinations: &Destinations,
         application: &Application<'_>,
         retained: Option<Retained>,
         now: Instant,
