@@ -8,6 +8,7 @@ use bytes::BytesMut;
 use rumormq_gossip::Message;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, timeout};
 
 use super::error::LinkError;
@@ -36,6 +37,8 @@ const PING_INTERVAL: Duration = Duration::from_millis(550);
 const PING_ALONG_AFTER: Duration = Duration::from_millis(400);
 /// Time between two checks whether to send an acknowledgement that is held back.
 const HELD_LOOK: Duration = Duration::from_millis(5);
+/// A link counts as idle if its reader had to wait for this long.
+const IDLE_AFTER: Duration = Duration::from_millis(5);
 /// Most bytes that are read at once.
 const READ_MAX: usize = 256 << 10;
 
@@ -74,9 +77,13 @@ pub async fn run(cluster: Arc<Cluster>, stream: TcpStream, dialled: bool) -> Res
         plain,
     };
     let _up = Up { cluster: &cluster, peer: &peer, link: &link };
+    // The reader wakes the writer for each answer. If they were one task, that task would wake itself, and for that the
+    // runtime wakes another thread. The writer ends when the set is dropped.
+    let mut writer = JoinSet::new();
+    writer.spawn(write_frames(peer.clone(), link.clone(), write, sealer));
     tokio::select! {
         result = reader.run(read) => result,
-        result = write_frames(&peer, &link, write, sealer) => result,
+        Some(result) = writer.join_next() => result.map_err(io::Error::from)?,
         () = link.closed.notified() => Err(LinkError::Superseded),
     }
 }
@@ -96,8 +103,8 @@ impl Drop for Up<'_> {
 
 /// Writes the queued frames, and pings at intervals.
 async fn write_frames(
-    peer: &Peer,
-    link: &Link,
+    peer: Arc<Peer>,
+    link: Arc<Link>,
     mut write: WriteHalf,
     mut sealer: Option<RecordSealer>,
 ) -> Result<(), LinkError> {
@@ -195,11 +202,17 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     async fn run(mut self, mut read: ReadHalf) -> Result<(), LinkError> {
+        let mut handled = Instant::now();
         loop {
             open_into(&mut self.opener, &mut self.input, &mut self.plain)?;
-            self.handle_frames(Instant::now())?;
-            // However much there is to read, the writer and other tasks get a chance to run.
-            tokio::task::yield_now().await;
+            let now = Instant::now();
+            self.handle_frames(now)?;
+            // However much there is to read, the writer and other tasks get a chance to run. On an idle link they do
+            // anyway, and yielding would wake another thread.
+            if now < handled + IDLE_AFTER {
+                tokio::task::yield_now().await;
+            }
+            handled = Instant::now();
             self.input.reserve(READ_MAX);
             let count = loop {
                 let patience = if self.is_held() { HELD_LOOK } else { SILENCE_MAX };
