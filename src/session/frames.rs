@@ -173,8 +173,12 @@ impl<'a> Frames<'a> {
         Ok(())
     }
 
+    /// Returns the payload for outboxes. If the message is kept, that copy serves them, too.
     fn shared_payload(&mut self) -> Bytes {
-        self.payload.get_or_insert_with(|| self.application.payload_bytes()).clone()
+        match &self.message {
+            Some(message) => message.payload().clone(),
+            None => self.payload.get_or_insert_with(|| self.application.payload_bytes()).clone(),
+        }
     }
 
     fn encoded(&mut self, copy: &Copy<'_>) -> Result<&Encoded, TooLarge> {
