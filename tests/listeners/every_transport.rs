@@ -85,6 +85,31 @@ fn large_payloads_arrive_whole() {
     }
 }
 
+/// The size of a read depends on the packets before it, and a turn may end within it.
+#[test]
+fn a_burst_of_changing_sizes_arrives_whole_and_in_order() {
+    let runs =
+        [(20, 8 << 10), (1000, 8), (2, 40 << 10), (9, 31 << 10), (1, 300 << 10), (10, 5 << 10), (500, 8)];
+    let sizes = runs.into_iter().flat_map(|(count, size)| std::iter::repeat_n(size, count));
+    let payloads: Vec<_> =
+        sizes.enumerate().map(|(number, size)| format!("{number:>8}").repeat(size / 8)).collect();
+    let packets: Vec<_> =
+        payloads.iter().map(|payload| Packet::Publish(publish(0, Q0, "t", payload))).collect();
+    let burst = bytes_of(&packets);
+    assert!(burst.len() < SessionLimits::default().max_outbox_bytes, "nothing may be dropped");
+    let listening = Listening::start();
+    let mut subscriber = listening.connect(Transport::Tcp, connect("subscriber"));
+    subscriber.subscribes(&[("t", options(Q0))], "0x00");
+    for transport in TRANSPORTS {
+        let mut publisher = listening.connect(transport, connect("publisher"));
+        publisher.sends_bytes(&burst);
+        for (number, sent) in packets.iter().enumerate() {
+            assert!(subscriber.frame().expect("a message").packet() == *sent, "{transport:?}: {number}");
+        }
+        publisher.disconnects();
+    }
+}
+
 #[test]
 fn packets_may_come_in_any_pieces() {
     let listening = Listening::start();

@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 use bytes::BytesMut;
 use tokio::io::ReadBuf;
 
-use super::{CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, try_write, wake_after_others};
+use super::{
+    CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, SHORT_READ, try_write, wake_after_others,
+};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Close, write_out};
 use crate::broker::connection::{ClientConnection, End};
@@ -191,7 +193,7 @@ impl<T: Transport> Connection<T> {
         }
         READ.with_borrow_mut(|memory| {
             for _ in 0..READS_PER_POLL {
-                let mut buffer = ReadBuf::new(memory);
+                let mut buffer = ReadBuf::new(&mut memory[..SHORT_READ]);
                 match Pin::new(&mut *transport).poll_read(cx, &mut buffer) {
                     Poll::Pending => return Poll::Pending,
                     Poll::Ready(Ok(())) if !buffer.filled().is_empty() => {}

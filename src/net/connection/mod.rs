@@ -40,6 +40,8 @@ pub struct Connection<T> {
     held_back: bool,
     /// Whether the packets in `partial` wait only because the last turn was used up.
     was_interrupted: bool,
+    /// Whether the last packet was of a size with which longer reads pay off.
+    sends_bulk: bool,
     /// Whether the client has closed its side. Nothing follows the bytes in `partial`.
     has_ended: bool,
     /// Whether the first packet in `partial` waits until the node has caught up with its peers.
@@ -85,8 +87,10 @@ struct Open {
     pace: Option<Box<Pace>>,
 }
 
-/// Size of the buffer for one read.
-const READ_BUFFER: usize = 64 << 10;
+/// Size of the buffer for reads, and the most bytes that one poll reads into it.
+const READ_BUFFER: usize = READS_PER_POLL * SHORT_READ;
+/// Size of most reads. Of small packets, this is more than a turn handles.
+const SHORT_READ: usize = 64 << 10;
 /// Reads in one poll before other tasks run.
 const READS_PER_POLL: usize = 4;
 /// How long a publisher's matches are kept after its last packet.
@@ -115,6 +119,7 @@ impl<T: Transport> Connection<T> {
             partial: BytesMut::new(),
             held_back: false,
             was_interrupted: false,
+            sends_bulk: false,
             has_ended: false,
             waits: false,
             touched: Vec::new(),
@@ -205,7 +210,8 @@ impl<T: Transport> Connection<T> {
                 }
             }
             self.was_interrupted = self.held_back && batch.is_used_up();
-            if !batch.flush_some() || batch.is_used_up() {
+            let has_read_enough = batch.bytes_in as usize + SHORT_READ > READ_BUFFER;
+            if !batch.flush_some() || batch.is_used_up() || has_read_enough {
                 break;
             }
         }

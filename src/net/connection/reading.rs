@@ -1,13 +1,14 @@
 //! Reads bytes, finds the packets in them, and passes these on.
 
 use std::future::Future;
+use std::ops::RangeInclusive;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll};
 
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncReadExt, ReadBuf};
 
-use super::{Connection, Phase, READ, READ_BUFFER};
+use super::{Connection, Phase, READ, READ_BUFFER, SHORT_READ};
 use crate::broker::batch::Batch;
 use crate::broker::{PendingConnect, Refused};
 use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
@@ -17,12 +18,16 @@ use crate::net::stop::Stop;
 use crate::net::transport::Transport;
 
 /// Larger packets are read into their own memory.
-const LARGE_FRAME: usize = READ_BUFFER / 2;
+const LARGE_FRAME: usize = SHORT_READ / 2;
+/// Packets of these sizes cost little beside their system calls, so a poll reads and passes on all of them at once. That
+/// gives a fifth more messages of 8 KiB a second.
+const BULK_FRAMES: RangeInclusive<usize> = 4 << 10..=LARGE_FRAME;
 
 impl<T: Transport> Connection<T> {
     pub(super) fn poll_read(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<Result<(), Stop>> {
         if std::mem::take(&mut self.held_back) {
-            self.handle_partial(batch)?;
+            // The memory is that of a whole read, which may be several times as much as a packet in it.
+            self.handle_partial(false, batch)?;
             return Poll::Ready(Ok(()));
         }
         if self.has_ended {
@@ -37,7 +42,7 @@ impl<T: Transport> Connection<T> {
             // The rest of the last read comes before the new bytes.
             let begun = self.partial.len();
             memory[..begun].copy_from_slice(&self.partial);
-            let mut buffer = ReadBuf::new(&mut memory[begun..]);
+            let mut buffer = ReadBuf::new(&mut memory[begun..self.read_size(batch)]);
             match Pin::new(&mut self.transport).poll_read(cx, &mut buffer) {
                 Poll::Pending => return Poll::Pending,
                 Poll::Ready(Err(_)) => return Poll::Ready(Err(Stop::Lost)),
@@ -59,6 +64,16 @@ impl<T: Transport> Connection<T> {
         })
     }
 
+    /// Returns how much of the thread's buffer the next read may fill.
+    fn read_size(&self, batch: &Batch) -> usize {
+        if !self.sends_bulk {
+            return SHORT_READ;
+        }
+        // The packets of one read must not fill the outbox of a subscriber that keeps up.
+        let outbox_room = self.limits.session.max_outbox_bytes / 4;
+        READ_BUFFER.saturating_sub(batch.bytes_in as usize).min(outbox_room).max(SHORT_READ)
+    }
+
     /// Continues to read a packet that is too large for the thread's buffer. It is read in place, so that its payload
     /// can be kept without copying.
     fn poll_read_large(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Poll<Result<(), Stop>> {
@@ -72,20 +87,22 @@ impl<T: Transport> Connection<T> {
             Poll::Ready(Err(_) | Ok(0)) => return Poll::Ready(Err(Stop::Lost)),
             Poll::Ready(Ok(count)) => batch.bytes_in += count as u64,
         }
-        self.handle_partial(batch)?;
+        self.handle_partial(true, batch)?;
         Poll::Ready(Ok(()))
     }
 
-    /// Handles the complete packets in `partial`.
-    fn handle_partial(&mut self, batch: &mut Batch) -> Result<(), Stop> {
+    /// Handles the complete packets in `partial`. `may_share` says whether a large payload may keep its memory.
+    fn handle_partial(&mut self, may_share: bool, batch: &mut Batch) -> Result<(), Stop> {
         if self.frame_len(&self.partial)?.is_none_or(|length| self.partial.len() < length) {
             return Ok(());
         }
         let mut input = std::mem::take(&mut self.partial).freeze();
-        let left = self.handle_frames(&input, Some(&input), batch)?.len();
-        if left > 0 {
-            input.advance(input.len() - left);
+        let rest = self.handle_frames(&input, may_share.then_some(&input), batch)?;
+        if self.held_back {
+            input.advance(input.len() - rest.len());
             self.partial = input.into();
+        } else {
+            self.partial.extend_from_slice(rest);
         }
         Ok(())
     }
@@ -233,6 +250,7 @@ impl<T: Transport> Connection<T> {
                 if let Some(pace) = &mut open.pace {
                     pace.count(frame, batch.now);
                 }
+                self.sends_bulk = BULK_FRAMES.contains(&frame.len()) && open.pace.is_none();
                 open.client.handle_packet(&self.broker, packet, backing, batch).map_err(Stop::End)
             }
             Phase::Pending(pending) if pending.awaits_auth() => {
