@@ -12,6 +12,7 @@ pub mod plan;
 pub mod publisher;
 pub mod report;
 pub mod run;
+mod schedule;
 pub mod stamp;
 pub mod subscriber;
 pub mod tally;

@@ -11,6 +11,7 @@ use tokio::time::{sleep, sleep_until};
 use super::connection::{ClientError, Connection};
 use super::histogram::Histogram;
 use super::plan::Plan;
+use super::schedule::Schedule;
 use super::stamp::{Clock, Stamp};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, Publish, QoS, ReasonCode};
@@ -20,6 +21,8 @@ use crate::topic::Topic;
 const BATCH: usize = 64 * 1024;
 /// After this time without a delivery, a publisher no longer waits for undelivered messages.
 const STALL: Duration = Duration::from_secs(1);
+/// How late a timer of the runtime may fire on an idle machine. It rounds up to a millisecond twice.
+const TIMER_SLACK: Duration = Duration::from_millis(2);
 
 /// The progress of a publisher, which other tasks read.
 #[derive(Debug, Default)]
@@ -61,8 +64,8 @@ pub struct Publisher {
 /// The limits of a publisher.
 struct Limits {
     count: u64,
-    /// Messages a second.
-    rate: Option<f64>,
+    /// `None` if there is no rate.
+    schedule: Option<Schedule>,
     /// Number of deliveries for each message.
     receivers: u64,
     /// Most undelivered messages.
@@ -92,7 +95,7 @@ impl Publisher {
             unacknowledged: Unacknowledged::new(ids),
             limits: Limits {
                 count: plan.count_of(number).unwrap_or(u64::MAX),
-                rate: plan.rate.map(|rate| rate / plan.publishers as f64),
+                schedule: plan.rate.map(|rate| Schedule::new(rate, number, plan.publishers)),
                 receivers: plan.receivers() as u64,
                 window: plan.window as u64,
                 duration: plan.duration,
@@ -113,6 +116,7 @@ impl Publisher {
         let deadline = sleep_until((start + self.limits.duration).into());
         tokio::pin!(deadline);
         let mut publishes = true;
+        let mut slack = Duration::ZERO;
         loop {
             let mut next_due = None;
             let mut stalls = false;
@@ -120,10 +124,12 @@ impl Publisher {
                 let now = Instant::now();
                 let room = self.room();
                 let due = self.due(start, now);
-                self.send(room.min(due), start, now);
+                self.send(room.min(due), start, slack, now);
+                // If the next message waits only for the timer, the timer's delay is not the broker's.
+                let is_ready = due == 0 && room > 0 && self.connection.is_written();
+                slack = if is_ready { TIMER_SLACK } else { Duration::ZERO };
                 stalls = room == 0 && self.is_waiting_for_delivery();
-                next_due =
-                    self.limits.rate.filter(|_| due == 0).map(|rate| self.time_of(self.sent, rate, start));
+                next_due = self.next_time(start).filter(|_| due == 0);
             }
             if publishes && self.sent >= self.limits.count {
                 publishes = false;
@@ -167,7 +173,7 @@ impl Publisher {
     /// Returns how many messages can be sent with those that are unacknowledged or undelivered.
     fn room(&self) -> u64 {
         let left = self.limits.count - self.sent;
-        let undelivered = match self.limits.rate {
+        let undelivered = match self.limits.schedule {
             None if self.limits.receivers > 0 => self.limits.window.saturating_sub(self.undelivered()),
             _ => u64::MAX,
         };
@@ -183,7 +189,7 @@ impl Publisher {
     }
 
     fn is_waiting_for_delivery(&self) -> bool {
-        self.limits.rate.is_none()
+        self.limits.schedule.is_none()
             && self.limits.receivers > 0
             && self.undelivered() >= self.limits.window
             && self.unacknowledged.room() > 0
@@ -191,24 +197,24 @@ impl Publisher {
 
     /// Returns how many messages are due by the rate.
     fn due(&self, start: Instant, now: Instant) -> u64 {
-        let Some(rate) = self.limits.rate else { return u64::MAX };
-        let total = (now.saturating_duration_since(start).as_secs_f64() * rate) as u64 + 1;
-        total.saturating_sub(self.sent)
+        let Some(schedule) = self.limits.schedule else { return u64::MAX };
+        schedule.due(now.saturating_duration_since(start)).saturating_sub(self.sent)
     }
 
-    /// Returns when the message with this number is due by the rate.
-    fn time_of(&self, number: u64, rate: f64, start: Instant) -> Instant {
-        start + Duration::try_from_secs_f64(number as f64 / rate).unwrap_or(self.limits.duration)
+    /// Returns when the next message is due, if there is a rate.
+    fn next_time(&self, start: Instant) -> Option<Instant> {
+        Some(start + self.limits.schedule?.time_of(self.sent).min(self.limits.duration))
     }
 
-    /// Appends at most `most` messages to the output, and at most one batch.
-    fn send(&mut self, most: u64, start: Instant, now: Instant) {
+    /// Appends at most `most` messages to the output, and at most one batch. They may be late by `slack` before
+    /// that counts as latency.
+    fn send(&mut self, most: u64, start: Instant, slack: Duration, now: Instant) {
         let before = self.sent;
         let now_nanos = self.clock.unix_nanos(now);
         while self.sent - before < most && self.connection.output.len() < BATCH {
             // With a rate, the age of a message counts from the time when it was due.
-            let sent = match self.limits.rate {
-                Some(rate) => self.clock.unix_nanos(self.time_of(self.sent, rate, start)),
+            let sent = match self.next_time(start) {
+                Some(due) => self.clock.unix_nanos((due + slack).min(now)),
                 None => now_nanos,
             };
             let packet_id = self.unacknowledged.begin(now);
