@@ -324,9 +324,7 @@ impl Lane {
         let added = staged.added.iter().map(|(dot, element)| (dot, element.clone())).collect();
         let removed_bytes: usize = removed.iter().map(|(_, element)| element.len()).sum();
         self.bytes = self.bytes - removed_bytes + staged.added_bytes;
-        for (dot, element) in staged.added.into_elements() {
-            self.elements.insert(dot, element);
-        }
+        self.elements.append(staged.added);
         self.hash = hash;
         self.seq = seq;
         if self.doubt.take().is_some() {

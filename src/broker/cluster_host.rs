@@ -24,9 +24,9 @@ use crate::topic::{SubscriptionFilter, TopicFilter};
 pub struct ClusterHost(pub Weak<Broker>);
 
 impl RouteHost for ClusterHost {
-    fn insert_route(&self, filter: &TopicFilter, peer: PeerIndex) {
+    fn insert_routes(&self, filters: &[TopicFilter], peer: PeerIndex) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.router.insert_route(filter, peer);
+            broker.routing.router.insert_routes(filters, peer);
         }
     }
 

@@ -79,8 +79,8 @@ impl<T> Host for T where
 
 /// The routes to other nodes, and the groups of shared subscriptions.
 pub trait RouteHost {
-    /// Adds a route: the peer has subscribers for this filter.
-    fn insert_route(&self, filter: &TopicFilter, peer: PeerIndex);
+    /// Adds routes: the peer has subscribers for these filters.
+    fn insert_routes(&self, filters: &[TopicFilter], peer: PeerIndex);
 
     /// Removes a route: the peer has no subscribers for this filter any more.
     fn remove_route(&self, filter: &TopicFilter, peer: PeerIndex);

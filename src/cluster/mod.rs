@@ -51,6 +51,7 @@ mod replication;
 mod retained;
 mod retained_waiters;
 mod rounds;
+mod route_changes;
 mod saved_forwards;
 mod secrets;
 mod sets;

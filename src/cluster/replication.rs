@@ -1,7 +1,7 @@
 //! Connects the replicated sets with the cluster: local changes go to the peers, and changes from peers go to the
 //! broker.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -17,15 +17,14 @@ use super::counters::ClusterCounters;
 use super::events::{News, Subject};
 use super::handover::Handovers;
 use super::host::{Host, Receipt, RetainedSource, confirm_all};
-use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS, filter_of, members_of};
+use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
 use super::link::kind;
 use super::peer::Peer;
 use super::peers::Peers;
 use super::retained_waiters::RetainedWaiters;
-use super::shares::identity_of;
+use super::route_changes::apply_to_routes;
 use super::wall_clock_ms;
 use crate::cluster::forward::wire;
-use crate::router::PeerMembers;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
@@ -279,34 +278,7 @@ impl Replication {
                     tracing::warn!(%replica, "too many replicas have routes, so those of this one are ignored: give nodes a --data-dir and fixed names, so that they return as the same replica");
                     return;
                 };
-                let identity = identity_of(replica.name.as_str());
-                // Add routes first. A route that has a new value, or was only removed for a moment, must not be missing
-                // in between.
-                let mut gone: HashSet<&[u8]> =
-                    change.removed.iter().map(|(_, element)| element.key()).collect();
-                for (_, element) in &change.added {
-                    let Some(filter) = filter_of(element.key()) else { continue };
-                    if !gone.is_empty() {
-                        gone.remove(element.key());
-                    }
-                    if filter.share.is_none() {
-                        host.insert_route(&filter.filter, index);
-                    } else {
-                        let members = members_of(element.value());
-                        host.set_peer_members(&filter, PeerMembers { peer: index, identity, members });
-                    }
-                }
-                for (_, element) in &change.removed {
-                    if !gone.contains(element.key()) {
-                        continue;
-                    }
-                    let Some(filter) = filter_of(element.key()) else { continue };
-                    if filter.share.is_none() {
-                        host.remove_route(&filter.filter, index);
-                    } else {
-                        host.remove_peer_members(&filter, index);
-                    }
-                }
+                apply_to_routes(&change, &replica, index, host);
             }
             Event::Settled { set, seq, missed } => {
                 if set == RETAINED {

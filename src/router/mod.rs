@@ -137,6 +137,17 @@ impl<S: Subscriber> Router<S> {
         })
     }
 
+    /// Adds many routes of a peer. Those of one shard are added one after the other, so that its trie stays in the
+    /// processor's cache. Readers wait for one route at most.
+    pub fn insert_routes(&self, filters: &[TopicFilter], peer: PeerIndex) {
+        let mut by_shard: Vec<(usize, &TopicFilter)> =
+            filters.iter().map(|filter| (self.shard_of(filter), filter)).collect();
+        by_shard.sort_unstable_by_key(|(shard, _)| *shard);
+        for (_, filter) in by_shard {
+            self.insert_route(filter, peer);
+        }
+    }
+
     /// Removes a route. Returns whether it existed.
     pub fn remove_route(&self, filter: &TopicFilter, peer: PeerIndex) -> bool {
         self.change(filter, |trie, hasher| {
@@ -195,9 +206,11 @@ impl<S: Subscriber> Router<S> {
 
     /// Returns the group of a shared subscription, if it has members.
     pub fn group(&self, name: &ShareName, filter: &TopicFilter) -> Option<Arc<ShareGroup<S>>> {
-        let prefixes = Prefixes::of_filter(&self.hasher, filter);
-        let shard = &self.shards[shard_of_filter(&prefixes)];
-        shard.trie.read().group(&self.hasher, name, filter).cloned()
+        self.shards[self.shard_of(filter)].trie.read().group(&self.hasher, name, filter).cloned()
+    }
+
+    fn shard_of(&self, filter: &TopicFilter) -> usize {
+        shard_of_filter(&Prefixes::of_filter(&self.hasher, filter))
     }
 
     /// Returns the number of groups that have members.

@@ -55,6 +55,17 @@ impl DotMap {
         None
     }
 
+    /// Sets the elements of all dots of `other`.
+    pub fn append(&mut self, other: DotMap) {
+        if self.len == 0 {
+            *self = other;
+            return;
+        }
+        for (dot, element) in other.into_elements() {
+            self.insert(dot, element);
+        }
+    }
+
     pub fn remove(&mut self, dot: u64) -> Option<Element> {
         let (&key, run) = self.runs.range_mut(..=dot).next_back()?;
         let (_, element) = run.remove(position(run, dot).ok()?);

@@ -134,8 +134,9 @@ impl Model {
         for ((filter, subscriber), options) in &self.locals {
             assert!(router.subscribe(filter, *subscriber, *options));
         }
-        for (filter, peer) in &self.routes {
-            assert!(router.insert_route(filter, *peer));
+        for peer in self.routes.iter().map(|(_, peer)| *peer).collect::<BTreeSet<_>>() {
+            let of_peer = self.routes.iter().filter(|(_, other)| *other == peer);
+            router.insert_routes(&of_peer.map(|(filter, _)| filter.clone()).collect::<Vec<_>>(), peer);
         }
         for ((filter, name, subscriber), (options, connected)) in &self.members {
             assert!(router.join(name, filter, *subscriber, *options, *connected, 1));
