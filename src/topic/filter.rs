@@ -1,13 +1,9 @@
 use std::fmt;
-use std::str::Split;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::{MAX_LEN, Topic};
-
-/// An array is searched with a plain loop. For short levels, that is faster than the search for a single `char`.
-const SEPARATOR: [char; 1] = ['/'];
 
 /// A valid topic filter (4.7). A `$share/` prefix has no special meaning here; [`SubscriptionFilter`] interprets it.
 /// Clones share the text.
@@ -73,7 +69,7 @@ impl TopicFilter {
 
     /// Returns the levels, first to last.
     pub fn levels(&self) -> Levels<'_> {
-        Levels(self.0.split(SEPARATOR))
+        Levels(Some(&self.0))
     }
 
     /// Returns whether any level is a wildcard.
@@ -148,16 +144,21 @@ impl TopicFilter {
 
 /// The levels of a filter; see [`TopicFilter::levels`].
 #[derive(Clone, Debug)]
-pub struct Levels<'a>(Split<'a, [char; 1]>);
+pub struct Levels<'a>(Option<&'a str>);
 
 impl<'a> Iterator for Levels<'a> {
     type Item = Level<'a>;
 
+    #[inline]
     fn next(&mut self) -> Option<Level<'a>> {
-        self.0.next().map(|text| match text {
+        let rest = self.0?;
+        // Levels are short, so a plain loop over bytes is faster than `split`.
+        let end = rest.bytes().position(|byte| byte == b'/').unwrap_or(rest.len());
+        self.0 = rest.get(end + 1..);
+        Some(match &rest[..end] {
             "+" => Level::SingleLevel,
             "#" => Level::MultiLevel,
-            _ => Level::Literal(text),
+            text => Level::Literal(text),
         })
     }
 }
@@ -172,14 +173,14 @@ fn check(filter: &str) -> Result<(), FilterError> {
     if filter.contains('\0') {
         return Err(FilterError::Null);
     }
-    let mut levels = filter.split(SEPARATOR);
-    while let Some(level) = levels.next() {
-        match level {
-            "+" => {}
-            "#" if levels.next().is_none() => {}
-            "#" => return Err(FilterError::MultiLevelNotLast),
-            _ if level.contains(['+', '#']) => return Err(FilterError::WildcardInLevel),
-            _ => {}
+    let bytes = filter.as_bytes();
+    for (at, &wildcard) in bytes.iter().enumerate().filter(|(_, byte)| matches!(byte, b'+' | b'#')) {
+        let (before, after) = (bytes[..at].last(), bytes.get(at + 1));
+        if [before, after].into_iter().flatten().any(|neighbour| *neighbour != b'/') {
+            return Err(FilterError::WildcardInLevel);
+        }
+        if wildcard == b'#' && after.is_some() {
+            return Err(FilterError::MultiLevelNotLast);
         }
     }
     Ok(())

@@ -81,6 +81,26 @@ fn filters() {
     }
 }
 
+/// Every text of up to five characters, against the rules as the specification states them, level by level (4.7.1).
+#[test]
+fn short_filters_follow_the_rules_for_levels() {
+    let mut texts = vec![String::new()];
+    for _ in 0..5 {
+        texts =
+            texts.iter().flat_map(|text| ['ä', '/', '+', '#'].map(|next| format!("{text}{next}"))).collect();
+        for text in &texts {
+            let levels: Vec<&str> = text.split('/').collect();
+            let fault = levels.iter().enumerate().find_map(|(at, level)| match *level {
+                "#" if at + 1 < levels.len() => Some(FilterError::MultiLevelNotLast),
+                "+" | "#" => None,
+                _ => level.contains(['+', '#']).then_some(FilterError::WildcardInLevel),
+            });
+            let parsed = TopicFilter::parse(text).map(|filter| filter.levels().count());
+            assert_eq!(parsed, fault.map_or(Ok(levels.len()), Err), "{text}");
+        }
+    }
+}
+
 #[test]
 fn filter_levels() {
     use Level::*;
