@@ -61,7 +61,13 @@ impl Application<'_> {
         }
     }
 
+    /// Returns an owned copy that this node keeps for its subscribers from `now` on.
+    pub fn to_kept(&self, publish: Option<PublishId>, now: Instant) -> Arc<Message> {
+        Arc::new(Message { publish, taken_at: Some(now), ..self.to_message() })
+    }
+
     /// Returns an owned copy.
+    #[inline(always)]
     pub fn to_message(&self) -> Message {
         Message {
             topic: self.topic.as_str().into(),
@@ -243,12 +249,6 @@ impl Message {
         Message { publish, ..self }
     }
 
-    /// Sets when this node got the message.
-    #[doc(hidden)]
-    pub fn taken(self, at: Instant) -> Message {
-        Message { taken_at: Some(at), ..self }
-    }
-
     /// Returns the payload.
     pub fn payload(&self) -> &Bytes {
         &self.payload
@@ -337,12 +337,14 @@ pub struct QueuedMessage {
 
 impl QueuedMessage {
     /// Creates the copy of `message` for one subscriber.
+    #[inline]
     pub fn new(message: Arc<Message>, qos: QoS, retain: bool, identifiers: &[NonZeroU32]) -> QueuedMessage {
         let identifiers = (!identifiers.is_empty()).then(|| identifiers.into());
         QueuedMessage { message, qos, retain, identifiers, token: None, saved: 0 }
     }
 
     /// Sets the token, if the subscriber gets the message as a member of a group.
+    #[inline]
     pub fn with_token(self, token: Option<&Arc<DeliveryToken>>) -> QueuedMessage {
         QueuedMessage { token: token.cloned(), ..self }
     }

@@ -36,8 +36,6 @@ pub struct Batch {
     bytes_out: u64,
     packets_out: Sent,
     packets_in: [u64; 16],
-    /// A buffer for the frames of the current message.
-    pub scratch: Vec<u8>,
     received: [u64; 3],
     delivered: [u64; 3],
     dropped: [u64; DROP_REASONS.len()],
@@ -85,7 +83,6 @@ impl Batch {
             bytes_out: 0,
             packets_out: Sent::default(),
             packets_in: [0; 16],
-            scratch: Vec::new(),
             received: [0; 3],
             delivered: [0; 3],
             dropped: [0; DROP_REASONS.len()],

@@ -391,16 +391,17 @@ impl ClientConnection {
         // If only the packet identifier were on disk, a crash would lose the message. If only the message were on disk,
         // it would be delivered twice.
         let _atomic = (publish.qos == QoS::ExactlyOnce).then(|| broker.storage.begin_atomic_change());
-        let publisher = match publish.packet_id {
-            Some(packet_id) => {
-                let publisher = Publisher { client: &self.client, epoch: self.epoch, packet_id };
-                if !publisher.begin(broker, publish, batch).map_err(End::Violation)? {
-                    return Ok(());
-                }
-                Some(publisher)
-            }
-            None => None,
-        };
+        let publisher = publish.packet_id.map(|packet_id| Publisher {
+            client: &self.client,
+            epoch: self.epoch,
+            packet_id,
+        });
+        let publisher = publisher.as_ref();
+        if let Some(publisher) = publisher
+            && !publisher.begin(broker, publish, batch).map_err(End::Violation)?
+        {
+            return Ok(());
+        }
         let action = opinions::publish(publish.qos as u8, publish.retain);
         let named = without_mountpoint(topic.as_str(), self.mounted.as_deref());
         let is_forbidden = self.opinions.forbid(named, action)
@@ -435,7 +436,7 @@ impl ClientConnection {
     fn refuse(
         &self,
         broker: &Broker,
-        publisher: Option<Publisher<'_>>,
+        publisher: Option<&Publisher<'_>>,
         qos: QoS,
         why: &str,
         batch: &mut Batch,

@@ -234,7 +234,6 @@ impl Broker {
             return false;
         }
         let share = queued.token.as_ref().map(|token| &**token.share());
-        let mut scratch = std::mem::take(&mut batch.scratch);
         let matching = state.record.subscriptions.iter().filter(|(filter, _)| match share {
             Some(share) => *filter == share,
             None => filter.share.is_none() && filter.filter.matches(topic),
@@ -252,8 +251,8 @@ impl Broker {
         let (mut taken, mut begins_to_lose) = (false, None);
         if let Some(qos) = qos {
             queued.message.with_application(|application| {
-                let mut frames = Frames::new(application, &mut scratch, batch.now)
-                    .with_message(Some(queued.message.clone()));
+                let mut frames = Frames::new(application, batch.now);
+                frames.set_message(Some(queued.message.clone()));
                 let delivery =
                     Delivery { qos, retain, identifiers: &identifiers, token: queued.token.as_ref() };
                 let delivered = state.session.deliver_from(source, &mut frames, delivery);
@@ -272,7 +271,6 @@ impl Broker {
         if crowded {
             batch.note_crowded(client);
         }
-        batch.scratch = scratch;
         taken
     }
 }

@@ -23,6 +23,7 @@ use crate::codec::packet::{
     ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode, Will,
 };
 use crate::observation::trace::{Happening, TraceEvent};
+use crate::session::outbox::Outbox;
 use crate::session::{Negotiated, Session, SessionLimits};
 use crate::topic::{Topic, discouraged_character};
 
@@ -54,6 +55,8 @@ impl Connected {
 /// The parameters of a new connection.
 struct Opening<'a> {
     connect: &'a Connect<'a>,
+    /// The encoded CONNACK.
+    connack: Outbox,
     /// Whether CONNACK says that the session is present.
     is_present: bool,
     keep_alive_secs: u16,
@@ -177,20 +180,27 @@ impl Broker {
                 if is_present && may_have_moved {
                     state.session.avoid_ids();
                 }
-                let connack = self.connack(connect, &limits, set, is_present);
+                let answer = self.connack(connect, &limits, set, is_present);
                 let negotiated = negotiate(connect, &limits.session);
                 // Nothing may be sent before CONNACK [MQTT-3.2.0-1]. If the client does not accept a packet of its
                 // size, it cannot be served.
-                batch.scratch.clear();
+                let mut connack = Outbox::default();
                 let max_packet_size = negotiated.max_packet_size;
-                if codec::encode(&connack, connect.version, max_packet_size, &mut batch.scratch).is_err() {
+                if codec::encode(&answer, connect.version, max_packet_size, connack.buffer()).is_err() {
                     if state.epoch == 0 {
                         self.end_session(&client, state, batch);
                     }
                     return Err(Refused(ReasonCode::PacketTooLarge));
                 }
-                let opening =
-                    Opening { connect, is_present, keep_alive_secs, identity, negotiated, attachment };
+                let opening = Opening {
+                    connect,
+                    connack,
+                    is_present,
+                    keep_alive_secs,
+                    identity,
+                    negotiated,
+                    attachment,
+                };
                 let is_node = opening.identity.is_node();
                 let epoch = self.attach(&client, state, opening, batch);
                 if self.permissions.rules.load(Ordering::Acquire) != rules {
@@ -212,7 +222,7 @@ impl Broker {
     }
 
     /// Opens the connection with this session, and ends the session's earlier connection. `state` is the client's
-    /// locked state. The CONNACK is in the batch's scratch buffer.
+    /// locked state.
     fn attach(
         &self,
         client: &Arc<Client>,
@@ -220,7 +230,8 @@ impl Broker {
         opening: Opening<'_>,
         batch: &mut Batch,
     ) -> u64 {
-        let Opening { connect, is_present, keep_alive_secs, identity, negotiated, attachment } = opening;
+        let Opening { connect, connack, is_present, keep_alive_secs, identity, negotiated, attachment } =
+            opening;
         let is_new = state.epoch == 0;
         let authenticates = self.permissions.access_of(&identity).is_configured();
         let connection = ConnectionRecord {
@@ -259,9 +270,7 @@ impl Broker {
         (state.record.shipped, state.record.was_shipped, state.record.departs) = (false, false, false);
         state.session.handle_connected(negotiated);
         self.context.trace_opened(client, &mut state, is_present);
-        state.session.outbox().buffer().extend_from_slice(&batch.scratch);
         self.context.metrics.packets_out.connack.inc();
-        let connack = state.session.outbox().take();
         state.session.resume(batch.now);
         self.storage.tie_to_copy(client, &mut state);
         state.note_opened();

@@ -185,7 +185,7 @@ impl Broker {
             let retained = self.routing.retain(application, Some(client), batch.now);
             // A client that has subscribed since the first match gets the message as a retained or as a live one.
             let matches = self.routing.router.matches(topic, Some(&Subscriber(client.clone())));
-            self.publish(application, &matches, Some(client), retained, publisher, &mut batch);
+            self.publish(application, &matches, Some(client), retained, publisher.as_ref(), &mut batch);
             Ok(matched)
         });
         batch.flush();

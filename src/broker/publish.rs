@@ -22,7 +22,6 @@ use crate::session::frames::Frames;
 use crate::session::{Delivery, Incoming};
 
 /// A publisher that has to get a PUBACK or PUBREC.
-#[derive(Clone, Copy)]
 pub(super) struct Publisher<'a> {
     pub client: &'a Arc<Client>,
     pub epoch: u64,
@@ -39,7 +38,7 @@ impl Broker {
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         retained: Option<Retained>,
-        publisher: Option<Publisher<'_>>,
+        publisher: Option<&Publisher<'_>>,
         batch: &mut Batch,
     ) {
         if self.context.tracer.is_on_topics() | self.context.top_topics.is_on() {
@@ -57,7 +56,7 @@ impl Broker {
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         retained: Option<Retained>,
-        publisher: Option<Publisher<'_>>,
+        publisher: Option<&Publisher<'_>>,
         batch: &mut Batch,
     ) {
         if self.context.top_topics.is_on() {
@@ -82,7 +81,7 @@ impl Broker {
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         retained: Option<Retained>,
-        publisher: Option<Publisher<'_>>,
+        publisher: Option<&Publisher<'_>>,
         batch: &mut Batch,
     ) {
         let peers = &matches.peers;
@@ -194,9 +193,10 @@ impl Broker {
         if matches.locals.is_empty() {
             return None;
         }
-        let mut scratch = std::mem::take(&mut batch.scratch);
-        let mut frames = Frames::new(application, &mut scratch, batch.now);
-        frames.set_publish(publish);
+        let mut frames = Frames::new(application, batch.now);
+        if let Some(publish) = publish {
+            frames.set_publish(publish);
+        }
         for local in &matches.locals {
             if local.restricted && !self.permissions.may_receive(&local.subscriber, application.topic) {
                 continue;
@@ -209,9 +209,7 @@ impl Broker {
             };
             local.subscriber.deliver(&mut frames, delivery, batch);
         }
-        let message = frames.into_message();
-        batch.scratch = scratch;
-        message
+        frames.take_message()
     }
 }
 
@@ -223,7 +221,12 @@ impl BrokerContext {
 }
 
 /// Acknowledges a publish that need not wait for other nodes.
-pub(super) fn acknowledge(publisher: Option<Publisher<'_>>, qos: QoS, reason: ReasonCode, batch: &mut Batch) {
+pub(super) fn acknowledge(
+    publisher: Option<&Publisher<'_>>,
+    qos: QoS,
+    reason: ReasonCode,
+    batch: &mut Batch,
+) {
     if let Some(publisher) = publisher {
         let mut state = publisher.client.lock();
         publisher.acknowledge(&mut state, qos, reason, 0, batch);

@@ -94,7 +94,7 @@ impl PublishRules {
         publish: &Publish<'_>,
         backing: Option<&Bytes>,
         client: &Arc<Client>,
-        publisher: Option<Publisher<'_>>,
+        publisher: Option<&Publisher<'_>>,
         batch: &mut Batch,
     ) -> Result<(), Unrouted> {
         let properties = &publish.properties;

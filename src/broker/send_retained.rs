@@ -99,7 +99,6 @@ impl Broker {
             // The message is looked up and sent under the same lock. A newer message is stored before it is delivered,
             // so the client gets it after this one.
             let Some(found) = self.routing.retained.take_found(search, batch.now) else { return };
-            let mut scratch = std::mem::take(&mut batch.scratch);
             let identity = subscription.restricted.then(|| state.record.identity.clone());
             let mut denied = None;
             let delivered = value::with_application(&found.entry, found.expires_at, |application| {
@@ -110,7 +109,7 @@ impl Broker {
                     denied = Some(refusal);
                     return None;
                 }
-                let mut frames = Frames::new(application, &mut scratch, batch.now);
+                let mut frames = Frames::new(application, batch.now);
                 let delivery = Delivery {
                     qos: subscription.qos,
                     retain: true, // [MQTT-3.3.1-8] of 3.1.1
@@ -120,7 +119,6 @@ impl Broker {
                 let qos = application.qos.min(subscription.qos);
                 Some((state.session.deliver(&mut frames, delivery), qos))
             });
-            batch.scratch = scratch;
             if let Some(refusal) = denied {
                 drop(state);
                 if let Some(topic) = value::topic(&found.entry) {

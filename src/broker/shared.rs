@@ -98,8 +98,8 @@ impl Broker {
         message: Option<Arc<Message>>,
         batch: &mut Batch,
     ) -> ForOthers {
-        let mut scratch = std::mem::take(&mut batch.scratch);
-        let mut frames = Frames::new(application, &mut scratch, batch.now).with_message(message);
+        let mut frames = Frames::new(application, batch.now);
+        frames.set_message(message);
         let choice = self.routing.choice(application.topic, from);
         let mut shares = Vec::new();
         for group in &matches.groups {
@@ -123,9 +123,7 @@ impl Broker {
                 }
             }
         }
-        let message = frames.into_message();
-        batch.scratch = scratch;
-        ForOthers { shares, message }
+        ForOthers { shares, message: frames.take_message() }
     }
 
     /// Chooses a member again for a message that was published on this node. `except` was tried just now.
@@ -190,8 +188,7 @@ impl Broker {
             0 => group.token.clone(),
             copy => Arc::new(DeliveryToken::of_copy(group.share.clone(), origin.clone(), copy)),
         };
-        let mut scratch = std::mem::take(&mut batch.scratch);
-        let mut frames = Frames::new(application, &mut scratch, batch.now);
+        let mut frames = Frames::new(application, batch.now);
         let choice = self.routing.choice_of(share.key);
         let mut offer = Offer::new(self, &mut frames, choice, &token, batch);
         let mut result = offer.give_connected(group);
@@ -211,7 +208,6 @@ impl Broker {
         {
             batch.count_delivered(Delivered::Dropped(reason), application.qos);
         }
-        batch.scratch = scratch;
     }
 
     /// Looks for a member: first for a connected one anywhere in the cluster, then for one without a connection. If no
@@ -405,12 +401,11 @@ impl Routing {
         batch: &mut Batch,
         act: impl FnOnce(&mut Frames<'_>, &mut Batch) -> R,
     ) -> R {
-        let mut scratch = std::mem::take(&mut batch.scratch);
         let result = message.with_application(|application| {
-            let frames = Frames::new(application, &mut scratch, batch.now);
-            act(&mut frames.with_message(Some(message.clone())), batch)
+            let mut frames = Frames::new(application, batch.now);
+            frames.set_message(Some(message.clone()));
+            act(&mut frames, batch)
         });
-        batch.scratch = scratch;
         result.unwrap_or_default()
     }
 }

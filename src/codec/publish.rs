@@ -69,6 +69,7 @@ pub(super) fn encode(
 /// # Errors
 /// If there is neither a topic nor an alias, if a property is too long, or if the packet has more than 268,435,455
 /// bytes. Then `out` is unchanged.
+#[inline(always)]
 pub fn encode_publish_head(
     publish: &Publish<'_>,
     version: ProtocolVersion,
@@ -82,7 +83,7 @@ pub fn encode_publish_head(
     head
 }
 
-#[inline]
+#[inline(always)]
 fn append_head(
     publish: &Publish<'_>,
     version: ProtocolVersion,

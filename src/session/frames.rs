@@ -9,7 +9,7 @@ use bytes::Bytes;
 use smallvec::SmallVec;
 
 use super::outbound_alias::{self, Naming};
-use super::outbox::Outbox;
+use super::outbox::{Outbox, recycle_buffer, spare_buffer};
 use crate::codec::packet::{PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS};
 use crate::codec::{PublishHead, encode_publish_head};
 use crate::message::{
@@ -46,19 +46,29 @@ pub struct Copy<'a> {
 pub struct TooLarge;
 
 /// The encoded forms of one message. Each is created when a subscriber needs it.
+///
+/// Frames are changed in place and never moved. Copying a struct just after its fields were written stalls the
+/// processor, and on the way of a message such stalls cost more than the work.
 #[derive(Debug)]
 pub struct Frames<'a> {
     application: &'a Application<'a>,
     now: Instant,
-    scratch: &'a mut Vec<u8>,
     /// Whether a subscriber has got a copy.
     has_copy: bool,
-    /// One entry for each variant that was needed. There are rarely more than two.
-    encoded: SmallVec<[Encoded; 2]>,
+    /// `None` until a second subscriber needs a copy.
+    encodings: Option<Encodings>,
     topic_hash: Option<u64>,
     message: Option<Arc<Message>>,
     payload: Option<Bytes>,
     publish: Option<PublishId>,
+}
+
+/// The encoded forms from which subscribers' packets are copied.
+#[derive(Debug)]
+struct Encodings {
+    bytes: Vec<u8>,
+    /// One entry for each variant that was needed. There are rarely more than two.
+    entries: SmallVec<[Encoded; 2]>,
 }
 
 /// The options in which encoded forms differ. Packet identifier and topic alias are written into each copy.
@@ -81,15 +91,14 @@ struct Encoded {
 }
 
 impl<'a> Frames<'a> {
-    /// Creates the frames of `application`, which use the memory of `scratch`.
-    pub fn new(application: &'a Application<'a>, scratch: &'a mut Vec<u8>, now: Instant) -> Frames<'a> {
-        scratch.clear();
+    /// Creates the frames of `application`.
+    #[inline]
+    pub fn new(application: &'a Application<'a>, now: Instant) -> Frames<'a> {
         Frames {
             application,
             now,
-            scratch,
             has_copy: false,
-            encoded: SmallVec::new(),
+            encodings: None,
             topic_hash: None,
             message: None,
             payload: None,
@@ -98,15 +107,13 @@ impl<'a> Frames<'a> {
     }
 
     /// Sets the owned copy of the message, if there is one already.
-    pub fn with_message(mut self, message: Option<Arc<Message>>) -> Frames<'a> {
+    pub fn set_message(&mut self, message: Option<Arc<Message>>) {
         self.message = message;
-        self
     }
 
-    /// Sets the identifier of the publish, which is stored with the owned copy. These frames are not moved, because
-    /// they are large.
-    pub fn set_publish(&mut self, publish: Option<PublishId>) {
-        self.publish = publish;
+    /// Sets the identifier of the publish, which is stored with the owned copy.
+    pub fn set_publish(&mut self, publish: PublishId) {
+        self.publish = Some(publish);
     }
 
     /// Returns the message.
@@ -131,43 +138,26 @@ impl<'a> Frames<'a> {
 
     /// Returns the owned copy of the message. It is created once.
     pub fn message(&mut self) -> &Arc<Message> {
-        self.message.get_or_insert_with(|| {
-            Arc::new(self.application.to_message().named(self.publish).taken(self.now))
-        })
+        self.message.get_or_insert_with(|| self.application.to_kept(self.publish, self.now))
     }
 
-    /// Returns the owned copy, if one was created.
-    pub fn into_message(self) -> Option<Arc<Message>> {
-        self.message
+    /// Takes the owned copy out, if one was created.
+    pub fn take_message(&mut self) -> Option<Arc<Message>> {
+        self.message.take()
     }
 
     /// Appends the subscriber's copy to `outbox`.
+    #[inline(always)]
     pub fn append(&mut self, copy: &Copy<'_>, outbox: &mut Outbox) -> Result<(), TooLarge> {
         // Most messages have one subscriber, so the first copy is encoded in place and not kept.
         let is_first = !std::mem::replace(&mut self.has_copy, true);
         if is_first || !copy.identifiers.is_empty() || copy.dup || matches!(copy.naming, Naming::Set(_)) {
-            let backing = match self.application.payload.len() >= SHARED_PAYLOAD_MIN {
-                true => Some(self.shared_payload()),
-                false => None,
-            };
-            return append_copy(self.application, backing, copy, self.now, outbox);
+            append_inline_part(self.application, copy, self.now, outbox.buffer())?;
+        } else {
+            let encodings = self.encodings.get_or_insert_with(Encodings::new);
+            encodings.append(self.application, copy, self.now, outbox.buffer())?;
         }
-        let Encoded { bytes, packet_id_at, topic_alias_at, frame_len, .. } = self.encoded(copy)?.clone();
-        if frame_len > copy.max_packet_size as usize {
-            return Err(TooLarge);
-        }
-        let buffer = outbox.buffer();
-        let start = buffer.len();
-        buffer.extend_from_slice(&self.scratch[bytes]);
-        if let Some(packet_id) = copy.packet_id {
-            let at = start + packet_id_at;
-            buffer[at..at + 2].copy_from_slice(&packet_id.get().to_be_bytes());
-        }
-        if let Naming::Alias(alias) = copy.naming {
-            let at = start + topic_alias_at;
-            buffer[at..at + 2].copy_from_slice(&alias.get().to_be_bytes());
-        }
-        if self.application.payload.len() >= SHARED_PAYLOAD_MIN {
+        if is_shared(self.application) {
             outbox.push_shared(self.shared_payload());
         }
         Ok(())
@@ -180,8 +170,22 @@ impl<'a> Frames<'a> {
             None => self.payload.get_or_insert_with(|| self.application.payload_bytes()).clone(),
         }
     }
+}
 
-    fn encoded(&mut self, copy: &Copy<'_>) -> Result<&Encoded, TooLarge> {
+impl Encodings {
+    fn new() -> Encodings {
+        Encodings { bytes: spare_buffer(), entries: SmallVec::new() }
+    }
+
+    /// Like [`append_inline_part`], but encodes only the first copy of each variant.
+    #[inline]
+    fn append(
+        &mut self,
+        application: &Application<'_>,
+        copy: &Copy<'_>,
+        now: Instant,
+        out: &mut Vec<u8>,
+    ) -> Result<(), TooLarge> {
         let variant = Variant {
             has_properties: copy.version == ProtocolVersion::V500,
             has_alias: matches!(copy.naming, Naming::Alias(_)),
@@ -189,28 +193,56 @@ impl<'a> Frames<'a> {
             qos: copy.qos,
             hidden: copy.hidden,
         };
-        let at = match self.encoded.iter().position(|encoded| encoded.variant == variant) {
+        let at = match self.entries.iter().position(|encoded| encoded.variant == variant) {
             Some(at) => at,
-            None => self.encode(variant, copy)?,
+            None => self.encode(variant, application, copy, now)?,
         };
-        Ok(&self.encoded[at])
+        let encoded = &self.entries[at];
+        if encoded.frame_len > copy.max_packet_size as usize {
+            return Err(TooLarge);
+        }
+        let start = out.len();
+        out.extend_from_slice(&self.bytes[encoded.bytes.clone()]);
+        if let Some(packet_id) = copy.packet_id {
+            let at = start + encoded.packet_id_at;
+            out[at..at + 2].copy_from_slice(&packet_id.get().to_be_bytes());
+        }
+        if let Naming::Alias(alias) = copy.naming {
+            let at = start + encoded.topic_alias_at;
+            out[at..at + 2].copy_from_slice(&alias.get().to_be_bytes());
+        }
+        Ok(())
     }
 
-    fn encode(&mut self, variant: Variant, copy: &Copy<'_>) -> Result<usize, TooLarge> {
-        let start = self.scratch.len();
+    /// Adds a variant, and returns its position.
+    #[inline(never)]
+    fn encode(
+        &mut self,
+        variant: Variant,
+        application: &Application<'_>,
+        copy: &Copy<'_>,
+        now: Instant,
+    ) -> Result<usize, TooLarge> {
+        let start = self.bytes.len();
         // The packet identifier and the alias are overwritten in each copy.
-        let head = encode_head(self.application, copy, self.now, self.scratch)?;
-        if self.application.payload.len() < SHARED_PAYLOAD_MIN {
-            self.scratch.extend_from_slice(self.application.payload);
+        let head = encode_head(application, copy, now, &mut self.bytes)?;
+        if !is_shared(application) {
+            self.bytes.extend_from_slice(application.payload);
         }
-        self.encoded.push(Encoded {
+        self.entries.push(Encoded {
             variant,
-            bytes: start..self.scratch.len(),
+            bytes: start..self.bytes.len(),
             packet_id_at: head.packet_id_at.map_or(0, |at| at - start),
             topic_alias_at: head.topic_alias_at.map_or(0, |at| at - start),
             frame_len: head.frame_len,
         });
-        Ok(self.encoded.len() - 1)
+        Ok(self.entries.len() - 1)
+    }
+}
+
+impl Drop for Encodings {
+    fn drop(&mut self) {
+        recycle_buffer(std::mem::take(&mut self.bytes));
     }
 }
 
@@ -221,34 +253,60 @@ pub fn append_queued(
     now: Instant,
     outbox: &mut Outbox,
 ) -> Result<(), TooLarge> {
-    let payload = queued.message.payload().clone();
-    queued
-        .message
-        .with_application(|application| append_copy(application, Some(payload), copy, now, outbox))
-        .unwrap_or(Ok(()))
+    let append = |application: &Application<'_>| {
+        append_inline_part(application, copy, now, outbox.buffer())?;
+        if is_shared(application) {
+            outbox.push_shared(queued.message.payload().clone());
+        }
+        Ok(())
+    };
+    queued.message.with_application(append).unwrap_or(Ok(()))
 }
 
-fn append_copy(
+/// Returns whether outboxes share the payload instead of copying it.
+fn is_shared(application: &Application<'_>) -> bool {
+    application.payload.len() >= SHARED_PAYLOAD_MIN
+}
+
+/// Appends a subscriber's packet, without a payload that [is shared](is_shared).
+fn append_inline_part(
     application: &Application<'_>,
-    payload: Option<Bytes>,
     copy: &Copy<'_>,
     now: Instant,
-    outbox: &mut Outbox,
+    out: &mut Vec<u8>,
 ) -> Result<(), TooLarge> {
-    let buffer = outbox.buffer();
-    let start = buffer.len();
-    let head = encode_head(application, copy, now, buffer)?;
-    if head.frame_len > copy.max_packet_size as usize {
-        buffer.truncate(start);
+    let start = out.len();
+    let frame_len = match is_plain(application, copy) {
+        // Here the compiler sees that there are no properties, and writes the fields without building a packet.
+        true => encode_publish(application, copy, Some(application.topic), Properties::NONE, out)?.frame_len,
+        false => encode_head(application, copy, now, out)?.frame_len,
+    };
+    if frame_len > copy.max_packet_size as usize {
+        out.truncate(start);
         return Err(TooLarge);
     }
-    match payload {
-        Some(payload) if payload.len() >= SHARED_PAYLOAD_MIN => outbox.push_shared(payload),
-        _ => buffer.extend_from_slice(application.payload),
+    if !is_shared(application) {
+        out.extend_from_slice(application.payload);
     }
     Ok(())
 }
 
+/// Returns whether the subscriber's packet has the whole topic and no properties.
+#[inline]
+fn is_plain(application: &Application<'_>, copy: &Copy<'_>) -> bool {
+    copy.hidden == 0 && !has_properties(application, copy)
+}
+
+/// Returns whether the subscriber's packet has properties if its version carries them.
+#[inline]
+fn has_properties(application: &Application<'_>, copy: &Copy<'_>) -> bool {
+    application.expires_at.is_some()
+        || !copy.identifiers.is_empty()
+        || !matches!(copy.naming, Naming::Name)
+        || forwarded(application.properties)
+}
+
+#[inline(never)]
 fn encode_head(
     application: &Application<'_>,
     copy: &Copy<'_>,
@@ -270,13 +328,9 @@ fn encode_head(
         Naming::Set(alias) => (Some(name), Some(alias)),
         Naming::Alias(alias) => (None, Some(alias)),
     };
-    let bare = application.expires_at.is_none()
-        && copy.identifiers.is_empty()
-        && topic_alias.is_none()
-        && !forwarded(set);
-    let properties = match bare {
-        true => Properties::NONE,
-        false => Properties::from(PropertySet {
+    let properties = match has_properties(application, copy) {
+        false => Properties::NONE,
+        true => Properties::from(PropertySet {
             payload_format_indicator: set.payload_format_indicator,
             message_expiry_interval_secs: remaining_expiry_secs(application.expires_at, now),
             content_type: set.content_type,
@@ -288,6 +342,17 @@ fn encode_head(
             ..PropertySet::EMPTY
         }),
     };
+    encode_publish(application, copy, topic, properties, out)
+}
+
+#[inline(always)]
+fn encode_publish(
+    application: &Application<'_>,
+    copy: &Copy<'_>,
+    topic: Option<Topic<'_>>,
+    properties: Properties<'_>,
+    out: &mut Vec<u8>,
+) -> Result<PublishHead, TooLarge> {
     let publish = Publish {
         dup: copy.dup,
         qos: copy.qos,

@@ -73,9 +73,8 @@ pub(crate) fn fuzz(data: &[u8]) {
                 let granted = if kind & 4 == 0 { QoS::ExactlyOnce } else { QoS::AtMostOnce };
                 let delivery = Delivery { qos: granted, retain: false, identifiers: &[], token: None };
                 let publish = PublishId { origin: 1, number: published };
-                let mut scratch = Vec::new();
-                let mut frames = Frames::new(&application, &mut scratch, now);
-                frames.set_publish(Some(publish));
+                let mut frames = Frames::new(&application, now);
+                frames.set_publish(publish);
                 session.deliver(&mut frames, delivery);
             }
             12 => {

@@ -373,7 +373,7 @@ impl Session {
         if qos == QoS::AtMostOnce {
             return match writable {
                 false => Delivered::Dropped(DropReason::SlowConsumer),
-                true => match self.append_frame(frames, copy) {
+                true => match self.append_frame(frames, &copy) {
                     Ok(()) => {
                         token.inspect(|token| token.consume());
                         Delivered::Sent
@@ -387,13 +387,13 @@ impl Session {
         }
         let message = frames.message().clone();
         if token.is_none() {
-            self.note(message.publish);
+            self.note(frames.publish());
         }
         let queued = QueuedMessage::new(message, qos, retain, identifiers).with_token(token);
         let packet_id = self.window.push(queued);
         self.forget_elsewhere(packet_id);
         copy.packet_id = Some(packet_id);
-        match self.append_frame(frames, copy) {
+        match self.append_frame(frames, &copy) {
             Ok(()) => Delivered::Sent,
             Err(_) => {
                 // Continue as if the message had been sent and acknowledged [MQTT-3.1.2-25].
@@ -423,7 +423,7 @@ impl Session {
     /// Appends a packet that the broker sends by itself. [`Sent`] does not count it. Returns `false` if nothing is
     /// sent: the client is not connected, its version has no such packet, or the packet exceeds its limits
     /// [MQTT-3.1.2-24].
-    #[inline]
+    #[inline(always)]
     pub fn send(&mut self, packet: &Packet<'_>) -> bool {
         self.negotiated.is_some_and(|negotiated| {
             let buffer = self.outbox.buffer();
@@ -521,7 +521,7 @@ impl Session {
         self.sent.pubrel += u32::from(self.answer(Packet::PubRel, packet_id, reason));
     }
 
-    #[inline]
+    #[inline(always)]
     fn answer(
         &mut self,
         packet: fn(Ack<'static>) -> Packet<'static>,
@@ -557,13 +557,13 @@ impl Session {
         self.queue.if_allocated().map(|queue| queue.take_if(take)).unwrap_or_default()
     }
 
-    #[inline]
-    fn append_frame(&mut self, frames: &mut Frames<'_>, copy: Copy<'_>) -> Result<(), TooLarge> {
+    #[inline(always)]
+    fn append_frame(&mut self, frames: &mut Frames<'_>, copy: &Copy<'_>) -> Result<(), TooLarge> {
         match &mut self.aliases {
-            None => frames.append(&copy, &mut self.outbox)?,
+            None => frames.append(copy, &mut self.outbox)?,
             Some(aliases) => {
                 let (topic, hash) = (frames.application().topic, frames.topic_hash());
-                let append = |naming| frames.append(&Copy { naming, ..copy }, &mut self.outbox);
+                let append = |naming| frames.append(&Copy { naming, ..*copy }, &mut self.outbox);
                 aliases.append(topic, hash, append)?;
             }
         }
@@ -574,8 +574,11 @@ impl Session {
     /// Returns the number of bytes at the beginning of a topic that the client does not see. This can be the whole
     /// topic: `a/#` also matches `a`, for which a client below `a/` has no name.
     fn hidden(&self, topic: &str) -> usize {
+        // Not a comparison with "", for which `--release` calls `memcmp`: it is slow on a string without memory.
+        if self.mountpoint.is_empty() {
+            return 0;
+        }
         match &*self.mountpoint {
-            "" => 0,
             mountpoint if topic.starts_with(mountpoint) => mountpoint.len(),
             mountpoint if mountpoint.strip_suffix('/') == Some(topic) => topic.len(),
             _ => 0,

@@ -167,8 +167,9 @@ thread_local! {
     static SPARE: RefCell<(usize, Vec<Vec<u8>>)> = const { RefCell::new((0, Vec::new())) };
 }
 
+/// Returns an empty buffer, if possible one that this thread has used before.
 #[inline(never)]
-fn spare_buffer() -> Vec<u8> {
+pub(super) fn spare_buffer() -> Vec<u8> {
     SPARE.with_borrow_mut(|(total, buffers)| match buffers.pop() {
         Some(buffer) => {
             *total -= buffer.capacity();
@@ -178,7 +179,8 @@ fn spare_buffer() -> Vec<u8> {
     })
 }
 
-fn recycle_buffer(mut buffer: Vec<u8>) {
+/// Keeps a buffer for [`spare_buffer`], if there is room.
+pub(super) fn recycle_buffer(mut buffer: Vec<u8>) {
     let capacity = buffer.capacity();
     if capacity == 0 || capacity > SPARE_BUFFER_MAX {
         return;

@@ -50,7 +50,16 @@ impl<M> InFlight<M> {
     }
 }
 
-/// The messages in flight to one client.
+impl InFlight {
+    /// Returns the bytes that count for the limit of a window.
+    #[inline]
+    fn size(&self) -> usize {
+        self.published().map_or(0, QueuedMessage::size)
+    }
+}
+
+/// The messages in flight to one client. The methods that take or return an entry are inlined, so that the entry is not
+/// copied through the stack.
 #[derive(Debug)]
 pub struct Window {
     ring: VecDeque<InFlight>,
@@ -104,7 +113,7 @@ impl Window {
     }
 
     /// Adds a message and returns its packet identifier. Check [`Window::has_room`] before.
-    #[inline]
+    #[inline(always)]
     pub fn push(&mut self, message: QueuedMessage) -> PacketId {
         if self.leaps {
             (self.first, self.leaps) = (self.id_at(LEAP).get(), false);
@@ -133,18 +142,25 @@ impl Window {
     }
 
     /// Removes the message of `id`, because the client has it. Its PUBCOMP is still to come.
+    #[inline(always)]
     pub fn release(&mut self, id: PacketId) -> Option<InFlight> {
-        self.replace(id, InFlight::Released)
+        let former = std::mem::replace(self.get_mut(id)?, InFlight::Released);
+        self.bytes -= former.size();
+        Some(former)
     }
 
     /// Completes the entry of `id`.
-    #[inline]
+    #[inline(always)]
     pub fn complete(&mut self, id: PacketId) -> Option<InFlight> {
-        let done = self.replace(id, InFlight::Done)?;
+        // Most acknowledgements come in order. The first entry is never complete.
+        let done = match self.place(id) {
+            0 => self.pop()?,
+            _ => std::mem::replace(self.get_mut(id)?, InFlight::Done),
+        };
+        self.bytes -= done.size();
         self.in_flight -= 1;
         while matches!(self.ring.front(), Some(InFlight::Done)) {
-            self.ring.pop_front();
-            self.first = self.first.checked_add(1).unwrap_or(1);
+            self.pop();
         }
         if self.ring.is_empty() && self.ring.capacity() > 64 {
             self.ring = VecDeque::new();
@@ -153,12 +169,10 @@ impl Window {
     }
 
     #[inline(always)]
-    fn replace(&mut self, id: PacketId, by: InFlight) -> Option<InFlight> {
-        let former = std::mem::replace(self.get_mut(id)?, by);
-        if let InFlight::Published(message) = &former {
-            self.bytes -= message.size();
-        }
-        Some(former)
+    fn pop(&mut self) -> Option<InFlight> {
+        let entry = self.ring.pop_front()?;
+        self.first = self.first.checked_add(1).unwrap_or(1);
+        Some(entry)
     }
 
     /// Returns the messages that are not acknowledged.
@@ -179,9 +193,7 @@ impl Window {
         let first = Window::id_after(first, done).get();
         let mut window = Window { first, ..Window::default() };
         for entry in entries.drain(done..) {
-            if let InFlight::Published(message) = &entry {
-                window.bytes += message.size();
-            }
+            window.bytes += entry.size();
             window.in_flight += usize::from(!matches!(entry, InFlight::Done));
             window.ring.push_back(entry);
         }

@@ -142,12 +142,10 @@ impl Broker {
                 else {
                     return;
                 };
-                let mut scratch = std::mem::take(&mut batch.scratch);
-                let mut frames = Frames::new(application, &mut scratch, batch.now);
+                let mut frames = Frames::new(application, batch.now);
                 let identifiers = subscription.identifier.as_slice();
                 let delivery = Delivery { qos: subscription.qos, retain: true, identifiers, token: None };
                 let delivered = state.session.deliver(&mut frames, delivery);
-                batch.scratch = scratch;
                 let touch = delivered == Delivered::Sent && state.touch();
                 drop(state);
                 batch.count_delivered(delivered, QoS::AtMostOnce);

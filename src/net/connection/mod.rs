@@ -103,7 +103,6 @@ const NEVER: Duration = Duration::from_secs(3600 * 24 * 365);
 
 thread_local! {
     static READ: RefCell<Box<[u8]>> = RefCell::new(vec![0; READ_BUFFER].into());
-    static SCRATCH: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
 impl<T: Transport> Connection<T> {
@@ -354,7 +353,6 @@ impl<T: Transport> Future for Connection<T> {
         this.signal.waker.register(cx.waker());
         let mut batch = Batch::new(Instant::now());
         batch.take_on(std::mem::take(&mut this.touched));
-        batch.scratch = SCRATCH.take();
         let done = this.drive(cx, &mut batch);
         if done.is_ready() {
             batch.flush();
@@ -364,7 +362,6 @@ impl<T: Transport> Future for Connection<T> {
         }
         batch.report(&this.broker.context.metrics);
         this.touched = batch.touched;
-        SCRATCH.set(batch.scratch);
         done
     }
 }

@@ -185,10 +185,9 @@ impl World {
             properties: &properties,
             expires_at: None,
         };
-        let mut scratch = Vec::new();
         let publish = PublishId { origin: ORIGIN, number };
-        let mut frames = Frames::new(&application, &mut scratch, self.now);
-        frames.set_publish(Some(publish));
+        let mut frames = Frames::new(&application, self.now);
+        frames.set_publish(publish);
         let delivery = Delivery { qos: QoS::ExactlyOnce, retain: false, identifiers: &[], token: None };
         let delivered = self.session.deliver_from(source, &mut frames, delivery);
         assert!(!matches!(delivered, Delivered::Dropped(_)), "there is room");

@@ -106,7 +106,7 @@ fn deliver(session: &mut Session, number: usize, step: &Step, share: &Arc<Subscr
     };
     let token = shared.then(|| Arc::new(DeliveryToken::local(share.clone())));
     let delivery = Delivery { qos, retain: false, identifiers: &[], token: token.as_ref() };
-    session.deliver(&mut Frames::new(&application, &mut Vec::new(), now), delivery);
+    session.deliver(&mut Frames::new(&application, now), delivery);
 }
 
 proptest! {

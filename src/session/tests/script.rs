@@ -240,12 +240,11 @@ impl Script {
             identifiers: &identifiers,
             token: None,
         };
-        let mut scratch = Vec::new();
         for _ in 0..option(words, "times=").unwrap_or(1) {
             self.published += 1;
             let publish = PublishId { origin: 1, number: self.published };
-            let mut frames = Frames::new(&application, &mut scratch, self.now);
-            frames.set_publish(Some(publish));
+            let mut frames = Frames::new(&application, self.now);
+            frames.set_publish(publish);
             let delivered = self.session.deliver(&mut frames, delivery);
             self.actual.push(format!("= {delivered:?}"));
         }

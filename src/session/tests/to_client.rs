@@ -1,12 +1,13 @@
 //! Messages for the client: their flow control and the fields of their packets.
 
+use std::time::Instant;
+
 use super::super::frames::Frames;
 use super::super::outbox::MAX_SLICES;
 use super::super::{Delivered, Delivery, Negotiated, Session};
 use super::script::{run, take_bytes};
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS};
-use crate::message::Application;
-use crate::message::SHARED_PAYLOAD_MIN;
+use crate::message::{Application, SHARED_PAYLOAD_MIN};
 use crate::topic::Topic;
 
 #[test]
@@ -344,8 +345,7 @@ fn a_large_payload_is_shared_by_all_outboxes() {
         properties: &properties,
         expires_at: None,
     };
-    let mut scratch = Vec::new();
-    let mut frames = Frames::new(&application, &mut scratch, std::time::Instant::now());
+    let mut frames = Frames::new(&application, Instant::now());
     let versions = [ProtocolVersion::V500, ProtocolVersion::V500, ProtocolVersion::V311];
     let mut sessions = versions.map(|version| {
         let mut session = Session::new(Default::default());
