@@ -249,6 +249,18 @@ impl Message {
         Message { publish, ..self }
     }
 
+    /// Creates an outline: a message with only a topic and the time when this node got it. That is enough to find slow
+    /// subscribers. An outline stands for a message that was sent and is never sent again.
+    pub(crate) fn outline(topic: Topic<'_>, taken_at: Instant) -> Arc<Message> {
+        Arc::new(Message { taken_at: Some(taken_at), ..Message::new(topic, []) })
+    }
+
+    /// Returns whether this message can serve as the outline with this topic and time.
+    #[inline]
+    pub(crate) fn is_outline(&self, topic: Topic<'_>, taken_at: Instant) -> bool {
+        self.payload.is_empty() && self.taken_at == Some(taken_at) && self.topic == topic.as_str()
+    }
+
     /// Returns the payload.
     pub fn payload(&self) -> &Bytes {
         &self.payload

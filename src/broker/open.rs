@@ -269,6 +269,9 @@ impl Broker {
         }
         (state.record.shipped, state.record.was_shipped, state.record.departs) = (false, false, false);
         state.session.handle_connected(negotiated);
+        if connect.clean_start && state.record.expiry.is_zero() {
+            state.session.make_transient();
+        }
         self.context.trace_opened(client, &mut state, is_present);
         self.context.metrics.packets_out.connack.inc();
         state.session.resume(batch.now);

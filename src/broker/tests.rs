@@ -147,6 +147,30 @@ fn subscribers(broker: &Broker) -> usize {
     broker.routing.router.matches(Topic::new("t").expect("a topic"), None).locals.len()
 }
 
+#[test]
+fn payloads_in_flight_are_kept_if_they_may_be_sent_again() {
+    let kept = |clean_start, expiry_secs, filter| {
+        let broker = broker();
+        let mut subscriber = connect(&broker, clean_start, expiry_secs);
+        handle(&broker, &mut subscriber, subscribe_to(filter));
+        let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
+        handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+        assert_eq!(written(&subscriber.client), ["CONNACK", "SUBACK", "PUBLISH"]);
+        let lag = subscriber.client.lag(Instant::now()).expect("connected");
+        assert_eq!(
+            (lag.inflight, lag.topic.as_deref()),
+            (1, Some("t")),
+            "a slow subscriber shows in any case"
+        );
+        let state = subscriber.client.lock();
+        !state.session.oldest().expect("in flight").payload().is_empty()
+    };
+    assert!(!kept(true, 0, "t"));
+    assert!(kept(true, 60, "t"), "the client may return");
+    assert!(kept(false, 0, "t"), "the session may be joined with an older one");
+    assert!(kept(true, 0, "$share/g/t"), "another member may get the message");
+}
+
 /// Packets that were read before the takeover was noticed, in every case where the answer would go to the wrong
 /// connection.
 #[test]

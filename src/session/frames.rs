@@ -141,6 +141,21 @@ impl<'a> Frames<'a> {
         self.message.get_or_insert_with(|| self.application.to_kept(self.publish, self.now))
     }
 
+    /// Returns the message for a window from which nothing is sent again. It may be an [outline](Message::outline).
+    /// `previous` is the newest message of that window. Often it is the same outline, and then nothing is allocated.
+    #[inline]
+    pub fn outline(&mut self, previous: Option<&Arc<Message>>) -> Arc<Message> {
+        // Several subscribers share one owned copy.
+        if self.has_copy || self.message.is_some() {
+            return self.message().clone();
+        }
+        let topic = self.application.topic;
+        match previous.filter(|previous| previous.is_outline(topic, self.now)) {
+            Some(same) => same.clone(),
+            None => Message::outline(topic, self.now),
+        }
+    }
+
     /// Takes the owned copy out, if one was created.
     pub fn take_message(&mut self) -> Option<Arc<Message>> {
         self.message.take()

@@ -142,6 +142,8 @@ pub struct Session {
     limits: Arc<SessionLimits>,
     /// The beginning of topics that the client does not see; empty if it sees them whole.
     mountpoint: Box<str>,
+    /// See [`Session::make_transient`].
+    is_transient: bool,
     expired: u64,
     sent: Sent,
 }
@@ -162,6 +164,7 @@ impl Session {
             queue: Sparse::default(),
             limits,
             mountpoint: Box::default(),
+            is_transient: false,
             expired: 0,
             sent: Sent::default(),
         }
@@ -183,6 +186,12 @@ impl Session {
         if *self.mountpoint != *mountpoint {
             self.mountpoint = mountpoint.into();
         }
+    }
+
+    /// Notes that the session ends with its connection, and is joined with no other. It never sends a message again, so
+    /// it need not keep the payloads of messages in flight.
+    pub fn make_transient(&mut self) {
+        self.is_transient = true;
     }
 
     /// Sends unacknowledged packets again, then the queued messages [MQTT-4.4.0-1].
@@ -385,7 +394,11 @@ impl Session {
         if !(writable && self.queue.is_empty() && self.may_send(negotiated)) {
             return self.enqueue(frames, qos, delivery);
         }
-        let message = frames.message().clone();
+        // A message with a token may still go to another member of its group.
+        let message = match self.is_transient && token.is_none() {
+            true => frames.outline(self.window.newest()),
+            false => frames.message().clone(),
+        };
         if token.is_none() {
             self.note(frames.publish());
         }

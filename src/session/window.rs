@@ -5,11 +5,12 @@
 //! acknowledged.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::codec::packet::PacketId;
-use crate::message::QueuedMessage;
+use crate::message::{Message, QueuedMessage};
 
 /// The state of one packet identifier. `M` is the message, which has other forms on disk and between nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,6 +126,11 @@ impl Window {
         id
     }
 
+    /// Returns the message that was added last, if it is not acknowledged.
+    pub fn newest(&self) -> Option<&Arc<Message>> {
+        self.ring.back()?.published().map(|queued| &queued.message)
+    }
+
     /// Returns the entry of `id`, unless it is unknown or complete.
     pub fn get(&self, id: PacketId) -> Option<&InFlight> {
         self.ring.get(self.place(id)).filter(|entry| !matches!(entry, InFlight::Done))
@@ -228,7 +234,6 @@ impl Window {
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
-    use std::sync::Arc;
 
     use proptest::prelude::*;
 

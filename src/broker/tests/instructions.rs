@@ -15,12 +15,13 @@ use crate::topic::TopicFilter;
 /// The name of a path, its beginning, and the instructions that one round usually takes.
 type Path = (&'static str, fn() -> Round, u64);
 
-const PATHS: [Path; 7] = [
-    ("QoS 0", || pass_on(QoS::AtMostOnce), 20_800),
-    ("QoS 1", || pass_on(QoS::AtLeastOnce), 32_100),
-    ("QoS 2", || pass_on(QoS::ExactlyOnce), 48_700),
-    ("a message for 100 subscribers", fan_out, 366_000),
-    ("a message from another node", receive_forward, 11_900),
+const PATHS: [Path; 8] = [
+    ("QoS 0", || pass_on(QoS::AtMostOnce, 0), 20_200),
+    ("QoS 1", || pass_on(QoS::AtLeastOnce, 0), 31_100),
+    ("QoS 1 for a session that is kept", || pass_on(QoS::AtLeastOnce, 60), 31_400),
+    ("QoS 2", || pass_on(QoS::ExactlyOnce, 0), 47_600),
+    ("a message for 100 subscribers", fan_out, 368_000),
+    ("a message from another node", receive_forward, 11_400),
     ("a match among 10,000 filters", find_match, 35_100),
     ("a change of the routes, on two nodes", replicate, 20_700),
 ];
@@ -80,10 +81,10 @@ fn hot_paths_get_no_longer() {
 }
 
 /// A publisher and its subscriber, with all acknowledgements.
-fn pass_on(qos: QoS) -> Round {
+fn pass_on(qos: QoS, session_expiry_secs: u32) -> Round {
     let broker = broker();
     let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
-    let mut subscriber = connect_as(&broker, "s", true, PropertySet::EMPTY);
+    let mut subscriber = connect(&broker, true, session_expiry_secs);
     handle(&broker, &mut subscriber, subscribe());
     let mut frame = Vec::new();
     codec::encode(&publish(qos), VERSION, u32::MAX, &mut frame).expect("it fits");

@@ -1,13 +1,13 @@
 //! Messages for the client: their flow control and the fields of their packets.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use super::super::frames::Frames;
 use super::super::outbox::MAX_SLICES;
 use super::super::{Delivered, Delivery, Negotiated, Session};
 use super::script::{run, take_bytes};
-use crate::codec::packet::{PropertySet, ProtocolVersion, QoS};
-use crate::message::{Application, SHARED_PAYLOAD_MIN};
+use crate::codec::packet::{PacketId, PropertySet, ProtocolVersion, QoS};
+use crate::message::{Application, Message, SHARED_PAYLOAD_MIN};
 use crate::topic::Topic;
 
 #[test]
@@ -369,4 +369,31 @@ fn a_large_payload_is_shared_by_all_outboxes() {
     assert_eq!(payload_addresses[0], payload_addresses[1]);
     assert_eq!(payload_addresses[0], payload_addresses[2]);
     assert!(sessions.iter_mut().all(|session| take_bytes(session).ends_with(&payload)));
+}
+
+#[test]
+fn a_transient_session_knows_topic_and_time_of_each_message_in_flight() {
+    let mut session = Session::new(Default::default());
+    session.handle_connected(Negotiated {
+        version: ProtocolVersion::V311,
+        max_packet_size: u32::MAX,
+        receive_maximum: 10,
+        announced_receive_maximum: None,
+        topic_alias_maximum: 0,
+        problem_information: true,
+    });
+    session.make_transient();
+    let (early, late) = (Instant::now(), Instant::now() + Duration::from_secs(1));
+    let sent = [("a", early), ("a", early), ("b", early), ("b", late)];
+    for (topic, now) in sent {
+        Message::new(Topic::new(topic).expect("a topic"), "payload").with_application(|application| {
+            let delivery = Delivery { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
+            assert_eq!(session.deliver(&mut Frames::new(application, now), delivery), Delivered::Sent);
+        });
+        assert!(take_bytes(&mut session).ends_with(b"payload"));
+    }
+    let kept =
+        [1, 2, 3, 4].map(|id| session.published(PacketId::new(id).expect("not 0")).expect("in flight"));
+    assert_eq!(kept.map(|message| (message.topic(), message.taken_at.expect("a time"))), sent);
+    assert!(std::ptr::eq(kept[0], kept[1]), "equal outlines are shared");
 }
