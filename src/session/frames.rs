@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use bytes::Bytes;
+use prefetch_index::prefetch_index;
 use smallvec::SmallVec;
 
 use super::outbound_alias::{self, Naming};
@@ -16,6 +17,9 @@ use crate::message::{
     Application, Message, PublishId, QueuedMessage, SHARED_PAYLOAD_MIN, forwarded, remaining_expiry_secs,
 };
 use crate::topic::Topic;
+
+/// Size of a line of the processor's cache, in bytes.
+const CACHE_LINE: usize = 64;
 
 /// The options of one subscriber's copy of a message.
 #[derive(Clone, Copy, Debug)]
@@ -226,6 +230,7 @@ impl Encodings {
             let at = start + encoded.topic_alias_at;
             out[at..at + 2].copy_from_slice(&alias.get().to_be_bytes());
         }
+        prefetch_room(out);
         Ok(())
     }
 
@@ -259,6 +264,14 @@ impl Drop for Encodings {
     fn drop(&mut self) {
         recycle_buffer(std::mem::take(&mut self.bytes));
     }
+}
+
+/// Fetches the memory for the next small packet into the processor's cache. The outboxes of many subscribers do not fit
+/// there together, and the lock of each subscriber waits until the bytes for the one before are stored.
+#[inline]
+fn prefetch_room(buffer: &[u8]) {
+    prefetch_index(buffer, buffer.len() + CACHE_LINE);
+    prefetch_index(buffer, buffer.len() + 2 * CACHE_LINE);
 }
 
 /// Appends a queued message to `outbox`.

@@ -7,6 +7,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use prefetch_index::prefetch_index;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::packet::PacketId;
@@ -121,7 +122,9 @@ impl Window {
         }
         let id = self.id_at(self.ring.len());
         self.bytes += message.size();
-        self.ring.push_back(InFlight::Published(message));
+        let entry = self.ring.push_back_mut(InFlight::Published(message));
+        // With many subscribers, the memory of the following entries has left the processor's cache.
+        prefetch_index(std::slice::from_ref(entry), 2);
         self.in_flight += 1;
         id
     }
