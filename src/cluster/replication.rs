@@ -18,13 +18,12 @@ use super::events::{News, Subject};
 use super::handover::Handovers;
 use super::host::{Host, Receipt, RetainedSource, confirm_all};
 use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
-use super::link::kind;
+use super::link::gossip::GossipEncoder;
 use super::peer::Peer;
 use super::peers::Peers;
 use super::retained_waiters::RetainedWaiters;
 use super::route_changes::apply_to_routes;
 use super::wall_clock_ms;
-use crate::cluster::forward::wire;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
@@ -225,6 +224,7 @@ impl Replication {
         now: Instant,
     ) -> Effects {
         let mut effects = Effects::default();
+        let mut encoder = GossipEncoder::default();
         loop {
             // A peer is told that this node has its routes only after they are in the trie.
             while let Some(event) = self.node.poll_event() {
@@ -247,7 +247,7 @@ impl Replication {
             if let Some(peer) = peers.find(&to.name) {
                 peer.send_on_link(&to, |out| {
                     let before = out.len();
-                    wire::append_small(out, kind::GOSSIP, &message);
+                    encoder.append(&message, out);
                     if matches!(message, Message::Delta(_)) {
                         counters.delta_bytes_out.inc_by((out.len() - before) as u64);
                     }

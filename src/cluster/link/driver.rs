@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::BytesMut;
-use rumormq_gossip::Message;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
@@ -13,6 +12,7 @@ use tokio::time::{MissedTickBehavior, timeout};
 
 use super::error::LinkError;
 use super::frame::Frame;
+use super::gossip::GossipDecoder;
 use super::handshake::{Established, open_into, shake_hands};
 use super::kind;
 use super::loss_probes::LossProbes;
@@ -72,6 +72,7 @@ pub async fn run(cluster: Arc<Cluster>, stream: TcpStream, dialled: bool) -> Res
         link: &link,
         source: Source::new(&cluster, peer.clone(), link.replica.clone(), received, false),
         relayed: Relayed::default(),
+        gossip: GossipDecoder::default(),
         opener,
         input,
         plain,
@@ -195,6 +196,7 @@ struct Reader<'a> {
     link: &'a Arc<Link>,
     source: Source,
     relayed: Relayed,
+    gossip: GossipDecoder,
     opener: Option<RecordOpener>,
     input: BytesMut,
     plain: Vec<u8>,
@@ -276,7 +278,7 @@ impl Reader<'_> {
         }
         match frame.kind {
             kind::GOSSIP => {
-                let message: Message = read_body(frame)?;
+                let message = self.gossip.read(frame)?;
                 Ok(self.cluster.handle_gossip(&self.link.replica, message, frame.body.len(), now)?)
             }
             kind::PING => {

@@ -5,8 +5,9 @@
 //! ```
 //! [`frame`], [`hello`], [`preamble`] and [`secure`] do no I/O. Whatever bytes a peer sends, they do not panic, and
 //! they allocate no more than a stated limit. They know HELLO, but not the content of other frames. [`handshake`] and
-//! [`driver`] run them on a stream; `held` decides when to acknowledge delayed forwards. [`tls`] is an alternative to
-//! the records of [`secure`], and [`identity`] reads the names in its certificates.
+//! [`driver`] run them on a stream; `held` decides when to acknowledge delayed forwards. [`gossip`] encodes the
+//! messages of the replicated sets. [`tls`] is an alternative to the records of [`secure`], and [`identity`] reads the
+//! names in its certificates.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
@@ -14,6 +15,7 @@
 pub mod driver;
 pub mod error;
 pub mod frame;
+pub mod gossip;
 pub mod handshake;
 pub mod held;
 pub mod hello;
