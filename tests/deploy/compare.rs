@@ -20,7 +20,8 @@ fn brokers_are_compared() {
         .expect("it starts");
     let (table, error) =
         (String::from_utf8_lossy(&compared.stdout), String::from_utf8_lossy(&compared.stderr));
-    let lines: Vec<&str> = table.lines().collect();
+    let (rates, costs) = table.split_once("\n\n").unwrap_or_else(|| panic!("two tables: {table}{error}"));
+    let lines: Vec<&str> = rates.lines().collect();
     assert_eq!(lines.first(), Some(&"| | rumormq | other |"), "{error}");
     assert_eq!(lines.len(), 5, "deliveries and two latencies: {table}");
     for line in &lines[2..] {
@@ -28,6 +29,10 @@ fn brokers_are_compared() {
         let is_measured = |cell: &&str| cell.replace(',', "").parse::<u64>().is_ok_and(|median| median > 0);
         assert!(cells.iter().all(is_measured), "{line}");
     }
+    let busy = costs.lines().find(|row| row.starts_with("| 10 pairs, QoS 1 |")).expect("a row");
+    let micros: Vec<f64> =
+        busy.split('|').skip(2).take(2).filter_map(|cell| cell.trim().parse().ok()).collect();
+    assert!(micros.len() == 2 && micros.iter().all(|micros| *micros > 0.0), "{costs}");
 }
 
 #[test]
