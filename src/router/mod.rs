@@ -22,6 +22,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use parking_lot::RwLock;
+use prefetch_index::prefetch_index;
 
 pub use cache::MatchCache;
 pub use matched::{Local, Match, MatchingFilter, MatchingShare};
@@ -81,6 +82,13 @@ struct Shard<S> {
     trie: RwLock<FilterTrie<S>>,
 }
 
+/// The shard of a filter, and the hash of its literal prefix.
+#[derive(Clone, Copy)]
+struct Location {
+    shard: usize,
+    prefix: u64,
+}
+
 /// Number of shards without the one for wildcards. A power of two.
 const LITERAL_SHARDS: usize = 64;
 
@@ -131,21 +139,28 @@ impl<S: Subscriber> Router<S> {
 
     /// Adds a route: the peer wants the messages that match the filter. Returns whether it is new.
     pub fn insert_route(&self, filter: &TopicFilter, peer: PeerIndex) -> bool {
-        self.change(filter, |trie, hasher| {
-            let inserted = trie.insert_route(hasher, filter, peer);
-            (inserted, inserted)
-        })
+        self.insert_route_at(self.locate(filter), filter, peer)
     }
 
     /// Adds many routes of a peer. Those of one shard are added one after the other, so that its trie stays in the
     /// processor's cache. Readers wait for one route at most.
     pub fn insert_routes(&self, filters: &[TopicFilter], peer: PeerIndex) {
-        let mut by_shard: Vec<(usize, &TopicFilter)> =
-            filters.iter().map(|filter| (self.shard_of(filter), filter)).collect();
-        by_shard.sort_unstable_by_key(|(shard, _)| *shard);
-        for (_, filter) in by_shard {
-            self.insert_route(filter, peer);
+        let mut routes: Vec<_> = filters.iter().map(|filter| (self.locate(filter), filter)).collect();
+        routes.sort_unstable_by_key(|(location, _)| location.shard);
+        for (at, &(location, filter)) in routes.iter().enumerate() {
+            // In this order, the texts are scattered over the memory.
+            if let Some((_, next)) = routes.get(at + 1) {
+                prefetch_index(next.as_str().as_bytes(), 0);
+            }
+            self.insert_route_at(location, filter, peer);
         }
+    }
+
+    fn insert_route_at(&self, location: Location, filter: &TopicFilter, peer: PeerIndex) -> bool {
+        self.change_at(location, filter, |trie, hasher| {
+            let inserted = trie.insert_route(hasher, filter, peer);
+            (inserted, inserted)
+        })
     }
 
     /// Removes a route. Returns whether it existed.
@@ -206,11 +221,7 @@ impl<S: Subscriber> Router<S> {
 
     /// Returns the group of a shared subscription, if it has members.
     pub fn group(&self, name: &ShareName, filter: &TopicFilter) -> Option<Arc<ShareGroup<S>>> {
-        self.shards[self.shard_of(filter)].trie.read().group(&self.hasher, name, filter).cloned()
-    }
-
-    fn shard_of(&self, filter: &TopicFilter) -> usize {
-        shard_of_filter(&Prefixes::of_filter(&self.hasher, filter))
+        self.shards[self.locate(filter).shard].trie.read().group(&self.hasher, name, filter).cloned()
     }
 
     /// Returns the number of groups that have members.
@@ -290,21 +301,35 @@ impl<S: Subscriber> Router<S> {
         }
     }
 
-    /// Runs a change. It returns whether it changed the result of any match, and the value to return. The proof in
-    /// [`stamp`] depends on the order of the steps after it.
+    fn locate(&self, filter: &TopicFilter) -> Location {
+        let prefixes = Prefixes::of_filter(&self.hasher, filter);
+        Location { shard: shard_of_filter(&prefixes), prefix: prefixes.longest() }
+    }
+
+    /// Runs a change. It returns whether it changed the result of any match, and the value to return.
     fn change(
         &self,
         filter: &TopicFilter,
         change: impl FnOnce(&mut FilterTrie<S>, &LevelHasher) -> (bool, bool),
     ) -> bool {
-        let prefixes = Prefixes::of_filter(&self.hasher, filter);
-        let shard = &self.shards[shard_of_filter(&prefixes)];
+        self.change_at(self.locate(filter), filter, change)
+    }
+
+    /// Like [`Router::change`], for a filter whose location is known. The proof in [`stamp`] depends on the order of the
+    /// steps after the change.
+    fn change_at(
+        &self,
+        location: Location,
+        filter: &TopicFilter,
+        change: impl FnOnce(&mut FilterTrie<S>, &LevelHasher) -> (bool, bool),
+    ) -> bool {
+        let shard = &self.shards[location.shard];
         let mut trie = shard.trie.write();
         let before = trie.filter_count();
         let (altered, answer) = change(&mut trie, &self.hasher);
         if altered {
             shard.filters.store(trie.filter_count(), Ordering::Release);
-            self.stamps.raise(&prefixes);
+            self.stamps.raise(location.prefix);
             if filter.as_str().starts_with('$') {
                 // A decrease wraps around, and the sum is still correct.
                 let change = trie.filter_count().wrapping_sub(before);

@@ -64,10 +64,10 @@ impl Stamps {
         self.sum(stamp) == stamp.sum
     }
 
-    /// Marks the matches that a change of this filter may have made wrong. Call this under the lock of the filter's
-    /// shard.
-    pub(super) fn raise(&self, filter: &Prefixes) {
-        self.0[usize::from(counter_of(filter.longest()))].fetch_add(1, Ordering::Release);
+    /// Marks the matches that a change of a filter may have made wrong, given the hash of its literal prefix. Call this
+    /// under the lock of the filter's shard.
+    pub(super) fn raise(&self, prefix: u64) {
+        self.0[usize::from(counter_of(prefix))].fetch_add(1, Ordering::Release);
     }
 
     fn sum(&self, stamp: &Stamp) -> u64 {
