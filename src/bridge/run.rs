@@ -190,7 +190,7 @@ impl Bridge {
     /// Opens the connection to the other broker, up to CONNACK.
     async fn connect_remote(&self) -> Result<(PacketStream, Accepted), RunError> {
         let limits = self.node.broker.context.limits();
-        let version = self.version().await;
+        let version = self.version().await.map_err(RunError::Unreachable)?;
         let stream = self.remote.connect().await.map_err(RunError::Unreachable)?;
         let mut remote = PacketStream::new(stream, limits.max_packet_size);
         let connect = Connect {
@@ -240,21 +240,25 @@ impl Bridge {
 
     /// Returns the protocol version for the other broker. Another RumorMQ gets 5.0 even if 3.1.1 is configured, because
     /// only 5.0 messages carry the marks that end loops.
-    async fn version(&self) -> ProtocolVersion {
+    ///
+    /// It is an error if the broker cannot be reached: it may be a RumorMQ that listens a moment later.
+    async fn version(&self) -> io::Result<ProtocolVersion> {
         if self.config.version == ProtocolVersion::V500 {
-            return ProtocolVersion::V500;
+            return Ok(ProtocolVersion::V500);
         }
-        match tokio::time::timeout(QUESTION_MAX, self.reaches_rumormq()).await {
-            Ok(Ok(true)) => ProtocolVersion::V500,
-            _ => self.config.version,
-        }
+        let question = async {
+            let max_packet_size = self.node.broker.context.limits().max_packet_size;
+            let remote = PacketStream::new(self.remote.connect().await?, max_packet_size);
+            // A broker without 5.0 may close the connection.
+            io::Result::Ok(self.is_rumormq(remote).await.unwrap_or(false))
+        };
+        let is_rumormq = tokio::time::timeout(QUESTION_MAX, question).await.unwrap_or(Ok(false))?;
+        Ok(if is_rumormq { ProtocolVersion::V500 } else { self.config.version })
     }
 
     /// Asks the other broker whether it is a RumorMQ. This uses 5.0 on a separate connection without a session.
-    async fn reaches_rumormq(&self) -> io::Result<bool> {
+    async fn is_rumormq(&self, mut remote: PacketStream) -> io::Result<bool> {
         let version = ProtocolVersion::V500;
-        let limits = self.node.broker.context.limits();
-        let mut remote = PacketStream::new(self.remote.connect().await?, limits.max_packet_size);
         let users = vec![(BRIDGE_MARK, self.node.cluster.as_str())];
         let connect = Connect {
             version,
