@@ -34,7 +34,7 @@ pub(super) use file::{Effect, Permission, permission};
 /// it.
 ///
 /// Rules may have more than Mosquitto's: conditions before the access, more words for denying, and the line
-/// `superuser NAME` for a user that no rule applies to. See the table in `docs/security.md`.
+/// `superuser NAME` for a user that no rule applies to. See the table in `docs/access-rules.md`.
 ///
 /// The rules are found by topic level, so a decision takes as long with 100,000 rules as with ten.
 #[derive(Default)]
