@@ -320,11 +320,6 @@ impl ClientConnection {
         true
     }
 
-    /// Returns whether a packet needs further turns.
-    pub fn has_long_request(&self) -> bool {
-        self.long_request.is_some()
-    }
-
     /// Continues to send retained messages that the client still has to get. Returns the reason if the node must not
     /// read from the client at the moment. The connection is woken when that may have changed. Call this before each
     /// read.

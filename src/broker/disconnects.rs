@@ -113,7 +113,7 @@ impl DisconnectReason {
             Close::CertificateRevoked => CertificateRevoked,
             Close::Banned => Banned,
             Close::ShuttingDown | Close::Leaving => ShuttingDown,
-            Close::Broken => ConnectionClosed,
+            Close::DiskFailed => ConnectionClosed,
         }
     }
 

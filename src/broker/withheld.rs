@@ -43,7 +43,7 @@ impl Storage {
         for client in covered.into_iter().chain(self.withheld.take_clients()) {
             let state = client.lock();
             if let (Some(_), Some(attachment)) = (&state.withheld, &state.attachment) {
-                attachment.signal.close(Close::Broken);
+                attachment.signal.close(Close::DiskFailed);
             }
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use rumormq::broker::Limits;
 use rumormq::broker::client::Close;
-use rumormq::codec::packet::{Connect, Packet, Properties, QoS, Will};
+use rumormq::codec::packet::{Connect, Disconnect, Packet, Properties, QoS, ReasonCode, Will};
 use rumormq::session::SessionLimits;
 use rumormq::topic::Topic;
 
@@ -231,5 +231,45 @@ fn silence_is_noticed() {
     for mut client in short {
         client.gets("DISCONNECT 0x8d");
         client.is_closed();
+    }
+}
+
+/// A socket that is closed with unread input resets its connection. So the broker's writes fail before it has read the
+/// client's last packets [MQTT-3.14.4-3].
+#[test]
+fn the_last_packets_count_although_the_client_reads_no_more() {
+    let listening = Listening::start();
+    let mut watcher = listening.connect(Transport::Tcp, connect("watcher"));
+    watcher.subscribes(&[("wills/#", options(Q0)), ("last", options(Q0))], "0x00 0x00");
+    let noise = "n".repeat(1000);
+    for transport in TRANSPORTS {
+        for _ in 0..25 {
+            let mut client = listening.connect(transport, with_will("leaver"));
+            client.subscribes(&[("noise", options(Q0))], "0x00");
+            watcher.publishes(publish(0, Q0, "noise", &noise));
+            watcher.sends_together((0..50).map(|_| Packet::Publish(publish(0, Q0, "noise", &noise))));
+            let goodbye = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
+            client.sends_together([Packet::Publish(publish(0, Q0, "last", "word")), Packet::Disconnect(goodbye)]);
+            client.disappears();
+            watcher.gets("PUBLISH q0 last word");
+        }
+    }
+    // A will would come before the answer to this.
+    listening.connect(Transport::Tcp, connect("leaver")).disconnects();
+    watcher.waits();
+}
+
+#[test]
+fn a_client_that_only_closes_with_unread_messages_has_its_will_published() {
+    let listening = Listening::start();
+    let mut watcher = listening.connect(Transport::Tcp, connect("watcher"));
+    watcher.subscribes(&[("wills/#", options(Q0))], "0x00");
+    for transport in TRANSPORTS {
+        let mut client = listening.connect(transport, with_will("leaver"));
+        client.subscribes(&[("noise", options(Q0))], "0x00");
+        watcher.publishes(publish(0, Q0, "noise", "n"));
+        watcher.sends_together((0..50).map(|_| Packet::Publish(publish(0, Q0, "noise", "n"))));
+        client.disappears();
+        watcher.gets("PUBLISH q0 wills/w gone");
     }
 }

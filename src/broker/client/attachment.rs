@@ -3,7 +3,7 @@
 use std::io::{self, IoSlice};
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use atomic_waker::AtomicWaker;
@@ -48,8 +48,8 @@ pub enum Close {
     ShuttingDown,
     /// The node leaves its cluster for good.
     Leaving,
-    /// The socket failed.
-    Broken,
+    /// The disk has failed before it had what the client was about to be told.
+    DiskFailed,
 }
 
 /// Resolves when a connection has handled all received data, or has ended.
@@ -62,6 +62,8 @@ pub struct Signal {
     pub waker: AtomicWaker,
     /// Whether the connection is in the broker's list of those that wait for the node to catch up.
     pub(in crate::broker) waiting: AtomicBool,
+    /// Whether a write to the socket has failed.
+    write_failed: AtomicBool,
     close: Mutex<Option<Close>>,
     /// The tasks that wait until the received packets are handled. `None` if no task reads the connection.
     followers: Mutex<Option<Vec<oneshot::Sender<()>>>>,
@@ -101,6 +103,19 @@ impl Signal {
     pub fn close(&self, why: Close) {
         self.close.lock().get_or_insert(why);
         self.waker.wake();
+    }
+
+    /// Notes that a write has failed. That ends only the output: a client may send its last packets and close without
+    /// reading the answers, and those packets count.
+    pub fn handle_write_failed(&self) {
+        if !self.write_failed.swap(true, Ordering::AcqRel) {
+            self.waker.wake();
+        }
+    }
+
+    /// Returns whether a write has failed. The connection then ends with the input that has arrived.
+    pub fn has_write_failed(&self) -> bool {
+        self.write_failed.load(Ordering::Acquire)
     }
 
     /// Returns why the connection has to end, or `None` if it may go on.

@@ -252,7 +252,7 @@ fn write_with(
             Err(_) => {
                 taken.recycle();
                 if let Some(attachment) = &state.attachment {
-                    attachment.signal.close(Close::Broken);
+                    attachment.signal.handle_write_failed();
                 }
                 break;
             }

@@ -26,15 +26,8 @@ const LINGER: Duration = Duration::from_secs(1);
 
 impl<T: Transport> Connection<T> {
     /// Returns the close that another task has requested, if it is to be handled now.
-    pub(super) fn due_close(&self, cx: &mut Context<'_>) -> Option<Close> {
-        let why = self.signal.closing().filter(|_| !matches!(self.phase, Phase::Closing { .. }))?;
-        // A client may send many packets and leave without reading the answers. Packets that were read still count.
-        let is_within_packet = matches!(&self.phase, Phase::Open(open) if open.client.has_long_request());
-        if why == Close::Broken && (self.was_interrupted || is_within_packet) {
-            wake_after_others(cx);
-            return None;
-        }
-        Some(why)
+    pub(super) fn due_close(&self) -> Option<Close> {
+        self.signal.closing().filter(|_| !matches!(self.phase, Phase::Closing { .. }))
     }
 
     /// Returns whether the close must wait until another task has written. After half a packet, no DISCONNECT with a
@@ -53,7 +46,7 @@ impl<T: Transport> Connection<T> {
     pub(super) fn handle_close(&mut self, why: Close, batch: &mut Batch) {
         let reason = match why {
             Close::TakenOver { between_frames: true } => Some(ReasonCode::SessionTakenOver),
-            Close::TakenOver { between_frames: false } | Close::Broken => None,
+            Close::TakenOver { between_frames: false } | Close::DiskFailed => None,
             Close::Kicked { between_frames: true } => Some(ReasonCode::AdministrativeAction),
             Close::Kicked { between_frames: false } => None,
             Close::SubscriptionLost => Some(ReasonCode::QuotaExceeded),

@@ -108,8 +108,7 @@ impl<T: Transport> Connection<T> {
             });
             match read {
                 Poll::Pending => break,
-                Poll::Ready(Err(_)) => return Err(Stop::Lost),
-                Poll::Ready(Ok(0)) => {
+                Poll::Ready(Err(_) | Ok(0)) => {
                     let first = codec::frame_len(&self.partial, u32::MAX).map_err(|_| Stop::Lost)?;
                     let has_packet = first.is_some_and(|length| length <= self.partial.len());
                     if !has_packet {

@@ -38,8 +38,6 @@ pub struct Connection<T> {
     partial: BytesMut,
     /// Whether `partial` may begin with a complete packet.
     held_back: bool,
-    /// Whether the packets in `partial` wait only because the last turn was used up.
-    was_interrupted: bool,
     /// Whether the last packet was of a size with which longer reads pay off.
     sends_bulk: bool,
     /// Whether the client has closed its side. Nothing follows the bytes in `partial`.
@@ -117,7 +115,6 @@ impl<T: Transport> Connection<T> {
             phase: Phase::Connecting,
             partial: BytesMut::new(),
             held_back: false,
-            was_interrupted: false,
             sends_bulk: false,
             has_ended: false,
             waits: false,
@@ -139,7 +136,7 @@ impl<T: Transport> Connection<T> {
             // The connection is about to end, and its messages must not be late for the next one.
             open.pace = None;
         }
-        if let Some(why) = self.due_close(cx) {
+        if let Some(why) = self.due_close() {
             if self.puts_off_close(why) {
                 batch.flush();
                 self.timer.as_mut().reset((Instant::now() + CLOSE_AGAIN).into());
@@ -177,12 +174,17 @@ impl<T: Transport> Connection<T> {
             wake_after_others(cx);
             return Poll::Pending;
         }
-        self.was_interrupted = false;
         for _ in 0..READS_PER_POLL {
             if self.is_throttled(cx, batch) {
                 return self.poll_timer(cx, batch);
             }
-            match self.poll_read(cx, batch).map(|read| read.and_then(|()| self.hold())) {
+            let read = match self.poll_read(cx, batch) {
+                Poll::Pending if self.signal.has_write_failed() && !self.transport.has_unread() => {
+                    Poll::Ready(Err(Stop::Lost))
+                }
+                read => read.map(|read| read.and_then(|()| self.hold())),
+            };
+            match read {
                 Poll::Pending => {
                     if followers > 0 && self.transport.has_unread() {
                         cx.waker().wake_by_ref();
@@ -208,7 +210,6 @@ impl<T: Transport> Connection<T> {
                     return self.poll_closing(cx);
                 }
             }
-            self.was_interrupted = self.held_back && batch.is_used_up();
             let has_read_enough = batch.bytes_in as usize + SHORT_READ > READ_BUFFER;
             if !batch.flush_some() || batch.is_used_up() || has_read_enough {
                 break;
@@ -268,6 +269,8 @@ impl<T: Transport> Connection<T> {
             if self.waits { Some(Hold::OtherNodes) } else { open.client.before_read(&self.broker, batch) };
         match hold {
             Some(Hold::OtherNodes) => self.last_read = batch.now, // A client that is not read from is not silent.
+            // Answers are dropped from now on, so they cannot pile up.
+            Some(Hold::UnreadAnswers) if self.signal.has_write_failed() => return false,
             // A client that does not read has gone, or will not send an acknowledgement soon.
             Some(Hold::UnreadAnswers) => self.signal.release_followers(usize::MAX),
             None => {}
