@@ -4,22 +4,35 @@
 use std::io;
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
-use std::time::Duration;
+use std::sync::{Arc, mpsc};
+use std::time::{Duration, Instant};
 
 use rustix::time::{ClockId, clock_gettime};
 use tokio::time::{Interval, MissedTickBehavior, interval};
 
+/// The time that each request for more time asks for. Requests come six times as often.
+const EXTENSION: Duration = Duration::from_secs(30);
+/// The longest time that a start, a reload or a stop may take. After it, the node is taken to hang.
+const EXTENDED_MAX: Duration = Duration::from_secs(3600);
+
 /// The connection to the service manager.
 pub(super) struct ServiceManager {
-    socket: Option<(UnixDatagram, SocketAddr)>,
+    socket: Option<Arc<Socket>>,
     signs_of_life: Option<Interval>,
 }
+
+/// Asks the service manager for more time until it is dropped.
+pub(super) struct MoreTime {
+    _until_dropped: mpsc::Sender<()>,
+}
+
+struct Socket(UnixDatagram, SocketAddr);
 
 impl ServiceManager {
     /// Returns the service manager that started this process, if one did and expects messages.
     pub(super) fn of_this_process() -> ServiceManager {
         let named = std::env::var("NOTIFY_SOCKET").ok();
-        let socket = named.and_then(|name| open(&name).inspect_err(complain).ok());
+        let socket = named.and_then(|name| open(&name).inspect_err(complain).ok()).map(Arc::new);
         let micros = std::env::var("WATCHDOG_USEC").ok().and_then(|text| text.parse().ok());
         let mine = std::env::var("WATCHDOG_PID").ok().is_none_or(|pid| pid == std::process::id().to_string());
         let signs_of_life =
@@ -29,6 +42,24 @@ impl ServiceManager {
                 ticks
             });
         ServiceManager { socket, signs_of_life }
+    }
+
+    /// Keeps the manager from killing a node that reads or writes a large data directory. The requests have their own
+    /// thread, because that work may keep the runtime busy.
+    pub(super) fn extend_timeout(&self) -> MoreTime {
+        let (sender, dropped) = mpsc::channel();
+        if let Some(socket) = self.socket.clone() {
+            let request = format!("EXTEND_TIMEOUT_USEC={}", EXTENSION.as_micros());
+            let began = Instant::now();
+            std::thread::spawn(move || {
+                while began.elapsed() < EXTENDED_MAX
+                    && dropped.recv_timeout(EXTENSION / 6) == Err(mpsc::RecvTimeoutError::Timeout)
+                {
+                    socket.say(&request);
+                }
+            });
+        }
+        MoreTime { _until_dropped: sender }
     }
 
     /// Reports that clients may connect.
@@ -60,16 +91,22 @@ impl ServiceManager {
     }
 
     fn say(&self, text: &str) {
-        if let Some((socket, manager)) = &self.socket
-            && let Err(error) = socket.send_to_addr(text.as_bytes(), manager)
-        {
+        if let Some(socket) = &self.socket {
+            socket.say(text);
+        }
+    }
+}
+
+impl Socket {
+    fn say(&self, text: &str) {
+        if let Err(error) = self.0.send_to_addr(text.as_bytes(), &self.1) {
             complain(&error);
         }
     }
 }
 
 /// Opens the socket. A name that begins with `@` is in the abstract namespace.
-fn open(name: &str) -> io::Result<(UnixDatagram, SocketAddr)> {
+fn open(name: &str) -> io::Result<Socket> {
     let address = match name.strip_prefix('@') {
         Some(name) => SocketAddr::from_abstract_name(name)?,
         None => SocketAddr::from_pathname(name)?,
@@ -77,7 +114,7 @@ fn open(name: &str) -> io::Result<(UnixDatagram, SocketAddr)> {
     let socket = UnixDatagram::unbound()?;
     // A manager that does not read must not delay the node.
     socket.set_nonblocking(true)?;
-    Ok((socket, address))
+    Ok(Socket(socket, address))
 }
 
 fn complain(error: &io::Error) {

@@ -84,11 +84,13 @@ impl Run {
         let mut stop = Stop::new(self.until_stdin_ends)?;
         let mut hang_up = listen(SignalKind::hangup())?;
         let mut manager = ServiceManager::of_this_process();
+        let more_time = manager.extend_timeout();
         let node = tokio::select! {
             node = Node::start(config) => node?,
             // A node that still waits for its peers has no clients to disconnect.
             () = stop.wait() => return Ok(()),
         };
+        drop(more_time);
         let mut ready = format!(
             "ready node={} mqtt={} cluster={} http={}",
             node.name(),
@@ -110,13 +112,18 @@ impl Run {
                 () = node.asked_to_leave() => break true,
                 _ = hang_up.recv() => {
                     manager.reloading();
-                    self.reload(&node, log).await;
+                    let more_time = manager.extend_timeout();
+                    tokio::select! {
+                        () = self.reload(&node, log) => drop(more_time),
+                        () = manager.keep_alive() => {}
+                    }
                     manager.ready(&status);
                 }
                 () = manager.keep_alive() => {}
             }
         };
         manager.stopping(if leaves { "leaving the cluster" } else { "stopping" });
+        let _more_time = manager.extend_timeout();
         if leaves {
             node.leave().await
         } else {

@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use crate::processes::{Launch, PATIENCE};
 
-/// Returns the next message to the service manager, except for signs of life.
+/// Returns the next message to the service manager, except for signs of life and requests for more time.
 fn told(manager: &UnixDatagram) -> String {
     loop {
         let mut buffer = [0; 4096];
         let count = manager.recv(&mut buffer).expect("a message");
         let text = String::from_utf8_lossy(&buffer[..count]).into_owned();
-        if text != "WATCHDOG=1" {
+        if text != "WATCHDOG=1" && !text.starts_with("EXTEND_TIMEOUT_USEC=") {
             return text;
         }
     }
@@ -54,5 +54,25 @@ fn the_service_manager_gets_the_state_of_a_node() {
     node.terminate();
     assert_eq!(told(&manager), "STOPPING=1\nSTATUS=stopping");
     assert!(node.wait().success());
+    std::fs::remove_file(&path).expect("it is there");
+}
+
+#[test]
+fn a_long_start_asks_the_service_manager_for_more_time() {
+    let path = std::env::temp_dir().join(format!("rumormq-notify-long-{}", std::process::id()));
+    let _ = std::fs::remove_file(&path);
+    let manager = UnixDatagram::bind(&path).expect("a socket");
+    manager.set_read_timeout(Some(PATIENCE)).expect("above zero");
+    // The node waits for a seed that never answers.
+    let seed = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let _node = Launch::new("n1")
+        .environment("NOTIFY_SOCKET", path.to_str().expect("a readable path"))
+        .join(seed.local_addr().expect("an address"))
+        .flag("--join-grace", "6s")
+        .start();
+    let mut buffer = [0; 64];
+    let count = manager.recv(&mut buffer).expect("a message");
+    assert_eq!(String::from_utf8_lossy(&buffer[..count]), "EXTEND_TIMEOUT_USEC=30000000");
+    assert!(told(&manager).starts_with("READY=1"));
     std::fs::remove_file(&path).expect("it is there");
 }
