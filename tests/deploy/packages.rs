@@ -50,3 +50,25 @@ fn the_same_source_gives_the_same_packages() {
         assert!(first == second, "{:?}", first.0);
     }
 }
+
+#[test]
+fn the_tarball_is_installed_as_its_page_says() {
+    if !is_installed("objcopy", true) {
+        return;
+    }
+    let place = std::env::temp_dir().join(format!("rumormq-tarball-{}", std::process::id()));
+    run("examples/deploy/packages/build", |command| {
+        command.env("OUT", &place).env("SOURCE_DATE_EPOCH", "86400").arg("tar");
+    });
+    let page = include_str!("../../examples/deploy/packages/README.md");
+    let line = page.lines().find(|line| line.starts_with("tar ")).expect("the command");
+    assert!(line.contains(" -C / "), "{line}");
+    std::fs::create_dir(place.join("root")).expect("there is room");
+    let line = line.replace(" -C / ", " -C root ");
+    assert!(Command::new("sh").args(["-c", &line]).current_dir(&place).status().expect("it runs").success());
+    let version = Command::new(place.join("root/usr/bin/rumormq")).arg("--version").output().expect("it runs");
+    assert!(version.status.success());
+    assert!(place.join("root/usr/lib/systemd/system/rumormq.service").exists());
+    assert!(!place.join("root/etc").exists(), "an upgrade keeps the settings");
+    std::fs::remove_dir_all(&place).expect("it is there");
+}
