@@ -176,6 +176,8 @@ fn the_manifest_for_kubernetes_fits_together() {
     }
     let pod = &template["spec"];
     let container = &pod["containers"][0];
+    assert_eq!(container["image"].as_str(), Some(concat!("rumormq:", env!("CARGO_PKG_VERSION"))));
+    assert_eq!(container["imagePullPolicy"].as_str(), Some("IfNotPresent"));
     let arguments: Vec<&str> =
         container["args"].as_vec().expect("a list").iter().filter_map(|it| it.as_str()).collect();
     let service = headless["metadata"]["name"].as_str().expect("a name");

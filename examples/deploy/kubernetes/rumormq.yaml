@@ -69,7 +69,9 @@ spec:
             matchLabels: { app: rumormq }
       containers:
         - name: rumormq
-          image: rumormq:latest
+          # Put your registry before it. With the tag `latest`, every start of a pod could bring another version.
+          image: rumormq:0.1.0
+          imagePullPolicy: IfNotPresent
           args:
             - run
             - --node=$(POD_NAME)@$(POD_NAME).rumormq.$(POD_NAMESPACE).svc.cluster.local
@@ -98,10 +100,11 @@ spec:
             - { name: cluster, containerPort: 7883 }
             - { name: gossip, containerPort: 7883, protocol: UDP }
             - { name: http, containerPort: 18083 }
+          # A node answers when it has read its data directory, which may take long.
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 1
-            failureThreshold: 60
+            failureThreshold: 3600
           livenessProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 10
