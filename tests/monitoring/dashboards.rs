@@ -173,7 +173,7 @@ fn render_panel(panel: &Panel, id: usize, place: Value, datasource: &Value) -> V
                 "axisLabel": "",
                 "axisSoftMin": 0,
                 "scaleDistribution": {"type": "linear"},
-                "thresholdsStyle": {"mode": "off"},
+                "thresholdsStyle": {"mode": if panel.thresholds.len() > 1 { "dashed" } else { "off" }},
             }),
         ),
         Kind::Heatmap { max } => (
@@ -184,8 +184,9 @@ fn render_panel(panel: &Panel, id: usize, place: Value, datasource: &Value) -> V
                 "cellValues": {"unit": panel.unit},
                 "color": {
                     "mode": "scheme",
+                    // Grafana reverses diverging schemes by itself, so the lowest value is green.
                     "scheme": "RdYlGn",
-                    "reverse": true,
+                    "reverse": false,
                     "exponent": 0.5,
                     "fill": "dark-orange",
                     "scale": "exponential",
@@ -204,10 +205,13 @@ fn render_panel(panel: &Panel, id: usize, place: Value, datasource: &Value) -> V
             }),
             json!({"hideFrom": {"legend": false, "tooltip": false, "viz": false}}),
         ),
+        // `status-history` draws a box for each sample, and refuses ranges with more samples than it has room for.
         Kind::States => (
-            "status-history",
+            "state-timeline",
             json!({
-                "colWidth": 0.95,
+                "mergeValues": true,
+                "alignValue": "left",
+                "perPage": 20,
                 "rowHeight": 0.9,
                 "showValue": "never",
                 "legend": {"displayMode": "list", "placement": "bottom", "showLegend": true},
@@ -226,7 +230,14 @@ fn render_panel(panel: &Panel, id: usize, place: Value, datasource: &Value) -> V
             json!([{"type": "value", "options": named.collect::<serde_json::Map<_, _>>()}])
         }
     };
-    let color = if panel.thresholds.len() > 1 { "thresholds" } else { "palette-classic" };
+    let color = match panel.kind {
+        // The palette has red and orange, which would look like alarms.
+        Kind::Stat => "thresholds",
+        // With thresholds, the timeline shows their ranges ("2+") in place of the names of the values.
+        Kind::States => "fixed",
+        // With thresholds, all lines would have the same colour.
+        Kind::Lines | Kind::Stacked | Kind::Heatmap { .. } => "palette-classic",
+    };
     json!({
         "id": id,
         "type": kind,
@@ -290,6 +301,13 @@ fn dashboards_are_what_grafana_reads() {
                 panel["description"].as_str().is_some_and(|text| text.contains("\n\nHealthy: ")),
                 "{title}"
             );
+            let color = &panel["fieldConfig"]["defaults"]["color"]["mode"];
+            match panel["type"].as_str().expect("a type") {
+                "heatmap" => assert_eq!(panel["options"]["color"]["reverse"], false, "{title}: 0 is green"),
+                "stat" => assert_eq!(color, "thresholds", "{title}: red means trouble"),
+                "state-timeline" | "timeseries" => assert_ne!(color, "thresholds", "{title} has a legend"),
+                other => panic!("{title}: the options of {other} have not been checked against Grafana"),
+            }
             let targets = panel["targets"].as_array().expect("targets");
             assert!(!targets.is_empty(), "{title} shows something");
             for (target, letter) in targets.iter().zip('A'..) {

@@ -78,7 +78,6 @@ const PANELS: &[Panel] = &[
             "{{node}} to {{peer}}",
         )],
         values: &[(0, "none", "red"), (1, "relayed", "yellow"), (2, "direct", "green")],
-        thresholds: &[(None, "red"), (Some(1.0), "yellow"), (Some(2.0), "green")],
         shows: "How each node reaches every other one: over a link, through a third node, or not at all.",
         healthy: "direct everywhere, and in clusters of more than 64 nodes for some of the pairs. Relayed means a \
                  partial cut, which only costs time.",
