@@ -66,7 +66,8 @@ fn the_tarball_is_installed_as_its_page_says() {
     std::fs::create_dir(place.join("root")).expect("there is room");
     let line = line.replace(" -C / ", " -C root ");
     assert!(Command::new("sh").args(["-c", &line]).current_dir(&place).status().expect("it runs").success());
-    let version = Command::new(place.join("root/usr/bin/rumormq")).arg("--version").output().expect("it runs");
+    let version =
+        Command::new(place.join("root/usr/bin/rumormq")).arg("--version").output().expect("it runs");
     assert!(version.status.success());
     assert!(place.join("root/usr/lib/systemd/system/rumormq.service").exists());
     assert!(!place.join("root/etc").exists(), "an upgrade keeps the settings");

@@ -249,7 +249,10 @@ fn the_last_packets_count_although_the_client_reads_no_more() {
             watcher.publishes(publish(0, Q0, "noise", &noise));
             watcher.sends_together((0..50).map(|_| Packet::Publish(publish(0, Q0, "noise", &noise))));
             let goodbye = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
-            client.sends_together([Packet::Publish(publish(0, Q0, "last", "word")), Packet::Disconnect(goodbye)]);
+            client.sends_together([
+                Packet::Publish(publish(0, Q0, "last", "word")),
+                Packet::Disconnect(goodbye),
+            ]);
             client.disappears();
             watcher.gets("PUBLISH q0 last word");
         }
