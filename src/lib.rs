@@ -51,7 +51,7 @@
 //   access       authentication and permissions        topic    names and filters
 //   http_client  requests to services that the operator names
 //   pki          certificates and keys, from files
-//   text_file    text files that people write            sparse   state that is allocated at its first change
+//   text_file    files that people give; limits          sparse   state that is allocated at its first change
 //
 //   gossip       (crate rumormq_gossip) replicated OR-set, membership, anti-entropy; it does not know MQTT
 //

@@ -15,7 +15,7 @@ use crate::admin::view::{
     BansPage, ClientsPage, ErrorView, Missing, RoutesPage, SlowSubscribersPage, SubscriptionsPage, UsersPage,
 };
 use crate::config::unquoted;
-use crate::text_file;
+use crate::text_file::{self, Kind};
 
 /// The node that is asked, and the format of the output.
 #[derive(Debug, Args)]
@@ -205,7 +205,8 @@ fn with_parameters(
 }
 
 fn read_token(path: &Path) -> Result<String, Failure> {
-    let token = text_file::read(path).map_err(|error| Failure::File { path: path.to_owned(), error })?;
+    let token = text_file::read(path, Kind::SECRET)
+        .map_err(|error| Failure::File { path: path.to_owned(), error })?;
     Ok(token.trim().to_owned())
 }
 

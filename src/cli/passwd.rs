@@ -12,7 +12,7 @@ use super::failure::Failure;
 use crate::access::password::PasswordVerifier;
 use crate::access::password_file::{PasswordFile, check_form, check_name, edit};
 use crate::access::scram::{ITERATIONS, SALT_LEN, ScramVerifier};
-use crate::text_file;
+use crate::text_file::{self, Kind, Lines};
 
 /// Arguments of `rumormq passwd`. The password is not one of them, because other users of the machine can read
 /// arguments.
@@ -33,7 +33,7 @@ pub(super) struct Passwd {
 impl Passwd {
     pub(super) fn execute(self) -> Result<(), Failure> {
         check_name(&self.user).map_err(|error| Failure::Usage(error.to_string()))?;
-        let content = match text_file::read(&self.file) {
+        let content = match text_file::read(&self.file, Kind::PASSWORDS) {
             Ok(content) => content,
             Err(error) if error.kind() == io::ErrorKind::NotFound && !self.delete => String::new(),
             Err(error) => return Err(self.failed(error)),
@@ -46,6 +46,10 @@ impl Passwd {
         let Some(edited) = edited else {
             return Err(Failure::Usage(format!("{}: there is no user {:?}", self.file.display(), self.user)));
         };
+        drop(content);
+        Kind::PASSWORDS.check(&edited).map_err(|error| {
+            Failure::Usage(format!("{} is not changed: with this user, {error}", self.file.display()))
+        })?;
         replace(&self.file, &edited).map_err(|error| self.failed(error))?;
         if let Err(error) = PasswordFile::parse(&edited) {
             eprintln!("rumormq: {} is written, but no node takes it yet: {error}", self.file.display());
@@ -78,10 +82,7 @@ pub(super) fn verifiers(scram: bool) -> Result<Vec<String>, Failure> {
 /// Asks for the password twice on a terminal. Otherwise it is the first line of standard input.
 fn ask() -> io::Result<Zeroizing<String>> {
     if !io::stdin().is_terminal() {
-        let mut line = Zeroizing::new(String::new());
-        io::stdin().read_line(&mut line)?;
-        let password = line.trim_end_matches(['\r', '\n']).to_owned();
-        return Ok(Zeroizing::new(password));
+        return Ok(Zeroizing::new(Lines::new(io::stdin()).next_line(Kind::LINE)?.unwrap_or_default()));
     }
     let password = Zeroizing::new(rpassword::prompt_password("Password: ")?);
     let again = Zeroizing::new(rpassword::prompt_password("Again: ")?);

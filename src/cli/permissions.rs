@@ -15,7 +15,7 @@ use crate::access::actions::Actions;
 use crate::access::origin::Origin;
 use crate::access::rules::Rules;
 use crate::config::Resolution;
-use crate::text_file;
+use crate::text_file::{self, Kind};
 use crate::topic::{Topic, TopicFilter};
 
 /// The client, the topic and the action to explain.
@@ -100,7 +100,7 @@ impl Question {
                 (self.action.unwrap_or(Action::Everything), format!("there is no ACL file{but}"));
             return Ok(Some(vec![Permission { action, allowed: true, reason, rule: None }]));
         };
-        let content = text_file::read(Path::new(&path))
+        let content = text_file::read(Path::new(&path), Kind::ACL)
             .map_err(|error| Failure::File { path: path.clone().into(), error })?;
         let topic = Topic::new(topic).ok();
         let actions: &[Action] = match (&self.action, topic) {

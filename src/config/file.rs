@@ -11,7 +11,7 @@ use super::element::{Element, text_of};
 use super::list::{LISTS, List};
 use super::not_toml::{advice, other_broker};
 use super::{Config, ConfigError, Origin, Place, SETTINGS, Section, Setting};
-use crate::text_file;
+use crate::text_file::{self, Kind};
 
 /// Most errors that are reported for a file that is not valid TOML.
 const MAX_ERRORS: usize = 20;
@@ -29,7 +29,7 @@ pub(super) struct ConfigFile {
 impl ConfigFile {
     /// Reads and parses the file. Adds the entries of its lists to those of `config`.
     pub(super) fn read(path: &Path, config: &mut Config) -> ConfigFile {
-        match text_file::read(path) {
+        match text_file::read(path, Kind::CONFIGURATION) {
             Ok(content) => ConfigFile::parse(path, &content, config),
             Err(error) => {
                 let unreadable = ConfigError::Unreadable { path: path.to_owned(), error };

@@ -21,7 +21,7 @@ use crate::codec::packet::QoS;
 use crate::http_client::ServiceUrl;
 use crate::net::PageOrigin;
 use crate::router::Strategy;
-use crate::text_file;
+use crate::text_file::{self, Kind};
 use ipnet::IpNet;
 
 /// A value that can be compared with another value of its type and be replaced by it.
@@ -311,8 +311,8 @@ fn host_port(text: &str) -> Result<HostPort, String> {
 /// The text is the path of the file. A secret is never shown.
 impl Text for Vec<Cookie> {
     fn read(&mut self, text: &str) -> Result<(), String> {
-        let content =
-            text_file::read_bytes(text.as_ref()).map_err(|error| format!("cannot read {text}: {error}"))?;
+        let content = text_file::read_bytes(text.as_ref(), Kind::SECRET)
+            .map_err(|error| format!("cannot read {text}: {error}"))?;
         *self = Cookie::parse_file(&content).map_err(|error| format!("{text}: {error}"))?;
         Ok(())
     }
@@ -325,7 +325,7 @@ impl Text for Vec<Cookie> {
 /// The text is the path of the file. An error names the line.
 impl Text for Option<Arc<PasswordFile>> {
     fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(Arc::new(read_file(text, PasswordFile::parse)?));
+        *self = Some(Arc::new(read_file(text, Kind::PASSWORDS, PasswordFile::parse)?));
         Ok(())
     }
 
@@ -337,8 +337,8 @@ impl Text for Option<Arc<PasswordFile>> {
 /// The text is the path of the file.
 impl Text for Option<Arc<JwtKeys>> {
     fn read(&mut self, text: &str) -> Result<(), String> {
-        let content =
-            text_file::read_bytes(text.as_ref()).map_err(|error| format!("cannot read {text}: {error}"))?;
+        let content = text_file::read_bytes(text.as_ref(), Kind::TOKEN_KEYS)
+            .map_err(|error| format!("cannot read {text}: {error}"))?;
         *self = Some(Arc::new(JwtKeys::parse(&content).map_err(|error| format!("{text}: {error}"))?));
         Ok(())
     }
@@ -373,7 +373,7 @@ impl Text for Option<String> {
 /// The text is the path of the file.
 impl Text for Option<AdminToken> {
     fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(read_file(text, |content| AdminToken::parse_file(content.as_bytes()))?);
+        *self = Some(read_file(text, Kind::SECRET, |content| AdminToken::parse_file(content.as_bytes()))?);
         Ok(())
     }
 
@@ -385,7 +385,7 @@ impl Text for Option<AdminToken> {
 /// The text is the path of the file. An error names the line.
 impl Text for Option<Arc<Acl>> {
     fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(Arc::new(read_file(text, Acl::parse)?));
+        *self = Some(Arc::new(read_file(text, Kind::ACL, Acl::parse)?));
         Ok(())
     }
 
@@ -394,8 +394,13 @@ impl Text for Option<Arc<Acl>> {
     }
 }
 
-fn read_file<T, E: Display>(path: &str, parse: impl Fn(&str) -> Result<T, E>) -> Result<T, String> {
-    let content = text_file::read(path.as_ref()).map_err(|error| format!("cannot read {path}: {error}"))?;
+fn read_file<T, E: Display>(
+    path: &str,
+    kind: Kind,
+    parse: impl Fn(&str) -> Result<T, E>,
+) -> Result<T, String> {
+    let content =
+        text_file::read(path.as_ref(), kind).map_err(|error| format!("cannot read {path}: {error}"))?;
     parse(&content).map_err(|error| format!("{path}: {error}"))
 }
 

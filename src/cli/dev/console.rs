@@ -1,8 +1,10 @@
 //! The commands that the user of a development cluster can type.
 
-use std::io::{self, BufRead, IsTerminal};
+use std::io::{self, IsTerminal};
 
 use tokio::sync::mpsc;
+
+use crate::text_file::{Kind, Lines};
 
 /// The help text for these commands.
 pub(super) const HELP: &str = "cut N cuts node N off from all others, cut N M those two from each other; heal mends all; kill N ends a node like a power \
@@ -55,7 +57,8 @@ pub(super) fn lines() -> Option<mpsc::Receiver<String>> {
     let (sender, lines) = mpsc::channel(1);
     // Reading standard input blocks. On its own thread it cannot delay the end of the runtime.
     std::thread::spawn(move || {
-        for line in stdin.lock().lines().map_while(Result::ok) {
+        let mut typed = Lines::new(stdin);
+        while let Ok(Some(line)) = typed.next_line(Kind::LINE) {
             if sender.blocking_send(line).is_err() {
                 return;
             }

@@ -16,7 +16,7 @@ use clap::{Args, Subcommand};
 use super::ask::print;
 use super::backup::ImportBackup;
 use super::failure::Failure;
-use crate::text_file;
+use crate::text_file::{self, Kind};
 use users::{Algorithm, Record};
 
 /// Arguments of `rumormq import`.
@@ -83,7 +83,8 @@ impl Emqx {
     fn execute(self) -> Result<(), Failure> {
         let mut found = Found::default();
         for path in &self.files {
-            let text = text_file::read(path).map_err(|error| Failure::File { path: path.clone(), error })?;
+            let text = text_file::read(path, Kind::EMQX)
+                .map_err(|error| Failure::File { path: path.clone(), error })?;
             found.read(path, text, self.algorithm)?;
         }
         let acl = found.acl()?;

@@ -1,0 +1,88 @@
+//! Reads the files that people give. The result does not depend on the editor and system that saved them, and each
+//! [`Kind`] of file has limits. Reading ends at a limit, so an endless pipe or device is refused like a long file.
+
+mod decoder;
+mod kind;
+mod lines;
+#[cfg(test)]
+mod tests;
+
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::Path;
+
+use decoder::Decoder;
+pub use kind::Kind;
+use kind::Meter;
+pub use lines::Lines;
+
+/// Reads a text file. It drops byte-order marks, converts UTF-16, and ends every line with `\n`, even if the file has
+/// `\r\n` or `\r`.
+///
+/// # Errors
+/// If the system refuses to read the file, if it exceeds a limit of its kind, or if it has another encoding. The error
+/// names the line but not the file.
+pub fn read(path: &Path, kind: Kind) -> io::Result<String> {
+    let (file, len) = open(path, kind)?;
+    let mut decoder = Decoder::new(file);
+    let mut meter = Meter::new(kind);
+    let mut text = String::with_capacity(len);
+    loop {
+        let known = text.len();
+        let has_more = decoder.append_to(&mut text)?;
+        kind.check_len(decoder.bytes_read())?;
+        meter.add(&text[known..])?;
+        if !has_more {
+            text.shrink_to_fit();
+            return Ok(text);
+        }
+    }
+}
+
+/// Like [`read`], for secrets, which may be any bytes, and for files of which only some lines count. A file that is not
+/// text is returned unchanged.
+///
+/// # Errors
+/// If the system refuses to read the file, or if it exceeds a limit of its kind.
+pub fn read_bytes(path: &Path, kind: Kind) -> io::Result<Vec<u8>> {
+    let (file, len) = open(path, kind)?;
+    let mut bytes = Vec::with_capacity(len);
+    file.take(kind.max_len() as u64 + 1).read_to_end(&mut bytes)?;
+    kind.check_len(bytes.len())?;
+    Ok(decode(&bytes[..]).map_or(bytes, String::into_bytes))
+}
+
+/// Reads the password in the first line of a file. It may be any bytes.
+///
+/// # Errors
+/// Those of [`read_bytes`].
+pub fn read_first_line(path: &Path) -> io::Result<Vec<u8>> {
+    let mut content = read_bytes(path, Kind::SECRET)?;
+    let end = content.iter().position(|byte| b"\r\n".contains(byte));
+    content.truncate(end.unwrap_or(content.len()));
+    Ok(content)
+}
+
+/// Returns the file and its length. Pipes and devices do not tell their length, and give 0.
+fn open(path: &Path, kind: Kind) -> io::Result<(File, usize)> {
+    let file = File::open(path)?;
+    let len = usize::try_from(file.metadata()?.len()).unwrap_or(usize::MAX);
+    kind.check_len(len)?;
+    Ok((file, len))
+}
+
+/// Converts all bytes of a source to text.
+fn decode(source: impl Read) -> io::Result<String> {
+    let (mut decoder, mut text) = (Decoder::new(source), String::new());
+    while decoder.append_to(&mut text)? {}
+    Ok(text)
+}
+
+/// Decodes a file that a person has saved, at once and in two pieces.
+#[cfg(any(test, fuzzing))]
+pub(crate) fn fuzz(data: &[u8]) {
+    let text = decode(data).ok();
+    assert!(!text.as_ref().is_some_and(|text| text.contains(['\r', '\0'])));
+    let (first, second) = data.split_at(data.len() / 2);
+    assert_eq!(decode(first.chain(second)).ok(), text);
+}
