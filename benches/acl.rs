@@ -55,10 +55,10 @@ fn decide(acl: &Acl, count: usize) {
     });
     let (whole, wide) = (filter("site/3/state/+"), filter("site/#"));
     measure("subscribe to what is allowed", |_| {
-        assert!(black_box(acl.check_subscribe(subject, &whole, usize::MAX)).is_ok());
+        assert!(black_box(acl.check_subscribe(subject, &whole, 0, usize::MAX)).is_ok());
     });
     measure("subscribe to more", |_| {
-        assert!(black_box(acl.check_subscribe(subject, &wide, usize::MAX)).is_err());
+        assert!(black_box(acl.check_subscribe(subject, &wide, 0, usize::MAX)).is_err());
     });
 }
 

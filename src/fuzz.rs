@@ -90,8 +90,8 @@ fn acl(data: &[u8]) {
                 (Topic::new(name).expect("a topic"), TopicFilter::parse(name).expect("a filter"));
             let _ = acl.check_publish(subject, topic, Actions::publish(1, true));
             assert_eq!(
-                acl.check_read(subject, topic).is_ok(),
-                acl.check_subscribe(subject, &filter, usize::MAX).is_ok(),
+                acl.check_delivery(subject, topic, &filter, 1).is_ok(),
+                acl.check_subscribe(subject, &filter, 1, usize::MAX).is_ok(),
                 "{name}"
             );
         }

@@ -2,6 +2,7 @@
 
 mod conditional;
 mod file;
+mod index;
 #[cfg(test)]
 mod tests;
 
@@ -15,16 +16,18 @@ use smallvec::SmallVec;
 use super::actions::Actions;
 use super::origin::Origin;
 use super::pattern::{Subject, has_names};
+use super::rule_filter::as_topic;
 use super::rule_set::{Roots, RuleSet};
-use crate::topic::{FilterIndex, Level, NodeId, Topic, TopicFilter};
+use crate::topic::{NodeId, Topic, TopicFilter};
 use conditional::ConditionalRules;
-use file::{About, Rule};
+use file::{About, Order, Rule};
+use index::{Index, Line};
 
 pub use file::{AclError, Fault};
 pub(super) use file::{Effect, Permission, permission};
 
 /// The rules of an ACL file. An action that no rule allows is denied. A rule that denies an action beats all rules that
-/// allow it, in any order.
+/// allow it, in any order. With the line `order first-match`, the first rule that matches decides instead.
 ///
 /// Each rule has a line: `topic [read|write|readwrite|deny] FILTER`. It applies to the clients that the previous line
 /// `user NAME` or `client ID` names. Without such a line it applies to clients without a user name. `pattern [...]
@@ -46,23 +49,10 @@ pub struct Acl {
     clients: HashMap<Box<str>, Roots>,
     superusers: HashSet<Box<str>>,
     conditional: ConditionalRules,
+    /// The first `topic` line with `%c` or `%u`.
+    names_as_text: Option<usize>,
     /// The hash of the file's content.
     digest: Option<digest::Digest>,
-}
-
-/// The rules by topic filter.
-#[derive(Default)]
-struct Index {
-    allows: FilterIndex<Allowed>,
-    /// By filter, the number of the first line that denies it; 0 if there is none.
-    denies: FilterIndex<u32>,
-}
-
-/// The combined permissions of all rules with the same filter.
-#[derive(Clone, Copy, Default)]
-struct Allowed {
-    read: bool,
-    write: bool,
 }
 
 /// The reason why the rules do not allow an action.
@@ -74,6 +64,9 @@ pub enum Refusal {
     /// A rule denies it, and disconnects the client.
     #[error("line {0} of the ACL file denies it and disconnects the client")]
     Disconnected(u32),
+    /// A rule with `eq` denies the subscription.
+    #[error("line {0} of the ACL file denies this very filter")]
+    FilterDenied(u32),
     /// No rule allows it.
     #[error("no rule of the ACL file allows it")]
     NotAllowed,
@@ -83,6 +76,12 @@ pub enum Refusal {
     /// A rule that came with the client's identity denies it.
     #[error("a rule of its token or of the authentication service denies it")]
     DeniedByToken,
+    /// A rule with `eq` that came with the client's identity denies the subscription.
+    #[error("a rule of its token or of the authentication service denies this very filter")]
+    FilterDeniedByToken,
+    /// The client's identity came with lists of all that it may do, and they do not have it.
+    #[error("the lists of its token or of the authentication service do not name it")]
+    NotListed,
     /// The client's identity came with rules, and no rule allows it.
     #[error("no rule of its token, of the authentication service or of the ACL file allows it")]
     NotInToken,
@@ -91,12 +90,19 @@ pub enum Refusal {
     Service,
 }
 
+impl Refusal {
+    /// Returns whether a subscription is refused for this reason, even if those that are wider than the rules are not.
+    pub fn refuses_subscription(self) -> bool {
+        matches!(self, Refusal::Disconnected(_) | Refusal::FilterDenied(_) | Refusal::FilterDeniedByToken)
+    }
+}
+
 impl Acl {
     /// Parses the content of an ACL file.
     pub fn parse(content: &str) -> Result<Acl, AclError> {
         let digest = digest::digest(&digest::SHA256, content.as_bytes());
         let mut acl = Acl { digest: Some(digest), ..Acl::default() };
-        file::read(content, |rule| acl.add(&rule))?;
+        acl.index.order = file::read(content, |rule| acl.add(&rule))?;
         Ok(acl)
     }
 
@@ -139,6 +145,16 @@ impl Acl {
         with_rules.chain(self.conditional.users()).collect::<HashSet<_>>().into_iter()
     }
 
+    /// Returns the first `topic` line with `%c` or `%u`. They are text there, which is seldom meant.
+    pub fn names_as_text(&self) -> Option<usize> {
+        self.names_as_text
+    }
+
+    /// Returns whether there are rules with `eq`.
+    pub fn has_exact_rules(&self) -> bool {
+        self.index.has_exact_rules()
+    }
+
     /// Returns whether the user may do everything.
     pub fn is_superuser(&self, name: &str) -> bool {
         self.superusers.contains(name)
@@ -162,16 +178,28 @@ impl Acl {
         topic: Topic<'_>,
         publish: Actions,
     ) -> Result<(), Refusal> {
-        self.check(subject, topic, publish, |allowed| allowed.write)
+        self.check(subject, publish, topic, None)
     }
 
-    /// Checks whether a message of the topic may be delivered to this client.
+    /// Checks whether a message of the topic may be delivered to this client, whatever its subscription is. Rules with
+    /// `eq` do not count, and rules for any QoS do.
     pub fn check_read(&self, subject: Subject<'_>, topic: Topic<'_>) -> Result<(), Refusal> {
-        self.check(subject, topic, Actions::READ, |allowed| allowed.read)
+        self.check(subject, Actions::READ, topic, None)
     }
 
-    /// Checks whether this client may read everything that a subscription brings: a rule allows all topics of its
-    /// filter, and no rule denies any of them. Then the messages need no check on delivery.
+    /// Checks whether a subscription with this filter and QoS may bring this client a message of the topic.
+    pub fn check_delivery(
+        &self,
+        subject: Subject<'_>,
+        topic: Topic<'_>,
+        filter: &TopicFilter,
+        qos: u8,
+    ) -> Result<(), Refusal> {
+        self.check(subject, Actions::read(qos), topic, Some(filter))
+    }
+
+    /// Checks whether this client may read everything that a subscription with this QoS brings: a rule allows all topics
+    /// of its filter, and no rule that beats it denies any of them. Then the messages need no check on delivery.
     ///
     /// For a `+`, the check looks at all rules with any level at that position. After `looks_max` rules it gives up,
     /// and the answer is no.
@@ -179,16 +207,14 @@ impl Acl {
         &self,
         subject: Subject<'_>,
         filter: &TopicFilter,
+        qos: u8,
         looks_max: usize,
     ) -> Result<(), Refusal> {
-        let fill = |level: &str| subject.fill(level);
-        let allows = self.roots(subject, Actions::READ, |roots| roots.allows);
-        let is_allowed = |allowed: &Allowed| allowed.read.then_some(());
-        let allowed = self.index.allows.find_covering(&allows, filter.levels(), &fill, is_allowed);
-        match self.check_denies(subject, filter, looks_max) {
-            Ok(()) => allowed.ok_or(Refusal::NotAllowed),
-            Err(Refusal::TooWide) => Err(allowed.map_or(Refusal::NotAllowed, |()| Refusal::TooWide)),
-            Err(refusal) => Err(refusal),
+        let is_allowed =
+            self.first_allow(subject, Actions::read(qos), filter.as_str(), Some(filter)) != Line::NONE;
+        match self.check_denies(subject, filter, qos, looks_max) {
+            Ok(()) | Err(Refusal::TooWide) if !is_allowed => Err(Refusal::NotAllowed),
+            checked => checked,
         }
     }
 
@@ -197,52 +223,92 @@ impl Acl {
         &self,
         subject: Subject<'_>,
         filter: &TopicFilter,
+        qos: u8,
         looks_max: usize,
     ) -> Result<(), Refusal> {
-        self.check_disconnects(subject, filter.levels(), Actions::READ)?;
-        let fill = |level: &str| subject.fill(level);
-        let denies = self.roots(subject, Actions::READ, |roots| roots.denies);
-        match self.index.denies.find_overlapping(&denies, filter, &fill, looks_max, denying_line) {
-            Ok(Some(line)) => Err(Refusal::Denied(line)),
-            Ok(None) => Ok(()),
-            Err(_) => Err(Refusal::TooWide),
-        }
-    }
-
-    fn check(
-        &self,
-        subject: Subject<'_>,
-        topic: Topic<'_>,
-        action: Actions,
-        is_allowed: impl Fn(&Allowed) -> bool,
-    ) -> Result<(), Refusal> {
-        let fill = |level: &str| subject.fill(level);
-        let levels = || topic.levels().map(Level::Literal);
-        self.check_disconnects(subject, levels(), action)?;
+        let action = Actions::read(qos);
+        let end = self.end_of_denials(self.first_allow(subject, action, filter.as_str(), Some(filter)));
+        self.check_covering_denials(subject, action, filter.as_str(), Some(filter), end)?;
         let denies = self.roots(subject, action, |roots| roots.denies);
-        if let Some(line) = self.index.denies.find_covering(&denies, levels(), &fill, denying_line) {
-            return Err(Refusal::Denied(line));
+        match self.index.overlapping_denial(&denies, subject, filter, end, looks_max) {
+            Some(Line::NONE) => Ok(()),
+            Some(Line(line)) => Err(Refusal::Denied(line)),
+            None => Err(Refusal::TooWide),
         }
-        let allows = self.roots(subject, action, |roots| roots.allows);
-        let allowed = |allowed: &Allowed| is_allowed(allowed).then_some(());
-        self.index.allows.find_covering(&allows, levels(), &fill, allowed).ok_or(Refusal::NotAllowed)
     }
 
-    /// Checks that no rule disconnects the client for this action on the topic or filter with these levels.
-    fn check_disconnects<'l>(
+    /// Checks an action on a topic. `subscription` is the filter that brings the message, if it is read.
+    pub(super) fn check(
         &self,
         subject: Subject<'_>,
-        levels: impl Iterator<Item = Level<'l>>,
         action: Actions,
+        topic: Topic<'_>,
+        subscription: Option<&TopicFilter>,
     ) -> Result<(), Refusal> {
-        let sets = subject.conditional.iter().filter(|set| set.disconnects && set.actions.overlaps(action));
-        let roots: SmallVec<[NodeId; 4]> = sets.filter_map(|set| set.roots.denies).collect();
-        if roots.is_empty() {
-            return Ok(());
+        let allow = self.first_allow(subject, action, topic.as_str(), subscription);
+        self.check_covering_denials(
+            subject,
+            action,
+            topic.as_str(),
+            subscription,
+            self.end_of_denials(allow),
+        )?;
+        if allow == Line::NONE { Err(Refusal::NotAllowed) } else { Ok(()) }
+    }
+
+    /// Returns the first rule that allows the action for all of `wanted`, which is a topic or a filter.
+    fn first_allow(
+        &self,
+        subject: Subject<'_>,
+        action: Actions,
+        wanted: &str,
+        subscription: Option<&TopicFilter>,
+    ) -> Line {
+        let allows = self.roots(subject, action, |roots| roots.allows);
+        let covering = self.index.covering_allow(&allows, subject, action, wanted);
+        let Some(filter) = subscription else { return covering };
+        let exact = self.index.exact_allow(&allows, filter);
+        if exact >= covering {
+            return covering;
         }
-        let fill = |level: &str| subject.fill(level);
-        let line = self.index.denies.find_covering(&roots, levels, &fill, denying_line);
-        line.map_or(Ok(()), |line| Err(Refusal::Disconnected(line)))
+        let denies = self.roots(subject, action, |roots| roots.denies);
+        let denial = self.index.covering_denial(&denies, subject, as_topic(filter).as_str());
+        if denial < self.end_of_denials(exact) { covering } else { exact }
+    }
+
+    /// Returns the line before which denials beat the rule in the line `allow`.
+    fn end_of_denials(&self, allow: Line) -> Line {
+        match self.index.order {
+            Order::DenialWins => Line::NONE,
+            Order::FirstMatch => allow,
+        }
+    }
+
+    /// Checks that no rule before the line `end` denies the action for all of `wanted`, which is a topic or a filter.
+    fn check_covering_denials(
+        &self,
+        subject: Subject<'_>,
+        action: Actions,
+        wanted: &str,
+        subscription: Option<&TopicFilter>,
+        end: Line,
+    ) -> Result<(), Refusal> {
+        let denies = self.roots(subject, action, |roots| roots.denies);
+        let denial = self.index.covering_denial(&denies, subject, wanted);
+        if denial < end {
+            let sets =
+                subject.conditional.iter().filter(|set| set.disconnects && set.actions.overlaps(action));
+            let roots: SmallVec<[NodeId; 4]> = sets.filter_map(|set| set.roots.denies).collect();
+            let disconnect = self.index.covering_denial(&roots, subject, wanted);
+            if disconnect != Line::NONE && disconnect <= self.end_of_denials(denial) {
+                return Err(Refusal::Disconnected(disconnect.0));
+            }
+        }
+        match subscription.map_or(Line::NONE, |filter| self.index.exact_denial(&denies, filter)) {
+            exact if exact < end => Err(Refusal::FilterDenied(exact.0)),
+            _ if denial < end => Err(Refusal::Denied(denial.0)),
+            _ => Ok(()),
+        }
     }
 
     /// Returns the roots of the rules that apply to an action of a client.
@@ -263,6 +329,9 @@ impl Acl {
     }
 
     fn add(&mut self, rule: &Rule<'_>) {
+        if !rule.is_pattern && has_names(rule.filter.as_str()) {
+            self.names_as_text.get_or_insert(rule.line);
+        }
         let index = &mut self.index;
         if rule.has_conditions() {
             return self.conditional.add(rule, |roots| index.add(roots, rule));
@@ -283,30 +352,8 @@ impl Acl {
     /// Returns the number of rules, or parts of them, that decisions have looked at so far.
     #[cfg(test)]
     fn looks(&self) -> usize {
-        self.index.allows.looks() + self.index.denies.looks()
+        self.index.looks()
     }
-}
-
-impl Index {
-    /// Adds a rule below these roots.
-    fn add(&mut self, roots: &mut Roots, rule: &Rule<'_>) {
-        if rule.effect == Effect::Allow {
-            let root = *roots.allows.get_or_insert_with(|| self.allows.add_root());
-            let allowed = self.allows.value_mut(root, &rule.filter, has_names);
-            allowed.read |= rule.actions.overlaps(Actions::READ);
-            allowed.write |= rule.actions.overlaps(Actions::PUBLISH);
-        } else {
-            let root = *roots.denies.get_or_insert_with(|| self.denies.add_root());
-            let first = self.denies.value_mut(root, &rule.filter, has_names);
-            if *first == 0 {
-                *first = u32::try_from(rule.line).unwrap_or(u32::MAX);
-            }
-        }
-    }
-}
-
-fn denying_line(line: &u32) -> Option<u32> {
-    Some(*line).filter(|&line| line > 0)
 }
 
 /// Two rule sets are equal if they were read from the same text.

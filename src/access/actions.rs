@@ -1,8 +1,9 @@
 //! The actions that access rules are about.
 
-/// A set of actions: reading, and publishing with each QoS, with and without the retain flag.
+/// A set of actions: reading through a subscription with each QoS, and publishing with each QoS, with and without the
+/// retain flag.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Actions(u8);
+pub struct Actions(u16);
 
 impl Actions {
     /// No action.
@@ -10,18 +11,23 @@ impl Actions {
     /// Every publish.
     pub const PUBLISH: Actions = Actions(0b11_1111);
     /// To subscribe, and to get messages.
-    pub const READ: Actions = Actions(0b100_0000);
+    pub const READ: Actions = Actions(0b1_1100_0000);
     /// Every action.
-    pub const ALL: Actions = Actions(0b111_1111);
+    pub const ALL: Actions = Actions(0b1_1111_1111);
 
     /// Returns the publishes with this QoS and retain flag.
     pub const fn publish(qos: u8, retain: bool) -> Actions {
         Actions(1 << (2 * if qos < 2 { qos } else { 2 } + retain as u8))
     }
 
-    /// Returns the publishes with this QoS.
+    /// Returns the reading through a subscription with this QoS.
+    pub const fn read(qos: u8) -> Actions {
+        Actions(1 << (6 + if qos < 2 { qos } else { 2 }))
+    }
+
+    /// Returns the publishes and the reading with this QoS.
     pub fn with_qos(qos: u8) -> Actions {
-        Actions::publish(qos, false).or(Actions::publish(qos, true))
+        Actions::publish(qos, false).or(Actions::publish(qos, true)).or(Actions::read(qos))
     }
 
     /// Returns the publishes with this retain flag.
@@ -52,6 +58,11 @@ impl Actions {
     /// Returns whether the set has some publishes, but not all.
     pub fn depends_on_publish(self) -> bool {
         !matches!(self.and(Actions::PUBLISH), Actions::NONE | Actions::PUBLISH)
+    }
+
+    /// Returns whether the set has the reading with some QoS, but not with all.
+    pub fn depends_on_subscription(self) -> bool {
+        !matches!(self.and(Actions::READ), Actions::NONE | Actions::READ)
     }
 
     /// Returns each kind of publish as a set.

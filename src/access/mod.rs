@@ -15,6 +15,7 @@ pub mod password;
 pub mod password_file;
 pub mod password_hash;
 pub mod pattern;
+pub mod rule_filter;
 pub mod rule_set;
 pub mod rules;
 pub mod scram;
@@ -22,6 +23,7 @@ pub mod scram_exchange;
 
 mod authenticator;
 mod denial;
+pub mod emqx_topic;
 mod fair_queue;
 mod identity;
 mod network;

@@ -3,6 +3,7 @@
 use smol_str::SmolStr;
 
 use super::rule_set::RuleSet;
+use crate::topic::TopicFilter;
 
 /// The client that a rule is checked for.
 #[derive(Clone, Copy, Debug, Default)]
@@ -21,29 +22,74 @@ impl Subject<'_> {
     /// name. Returns `None` if the client does not have the name, or if the name is not a text within one level. So a
     /// client gains nothing by calling itself `#`.
     pub fn fill(&self, level: &str) -> Option<SmolStr> {
-        let is_text = |name: &&str| !name.is_empty() && !name.contains(['/', '+', '#', '\0']);
-        let (client_id, username) = (Some(self.client_id).filter(is_text), self.username.filter(is_text));
+        let names = (Some(self.client_id), self.username);
+        let (client_id, username) =
+            (names.0.filter(|id| is_level(id)), names.1.filter(|name| is_level(name)));
         match level {
-            "%c" => return client_id.map(SmolStr::new),
-            "%u" => return username.map(SmolStr::new),
-            _ => {}
+            "%c" => client_id.map(SmolStr::new),
+            "%u" => username.map(SmolStr::new),
+            _ => replace_names(level, client_id, username).map(Into::into),
         }
-        let mut filled = String::new();
-        let mut rest = level;
-        while let Some(at) = rest.find('%') {
-            let (before, from) = rest.split_at(at);
-            filled.push_str(before);
-            let (text, len) = match from.as_bytes().get(1) {
-                Some(b'c') => (client_id?, 2),
-                Some(b'u') => (username?, 2),
-                _ => ("%", 1),
-            };
-            filled.push_str(text);
-            rest = &from[len..];
-        }
-        filled.push_str(rest);
-        Some(filled.into())
     }
+
+    /// Returns whether the client has a name that [`Subject::fill`] does not put into every level of a pattern. The
+    /// denials for such a client need [`Subject::fill_denial`].
+    pub(super) fn has_unusual_name(&self) -> bool {
+        let is_unusual = |name: &str| !is_level(name) || name.starts_with('$');
+        is_unusual(self.client_id) || self.username.is_some_and(is_unusual)
+    }
+
+    /// Returns the filter that a denying pattern has for this client, so that no name gets round it. A name is filled in
+    /// as it is, also if it is empty or adds levels or a `$`. If no topic can contain the name, the filter matches every
+    /// topic from that level on. Returns `None` if the pattern needs a user name and the client has none.
+    pub(super) fn fill_denial(&self, pattern: &TopicFilter) -> Option<TopicFilter> {
+        if self.username.is_none() && pattern.as_str().contains("%u") {
+            return None;
+        }
+        let client_id = Some(self.client_id).filter(|id| is_text(id));
+        let username = self.username.filter(|name| is_text(name));
+        let mut levels = Vec::new();
+        for level in pattern.as_str().split('/') {
+            let Some(filled) = replace_names(level, client_id, username) else {
+                levels.push("#".to_owned());
+                break;
+            };
+            levels.push(filled);
+        }
+        let filled = levels.join("/");
+        // An empty text matches no topic. Otherwise only its length can be wrong.
+        (!filled.is_empty())
+            .then(|| TopicFilter::parse(&filled).unwrap_or_else(|_| TopicFilter::everything()))
+    }
+}
+
+/// Returns whether a topic name can contain a name.
+fn is_text(name: &str) -> bool {
+    !name.contains(['+', '#', '\0'])
+}
+
+/// Returns whether a name is a text within one level.
+fn is_level(name: &str) -> bool {
+    !name.is_empty() && !name.contains(['/', '+', '#', '\0'])
+}
+
+/// Replaces `%c` and `%u`. Returns `None` if one of them has no name.
+fn replace_names(text: &str, client_id: Option<&str>, username: Option<&str>) -> Option<String> {
+    let mut filled = String::new();
+    let mut rest = text;
+    while let Some(at) = rest.find('%') {
+        let (before, from) = rest.split_at(at);
+        filled.push_str(before);
+        let (text, len) = match from.as_bytes().get(1) {
+            Some(b'c') => (client_id?, 2),
+            Some(b'u') => (username?, 2),
+            _ => ("%", 1),
+        };
+        filled.push_str(text);
+        rest = &from[len..];
+    }
+    filled.push_str(rest);
+    Some(filled)
 }
 
 /// Returns whether a text contains placeholders.

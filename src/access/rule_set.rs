@@ -25,4 +25,9 @@ impl RuleSet {
     pub fn depends_on_publish(&self) -> bool {
         self.actions.depends_on_publish()
     }
+
+    /// Returns whether the rules depend on the QoS of subscriptions.
+    pub fn depends_on_subscription(&self) -> bool {
+        self.actions.depends_on_subscription()
+    }
 }

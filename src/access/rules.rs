@@ -9,7 +9,7 @@ use super::token_rules::TokenRules;
 use crate::topic::{Topic, TopicFilter};
 
 /// All rules for a client. Topics that the ACL file denies stay denied. Otherwise the token decides, and then the ACL
-/// file about everything that the token does not mention.
+/// file about everything that the token leaves open.
 #[derive(Clone, Copy)]
 pub struct Rules<'a> {
     file: Option<&'a Acl>,
@@ -39,13 +39,7 @@ impl<'a> Rules<'a> {
 
     /// Checks whether the client may publish to the topic in this way.
     pub fn check_publish(self, client_id: &str, topic: Topic<'_>, publish: Actions) -> Result<(), Refusal> {
-        let subject = Subject { client_id, ..self.subject };
-        let of_file =
-            self.file.map_or(Err(Refusal::NotAllowed), |file| file.check_publish(subject, topic, publish));
-        match self.token {
-            None => of_file,
-            Some(token) => combine(of_file, token.may(publish, topic)),
-        }
+        self.check(client_id, publish, topic, None)
     }
 
     /// Returns the ways in which the client may publish to the topic.
@@ -58,14 +52,28 @@ impl<'a> Rules<'a> {
         Some(Actions::PUBLISH).filter(is_allowed).unwrap_or(Actions::NONE)
     }
 
-    /// Checks whether a message of the topic may be delivered to the client.
+    /// Returns whether rules depend on the filter or the QoS of the subscription that brings a message. Then a delivery
+    /// needs [`Rules::check_delivery`].
+    pub fn depend_on_subscription(self) -> bool {
+        self.file.is_some_and(Acl::has_exact_rules)
+            || self.subject.conditional.iter().any(RuleSet::depends_on_subscription)
+            || self.token.is_some_and(TokenRules::depend_on_subscription)
+    }
+
+    /// Checks whether a message of the topic may be delivered to the client; see [`Acl::check_read`].
     pub fn check_read(self, client_id: &str, topic: Topic<'_>) -> Result<(), Refusal> {
-        let subject = Subject { client_id, ..self.subject };
-        let of_file = self.file.map_or(Err(Refusal::NotAllowed), |file| file.check_read(subject, topic));
-        match self.token {
-            None => of_file,
-            Some(token) => combine(of_file, token.may(Actions::READ, topic)),
-        }
+        self.check(client_id, Actions::READ, topic, None)
+    }
+
+    /// Checks whether a subscription with this filter and QoS may bring the client a message of the topic.
+    pub fn check_delivery(
+        self,
+        client_id: &str,
+        topic: Topic<'_>,
+        filter: &TopicFilter,
+        qos: u8,
+    ) -> Result<(), Refusal> {
+        self.check(client_id, Actions::read(qos), topic, Some(filter))
     }
 
     /// Checks whether the client may read everything that a subscription brings; see [`Acl::check_subscribe`].
@@ -73,26 +81,41 @@ impl<'a> Rules<'a> {
         self,
         client_id: &str,
         filter: &TopicFilter,
+        qos: u8,
         looks_max: usize,
     ) -> Result<(), Refusal> {
         let subject = Subject { client_id, ..self.subject };
         let of_file = || {
-            self.file
-                .map_or(Err(Refusal::NotAllowed), |file| file.check_subscribe(subject, filter, looks_max))
+            self.file.map_or(Err(Refusal::NotAllowed), |file| {
+                file.check_subscribe(subject, filter, qos, looks_max)
+            })
         };
         let Some(token) = self.token else { return of_file() };
-        if let Some(file) = self.file {
-            file.check_denies(subject, filter, looks_max)?;
+        let denials = self.file.map_or(Ok(()), |file| file.check_denies(subject, filter, qos, looks_max));
+        match (denials, token.check_subscribe(filter, qos)) {
+            (Err(refusal), _) | (_, Some(Err(refusal))) if refusal.refuses_subscription() => Err(refusal),
+            (Err(refusal), _) => Err(refusal),
+            (Ok(()), Some(of_token)) => of_token,
+            (Ok(()), None) => of_file().map_err(|_| Refusal::NotInToken),
         }
-        combine(of_file(), token.may_subscribe(filter))
     }
-}
 
-fn combine(of_file: Result<(), Refusal>, of_token: Option<bool>) -> Result<(), Refusal> {
-    match (of_file, of_token) {
-        (Err(refusal @ (Refusal::Denied(_) | Refusal::Disconnected(_))), _) => Err(refusal),
-        (_, Some(true)) | (Ok(()), None) => Ok(()),
-        (_, Some(false)) => Err(Refusal::DeniedByToken),
-        (Err(_), None) => Err(Refusal::NotInToken),
+    fn check(
+        self,
+        client_id: &str,
+        action: Actions,
+        topic: Topic<'_>,
+        subscription: Option<&TopicFilter>,
+    ) -> Result<(), Refusal> {
+        let subject = Subject { client_id, ..self.subject };
+        let of_file = self
+            .file
+            .map_or(Err(Refusal::NotAllowed), |file| file.check(subject, action, topic, subscription));
+        match (of_file, self.token) {
+            (Ok(()) | Err(Refusal::NotAllowed), Some(token)) => {
+                token.check(action, topic, subscription).unwrap_or(of_file.map_err(|_| Refusal::NotInToken))
+            }
+            _ => of_file,
+        }
     }
 }

@@ -145,7 +145,7 @@ impl Broker {
         ));
         let changing = client.change_subscriptions();
         for (filter, subscription) in &mut subscriptions {
-            subscription.restricted = self.restriction(&client, filter).is_some();
+            subscription.restricted = self.restriction(&client, filter, subscription.qos).is_some();
         }
         let mut state = client.lock();
         state.record.subscriptions = subscriptions.iter().cloned().collect();
@@ -238,7 +238,7 @@ impl Broker {
             Some(share) => *filter == share,
             None => filter.share.is_none() && filter.filter.matches(topic),
         });
-        let may_read = || self.permissions.check_read(&state.record.identity, client.id(), topic).is_ok();
+        let may_read = || self.permissions.check_read(&state.record, client.id(), topic).is_ok();
         let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
         let mut qos = None;
         let mut retain = queued.retain && source == MessageSource::StaleSession;

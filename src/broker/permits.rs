@@ -7,6 +7,7 @@ use super::batch::Batch;
 use super::client::{Attachment, Client, ClientState};
 use super::delayed;
 use super::rewrite::Rewritten;
+use super::session_record::SessionRecord;
 use super::system;
 use super::template::Names;
 use super::topic_memo::{Remembered, TopicMemo};
@@ -15,6 +16,7 @@ use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
 use crate::access::rules::Rules;
+use crate::codec::packet::QoS;
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// Most rules that are checked to see whether a client may read everything that a subscription matches. If there are
@@ -81,24 +83,34 @@ impl Permissions {
         record.identity.clone()
     }
 
-    /// Checks that a message with this topic may be delivered to a client with this identity.
+    /// Checks that a message with this topic may be delivered to the client with this session.
     pub(super) fn check_read(
         &self,
-        identity: &Identity,
+        record: &SessionRecord,
         client_id: &str,
         topic: Topic<'_>,
     ) -> Result<(), Refusal> {
-        let access = self.access_of(identity);
-        let rules = Rules::of(access.acl().map(Arc::as_ref), identity);
-        rules.map_or(Ok(()), |rules| rules.check_read(client_id, topic))
+        let access = self.access_of(&record.identity);
+        let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), &record.identity) else { return Ok(()) };
+        let mut refusal = None;
+        if rules.depend_on_subscription() {
+            for (filter, subscription) in
+                record.subscriptions.iter().filter(|(it, _)| it.filter.matches(topic))
+            {
+                match rules.check_delivery(client_id, topic, &filter.filter, subscription.qos as u8) {
+                    Ok(()) => return Ok(()),
+                    Err(reason) => refusal = Some(reason),
+                }
+            }
+        }
+        refusal.map_or_else(|| rules.check_read(client_id, topic), Err)
     }
 
     /// Returns whether a client may get a message with this topic, if only restricted subscriptions match.
     #[cold]
     #[inline(never)]
     pub(super) fn may_receive(&self, client: &Client, topic: Topic<'_>) -> bool {
-        let identity = client.lock().record.identity.clone();
-        let checked = self.check_read(&identity, client.id(), topic);
+        let checked = self.check_read(&client.lock().record, client.id(), topic);
         if let Err(refusal) = checked {
             self.report_withheld(client, topic, refusal);
         }
@@ -109,13 +121,18 @@ impl Permissions {
 impl Broker {
     /// Returns the reason why the client may not read everything that a subscription matches. `None` if it may, or if
     /// it is an automatic subscription.
-    pub(super) fn restriction(&self, client: &Client, filter: &SubscriptionFilter) -> Option<Refusal> {
+    pub(super) fn restriction(
+        &self,
+        client: &Client,
+        filter: &SubscriptionFilter,
+        qos: QoS,
+    ) -> Option<Refusal> {
         let identity = self.permissions.identity_for_rules(client);
         let access = self.permissions.access_of(&identity);
         let rules = Rules::of(access.acl().map(Arc::as_ref), &identity)?;
         // If the subscription would be refused for it, the result must be exact.
         let looks_max = if access.refuses_wide_subscriptions() { usize::MAX } else { LOOKS_MAX };
-        let refusal = rules.check_subscribe(client.id(), &filter.filter, looks_max).err()?;
+        let refusal = rules.check_subscribe(client.id(), &filter.filter, qos as u8, looks_max).err()?;
         (!self.routing.given_filters(client).contains(filter)).then_some(refusal)
     }
 
@@ -124,10 +141,10 @@ impl Broker {
     pub(super) fn withhold_queued(&self, client: &Client, batch: &mut Batch) {
         let given = self.routing.given_filters(client);
         let mut state = client.lock();
-        let identity = state.record.identity.clone();
-        let taken = state.session.take_queued(|queued| {
+        let ClientState { record, session, .. } = &mut *state;
+        let taken = session.take_queued(|queued| {
             let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
-            self.permissions.check_read(&identity, client.id(), topic).is_err()
+            self.permissions.check_read(record, client.id(), topic).is_err()
                 && !given.iter().any(|given| given.filter.matches(topic))
         });
         state.note_unsaved();

@@ -67,7 +67,7 @@ impl Broker {
         let subscriptions = client.lock().record.subscriptions.clone();
         let (mut forbidden, mut changed, mut is_restricted) = (Vec::new(), Vec::new(), false);
         for (filter, subscription) in subscriptions {
-            let restricted = self.restriction(client, &filter).is_some();
+            let restricted = self.restriction(client, &filter, subscription.qos).is_some();
             is_restricted |= restricted;
             if restricted && refuses {
                 forbidden.push(filter);

@@ -99,12 +99,11 @@ impl Broker {
             // The message is looked up and sent under the same lock. A newer message is stored before it is delivered,
             // so the client gets it after this one.
             let Some(found) = self.routing.retained.take_found(search, batch.now) else { return };
-            let identity = subscription.restricted.then(|| state.record.identity.clone());
             let mut denied = None;
             let delivered = value::with_application(&found.entry, found.expires_at, |application| {
-                if let Some(identity) = &identity
+                if subscription.restricted
                     && let Err(refusal) =
-                        self.permissions.check_read(identity, client.id(), application.topic)
+                        self.permissions.check_read(&state.record, client.id(), application.topic)
                 {
                     denied = Some(refusal);
                     return None;

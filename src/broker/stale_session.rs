@@ -137,7 +137,7 @@ impl Broker {
         let mut added = Vec::new();
         let refuses = self.permissions.access().refuses_wide_subscriptions();
         for (filter, subscription) in subscriptions {
-            let restricted = self.restriction(client, &filter).is_some();
+            let restricted = self.restriction(client, &filter, subscription.qos).is_some();
             let subscription = Subscription { restricted, ..subscription };
             let mut state = client.lock();
             let record = &mut state.record;

@@ -205,11 +205,14 @@ impl Broker {
         if !capabilities.wildcard_subscriptions && filter.filter.has_wildcards() {
             return Err(ReasonCode::WildcardSubscriptionsNotSupported);
         }
-        let restriction = self.restriction(&subscribed.client, &filter);
+        let qos = options.qos.min(capabilities.max_qos); // [MQTT-3.2.2-10]
+        let restriction = self.restriction(&subscribed.client, &filter, qos);
         // An exclusive subscription would keep other clients from topics that this one may not read.
         let disconnects = matches!(restriction, Some(Refusal::Disconnected(_)));
         if let Some(refusal) = restriction
-            && (exclusive || disconnects || self.permissions.access().refuses_wide_subscriptions())
+            && (exclusive
+                || refusal.refuses_subscription()
+                || self.permissions.access().refuses_wide_subscriptions())
         {
             self.permissions.report_denied(&subscribed.client, "subscribe", text, refusal);
             let state = subscribed.client.lock();
@@ -226,7 +229,7 @@ impl Broker {
             claimed.map_err(|Held| ReasonCode::QuotaExceeded)?;
         }
         let subscription = Subscription {
-            qos: options.qos.min(capabilities.max_qos), // [MQTT-3.2.2-10]
+            qos,
             no_local: options.no_local,
             retain_as_published: options.retain_as_published,
             identifier: subscribed.identifier,

@@ -42,7 +42,7 @@ pub(super) struct Question {
     /// The only action to explain. The exit code is 1 if it is denied
     #[arg(long, requires = "topic")]
     action: Option<Action>,
-    /// The QoS of the publish in question
+    /// The QoS of the publish or subscription in question
     #[arg(long, requires = "topic", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=2))]
     qos: u8,
     /// Whether the publish in question is to be retained
@@ -123,9 +123,11 @@ impl Question {
                     Some(line) => (Some(line), format!("line {line} of the ACL file allows it")),
                     None => (None, "the rules of the ACL file allow it together".to_owned()),
                 },
-                Err(refusal @ (Refusal::Denied(line) | Refusal::Disconnected(line))) => {
-                    (usize::try_from(line).ok(), refusal.to_string())
-                }
+                Err(
+                    refusal @ (Refusal::Denied(line)
+                    | Refusal::FilterDenied(line)
+                    | Refusal::Disconnected(line)),
+                ) => (usize::try_from(line).ok(), refusal.to_string()),
                 Err(refusal) => (None, refusal.to_string()),
             };
             if checked == Err(Refusal::NotAllowed)
@@ -135,7 +137,7 @@ impl Question {
             }
             let mut allowed = checked.is_ok();
             let is_filtered = *action == Action::Subscribe && !resolution.config.refuse_wide_subscriptions;
-            if !allowed && is_filtered && !matches!(checked, Err(Refusal::Disconnected(_))) {
+            if !allowed && is_filtered && !checked.is_err_and(Refusal::refuses_subscription) {
                 allowed = true;
                 reason = format!("only what it may receive is delivered, for {reason}");
             }
@@ -191,8 +193,8 @@ impl Question {
             (Action::Publish, Some(topic)) => {
                 rules.check_publish(&self.client_id, topic, Actions::publish(self.qos, self.retain))
             }
-            (Action::Receive, Some(topic)) => rules.check_read(&self.client_id, topic),
-            _ => rules.check_subscribe(&self.client_id, filter, usize::MAX),
+            (Action::Receive, Some(topic)) => rules.check_delivery(&self.client_id, topic, filter, self.qos),
+            _ => rules.check_subscribe(&self.client_id, filter, self.qos, usize::MAX),
         }
     }
 

@@ -45,6 +45,12 @@ impl Config {
                  can change them: use https"
             ));
         }
+        if let Some(line) = self.acl_file.as_ref().and_then(|acl| acl.names_as_text()) {
+            doubts.push(format!(
+                "line {line} of the ACL file has %c or %u, which are text in a `topic` line: write `pattern` if they stand \
+                 for the names of clients"
+            ));
+        }
         // User names may also come from certificates, tokens and services, and these names are not known in advance.
         let names_are_known =
             !self.certificate_as_username && !self.accepts_tokens() && self.auth_url.is_none();

@@ -170,18 +170,18 @@ impl<V: Default> FilterIndex<V> {
         reached.into_iter().find_map(|id| self.accept_end(id, &mut accept))
     }
 
-    /// Passes the values of filters that match any topic of `filter` to `accept`, until it returns a result. Default
-    /// values are passed, too. Where `filter` has a wildcard, the search follows all literal levels; it is given up
-    /// after `looks_max` nodes.
-    pub fn find_overlapping<R>(
+    /// Passes the values of filters that match any topic of a filter with these `levels` to `accept`, until it returns
+    /// a result. Default values are passed, too. At a wildcard among the `levels`, the search follows all literal
+    /// levels; it is given up after `looks_max` nodes.
+    pub fn find_overlapping<'l, R>(
         &self,
         roots: &[NodeId],
-        filter: &TopicFilter,
+        levels: impl Iterator<Item = Level<'l>>,
         fill: Fill<'_>,
         looks_max: usize,
         mut accept: impl FnMut(&V) -> Option<R>,
     ) -> Result<Option<R>, TooWide> {
-        let levels: SmallVec<[Level<'_>; 16]> = filter.levels().collect();
+        let levels: SmallVec<[Level<'_>; 16]> = levels.collect();
         let mut steps: SmallVec<[Step; 16]> = roots.iter().map(|&root| Step::Below(root, 0)).collect();
         let mut looks = 0;
         while let Some(step) = steps.pop() {

@@ -7,7 +7,7 @@ use rumormq::access::acl::Acl;
 use rumormq::access::password::PasswordVerifier;
 use rumormq::access::password_file::PasswordFile;
 use rumormq::broker::{Extras, Limits};
-use rumormq::codec::packet::{Connect, Packet, Publish, QoS, Will};
+use rumormq::codec::packet::{Connect, Packet, Properties, Publish, QoS, Will};
 use rumormq::topic::Topic;
 
 use crate::support::client::{Q0, Q1, Q2, V311, ack, connect, lasting, options, publish, subscribe};
@@ -103,6 +103,28 @@ topic read #
 
 fn retained<'a>(topic: &'a str, payload: &'a str) -> Publish<'a> {
     Publish { retain: true, ..publish(1, Q1, topic, payload) }
+}
+
+/// Checks publishes, wills, and live and retained messages.
+#[test]
+fn an_identifier_with_levels_does_not_get_round_a_denial() {
+    let node = Node::with_access(Limits::default(), access("pattern readwrite #\npattern deny cfg/%c/#"));
+    let mut writer = node.connect("writer");
+    writer.publishes(retained("cfg/a/b/x", "before"));
+    let mut client = node.connect("a/b");
+    client.sends(Packet::Publish(publish(1, Q1, "cfg/a/b/x", "x")));
+    client.gets("PUBACK 1 0x87");
+    client.subscribes(&[("cfg/#", options(Q0))], "0x00");
+    for topic in ["cfg/a/b/x", "cfg/a/c/x"] {
+        writer.publishes(publish(1, Q1, topic, "now"));
+    }
+    client.gets("PUBLISH q0 cfg/a/c/x now");
+    client.waits();
+    let topic = Topic::new("cfg/a/b/x").expect("a topic");
+    let will = Will { topic, payload: b"x", qos: Q0, retain: false, properties: Properties::NONE };
+    for id in ["a/b", "+", "#"] {
+        node.start_connect(Connect { will: Some(will.clone()), ..connect(id) }).gets("CONNACK 0x87");
+    }
 }
 
 /// Checks live, retained and queued messages.

@@ -11,7 +11,7 @@ use rumormq::codec::packet::{Auth, Connect, Packet, Properties, PropertySet, Rea
 use rumormq::topic::Topic;
 use serde_json::{Value, json};
 
-use crate::support::client::{Client, Q0, Q1, V311, V500, connect, lasting, options, publish};
+use crate::support::client::{Client, Q0, Q1, V311, V500, ack, connect, lasting, options, publish};
 use crate::support::node::Node;
 use crate::support::tokens;
 
@@ -191,6 +191,57 @@ fn the_acl_file_and_a_token_complement_each_other() {
         client.sends(Packet::Publish(publish(1, Q1, topic, "x")));
         client.gets(answer);
     }
+}
+
+#[test]
+fn the_lists_of_a_token_leave_nothing_to_the_acl_file() {
+    let acl = Acl::parse("pattern readwrite #").expect("rules");
+    let node = Node::with_access(Limits::default(), AccessConfig { acl: Some(Arc::new(acl)), ..access() });
+    let lists = token(&json!({"sub": "alice", "acl": {"pub": ["up"]}}));
+    let mut client = node.connect_with(with_token(connect("c"), &lists));
+    client.subscribes(&[("#", options(Q0))], "0x00");
+    for (topic, answer) in [("up", "PUBACK 1"), ("other", "PUBACK 1 0x87")] {
+        client.sends(Packet::Publish(publish(1, Q1, topic, "x")));
+        client.gets(answer);
+    }
+    client.waits();
+}
+
+/// Checks live, retained and queued messages.
+#[test]
+fn rules_with_eq_and_qos_decide_by_the_subscription() {
+    let node = node();
+    let rules = json!([
+        {"permission": "deny", "action": "subscribe", "topic": "eq #"},
+        {"permission": "deny", "action": "subscribe", "topic": "t/secret"},
+        {"permission": "allow", "action": "all", "topic": "eq t/#", "retain": "all"},
+        {"permission": "allow", "action": "subscribe", "topic": "q/#", "qos": [1]},
+    ]);
+    let (all, some) = (token(&json!({"sub": "alice"})), token(&json!({"sub": "alice", "acl": rules})));
+    let mut writer = node.connect_with(with_token(connect("writer"), &all));
+    let mut kept = publish(1, Q1, "t/kept", "x");
+    kept.retain = true;
+    writer.publishes(kept);
+    let mut client = node.connect_with(with_token(lasting("c", 1000), &some));
+    client.subscribes(&[("#", options(Q0)), ("t/+", options(Q0)), ("q/0", options(Q0))], "0x87 0x00 0x00");
+    for topic in ["t/x", "q/0"] {
+        writer.publishes(publish(1, Q1, topic, "x"));
+    }
+    client.waits();
+    client.subscribes(&[("t/#", options(Q1)), ("q/1", options(Q1))], "0x01 0x01");
+    client.gets("PUBLISH 1 q1 t/kept x retain");
+    client.sends(Packet::PubAck(ack(1)));
+    client.waits();
+    client.disconnects();
+    node.awaits("it is away", || node.broker.census().disconnected == 1);
+    for topic in ["t/secret", "t/x", "q/1"] {
+        writer.publishes(publish(1, Q1, topic, "queued"));
+    }
+    let mut client = node.start_connect(with_token(lasting("c", 1000), &some));
+    client.gets("CONNACK 0x00 present");
+    client.gets("PUBLISH 2 q1 t/x queued");
+    client.gets("PUBLISH 3 q1 q/1 queued");
+    client.waits();
 }
 
 /// Its session may have subscriptions and messages that a former token allowed.

@@ -42,7 +42,7 @@ impl ConditionalRules {
         let allows_some = rule.effect == Effect::Allow && rule.connections != Connections::ALL;
         let connections = [Some(rule.connections.clone()), allows_some.then_some(Connections::Next)];
         // Whether a rule allows reading or publishing stands in the index.
-        let is_split = rule.effect != Effect::Allow || rule.actions.depends_on_publish();
+        let is_split = rule.effect != Effect::Allow || rule.depends_on_packet();
         let actions = if is_split { rule.actions } else { Actions::ALL };
         let disconnects = rule.effect == Effect::Disconnect;
         for connections in connections.into_iter().flatten() {

@@ -22,7 +22,7 @@ pub struct AclError {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
     /// The first word of the line is unknown.
-    #[error("{0:?} is none of user, superuser, client, topic and pattern, which a line begins with")]
+    #[error("{0:?} is none of user, superuser, client, topic, pattern and order, which a line begins with")]
     Word(String),
     /// The line has no name.
     #[error("{0} wants a name behind it")]
@@ -50,9 +50,19 @@ pub enum Fault {
         /// The error.
         error: FilterError,
     },
-    /// Placeholders for names are used where they have no meaning.
-    #[error("{0:?}: %c and %u stand for names in pattern lines only")]
-    Names(String),
+    /// The line `order` has another word, or follows a rule.
+    #[error("the only order is `order first-match`, and it stands before all rules")]
+    Order,
+}
+
+/// The rule that decides if several match.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Order {
+    /// One that denies, wherever it stands.
+    #[default]
+    DenialWins,
+    /// The first one in the file.
+    FirstMatch,
 }
 
 /// A rule.
@@ -64,6 +74,10 @@ pub(super) struct Rule<'a> {
     pub effect: Effect,
     pub actions: Actions,
     pub filter: TopicFilter,
+    /// Whether `%c` and `%u` in the filter stand for names.
+    pub is_pattern: bool,
+    /// Whether the rule is only about subscriptions with this very filter.
+    pub is_exact: bool,
 }
 
 /// The clients that a rule applies to.
@@ -92,13 +106,15 @@ pub(in crate::access) struct Permission<'a> {
     pub effect: Effect,
     pub actions: Actions,
     pub filter: &'a str,
+    /// Whether the rule is only about subscriptions with this very filter.
+    pub is_exact: bool,
 }
 
 impl Rule<'_> {
     /// Returns whether the rule depends on more than the client, the topic, and whether the client reads or writes.
     pub fn has_conditions(&self) -> bool {
         let is_plain = match self.effect {
-            Effect::Allow => !self.actions.depends_on_publish(),
+            Effect::Allow => !self.depends_on_packet(),
             Effect::Deny => self.actions == Actions::ALL,
             Effect::Disconnect => false,
             Effect::AllowAll => true,
@@ -106,12 +122,15 @@ impl Rule<'_> {
         !is_plain || self.connections != Connections::ALL
     }
 
-    /// Returns the rule for all connections and publishes.
+    /// Returns whether the rule depends on the QoS or the retain flag.
+    pub fn depends_on_packet(&self) -> bool {
+        self.actions.depends_on_publish() || self.actions.depends_on_subscription()
+    }
+
+    /// Returns the rule for all connections, and for any QoS and retain flag.
     pub fn without_conditions(self) -> Self {
-        let actions = match self.actions.depends_on_publish() {
-            true => self.actions.or(Actions::PUBLISH),
-            false => self.actions,
-        };
+        let kinds = [Actions::READ, Actions::PUBLISH].into_iter();
+        let actions = kinds.filter(|kind| kind.overlaps(self.actions)).fold(Actions::NONE, Actions::or);
         Rule { connections: Connections::ALL, actions, ..self }
     }
 }
@@ -127,9 +146,9 @@ impl<Name> About<Name> {
     }
 }
 
-/// Calls `add` for each rule of a file.
-pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Result<(), AclError> {
-    let mut about = About::Anonymous;
+/// Calls `add` for each rule of a file. Returns the order of the rules.
+pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Result<Order, AclError> {
+    let (mut about, mut order, mut has_rules) = (About::Anonymous, Order::default(), false);
     for (line, text) in (1..).zip(content.lines()) {
         let text = text.trim();
         if text.is_empty() || text.starts_with('#') {
@@ -150,19 +169,23 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
                 about = About::Client(name("client", rest).map_err(fault)?);
                 continue;
             }
+            "order" if !has_rules && rest.eq_ignore_ascii_case("first-match") => {
+                order = Order::FirstMatch;
+                continue;
+            }
+            "order" => return Err(fault(Fault::Order)),
             "topic" => (about, permission("topic", rest).map_err(fault)?),
             "pattern" => (About::All, permission("pattern", rest).map_err(fault)?),
             _ => return Err(fault(Fault::Word(word.to_owned()))),
         };
-        let Permission { connections, effect, actions, filter } = permission;
-        if !matches!(about, About::All) && has_names(filter) {
-            return Err(fault(Fault::Names(filter.to_owned())));
-        }
+        let Permission { connections, effect, actions, filter, is_exact } = permission;
         let filter = TopicFilter::parse(filter)
             .map_err(|error| fault(Fault::Filter { filter: filter.to_owned(), error }))?;
-        add(Rule { line, about, connections, effect, actions, filter });
+        has_rules |= effect != Effect::AllowAll;
+        let is_pattern = about == About::All;
+        add(Rule { line, about, connections, effect, actions, filter, is_pattern, is_exact });
     }
-    Ok(())
+    Ok(order)
 }
 
 /// Returns the name after `user`, `superuser` or `client`. It may contain blanks, and a `#` as in `Team #1`. A separate
@@ -185,6 +208,7 @@ impl Permission<'_> {
         effect: Effect::AllowAll,
         actions: Actions::ALL,
         filter: "#",
+        is_exact: false,
     };
 }
 
@@ -194,7 +218,9 @@ pub(in crate::access) fn permission<'a>(
     line: &'static str,
     mut rest: &'a str,
 ) -> Result<Permission<'a>, Fault> {
-    let (mut from, mut certificate, mut publishes) = (None, None, Actions::PUBLISH);
+    let (mut from, mut certificate, mut is_exact) = (None, None, false);
+    // The actions that meet the conditions.
+    let mut meeting = Actions::ALL;
     loop {
         let (word, behind) = split_word(rest);
         if behind.is_empty() {
@@ -216,41 +242,50 @@ pub(in crate::access) fn permission<'a>(
             }
             "qos" => {
                 let (text, behind) = split_word(behind);
-                publishes = publishes.and(publishes_with(text)?);
+                meeting = meeting.and(actions_with(text)?);
                 (false, behind)
             }
             "retained" => {
-                publishes = publishes.and(Actions::with_retain(true));
+                meeting = meeting.and(Actions::with_retain(true));
                 (false, behind)
             }
             "unretained" => {
-                publishes = publishes.and(Actions::with_retain(false));
+                meeting = meeting.and(Actions::with_retain(false));
                 (false, behind)
             }
+            "eq" => (std::mem::replace(&mut is_exact, true), behind),
             _ => break,
         };
         if is_repeated {
             return Err(Fault::Condition(format!("a rule can have {word} once: write a rule for each")));
         }
-        if publishes == Actions::NONE {
+        if meeting == Actions::NONE {
             return Err(Fault::Condition("no publish meets all conditions of this rule".to_owned()));
         }
     }
     let (effect, mut actions, filter) = access(line, rest)?;
-    if publishes != Actions::PUBLISH {
-        if effect == Effect::Allow && actions != Actions::PUBLISH || actions == Actions::READ {
-            let why = "qos, retained and unretained are about publishes: write `write` or a word for denying behind them";
+    if is_exact && (actions != Actions::READ || !filter.contains(['+', '#']) || has_names(filter)) {
+        let why = "eq is about subscriptions: write `read` or `denyread` behind it, and a filter with a wildcard and \
+                   without %c and %u";
+        return Err(Fault::Condition(why.to_owned()));
+    }
+    if meeting != Actions::ALL {
+        // With a word that denies both reading and writing, the conditions are about publishes.
+        let kind = if actions == Actions::READ { Actions::READ } else { Actions::PUBLISH };
+        if effect == Effect::Allow && actions == Actions::ALL || !meeting.overlaps(kind) {
+            let why = "qos is about either publishes or subscriptions, retained and unretained are about publishes: \
+                       write `write`, `read` or a word for denying behind them";
             return Err(Fault::Condition(why.to_owned()));
         }
-        actions = publishes;
+        actions = meeting.and(kind);
     }
-    Ok(Permission { connections: Connections::With { from, certificate }, effect, actions, filter })
+    Ok(Permission { connections: Connections::With { from, certificate }, effect, actions, filter, is_exact })
 }
 
-/// Returns the publishes with one of these QoS, such as `0` or `0,1`.
-fn publishes_with(text: &str) -> Result<Actions, Fault> {
-    text.split(',').try_fold(Actions::NONE, |publishes, qos| match qos {
-        "0" | "1" | "2" => Ok(publishes.or(Actions::with_qos(qos.as_bytes()[0] - b'0'))),
+/// Returns the actions with one of these QoS, such as `0` or `0,1`.
+fn actions_with(text: &str) -> Result<Actions, Fault> {
+    text.split(',').try_fold(Actions::NONE, |actions, qos| match qos {
+        "0" | "1" | "2" => Ok(actions.or(Actions::with_qos(qos.as_bytes()[0] - b'0'))),
         _ => Err(Fault::Condition(format!("qos wants 0, 1 or 2, or several as in 0,1, and not {text:?}"))),
     })
 }

@@ -4,6 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::access::origin::Connections;
+use crate::access::rule_filter::RuleFilter;
 
 const FILE: &str = "
 # who has no name
@@ -40,7 +41,7 @@ fn ask(acl: &Acl, subject: Subject<'_>, what: &str, text: &str) -> Result<(), Re
     match what {
         "publish" => acl.check_publish(subject, topic(text), Actions::publish(1, false)),
         "read" => acl.check_read(subject, topic(text)),
-        _ => acl.check_subscribe(subject, &filter(text), usize::MAX),
+        _ => acl.check_subscribe(subject, &filter(text), 0, usize::MAX),
     }
 }
 
@@ -173,6 +174,94 @@ fn rules_decide_by_connection_and_publish() {
     assert_eq!(acl.users().collect::<HashSet<_>>(), HashSet::from(["alice", "root"]));
 }
 
+#[test]
+fn no_name_gets_round_a_denial() {
+    for order in ["", "order first-match"] {
+        for (pattern, name, denied, allowed) in [
+            ("cfg/%c/#", "a/b", "cfg/a/b/x", "cfg/a/c/x"),
+            ("cfg/x%c", "/", "cfg/x/", "cfg/x"),
+            ("cfg/%c/#", "", "cfg//x", "cfg/a/x"),
+            ("cfg/%c/key", "+", "cfg/a/key", "other"),
+            ("cfg/%c/key", "a/#", "cfg/a/b/c", "other"),
+            ("%c/#", "$SYS", "$SYS/x", "other"),
+            ("%c", "$SYS/x", "$SYS/x", "$SYS/y"),
+        ] {
+            for (pattern, username, client_id) in
+                [(pattern.to_owned(), None, name), (pattern.replace("%c", "%u"), Some(name), "c")]
+            {
+                let file = format!("{order}\npattern deny {pattern}\npattern #\npattern $SYS/#");
+                let acl = Acl::parse(&file).expect("rules");
+                let subject = Subject { username, client_id, conditional: &[] };
+                for what in ["publish", "read", "subscribe"] {
+                    let answers = (ask(&acl, subject, what, denied), ask(&acl, subject, what, allowed));
+                    assert_eq!(answers, (Err(Refusal::Denied(2)), Ok(())), "{name:?} {what} by {file}");
+                }
+                let wide = if denied.starts_with('$') { "$SYS/#" } else { "#" };
+                assert_eq!(
+                    ask(&acl, subject, "subscribe", wide),
+                    Err(Refusal::Denied(2)),
+                    "{name:?} by {file}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn percent_signs_in_a_topic_line_are_text() {
+    let acl = Acl::parse("pattern read p/%u\nuser a\ntopic read x/%u/#\ntopic deny x/%u/%c").expect("rules");
+    let subject = Subject { username: Some("a"), client_id: "c/d", conditional: &[] };
+    let answers = ["x/%u/c/d", "x/a/1", "x/%u/%c"].map(|text| ask(&acl, subject, "read", text));
+    assert_eq!(answers, [Ok(()), Err(Refusal::NotAllowed), Err(Refusal::Denied(4))]);
+    assert_eq!(acl.names_as_text(), Some(3));
+}
+
+const ORDERED: &str = "Order First-Match
+user admin
+topic readwrite #
+pattern read trap/map
+pattern denywrite trap/near
+pattern disconnect trap/#
+pattern eq denyread #
+pattern qos 2 denyread slow/#
+pattern eq read wide/#
+pattern deny wide/#
+pattern deny +/secret
+pattern readwrite #
+pattern read $SYS/#
+";
+
+#[test]
+fn the_first_match_decides_if_the_file_says_so() {
+    let acl = Acl::parse(ORDERED).expect("rules");
+    let denied = |line| Err(Refusal::Denied(line));
+    for (user, what, text, expected) in [
+        ("admin", "publish", "a/secret", Ok(())),
+        ("admin", "publish", "trap/x", Ok(())),
+        ("admin", "subscribe", "#", Ok(())),
+        ("bob", "publish", "a/secret", denied(11)),
+        ("bob", "publish", "a/x", Ok(())),
+        ("bob", "read", "trap/map", Ok(())),
+        ("bob", "publish", "trap/near", denied(5)),
+        ("bob", "publish", "trap/map", Err(Refusal::Disconnected(6))),
+        ("bob", "subscribe", "#", Err(Refusal::FilterDenied(7))),
+        ("bob", "subscribe", "a/+", denied(11)),
+        ("bob", "subscribe", "slow/x", Ok(())),
+        ("bob", "subscribe", "wide/#", Ok(())),
+        ("bob", "subscribe", "wide/x", denied(10)),
+        ("bob", "read", "$SYS/x", Ok(())),
+        ("bob", "read", "$SYS/secret", denied(11)),
+        ("bob", "subscribe", "$SYS/#", denied(11)),
+    ] {
+        let subject = Subject { username: Some(user), client_id: "c", conditional: &[] };
+        let conditional = acl.conditional(subject, Some(&Origin::default()));
+        let subject = Subject { conditional: &conditional, ..subject };
+        assert_eq!(ask(&acl, subject, what, text), expected, "{user} {what} {text}");
+        let slow = acl.check_subscribe(subject, &filter("slow/x"), 2, usize::MAX);
+        assert_eq!(slow, if user == "admin" { Ok(()) } else { denied(8) });
+    }
+}
+
 /// A file of Mosquitto means the same here, also if its filters look like conditions.
 #[test]
 fn filters_of_mosquitto_are_no_conditions() {
@@ -187,6 +276,7 @@ fn filters_of_mosquitto_are_no_conditions() {
         "disconnect",
         "from/10.0.0.1 x",
         "superuser",
+        "eq",
     ] {
         let acl = Acl::parse(&format!("pattern {filter}\npattern read from {filter}\n")).expect(filter);
         let subject = Subject::default();
@@ -213,7 +303,7 @@ fn faults_are_told_with_their_line() {
     for (content, expected) in [
         (
             "users bob",
-            "line 1: \"users\" is none of user, superuser, client, topic and pattern, which a line begins with",
+            "line 1: \"users\" is none of user, superuser, client, topic, pattern and order, which a line begins with",
         ),
         ("\nuser", "line 2: user wants a name behind it"),
         ("client  ", "line 1: client wants a name behind it"),
@@ -243,12 +333,22 @@ fn faults_are_told_with_their_line() {
         ("topic qos 1 qos 2 write x", "line 1: no publish meets all conditions of this rule"),
         (
             "topic retained readwrite x",
-            "line 1: qos, retained and unretained are about publishes: write `write` or a word for denying behind them",
+            "line 1: qos is about either publishes or subscriptions, retained and unretained are about publishes: write \
+             `write`, `read` or a word for denying behind them",
         ),
         ("topic form 10.0.0.0/8 write x", &access("form")),
         ("#\n#\ntopic read a#", "line 3: \"a#\": a wildcard fills its level of the topic filter"),
         ("topic read #/a", "line 1: \"#/a\": # is the last level of a topic filter"),
-        ("topic write a/%c", "line 1: \"a/%c\": %c and %u stand for names in pattern lines only"),
+        ("order last-match", "line 1: the only order is `order first-match`, and it stands before all rules"),
+        (
+            "topic a\norder first-match",
+            "line 2: the only order is `order first-match`, and it stands before all rules",
+        ),
+        (
+            "pattern eq deny #",
+            "line 1: eq is about subscriptions: write `read` or `denyread` behind it, and a filter with a wildcard and \
+             without %c and %u",
+        ),
     ] {
         assert_eq!(Acl::parse(content).expect_err(content).to_string(), expected);
     }
@@ -269,7 +369,7 @@ struct ModelRule {
 
 impl ModelRule {
     /// Returns the filter with the client's names filled in. `None` if the rule does not apply to the client.
-    fn filter(&self, subject: Subject<'_>, origin: Option<&Origin>) -> Option<TopicFilter> {
+    fn filter(&self, subject: Subject<'_>, origin: Option<&Origin>) -> Option<RuleFilter> {
         let is_meant = match self.about {
             About::All => true,
             About::Anonymous => subject.username.is_none(),
@@ -284,14 +384,22 @@ impl ModelRule {
             }
             None => self.effect == Effect::Allow || self.connections == Connections::ALL,
         };
+        let denies = self.effect != Effect::Allow;
         let mut filled = self.filter.clone();
-        for (place, name) in [("%c", Some(subject.client_id)), ("%u", subject.username)] {
-            if self.filter.contains(place) {
-                filled = filled.replace(place, name.filter(|name| !name.contains('#'))?);
+        for (place, name) in [("%u", subject.username), ("%c", Some(subject.client_id))] {
+            if !self.filter.contains(place) {
+                continue;
             }
+            let name = name.filter(|name| denies || !name.is_empty() && !name.contains(['/', '+', '#']))?;
+            filled = filled.replace(place, if name.contains(['+', '#']) { "\0" } else { name });
         }
-        let is_hidden = filled.starts_with('$') && !self.filter.starts_with('$');
-        (is_meant && is_met && !is_hidden).then(|| filter(&filled))
+        if let Some((before, _)) = filled.split_once('\0') {
+            filled = format!("{}#", &before[..before.rfind('/').map_or(0, |at| at + 1)]);
+        }
+        let is_hidden = !denies && filled.starts_with('$') && !self.filter.starts_with('$');
+        let includes_system = denies && self.filter.split('/').next().is_some_and(has_names);
+        let filter = TopicFilter::parse(&filled).ok()?;
+        (is_meant && is_met && !is_hidden).then_some(RuleFilter { filter, includes_system })
     }
 }
 
@@ -309,11 +417,11 @@ impl Model {
         subject: Subject<'_>,
         origin: Option<&Origin>,
         action: Actions,
-        overlaps: impl Fn(&TopicFilter) -> bool,
-        covers: impl Fn(&TopicFilter) -> bool,
+        overlaps: impl Fn(&RuleFilter) -> bool,
+        covers: impl Fn(&RuleFilter) -> bool,
     ) -> Decision {
         let concerned = self.0.iter().filter(|rule| rule.actions.overlaps(action));
-        let concerned: Vec<(Effect, TopicFilter)> =
+        let concerned: Vec<(Effect, RuleFilter)> =
             concerned.filter_map(|rule| Some((rule.effect, rule.filter(subject, origin)?))).collect();
         let covered = |wanted| concerned.iter().any(|(effect, filter)| *effect == wanted && covers(filter));
         if covered(Effect::Disconnect) {
@@ -397,8 +505,8 @@ proptest! {
     #[test]
     fn the_index_decides_as_a_list_of_rules_does(
         model in model(),
-        username in prop::option::of(prop::sample::select(vec!["a", "b", "$a", "#"])),
-        client_id in prop::sample::select(vec!["a", "b", "$a", "#", "%c"]),
+        username in prop::option::of(prop::sample::select(vec!["a", "b", "$a", "#", "a/b", "+", ""])),
+        client_id in prop::sample::select(vec!["a", "b", "$a", "#", "%c", "a/b", "/", "a+", ""]),
         name in levels(&["a", "b", "$a", "", "xa", "%c"], false),
         wanted in levels(&["a", "b", "$a", "", "xa", "+"], true),
         origin in origin(),
@@ -406,16 +514,17 @@ proptest! {
         let mut acl = Acl::default();
         for (line, ModelRule { about, connections, effect, actions, filter: text }) in (1..).zip(&model.0) {
             let (connections, filter) = (connections.clone(), filter(text));
-            acl.add(&Rule { line, about: *about, connections, effect: *effect, actions: *actions, filter });
+            let (about, effect, actions, is_pattern) = (*about, *effect, *actions, *about == About::All);
+            acl.add(&Rule { line, about, connections, effect, actions, filter, is_pattern, is_exact: false });
         }
         let subject = Subject { username, client_id, conditional: &[] };
         let conditional = acl.conditional(subject, origin.as_ref());
         let subject = Subject { conditional: &conditional, ..subject };
-        let decides = |action, overlaps: &dyn Fn(&TopicFilter) -> bool, covers: &dyn Fn(&TopicFilter) -> bool| {
+        let decides = |action, overlaps: &dyn Fn(&RuleFilter) -> bool, covers: &dyn Fn(&RuleFilter) -> bool| {
             model.decides(subject, origin.as_ref(), action, overlaps, covers)
         };
         if let Ok(topic) = Topic::new(&name) {
-            let matches = |filter: &TopicFilter| filter.matches(topic);
+            let matches = |filter: &RuleFilter| filter.matches(topic);
             let read = decision(acl.check_read(subject, topic));
             prop_assert_eq!(read, decides(Actions::READ, &matches, &matches));
             for publish in Actions::each_publish() {
@@ -424,9 +533,9 @@ proptest! {
             }
         }
         let wanted = filter(&wanted);
-        let (overlaps, covers) = (|it: &TopicFilter| it.overlaps(&wanted), |it: &TopicFilter| it.covers(&wanted));
+        let (overlaps, covers) = (|it: &RuleFilter| it.overlaps(&wanted), |it: &RuleFilter| it.covers(&wanted));
         let expected = decides(Actions::READ, &overlaps, &covers);
-        prop_assert_eq!(decision(acl.check_subscribe(subject, &wanted, usize::MAX)), expected);
+        prop_assert_eq!(decision(acl.check_subscribe(subject, &wanted, 0, usize::MAX)), expected);
         // If the whole subscription is allowed, deliveries need no check.
         if let (Decision::Allowed, Ok(topic)) = (expected, Topic::new(&name)) {
             prop_assert!(!wanted.matches(topic) || acl.check_read(subject, topic).is_ok());
@@ -461,7 +570,7 @@ fn a_decision_looks_at_as_much_among_100000_rules_as_among_ten() {
             acl.looks() - before
         });
         // A wildcard that leads to all rules is followed only up to a limit.
-        let wide = acl.check_subscribe(subject, &filter("site/+/x"), 1000);
+        let wide = acl.check_subscribe(subject, &filter("site/+/x"), 0, 1000);
         assert_eq!(wide, Err(Refusal::NotAllowed));
         looks
     };

@@ -268,9 +268,7 @@ fn rules_in_a_token_are_those_of_an_acl_file_or_of_emqx() {
         json!({"subscribe": ["a"]}),
         json!(["from 10.0.0.0/8 read a"]),
         json!(["disconnect a"]),
-        json!([{"permission": "allow", "action": "all", "topic": "a", "qos": [0]}]),
         json!([{"permission": "allow", "action": "publish", "topic": "a", "qos": 3}]),
-        json!([{"permission": "deny", "action": "all", "topic": "eq #"}]),
         json!([{"permission": "deny", "action": "all", "topic": "${cert_common_name}/#"}]),
         json!(vec!["a"; 257]),
     ] {

@@ -1,0 +1,198 @@
+//! The rules of an ACL file by topic filter. A search returns the line of a rule.
+
+use std::collections::HashMap;
+
+use super::file::{Effect, Order, Rule};
+use crate::access::actions::Actions;
+use crate::access::pattern::{Subject, has_names};
+use crate::access::rule_filter::RuleFilter;
+use crate::access::rule_set::Roots;
+use crate::topic::{FilterIndex, Level, NodeId, TopicFilter};
+
+/// The rules by topic filter. Each search is given the roots of the rules that apply to the client and its action.
+#[derive(Default)]
+pub(super) struct Index {
+    pub order: Order,
+    allows: FilterIndex<Allowed>,
+    denies: FilterIndex<Line>,
+    /// The rules with `eq`, by root and filter.
+    exact_allows: HashMap<(NodeId, TopicFilter), Line>,
+    exact_denies: HashMap<(NodeId, TopicFilter), Line>,
+    /// The denying patterns with names, by root. In `denies` a name is one level. For clients with other names, these
+    /// patterns are compared one by one.
+    named_denies: HashMap<NodeId, Vec<(TopicFilter, Line)>>,
+}
+
+/// The number of a rule's line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Line(pub u32);
+
+/// The first lines that allow a filter.
+#[derive(Clone, Copy, Default)]
+struct Allowed {
+    read: Line,
+    write: Line,
+}
+
+impl Line {
+    /// No rule. It comes after all lines.
+    pub const NONE: Line = Line(u32::MAX);
+
+    /// Keeps the earlier line.
+    fn lower(&mut self, other: Line) {
+        *self = other.min(*self);
+    }
+}
+
+impl Default for Line {
+    fn default() -> Line {
+        Line::NONE
+    }
+}
+
+impl Index {
+    /// Adds a rule below these roots.
+    pub fn add(&mut self, roots: &mut Roots, rule: &Rule<'_>) {
+        let line = Line(u32::try_from(rule.line).unwrap_or(u32::MAX).min(u32::MAX - 1));
+        let is_variable = |text: &str| rule.is_pattern && has_names(text);
+        if rule.effect == Effect::Allow {
+            let root = *roots.allows.get_or_insert_with(|| self.allows.add_root());
+            if rule.is_exact {
+                return self.exact_allows.entry((root, rule.filter.clone())).or_default().lower(line);
+            }
+            let allowed = self.allows.value_mut(root, &rule.filter, is_variable);
+            if rule.actions.overlaps(Actions::READ) {
+                allowed.read.lower(line);
+            }
+            if rule.actions.overlaps(Actions::PUBLISH) {
+                allowed.write.lower(line);
+            }
+        } else {
+            let root = *roots.denies.get_or_insert_with(|| self.denies.add_root());
+            if rule.is_exact {
+                return self.exact_denies.entry((root, rule.filter.clone())).or_default().lower(line);
+            }
+            self.denies.value_mut(root, &rule.filter, is_variable).lower(line);
+            if is_variable(rule.filter.as_str()) {
+                self.named_denies.entry(root).or_default().push((rule.filter.clone(), line));
+            }
+        }
+    }
+
+    /// Returns whether there are rules with `eq`.
+    pub fn has_exact_rules(&self) -> bool {
+        !self.exact_allows.is_empty() || !self.exact_denies.is_empty()
+    }
+
+    /// Returns the first rule with `eq` that allows this filter.
+    pub fn exact_allow(&self, roots: &[NodeId], filter: &TopicFilter) -> Line {
+        first_exact(&self.exact_allows, roots, filter)
+    }
+
+    /// Returns the first rule with `eq` that denies this filter.
+    pub fn exact_denial(&self, roots: &[NodeId], filter: &TopicFilter) -> Line {
+        first_exact(&self.exact_denies, roots, filter)
+    }
+
+    /// Returns the first rule that allows the action for all of `wanted`, which is a topic or a filter.
+    pub fn covering_allow(
+        &self,
+        roots: &[NodeId],
+        subject: Subject<'_>,
+        action: Actions,
+        wanted: &str,
+    ) -> Line {
+        let mut first = Line::NONE;
+        self.allows.find_covering(roots, levels(wanted), &|level| subject.fill(level), |allowed| {
+            first.lower(if action.overlaps(Actions::READ) { allowed.read } else { allowed.write });
+            None::<()>
+        });
+        first
+    }
+
+    /// Returns the first rule that denies all of `wanted`, which is a topic or a filter.
+    pub fn covering_denial(&self, roots: &[NodeId], subject: Subject<'_>, wanted: &str) -> Line {
+        let mut first = Line::NONE;
+        if roots.is_empty() {
+            return first;
+        }
+        for wanted in self.searches(wanted) {
+            self.denies.find_covering(roots, wanted, &|level| subject.fill(level), |line| {
+                first.lower(*line);
+                None::<()>
+            });
+        }
+        let mut named = self.named_denials(roots, subject).peekable();
+        if named.peek().is_some()
+            && let Ok(wanted) = TopicFilter::parse(wanted)
+        {
+            named.filter(|(denied, _)| denied.covers(&wanted)).for_each(|(_, line)| first.lower(line));
+        }
+        first
+    }
+
+    /// Returns a rule before the line `end` that denies any topic of `wanted`, or [`Line::NONE`]. Returns `None` if the
+    /// search is given up after `looks_max` rules.
+    pub fn overlapping_denial(
+        &self,
+        roots: &[NodeId],
+        subject: Subject<'_>,
+        wanted: &TopicFilter,
+        end: Line,
+        looks_max: usize,
+    ) -> Option<Line> {
+        let mut named = self.named_denials(roots, subject);
+        if let Some((_, line)) = named.find(|(denied, line)| *line < end && denied.overlaps(wanted)) {
+            return Some(line);
+        }
+        let fill = |level: &str| subject.fill(level);
+        let accept = |line: &Line| Some(*line).filter(|line| *line < end);
+        for wanted in self.searches(wanted.as_str()) {
+            if let Some(line) = self.denies.find_overlapping(roots, wanted, &fill, looks_max, accept).ok()? {
+                return Some(line);
+            }
+        }
+        Some(Line::NONE)
+    }
+
+    /// Returns the number of rules, or parts of them, that searches have looked at so far.
+    #[cfg(test)]
+    pub fn looks(&self) -> usize {
+        self.allows.looks() + self.denies.looks()
+    }
+
+    /// Returns the levels to search the denials for. If the first match decides, a denial that begins with a wildcard
+    /// also matches topics that begin with `$`. A second search finds it, with a first level that only wildcards match.
+    fn searches<'a>(&self, wanted: &'a str) -> impl Iterator<Item = impl Iterator<Item = Level<'a>>> {
+        let is_hidden = self.order == Order::FirstMatch && wanted.starts_with('$');
+        let firsts = [Some(None), is_hidden.then_some(Some(Level::Literal("\0")))].into_iter().flatten();
+        firsts.map(move |mut first| levels(wanted).map(move |level| first.take().unwrap_or(level)))
+    }
+
+    /// Returns the denying patterns with the client's names filled in, if the index cannot fill them in.
+    fn named_denials(
+        &self,
+        roots: &[NodeId],
+        subject: Subject<'_>,
+    ) -> impl Iterator<Item = (RuleFilter, Line)> {
+        let roots = if !self.named_denies.is_empty() && subject.has_unusual_name() { roots } else { &[] };
+        let patterns = roots.iter().filter_map(|root| self.named_denies.get(root)).flatten();
+        patterns.filter_map(move |(pattern, line)| {
+            let includes_system = self.order == Order::FirstMatch || !pattern.as_str().starts_with('+');
+            Some((RuleFilter { filter: subject.fill_denial(pattern)?, includes_system }, *line))
+        })
+    }
+}
+
+fn first_exact(rules: &HashMap<(NodeId, TopicFilter), Line>, roots: &[NodeId], filter: &TopicFilter) -> Line {
+    roots.iter().filter_map(|root| rules.get(&(*root, filter.clone()))).min().copied().unwrap_or_default()
+}
+
+/// Returns the levels of a valid topic or filter.
+fn levels(text: &str) -> impl Iterator<Item = Level<'_>> {
+    text.split('/').map(|level| match level {
+        "+" => Level::SingleLevel,
+        "#" => Level::MultiLevel,
+        text => Level::Literal(text),
+    })
+}

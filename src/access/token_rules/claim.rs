@@ -1,0 +1,180 @@
+//! Reads the three forms of the claim `acl`. Each function returns `None` if its part cannot be used.
+
+use serde_json::{Map, Value};
+
+use super::{Rule, TokenRules};
+use crate::access::acl::{self, Effect, Permission};
+use crate::access::actions::Actions;
+use crate::access::emqx_topic::EmqxTopic;
+use crate::access::origin::Connections;
+use crate::access::pattern::{Subject, has_names};
+use crate::access::rule_filter::{RuleFilter, as_topic};
+use crate::topic::TopicFilter;
+
+/// Most rules in a token. They are checked one after the other.
+const RULES_MAX: usize = 256;
+
+/// The fields of a rule of EMQX. Another field may be a condition, which must not be ignored.
+const FIELDS: [&str; 6] = ["permission", "action", "topic", "topics", "qos", "retain"];
+
+/// Reads the claim for this client.
+pub(super) fn read(claim: Value, subject: Subject<'_>) -> Option<TokenRules> {
+    let mut reader = Reader { subject, rules: Vec::new() };
+    match &claim {
+        Value::Object(lists) => reader.read_lists(lists)?,
+        Value::Array(lines) if lines.iter().all(Value::is_string) => reader.read_lines(lines)?,
+        Value::Array(rules) => rules.iter().try_for_each(|rule| reader.read_rule(rule.as_object()?))?,
+        _ => return None,
+    }
+    Some(TokenRules { rules: reader.rules, is_complete: claim.is_object() })
+}
+
+struct Reader<'a> {
+    subject: Subject<'a>,
+    rules: Vec<Rule>,
+}
+
+impl Reader<'_> {
+    /// Reads rules that are written as in an ACL file.
+    fn read_lines(&mut self, lines: &[Value]) -> Option<()> {
+        let lines = lines.iter().map(|line| acl::permission("acl", line.as_str()?.trim()).ok());
+        let mut lines: Vec<Permission<'_>> = lines.collect::<Option<_>>()?;
+        lines.sort_by_key(|line| line.effect == Effect::Allow);
+        for Permission { connections, effect, actions, filter, is_exact } in lines {
+            if connections != Connections::ALL || effect == Effect::Disconnect {
+                return None;
+            }
+            let filter = filter.replace("${clientid}", "%c").replace("${username}", "%u");
+            if filter.contains("${") {
+                return None;
+            }
+            let topics = RuleFilter { filter: self.fill_pattern(&filter)?, includes_system: false };
+            self.add(Rule { allows: effect == Effect::Allow, actions, topics, is_exact })?;
+        }
+        Some(())
+    }
+
+    /// Reads EMQX's lists of filters.
+    fn read_lists(&mut self, lists: &Map<String, Value>) -> Option<()> {
+        for (name, list) in lists {
+            let actions = match name.as_str() {
+                "sub" => Actions::READ,
+                "pub" => Actions::PUBLISH,
+                "all" => Actions::ALL,
+                _ => return None,
+            };
+            if !list.is_null() {
+                list.as_array()?
+                    .iter()
+                    .try_for_each(|topic| self.add_emqx(true, actions, topic.as_str()?))?;
+            }
+        }
+        Some(())
+    }
+
+    /// Reads a rule of EMQX.
+    fn read_rule(&mut self, rule: &Map<String, Value>) -> Option<()> {
+        if !rule.keys().all(|name| FIELDS.contains(&name.as_str())) {
+            return None;
+        }
+        let field = |name: &str| rule.get(name).filter(|value| !value.is_null());
+        let allows = match field("permission")?.as_str()? {
+            "allow" => true,
+            "deny" => false,
+            _ => return None,
+        };
+        let actions = match field("action")?.as_str()? {
+            "subscribe" | "sub" => Actions::READ,
+            "publish" | "pub" => Actions::PUBLISH,
+            "all" | "pubsub" => Actions::ALL,
+            _ => return None,
+        };
+        let actions = actions.and(field("qos").map_or(Some(Actions::ALL), with_qos)?);
+        let actions = actions.and(field("retain").map_or(Some(Actions::ALL), with_retain)?);
+        let topics = match (field("topic"), field("topics")) {
+            (None, Some(Value::Array(topics))) => &topics[..],
+            (Some(topic), None) => std::slice::from_ref(topic),
+            // EMQX ignores `topics` beside `topic`, which is hardly meant.
+            (Some(topic), Some(Value::Array(topics))) if topics.is_empty() => std::slice::from_ref(topic),
+            _ => return None,
+        };
+        topics.iter().try_for_each(|topic| self.add_emqx(allows, actions, topic.as_str()?))
+    }
+
+    /// Adds the rule for a topic of EMQX.
+    fn add_emqx(&mut self, allows: bool, actions: Actions, text: &str) -> Option<()> {
+        let topic = EmqxTopic::parse(text);
+        let filled = topic.fill(self.subject.fill("%c").as_deref(), self.subject.fill("%u").as_deref())?;
+        // A name must not lead to topics that wildcards do not match.
+        if topic.has_placeholders() && topic.text.starts_with("${") && filled.starts_with('$') {
+            return None;
+        }
+        let filter = TopicFilter::parse(&filled).ok()?;
+        // Without wildcards, `eq` is about one topic, like any other rule.
+        let is_exact = topic.is_exact && filter.has_wildcards();
+        let actions = if is_exact { actions.and(Actions::READ) } else { actions };
+        self.add(Rule {
+            allows,
+            actions,
+            topics: RuleFilter { filter, includes_system: !allows },
+            is_exact,
+        })?;
+        // `%c` and `%u` are text to EMQX 5, and were names to EMQX 4. A denial holds in both meanings.
+        if !allows && !topic.is_exact && has_names(topic.text) {
+            let filter = self.fill_pattern(&topic.fill(Some("%c"), Some("%u"))?)?;
+            self.add(Rule {
+                allows,
+                actions,
+                topics: RuleFilter { filter, includes_system: true },
+                is_exact,
+            })?;
+        }
+        Some(())
+    }
+
+    fn add(&mut self, mut rule: Rule) -> Option<()> {
+        if rule.allows && rule.is_exact {
+            let wanted = as_topic(&rule.topics.filter);
+            let denials =
+                self.rules.iter().filter(|it| !it.allows && !it.is_exact && it.topics.covers(&wanted));
+            rule.actions = denials.fold(rule.actions, |actions, denial| actions.without(denial.actions));
+        }
+        self.rules.push(rule);
+        (self.rules.len() <= RULES_MAX).then_some(())
+    }
+
+    /// Fills in `%c` and `%u`. A name has to be a text within one level, and must not lead to topics that wildcards do
+    /// not match.
+    fn fill_pattern(&self, pattern: &str) -> Option<TopicFilter> {
+        let filled = self.subject.fill(pattern)?;
+        TopicFilter::parse(&filled).ok().filter(|_| pattern.starts_with('$') || !filled.starts_with('$'))
+    }
+}
+
+/// Returns the actions that meet the field `qos`, such as `1`, `[0, "1"]` or `"0,1"`.
+fn with_qos(value: &Value) -> Option<Actions> {
+    let digit =
+        |text: &str| (0..).zip(["0", "1", "2"]).find_map(|(qos, digit)| (digit == text).then_some(qos));
+    let one = |value: &Value| match value {
+        Value::String(text) => digit(text),
+        Value::Number(number) => digit(&number.to_string()),
+        _ => None,
+    };
+    let list: Option<Vec<u8>> = match value {
+        Value::String(text) => text.split(',').map(digit).collect(),
+        Value::Array(list) => list.iter().map(one).collect(),
+        value => one(value).map(|qos| vec![qos]),
+    };
+    Some(list?.into_iter().map(Actions::with_qos).fold(Actions::NONE, Actions::or))
+}
+
+/// Returns the actions that meet the field `retain`. It is no condition on reading.
+fn with_retain(value: &Value) -> Option<Actions> {
+    let publishes = match value.as_str().map_or_else(|| value.to_string(), str::to_owned).as_str() {
+        "true" | "1" => Actions::with_retain(true),
+        "false" | "0" => Actions::with_retain(false),
+        "all" => Actions::PUBLISH,
+        _ => return None,
+    };
+    Some(publishes.or(Actions::READ))
+}
