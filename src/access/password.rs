@@ -14,8 +14,8 @@ use super::password_hash::{InvalidVerifier, PasswordHash};
 pub struct PasswordVerifier {
     hash: PasswordHash,
     /// The keyed digest of the right password, once a client has given it. It saves the next connect the cost of the
-    /// hash. The key lasts as long as the process.
-    verified: OnceLock<hmac::Tag>,
+    /// hash. The key lasts as long as the process. It is boxed, because a file may have millions of users.
+    verified: OnceLock<Box<hmac::Tag>>,
 }
 
 impl PasswordVerifier {
@@ -31,7 +31,7 @@ impl PasswordVerifier {
 
     /// Returns whether this password was checked before and was right. `key` makes the digests.
     pub fn has_verified(&self, key: &hmac::Key, password: &[u8]) -> bool {
-        self.verified.get().is_some_and(|verified| hmac::verify(key, password, verified.as_ref()).is_ok())
+        self.verified.get().is_some_and(|verified| hmac::verify(key, password, (**verified).as_ref()).is_ok())
     }
 
     /// Returns whether this is the password. This takes as long as the hash requires. If the password is right, its
@@ -39,7 +39,7 @@ impl PasswordVerifier {
     pub fn verify(&self, password: &[u8], digest: Option<hmac::Tag>) -> bool {
         let right = self.matches(password);
         if let (true, Some(digest)) = (right, digest) {
-            let _ = self.verified.set(digest);
+            let _ = self.verified.set(Box::new(digest));
         }
         right
     }
@@ -49,7 +49,7 @@ impl PasswordVerifier {
         if let Some(verified) = former.verified.get()
             && self.hash == former.hash
         {
-            let _ = self.verified.set(*verified);
+            let _ = self.verified.set(verified.clone());
         }
     }
 

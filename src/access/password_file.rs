@@ -24,13 +24,13 @@ pub struct PasswordFile {
     model: Option<ScramVerifier>,
 }
 
-/// The verifiers of a user, at least one.
+/// The verifiers of a user, at least one. It is small, because a file may have millions of users.
 #[derive(Debug, Default)]
 pub struct User {
     /// For a user name and password.
     pub password: Option<PasswordVerifier>,
     /// For the exchange that does not reveal the password.
-    pub scram: Option<ScramVerifier>,
+    pub scram: Option<Box<ScramVerifier>>,
 }
 
 /// An error in a password file.
@@ -75,7 +75,7 @@ pub struct InvalidUserName(String);
 impl PasswordFile {
     /// Parses the content of a password file.
     pub fn parse(content: &str) -> Result<PasswordFile, PasswordFileError> {
-        let mut users: HashMap<Arc<str>, User> = HashMap::new();
+        let mut users = HashMap::new();
         for (index, line) in content.lines().enumerate() {
             let line = line.trim();
             if !line.is_empty() && !line.starts_with('#') {
@@ -83,8 +83,8 @@ impl PasswordFile {
             }
         }
         let hash = hash(content.as_bytes());
-        let file = PasswordFile { hash, fingerprint: hash, ..PasswordFile::default() };
-        Ok(file.with_users(users.into_iter().map(|(name, user)| (name, Arc::new(user)))))
+        let file = PasswordFile { users, hash, fingerprint: hash, ..PasswordFile::default() };
+        Ok(file.with_users(std::iter::empty()))
     }
 
     /// Returns the users of this file together with others, which replace those with the same names. `version`
@@ -109,7 +109,7 @@ impl PasswordFile {
         names.sort_unstable();
         let has_password = |name: &&&Arc<str>| self.users.get(**name).is_some_and(|it| it.password.is_some());
         self.with_password = names.iter().filter(has_password).map(|name| (*name).clone()).collect();
-        let mut models = names.iter().filter_map(|name| self.users.get(*name)?.scram.as_ref());
+        let mut models = names.iter().filter_map(|name| self.users.get(*name)?.scram.as_deref());
         self.model = models.next().cloned();
         self
     }
@@ -172,27 +172,28 @@ impl User {
     /// A name or a verifier would be refused in a password file.
     pub fn parse(name: &str, verifiers: &[String]) -> Result<User, Fault> {
         check_name(name)?;
-        let mut users: HashMap<Arc<str>, User> = HashMap::new();
+        let mut users = HashMap::new();
         for verifier in verifiers {
             add(&mut users, &format!("{name}:{verifier}"))?;
         }
-        users.remove(name).ok_or(Fault::NoEntry)
+        users.remove(name).and_then(Arc::into_inner).ok_or(Fault::NoEntry)
     }
 
     /// Returns a text that nobody knows who has not seen the verifiers.
     fn secret(&self) -> String {
         let password = self.password.as_ref().map(PasswordVerifier::to_string);
-        password.or_else(|| self.scram.as_ref().map(ScramVerifier::to_string)).unwrap_or_default()
+        password.or_else(|| self.scram.as_deref().map(ScramVerifier::to_string)).unwrap_or_default()
     }
 }
 
-fn add(users: &mut HashMap<Arc<str>, User>, line: &str) -> Result<(), Fault> {
+fn add(users: &mut HashMap<Arc<str>, Arc<User>>, line: &str) -> Result<(), Fault> {
     let (name, verifier) = line.split_once(':').ok_or(Fault::NoEntry)?;
     check_name(name)?;
     let broken = |error| Fault::Verifier { name: name.to_owned(), error };
-    let user = users.entry(name.into()).or_default();
+    // A user is shared only after the whole file is read.
+    let user = Arc::get_mut(users.entry(name.into()).or_default()).ok_or(Fault::NoEntry)?;
     let taken = if ScramVerifier::is_meant(verifier) {
-        user.scram.replace(verifier.parse().map_err(broken)?).is_some()
+        user.scram.replace(Box::new(verifier.parse().map_err(broken)?)).is_some()
     } else {
         user.password.replace(verifier.parse().map_err(broken)?).is_some()
     };
@@ -289,6 +290,12 @@ mod tests {
         assert!(bob.password.is_none() && bob.scram.is_some());
         assert!(file.user("Alice").is_none());
         assert_eq!(format!("{file:?}"), "PasswordFile(2 users)");
+    }
+
+    /// The limit of password files rests on this size.
+    #[test]
+    fn a_user_is_small() {
+        assert!(size_of::<User>() <= 80, "{} bytes", size_of::<User>());
     }
 
     #[test]

@@ -45,8 +45,8 @@ pub enum InvalidVerifier {
 #[derive(Clone, PartialEq)]
 pub struct PasswordHash {
     function: Function,
-    salt: Vec<u8>,
-    hash: Vec<u8>,
+    salt: Box<[u8]>,
+    hash: Box<[u8]>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -54,7 +54,8 @@ enum Function {
     Argon2 {
         algorithm: Algorithm,
         version: Version,
-        params: Params,
+        /// Memory, time and lanes. The crate's own type for them is several times as large.
+        costs: [u32; 3],
     },
     Pbkdf2(Sha, NonZeroU32),
     /// One round, with the salt before or after the password.
@@ -102,15 +103,16 @@ impl PasswordHash {
             Function::Salted(sha) => hash.len() == sha.digest().output_len(),
             _ => hash.len() >= HASH_MIN,
         };
-        fits.then(|| PasswordHash { function, salt: salt.to_vec(), hash: hash.to_vec() })
+        fits.then(|| PasswordHash { function, salt: salt.into(), hash: hash.into() })
     }
 
     /// Returns whether this is the password. This takes as long as the hash requires.
     pub fn matches(&self, password: &[u8]) -> bool {
         match &self.function {
-            Function::Argon2 { algorithm, version, params } => {
+            Function::Argon2 { algorithm, version, costs: [memory, time, lanes] } => {
+                let Ok(params) = Params::new(*memory, *time, *lanes, None) else { return false };
                 let mut hash = vec![0; self.hash.len()];
-                let argon2 = Argon2::new(*algorithm, *version, params.clone());
+                let argon2 = Argon2::new(*algorithm, *version, params);
                 argon2.hash_password_into(password, &self.salt, &mut hash).is_ok() && self.is(&hash)
             }
             Function::Pbkdf2(sha, iterations) => {
@@ -194,8 +196,8 @@ impl FromStr for PasswordHash {
             "6" => read(Function::Salted(Sha::Sha512), rest),
             "2a" | "2b" | "2y" => text.parse::<bcrypt::HashParts>().ok().map(|_| PasswordHash {
                 function: Function::Bcrypt(text.into()),
-                salt: Vec::new(),
-                hash: Vec::new(),
+                salt: Box::default(),
+                hash: Box::default(),
             }),
             _ if name.starts_with("argon2") => {
                 let algorithm = Algorithm::new(name).map_err(|_| InvalidVerifier::Algorithm)?;
@@ -235,7 +237,8 @@ fn read_argon2(algorithm: Algorithm, text: &str) -> Option<PasswordHash> {
     };
     let [memory, time, lanes] = ["m", "t", "p"].map(|name| parameter(parameters, name));
     let params = Params::new(memory?, time?, lanes?, None).ok()?;
-    let hash = read(Function::Argon2 { algorithm, version, params }, rest)?;
+    let costs = [params.m_cost(), params.t_cost(), params.p_cost()];
+    let hash = read(Function::Argon2 { algorithm, version, costs }, rest)?;
     (hash.salt.len() >= argon2::MIN_SALT_LEN).then_some(hash)
 }
 
@@ -251,8 +254,7 @@ impl fmt::Display for PasswordHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [salt, hash] = [&self.salt, &self.hash].map(|bytes| BASE64.encode(bytes));
         match &self.function {
-            Function::Argon2 { algorithm, version, params } => {
-                let (memory, time, lanes) = (params.m_cost(), params.t_cost(), params.p_cost());
+            Function::Argon2 { algorithm, version, costs: [memory, time, lanes] } => {
                 let version = u32::from(*version);
                 write!(f, "${algorithm}$v={version}$m={memory},t={time},p={lanes}${salt}${hash}")
             }

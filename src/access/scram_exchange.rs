@@ -106,7 +106,7 @@ fn challenge(passwords: &PasswordFile, message: &str) -> Option<Challenge> {
         return None;
     }
     let (user, verifier) = match passwords.user(&name) {
-        Some((name, user)) if user.scram.is_some() => (Some(name.clone()), user.scram.clone()?),
+        Some((name, user)) if user.scram.is_some() => (Some(name.clone()), user.scram.as_deref()?.clone()),
         _ => (None, passwords.decoy(&name)),
     };
     let mut random = [0; NONCE_LEN];
