@@ -30,7 +30,8 @@ pub(super) struct Import {
 enum Broker {
     /// Take back the sessions and retained messages that `rumormq export` has saved
     ///
-    /// Clients and topics that have a session or a retained message keep it, so an import can be repeated.
+    /// Clients and topics that have a session or a retained message keep it, so an import can be repeated. An
+    /// incomplete or damaged file changes nothing.
     Backup(ImportBackup),
     /// Convert EMQX's users and acl.conf to a password file and an ACL file
     ///
@@ -64,6 +65,9 @@ impl Import {
     }
 }
 
+/// Bytes of notes after which further notes about users are only counted.
+const USER_NOTES_MAX: usize = 64 << 20;
+
 /// The contents of the files.
 #[derive(Default)]
 struct Found {
@@ -74,6 +78,9 @@ struct Found {
     /// Number of passwords that are easy to guess for an attacker who has the file.
     cheap: usize,
     has_users: bool,
+    /// Number of users in the files, and of those whose note is not listed.
+    records: usize,
+    unlisted: usize,
     rules: Option<(PathBuf, String)>,
     /// The messages for the operator.
     notes: String,
@@ -87,7 +94,13 @@ impl Emqx {
                 .map_err(|error| Failure::File { path: path.clone(), error })?;
             found.read(path, text, self.algorithm)?;
         }
+        if found.unlisted > 0 {
+            let _ =
+                writeln!(found.notes, "{} more users have such notes, which are not listed", found.unlisted);
+        }
         let acl = found.acl()?;
+        check_size(&self.password_file, Kind::PASSWORDS, &found.passwords)?;
+        check_size(&self.acl_file, Kind::ACL, acl.as_deref().unwrap_or_default())?;
         let outputs = [
             (&self.password_file, found.has_users.then_some(&found.passwords)),
             (&self.acl_file, acl.as_ref()),
@@ -119,21 +132,37 @@ impl Found {
                     other.display()
                 )));
             }
+            Kind::EMQX_RULES.check(&text).map_err(|error| usage(error.to_string()))?;
             self.rules = Some((path.to_owned(), text));
             return Ok(());
         }
-        let records = if begin.starts_with('[') { users::read_json(&text) } else { users::read_csv(&text) };
         self.has_users = true;
-        for record in records.map_err(usage)? {
-            let (path, place, name) = (path.display(), &record.place, &record.name);
-            if let Err(note) = self.add(&record, algorithm) {
-                let _ = writeln!(self.notes, "{path}: {place}: user {name:?} is left out: {note}");
-            } else if record.is_superuser.is_none() {
-                let _ = writeln!(
-                    self.notes,
-                    "{path}: {place}: user {name:?} does not become a superuser: is_superuser is neither true nor false"
-                );
+        let take = |record| self.take(path, &record, algorithm);
+        if begin.starts_with('[') { users::read_json(&text, take) } else { users::read_csv(&text, take) }
+            .map_err(usage)
+    }
+
+    /// Adds a user, or a note about it. An error ends the import.
+    fn take(&mut self, path: &Path, record: &Record, algorithm: Option<Algorithm>) -> Result<(), String> {
+        self.records += 1;
+        if self.records > Kind::MAX_USERS {
+            return Err(format!(
+                "there are more than {} users, the limit for a password file",
+                Kind::MAX_USERS
+            ));
+        }
+        let (path, place, name) = (path.display(), &record.place, &record.name);
+        let note = match self.add(record, algorithm) {
+            Err(note) => format!("is left out: {note}"),
+            Ok(()) if record.is_superuser.is_none() => {
+                "does not become a superuser: is_superuser is neither true nor false".to_owned()
             }
+            Ok(()) => return Ok(()),
+        };
+        if self.notes.len() < USER_NOTES_MAX {
+            let _ = writeln!(self.notes, "{path}: {place}: user {name:?} {note}");
+        } else {
+            self.unlisted += 1;
         }
         Ok(())
     }
@@ -188,6 +217,11 @@ impl Found {
     }
 }
 
+/// Refuses to write a file that no node would read.
+fn check_size(path: &Path, kind: Kind, text: &str) -> Result<(), Failure> {
+    kind.check(text).map_err(|error| Failure::Usage(format!("{} is not written: {error}", path.display())))
+}
+
 fn exists_already(path: &Path) -> Failure {
     let path = path.display();
     Failure::Usage(format!("{path} exists already: name another file with --password-file or --acl-file"))
@@ -205,6 +239,6 @@ fn write_new(path: &Path, text: &str) -> io::Result<()> {
 pub(crate) fn fuzz(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
     let _ = rules::translate(text);
-    let _ = users::read_csv(text);
-    let _ = users::read_json(text);
+    let _ = users::read_csv(text, |_| Ok(()));
+    let _ = users::read_json(text, |_| Ok(()));
 }

@@ -1,14 +1,22 @@
 //! The users of EMQX's built-in database, in the format of its import and export files: CSV with a header, or JSON.
 
+use std::fmt;
 use std::num::NonZeroU32;
 use std::str::FromStr;
 
+use serde::Deserializer as _;
+use serde::de::{Error as _, SeqAccess, Visitor};
 use serde_json::Value;
+use serde_json::value::RawValue;
 use zeroize::Zeroizing;
 
 use crate::access::password::PasswordVerifier;
 use crate::access::password_file::check_name;
 use crate::access::password_hash::{PasswordHash, Sha};
+use crate::text_file::Kind;
+
+/// Most bytes of one user in a file.
+const RECORD_MAX: usize = 1 << 20;
 
 /// A user in such a file.
 #[derive(Debug, Default)]
@@ -57,9 +65,11 @@ impl FromStr for Algorithm {
 }
 
 /// Reads a table whose header names the columns, in any order. Skips titles above the header and empty rows.
-pub(super) fn read_csv(text: &str) -> Result<Vec<Record>, String> {
+/// Gives each user to `add`, which may end the reading with an error.
+pub(super) fn read_csv(text: &str, mut add: impl FnMut(Record) -> Result<(), String>) -> Result<(), String> {
     const NO_HEADER: &str = "this is neither acl.conf nor a file with users, whose header names the columns user_id and \
                              password_hash or password";
+    Kind::PASSWORDS.check(text).map_err(|error| error.to_string())?;
     let is_header = |line: &&str| line.to_ascii_lowercase().contains("user_id");
     let header = text.lines().find(is_header).ok_or(NO_HEADER)?;
     // Spreadsheets use semicolons where the comma is in numbers, and tabs for "Unicode text".
@@ -68,12 +78,15 @@ pub(super) fn read_csv(text: &str) -> Result<Vec<Record>, String> {
         .has_headers(false)
         .flexible(true)
         .delimiter(delimiter as u8)
-        .trim(csv::Trim::All)
         .from_reader(text.as_bytes());
     let mut columns: Option<[Option<usize>; 5]> = None;
-    let mut records = Vec::new();
-    for record in reader.records() {
-        let record = record.map_err(|error| error.to_string())?;
+    let mut record = csv::StringRecord::new();
+    while reader.read_record(&mut record).map_err(|error| error.to_string())? {
+        let line = record.position().map_or(0, |position| line_of(text, position));
+        if record.as_slice().len() + record.len() > RECORD_MAX {
+            return Err(format!("line {line}: the row has more than 1 MiB: is a closing quote missing?"));
+        }
+        record.trim();
         let Some([name, password, hash, salt, superuser]) = columns else {
             columns = find_columns(&record);
             continue;
@@ -84,17 +97,17 @@ pub(super) fn read_csv(text: &str) -> Result<Vec<Record>, String> {
         let field = |column: Option<usize>| {
             column.and_then(|column| record.get(column)).unwrap_or_default().to_owned()
         };
-        records.push(Record {
-            place: format!("line {}", record.position().map_or(0, |position| line_of(text, position))),
+        add(Record {
+            place: format!("line {line}"),
             name: field(name),
             password: Some(field(password)).filter(|password| !password.is_empty()).map(Zeroizing::new),
             hash: field(hash),
             salt: field(salt),
             is_superuser: read_flag(&field(superuser)),
-        });
+        })?;
     }
     columns.ok_or(NO_HEADER)?;
-    Ok(records)
+    Ok(())
 }
 
 /// Returns where the header has user_id, password, password_hash, salt and is_superuser, if this is the header.
@@ -120,25 +133,51 @@ fn line_of(text: &str, position: &csv::Position) -> u64 {
     position.line() + passed_over.count() as u64
 }
 
-/// Reads a JSON list of objects.
-pub(super) fn read_json(text: &str) -> Result<Vec<Record>, String> {
-    let users: Vec<Value> = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    let read = |(at, user): (usize, &Value)| {
-        let field = |name: &str| user[name].as_str().unwrap_or_default().to_owned();
-        Record {
-            place: format!("user {}", at + 1),
-            name: field("user_id"),
-            password: user["password"].as_str().map(|password| Zeroizing::new(password.to_owned())),
-            hash: field("password_hash"),
-            salt: field("salt"),
-            is_superuser: match &user["is_superuser"] {
-                Value::Null => Some(false),
-                Value::String(text) => read_flag(text),
-                value => read_flag(&value.to_string()),
-            },
+/// Like [`read_csv`], for a JSON list of objects.
+pub(super) fn read_json(text: &str, add: impl FnMut(Record) -> Result<(), String>) -> Result<(), String> {
+    let mut json = serde_json::Deserializer::from_str(text);
+    json.deserialize_seq(UserList(add)).and_then(|()| json.end()).map_err(|error| error.to_string())
+}
+
+/// Parses one user at a time. As values, all of them would take ten times the memory of their text.
+struct UserList<F>(F);
+
+impl<'de, F: FnMut(Record) -> Result<(), String>> Visitor<'de> for UserList<F> {
+    type Value = ();
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a list of users")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut users: A) -> Result<(), A::Error> {
+        let mut number = 0;
+        while let Some(text) = users.next_element::<&RawValue>()? {
+            number += 1;
+            if text.get().len() > RECORD_MAX {
+                return Err(A::Error::custom(format!("user {number} has more than 1 MiB")));
+            }
+            let user = serde_json::from_str(text.get())
+                .map_err(|_| A::Error::custom(format!("user {number} cannot be read")))?;
+            (self.0)(json_record(number, &user)).map_err(A::Error::custom)?;
         }
-    };
-    Ok(users.iter().enumerate().map(read).collect())
+        Ok(())
+    }
+}
+
+fn json_record(number: usize, user: &Value) -> Record {
+    let field = |name: &str| user[name].as_str().unwrap_or_default().to_owned();
+    Record {
+        place: format!("user {number}"),
+        name: field("user_id"),
+        password: user["password"].as_str().map(|password| Zeroizing::new(password.to_owned())),
+        hash: field("password_hash"),
+        salt: field("salt"),
+        is_superuser: match &user["is_superuser"] {
+            Value::Null => Some(false),
+            Value::String(text) => read_flag(text),
+            value => read_flag(&value.to_string()),
+        },
+    }
 }
 
 impl Record {
@@ -195,6 +234,33 @@ fn decode_hex(text: &str) -> Option<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn read_csv(text: &str) -> Result<Vec<Record>, String> {
+        collect(|add| super::read_csv(text, add))
+    }
+
+    fn read_json(text: &str) -> Result<Vec<Record>, String> {
+        collect(|add| super::read_json(text, add))
+    }
+
+    type Add<'a> = &'a mut dyn FnMut(Record) -> Result<(), String>;
+
+    fn collect(read: impl Fn(Add<'_>) -> Result<(), String>) -> Result<Vec<Record>, String> {
+        let mut records = Vec::new();
+        read(&mut |record| {
+            records.push(record);
+            Ok(())
+        })?;
+        Ok(records)
+    }
+
+    #[test]
+    fn a_huge_user_is_refused() {
+        let open_quote = format!("user_id,password\na,x\n\"b,y\n{}", "c,z\n".repeat(300_000));
+        assert!(read_csv(&open_quote).expect_err("huge").starts_with("line 3: the row has more than 1 MiB"));
+        let nested = format!("[{{}}, [{}0]]", "0,".repeat(600_000));
+        assert!(read_json(&nested).expect_err("huge").starts_with("user 2 has more than 1 MiB"));
+    }
 
     #[test]
     fn every_hash_is_taken_over_or_refused_with_a_reason() {
