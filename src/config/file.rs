@@ -15,6 +15,8 @@ use crate::text_file::{self, Kind};
 
 /// Most errors that are reported for a file that is not valid TOML.
 const MAX_ERRORS: usize = 20;
+/// Number of wrong keys and tables after which the rest of a file is not read. Each costs a search for a similar name.
+const MAX_MISTAKES: usize = 100;
 
 /// The values of a configuration file. Each is the text that a flag would have.
 #[derive(Default)]
@@ -95,9 +97,16 @@ impl Parser<'_> {
         let mut entries: Vec<(Key<'_>, Element<'_>)> = table.into_inner().into_iter().collect();
         entries.sort_by_key(|(key, _)| key.span().start);
         for (key, value) in entries {
+            if self.gives_up() {
+                break;
+            }
             self.read_entry(&key, value);
         }
         self.file
+    }
+
+    fn gives_up(&self) -> bool {
+        self.file.errors.len() >= MAX_MISTAKES
     }
 
     fn read_entry(&mut self, key: &Key<'_>, value: Element<'_>) {
@@ -107,6 +116,9 @@ impl Parser<'_> {
         match (value.get_ref().as_table(), Section::named(name)) {
             (Some(table), Some(section)) => {
                 for (key, value) in in_order(table) {
+                    if self.gives_up() {
+                        break;
+                    }
                     self.read_setting(section, key, value);
                 }
             }
@@ -122,6 +134,9 @@ impl Parser<'_> {
         };
         let DeValue::Array(tables) = value.into_inner() else { return };
         for (number, table) in (1..).zip(tables) {
+            if self.gives_up() {
+                break;
+            }
             let unknown = self.unknown_keys(list, &table);
             if !unknown.is_empty() {
                 self.file.errors.extend(unknown);
@@ -152,7 +167,7 @@ impl Parser<'_> {
                 nearest: format!("[[{}]] {nearest}", list.name),
             }
         };
-        unknown.map(blame).collect()
+        unknown.take(MAX_MISTAKES.saturating_sub(self.file.errors.len())).map(blame).collect()
     }
 
     fn read_setting(&mut self, section: Section, key: &Key<'_>, value: &Element<'_>) {
