@@ -30,6 +30,7 @@ pub type Target = (&'static str, fn(&[u8]));
 /// All functions.
 pub const TARGETS: &[Target] = &[
     ("acl", acl),
+    ("backup", crate::cli::backup::fuzz),
     ("configuration", crate::config::fuzz),
     ("http_parameters", crate::admin::parameters::fuzz),
     ("import", crate::cli::import::fuzz),

@@ -10,9 +10,7 @@ use super::parameters::part;
 use super::refusal::Refusal;
 use super::shared::View;
 use super::view::{BackupPage, BackupRequest, RestoredView};
-
-/// Most bytes of a page that is taken back. A page has at least one session, which may be large.
-const PAGE_MAX: usize = 512 << 20;
+use crate::text_file::Kind;
 
 pub(super) async fn back_up(State(shared): View, body: Body) -> Result<Json<BackupPage>, Refusal> {
     let request: BackupRequest = read(&whole(body).await?)?;
@@ -23,10 +21,17 @@ pub(super) async fn back_up(State(shared): View, body: Body) -> Result<Json<Back
 }
 
 pub(super) async fn restore(State(shared): View, body: Body) -> Result<Json<RestoredView>, Refusal> {
-    let page: BackupPage = read(&whole_of(body, PAGE_MAX).await?)?;
+    let page: BackupPage = read_page(&whole_of(body, Kind::BACKUP_PAGE.max_len()).await?)?;
     let restored = tokio::task::spawn_blocking(move || shared.view.restore(&page)).await;
     let refused = |why: String| Refusal(StatusCode::CONFLICT, why);
     restored.map_err(failed)?.map(Json).map_err(refused)
+}
+
+fn read_page(body: &[u8]) -> Result<BackupPage, Refusal> {
+    let text = str::from_utf8(body).map_err(|error| Refusal::bad_request(format!("body: {error}")))?;
+    let too_large = |error| Refusal(StatusCode::PAYLOAD_TOO_LARGE, format!("body: {error}"));
+    Kind::BACKUP_PAGE.check(text).map_err(too_large)?;
+    read(body)
 }
 
 fn read<T: serde::de::DeserializeOwned>(body: &[u8]) -> Result<T, Refusal> {

@@ -5,7 +5,7 @@
 //! other programs could not.
 
 mod ask;
-mod backup;
+pub(crate) mod backup;
 mod ban;
 mod bench;
 mod check;

@@ -62,7 +62,7 @@ pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
         }
         // It may have been cleared since.
         if let Some(message) = broker.routing.back_up_retained(&topic) {
-            bytes += message.len();
+            bytes += topic.len() + message.len();
             retained.push(RetainedBackup { topic, message: Encoded(message) });
         }
     }
@@ -83,9 +83,23 @@ pub(super) fn access(broker: &Broker, after: Option<String>) -> BackupPage {
     BackupPage { access: keys.into_iter().filter_map(back_up).collect(), next, ..BackupPage::default() }
 }
 
-/// Takes back a page.
-pub(super) fn restore(broker: &Arc<Broker>, page: &BackupPage) -> Result<RestoredView, Box<dyn Error>> {
+/// Takes back a page. An error says what was taken back before it.
+pub(super) fn restore(broker: &Arc<Broker>, page: &BackupPage) -> Result<RestoredView, String> {
     let mut restored = RestoredView::default();
+    restore_counting(broker, page, &mut restored).map_err(|error| {
+        let RestoredView { sessions, retained, access, .. } = restored;
+        format!(
+            "{error} (of this page, {sessions} sessions, {retained} retained messages, and {access} users and bans are back)"
+        )
+    })?;
+    Ok(restored)
+}
+
+fn restore_counting(
+    broker: &Arc<Broker>,
+    page: &BackupPage,
+    restored: &mut RestoredView,
+) -> Result<(), Box<dyn Error>> {
     for AccessBackup { key, value } in &page.access {
         match broker.permissions.restore_access_backup(key, value)? {
             true => restored.access += 1,
@@ -106,5 +120,5 @@ pub(super) fn restore(broker: &Arc<Broker>, page: &BackupPage) -> Result<Restore
             Err(error) => return Err(error.into()),
         }
     }
-    Ok(restored)
+    Ok(())
 }

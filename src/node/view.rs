@@ -146,7 +146,7 @@ impl NodeView for View {
     }
 
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String> {
-        backup::restore(&self.broker, page).map_err(|error| error.to_string())
+        backup::restore(&self.broker, page)
     }
 
     fn retained(&self, query: &RetainedQuery) -> RetainedPage {

@@ -1,9 +1,12 @@
 //! Backups that `rumormq export` makes of a running cluster, and another cluster takes over.
 
-use std::process::{Command, Output};
+use std::io::Write;
+use std::process::{Command, Output, Stdio};
+
+use rumormq::admin::view::MemberState;
 
 use super::DataDir;
-use super::processes::{Launch, Process, await_converged};
+use super::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 use super::support::client::{Client, Q1, Q2, connect, lasting, options, publish};
 
 const RUMORMQ: &str = env!("CARGO_BIN_EXE_rumormq");
@@ -18,6 +21,88 @@ fn succeeds(output: &Output, words: &[&str]) {
     let text =
         format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success() && words.iter().all(|word| text.contains(word)), "{text}");
+}
+
+#[track_caller]
+fn fails(output: &Output, words: &[&str]) {
+    let text = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && words.iter().all(|word| text.contains(word)), "{text}");
+}
+
+/// Exports two retained messages and a ban, which are the lines 2 and 3 of the file. Returns its path and its lines.
+fn small_backup(dir: &DataDir) -> (String, Vec<String>) {
+    std::fs::create_dir_all(&dir.0).expect("a directory");
+    let file = dir.0.join("backup").to_str().expect("a path").to_owned();
+    let node = Launch::new("n1").start();
+    let mut publisher = Client::connect(node.mqtt_addr(), connect("p"));
+    for (id, topic) in [(1, "r/1"), (2, "r/2")] {
+        publisher.publishes(rumormq::codec::packet::Publish { retain: true, ..publish(id, Q1, topic, "x") });
+    }
+    succeeds(&rumormq(&node, &["ban", "--client", "banned"]), &[]);
+    succeeds(&rumormq(&node, &["export", &file]), &["2 retained"]);
+    let text = std::fs::read_to_string(&file).expect("a backup");
+    (file, text.split_inclusive('\n').map(str::to_owned).collect())
+}
+
+#[test]
+fn an_interrupted_export_changes_nothing_or_says_what_it_changed() {
+    let dir = DataDir::new("interrupted-backup");
+    let (file, lines) = small_backup(&dir);
+    let node = Launch::new("n1").start();
+    succeeds(&rumormq(&node, &["import", "backup", "--check", &file]), &["has 0 sessions, 2 retained"]);
+    std::fs::write(&file, lines[..2].concat()).expect("a file");
+    let incomplete = "the backup is incomplete: its end mark is missing after line 2";
+    fails(&rumormq(&node, &["import", "backup", "--check", &file]), &[&file, incomplete]);
+    fails(&rumormq(&node, &["import", "backup", &file]), &[&file, incomplete, "Nothing is imported"]);
+    // Both messages are new to the node, so the commands above have changed nothing.
+    let partial = rumormq(&node, &["import", "backup", "--partial", &file]);
+    fails(&partial, &[incomplete, "back: 0 sessions, 2 retained messages, 0 users and bans"]);
+
+    let mut command = Command::new(RUMORMQ);
+    command.args(["import", "backup", "/dev/stdin", "--http", &node.http_addr().to_string()]);
+    let mut piped = command.stdin(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("a process");
+    piped.stdin.take().expect("a pipe").write_all(lines[..3].concat().as_bytes()).expect("written");
+    let words = ["missing after line 3", "back: 0 sessions, 0 retained messages, 1 users and bans"];
+    fails(&piped.wait_with_output().expect("a result"), &words);
+}
+
+#[test]
+fn a_backup_of_format_1_is_imported_with_a_note() {
+    let dir = DataDir::new("backup-1");
+    let (file, lines) = small_backup(&dir);
+    let header = "{\"rumormq_backup\":1,\"exported_ms\":1}\n";
+    std::fs::write(&file, header.to_owned() + &lines[1..3].concat()).expect("a file");
+    let node = Launch::new("n1").start();
+    let words = ["it cannot be checked", "back: 0 sessions, 2 retained messages, 1 users and bans"];
+    succeeds(&rumormq(&node, &["import", "backup", &file]), &words);
+}
+
+#[test]
+fn a_node_that_refuses_a_page_says_what_it_took() {
+    let dir = DataDir::new("refused-backup");
+    let (file, _) = small_backup(&dir);
+    let node = Launch::new("n1").flag("--max-retained-messages", "1").start();
+    let words = [&format!("{file}: line 2: "), "no room", "of this page, 0 sessions, 1 retained"];
+    fails(&rumormq(&node, &["import", "backup", &file]), &words);
+}
+
+#[test]
+fn a_backup_names_the_nodes_that_are_missing_from_it() {
+    let dir = DataDir::new("missing-backup");
+    std::fs::create_dir_all(&dir.0).expect("a directory");
+    let first = Launch::new("n1").start();
+    let mut second = Launch::new("n2").join(first.cluster_addr()).start();
+    await_converged(&[&first, &second]);
+    let names_second = |name: &str, scope: &str| {
+        let (file, note) = (dir.0.join(name), ["the sessions of n2@127.0.0.1 are not in the backup"]);
+        let file = file.to_str().expect("a path");
+        succeeds(&rumormq(&first, &["export", file, "--scope", scope]), &note);
+        succeeds(&rumormq(&first, &["import", "backup", file]), &note);
+    };
+    names_second("one", "node");
+    second.kill();
+    awaits("n2 is dead", PATIENCE, || first.state_of(second.name()) == Some(MemberState::Dead));
+    names_second("all", "cluster");
 }
 
 #[test]
@@ -90,9 +175,9 @@ fn a_file_that_is_no_backup_is_refused() {
     for (name, content, reason) in [
         ("empty", String::new(), "is not a backup"),
         ("other", "user:$7$".to_owned(), "is not a backup"),
-        ("newer", header.replace(":1,", ":2,"), "newer version"),
+        ("newer", header.replace(":1,", ":3,"), "newer version"),
         ("damaged", damaged, "cannot be read"),
-        ("cut", format!("{header}{{\"sessions\":["), "EOF"),
+        ("cut", format!("{header}{{\"sessions\":["), "line 2 breaks off"),
     ] {
         let file = dir.0.join(name);
         std::fs::write(&file, content).expect("a file");

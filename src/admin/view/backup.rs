@@ -88,8 +88,22 @@ impl Serialize for Encoded {
 
 impl<'de> Deserialize<'de> for Encoded {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        let text = String::deserialize(from)?;
-        BASE64_STANDARD.decode(text).map(Encoded).map_err(de::Error::custom)
+        from.deserialize_str(Base64Visitor)
+    }
+}
+
+/// Decodes without a copy of the text, which may have hundreds of megabytes.
+struct Base64Visitor;
+
+impl de::Visitor<'_> for Base64Visitor {
+    type Value = Encoded;
+
+    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("a string in Base64")
+    }
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<Encoded, E> {
+        BASE64_STANDARD.decode(text).map(Encoded).map_err(E::custom)
     }
 }
 

@@ -56,7 +56,7 @@ impl SessionsBackup {
         });
         let session: SavedSession = (record, progress, queued.collect());
         let session = write(&session);
-        self.bytes += session.len();
+        self.bytes += client.id().len() + session.len();
         self.sessions.push((client.id().to_owned(), session));
     }
 

@@ -1,0 +1,135 @@
+//! `rumormq export`: asks the nodes for their pages, and writes them to a file.
+
+use std::fs::{self, File};
+use std::io::{self, BufWriter};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::PAGE_TIME;
+use super::file::{Coverage, Entries, Writer};
+use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView, MemberState, TargetGroup};
+use crate::cli::ask::{print, tell};
+use crate::cli::client::{Scope, Target, parse, unparse};
+use crate::cli::failure::Failure;
+use crate::cluster::wall_clock_ms;
+
+/// Arguments of `rumormq export`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Export {
+    /// The file to write, which must not exist yet
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+    /// The nodes whose sessions are saved. Other nodes are asked at the HTTP addresses that they advertise
+    #[arg(long, value_enum, default_value = "cluster")]
+    scope: Scope,
+    #[command(flatten)]
+    target: Target,
+}
+
+/// A node whose sessions are saved.
+struct Source {
+    name: String,
+    target: Target,
+}
+
+impl Export {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let before = cluster(&self.target)?;
+        let mut sources = vec![Source { name: before.node.clone(), target: self.target.clone() }];
+        if self.scope == Scope::Cluster {
+            sources.extend(peers(&self.target, &before)?);
+        }
+        let file = fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&self.file);
+        let file = file.map_err(|error| match error.kind() {
+            io::ErrorKind::AlreadyExists => {
+                Failure::Usage(format!("{} exists already: name another file", self.file.display()))
+            }
+            _ => self.failed(error),
+        })?;
+        // A part of a backup would stand in the way of the next try.
+        let (Entries { sessions, retained, access }, note) =
+            self.save(&sources, &before, &file).inspect_err(|_| drop(fs::remove_file(&self.file)))?;
+        if let Some(note) = note {
+            let why = if self.scope == Scope::Node { "--scope node asks one node" } else { "a node is away" };
+            tell(&format!("rumormq: {why}: {note}"));
+        }
+        print(&format!(
+            "{} has {sessions} sessions of {} nodes, {retained} retained messages, and {access} users and bans",
+            self.file.display(),
+            sources.len()
+        ))
+    }
+
+    /// Writes the whole file. Returns its entries, and a note if nodes are missing.
+    fn save(
+        &self,
+        sources: &[Source],
+        before: &ClusterView,
+        file: &File,
+    ) -> Result<(Entries, Option<String>), Failure> {
+        let failed = |error| self.failed(error);
+        let mut writer = Writer::begin(BufWriter::new(file), wall_clock_ms()).map_err(failed)?;
+        let common = [BackupList::Retained, BackupList::Access].map(|list| (&self.target, list));
+        let sessions = sources.iter().map(|source| (&source.target, BackupList::Sessions));
+        for (node, list) in common.into_iter().chain(sessions) {
+            let mut request = BackupRequest { list, cursor: None };
+            loop {
+                let mut page: BackupPage =
+                    parse(&node.post_for("/api/v1/backup", &unparse(&request)?, PAGE_TIME)?)?;
+                request.cursor = page.next.take();
+                writer.add(&page).map_err(failed)?;
+                if request.cursor.is_none() {
+                    break;
+                }
+            }
+        }
+        // A node may have joined meanwhile.
+        let coverage = coverage(sources, [before, &cluster(&self.target)?]);
+        let note = coverage.note();
+        let entries = writer.finish(coverage).map_err(failed)?;
+        file.sync_all().map_err(failed)?;
+        Ok((entries, note))
+    }
+
+    fn failed(&self, error: io::Error) -> Failure {
+        Failure::File { path: self.file.clone(), error }
+    }
+}
+
+fn cluster(target: &Target) -> Result<ClusterView, Failure> {
+    parse(&target.ask("/api/v1/cluster", &[])?)
+}
+
+/// Returns the other nodes of the cluster that are not away.
+fn peers(target: &Target, view: &ClusterView) -> Result<Vec<Source>, Failure> {
+    const REMEDY: &str = "(advertise_http): save the sessions of each node with --scope node";
+    let groups: Vec<TargetGroup> = parse(&target.ask("/api/v1/prometheus/targets", &[])?)?;
+    let present =
+        view.members.iter().filter(|it| matches!(it.state, MemberState::Alive | MemberState::Suspect));
+    let source = |name: &String| {
+        let group = groups.iter().find(|group| group.labels.get("node") == Some(name));
+        let Some(address) = group.and_then(|group| group.targets.first()) else {
+            return Err(Failure::Answer(format!("{name} has no HTTP address that others reach {REMEDY}")));
+        };
+        let target = Target { http: format!("http://{address}"), ..target.clone() };
+        // The end mark must not name a node that was never asked.
+        match cluster(&target)?.node {
+            other if other != *name => Err(Failure::Answer(format!(
+                "{other} answers at {address}, the HTTP address of {name} {REMEDY}"
+            ))),
+            name => Ok(Source { name, target }),
+        }
+    };
+    present.map(|member| &member.name).filter(|name| **name != view.node).map(source).collect()
+}
+
+/// Returns which members were asked and which were not. A node that has left has no sessions.
+fn coverage(sources: &[Source], views: [&ClusterView; 2]) -> Coverage {
+    let mut coverage = Coverage::default();
+    coverage.nodes.extend(sources.iter().map(|source| source.name.clone()));
+    let members = views.iter().flat_map(|view| &view.members).filter(|it| it.state != MemberState::Left);
+    coverage.missing.extend(members.map(|it| it.name.clone()).filter(|name| !coverage.nodes.contains(name)));
+    coverage
+}

@@ -1,0 +1,121 @@
+//! `rumormq import backup`: checks a backup, and gives its pages to a node.
+
+use std::fs::File;
+use std::io::Seek;
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::PAGE_TIME;
+use super::file::{Entries, Reader, Summary};
+use crate::admin::view::RestoredView;
+use crate::cli::ask::{print, tell};
+use crate::cli::client::{Target, parse};
+use crate::cli::failure::Failure;
+
+/// Arguments of `rumormq import backup`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct ImportBackup {
+    /// A file that `rumormq export` has written
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+    /// Only check that the backup is whole, and say what it has. No node is asked
+    #[arg(long, conflicts_with = "partial")]
+    check: bool,
+    /// Import an incomplete or damaged backup up to the line at which that shows. The command still fails there
+    #[arg(long)]
+    partial: bool,
+    #[command(flatten)]
+    target: Target,
+}
+
+impl ImportBackup {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let path = self.file.display();
+        let failed = |error| Failure::File { path: self.file.clone(), error };
+        let mut file = File::open(&self.file).map_err(failed)?;
+        if self.check {
+            let summary =
+                Reader::new(&file).finish().map_err(|error| Failure::Usage(format!("{path}: {error}")))?;
+            self.tell_notes(&summary);
+            return print(&format!("{path} has {}", summary.entries));
+        }
+        // A pipe can be read only once, so it is checked while it is imported.
+        if !self.partial && file.metadata().map_err(failed)?.is_file() {
+            self.check_first(Reader::new(&file))?;
+            file.rewind().map_err(failed)?;
+        }
+        self.import(Reader::new(&file))
+    }
+
+    /// Reads the whole file before anything is changed.
+    fn check_first(&self, mut reader: Reader<&File>) -> Result<(), Failure> {
+        let mut hint = "";
+        loop {
+            match reader.next_page() {
+                Ok(Some(_)) => hint = "; --partial imports the lines before",
+                Ok(None) => return Ok(()),
+                Err(error) => {
+                    let path = self.file.display();
+                    return Err(Failure::Usage(format!("{path}: {error}. Nothing is imported{hint}")));
+                }
+            }
+        }
+    }
+
+    fn import(&self, mut reader: Reader<&File>) -> Result<(), Failure> {
+        let path = self.file.display();
+        // `None` until the node has taken a page.
+        let mut all: Option<RestoredView> = None;
+        let so_far = |all: Option<RestoredView>| match all {
+            Some(all) => format!("The lines before are imported:\n{}", report(all)),
+            None => "No line before is imported".to_owned(),
+        };
+        let unread = |error, all| Failure::Usage(format!("{path}: {error}. {}", so_far(all)));
+        while let Some(page) = reader.next_page().map_err(|error| unread(error, all))? {
+            let answer = self.target.post_for("/api/v1/restore", &page, PAGE_TIME);
+            let restored = answer.and_then(|answer| parse(&answer)).map_err(|failure| match failure {
+                Failure::Answer(why) => Failure::Answer(format!(
+                    "{path}: line {}: {why}. This line may be imported in part. {}",
+                    reader.line(),
+                    so_far(all)
+                )),
+                failure if all.is_some() => Failure::Usage(format!("{failure}. {}", so_far(all))),
+                failure => failure,
+            })?;
+            add(all.get_or_insert_default(), restored);
+        }
+        self.tell_notes(&reader.finish().map_err(|error| unread(error, all))?);
+        print(&report(all.unwrap_or_default()))
+    }
+
+    fn tell_notes(&self, summary: &Summary) {
+        let path = self.file.display();
+        if summary.is_unchecked {
+            tell(&format!(
+                "rumormq: {path} has format 1, without an end mark: it cannot be checked whether the backup is complete"
+            ));
+        }
+        if let Some(note) = summary.coverage.note() {
+            tell(&format!("rumormq: {path}: {note}"));
+        }
+    }
+}
+
+fn add(all: &mut RestoredView, page: RestoredView) {
+    all.sessions += page.sessions;
+    all.sessions_kept += page.sessions_kept;
+    all.retained += page.retained;
+    all.retained_kept += page.retained_kept;
+    all.access += page.access;
+    all.access_kept += page.access_kept;
+}
+
+fn report(all: RestoredView) -> String {
+    let RestoredView { sessions, sessions_kept, retained, retained_kept, access, access_kept } = all;
+    format!(
+        "back: {}\n\
+         left out, because they exist already or have expired: {sessions_kept}, {retained_kept} and {access_kept}",
+        Entries { sessions, retained, access }
+    )
+}

@@ -1,0 +1,18 @@
+//! `rumormq export` and `rumormq import backup`: save sessions, retained messages, users and bans to a file, and take
+//! them back.
+
+mod export;
+mod file;
+mod import;
+#[cfg(test)]
+mod tests;
+
+use std::time::Duration;
+
+pub(super) use export::Export;
+#[cfg(any(test, fuzzing))]
+pub(crate) use file::fuzz;
+pub(super) use import::ImportBackup;
+
+/// Longest time for a page in addition to that of other answers.
+const PAGE_TIME: Duration = Duration::from_secs(60);
