@@ -4,6 +4,7 @@
 
 mod decisions;
 mod directory;
+mod huge_files;
 mod listeners;
 mod logs;
 mod mistakes;
