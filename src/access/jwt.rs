@@ -1,6 +1,8 @@
 //! The authenticator that accepts JSON Web Tokens (RFC 7519). An issuer that the operator trusts has signed them.
 
 mod claims;
+mod key_file;
+mod key_set;
 mod keys;
 mod remote_keys;
 mod signature;
@@ -22,7 +24,7 @@ use super::method::{Exchange, Method, Step};
 use super::{Credentials, Denial, Identity, Verdict};
 use claims::Claims;
 
-use keys::JwtKey;
+use keys::{JwtKey, TRIED_MAX};
 pub use keys::{JwtKeyError, JwtKeys};
 pub use remote_keys::RemoteKeys;
 
@@ -140,13 +142,17 @@ impl JwtCheck {
         let algorithm: Algorithm = header.alg.parse().map_err(|_| TokenFault::Algorithm)?;
         let is_named = |key: &&JwtKey| key.id.is_none() || header.kid.is_none() || key.id == header.kid;
         let remote = self.remote.as_ref().and_then(|remote| remote.current());
-        let keys = [&self.keys, &remote].into_iter().flatten().flat_map(|keys| &keys.keys);
-        let mut fault = TokenFault::Key;
-        for key in keys.filter(is_named) {
-            if !key.algorithms.contains(&algorithm) {
-                fault = TokenFault::Algorithm;
-                continue;
-            }
+        let sources =
+            || [&self.keys, &remote].into_iter().flatten().map(|keys| keys.keys.iter().filter(is_named));
+        let mut fault =
+            if sources().flatten().next().is_some() { TokenFault::Algorithm } else { TokenFault::Key };
+        let fits = |key: &&JwtKey| key.algorithms.contains(&algorithm);
+        let tried = sources().flat_map(|keys| {
+            // The key with the token's Key ID comes before those without one.
+            let (named, others): (Vec<_>, Vec<_>) = keys.filter(fits).partition(|key| key.id == header.kid);
+            named.into_iter().chain(others).take(TRIED_MAX)
+        });
+        for key in tried {
             let mut validation = Validation::clone(&self.validation);
             validation.algorithms.clone_from(&key.algorithms);
             match decode::<Claims>(token, &key.key, &validation) {

@@ -102,6 +102,10 @@ fn rows(resolution: &Resolution) -> Vec<Row> {
             from: format!("environment {}", Sources::COOKIE_VARIABLE),
         });
     }
+    if let Some(keys) = &resolution.config.jwt_key_file {
+        let (setting, from) = ("keys for tokens".to_owned(), "jwt_key_file".to_owned());
+        rows.push(Row { setting, value: Some(keys.to_string()), from });
+    }
     rows.extend(resolution.lists.iter().map(|(name, place)| Row {
         setting: format!("[[{name}]]"),
         value: Some("as the file says".to_owned()),

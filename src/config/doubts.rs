@@ -21,13 +21,7 @@ impl Config {
                     .to_owned(),
             );
         }
-        if self.jwt_key_file.as_ref().is_some_and(|keys| keys.has_short_secret()) {
-            doubts.push(
-                "the secret in jwt_key_file has fewer than 32 bytes, so that whoever has a token can guess it: write a new \
-                 one with `openssl rand -base64 32`, also for the issuer of the tokens"
-                    .to_owned(),
-            );
-        }
+        doubts.extend(self.jwt_key_file.iter().flat_map(|keys| keys.doubts("jwt_key_file")));
         if let Some(url) = self.jwt_key_url.as_ref().filter(|url| url.is_open()) {
             doubts.push(format!(
                 "the keys for tokens come from {url} without TLS, so that whoever can change them on their way can make \

@@ -56,6 +56,10 @@ async fn run(url: ServiceUrl, keys: Arc<RemoteKeys>) {
     loop {
         let next = match fetch(&client, &url).await {
             Ok((fetched, age)) => {
+                if keys.current().is_none_or(|former| *former != fetched) {
+                    tracing::info!(%url, "jwt_key_url has {fetched}");
+                    fetched.doubts("jwt_key_url").iter().for_each(|doubt| tracing::warn!(%url, "{doubt}"));
+                }
                 keys.handle_fetched(Some(fetched));
                 retry = RETRY_MIN;
                 age

@@ -21,8 +21,11 @@ pub fn unusable_files(config: &Config) -> Vec<StartError> {
     unusable
 }
 
-/// Logs the probable mistakes in a valid configuration.
+/// Logs the probable mistakes in a valid configuration, and what its key file was taken for.
 pub(super) fn warn_of_doubts(config: &Config) {
+    if let Some(keys) = &config.jwt_key_file {
+        tracing::info!("jwt_key_file has {keys}");
+    }
     for advice in config.doubts() {
         tracing::warn!("{advice}");
     }

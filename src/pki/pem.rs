@@ -31,6 +31,13 @@ impl Pem {
         begins.filter_map(|marker| Some(marker.get(2)?.as_str()))
     }
 
+    /// Returns the label and the body of each section. A body ends at the next marker.
+    pub(super) fn sections(&self) -> impl Iterator<Item = (&str, &str)> {
+        let bodies = MARKER.split(&self.0).skip(1);
+        let begins = MARKER.captures_iter(&self.0).zip(bodies).filter(|(marker, _)| &marker[1] == "BEGIN");
+        begins.filter_map(|(marker, body)| Some((marker.get(2)?.as_str(), body)))
+    }
+
     /// Returns whether the file has a key that needs a passphrase, in PKCS #8 or in the older format of OpenSSL.
     pub(super) fn is_encrypted(&self) -> bool {
         self.labels().any(|label| label == "ENCRYPTED PRIVATE KEY")

@@ -61,3 +61,22 @@ fn other_services_are_used_after_a_reload() {
     reload(&node);
     assert!(!is_let_in(&node, "a password") && is_let_in(&node, &token("2")));
 }
+
+#[test]
+fn check_and_the_log_say_what_the_key_file_has() {
+    let files = Directory::new("kind-of-key");
+    let public = rcgen::KeyPair::generate().expect("a key").public_key_pem();
+    let bare: String = public.lines().filter(|line| !line.starts_with('-')).collect();
+    let file = files.write("key", &bare);
+    let node = Launch::new("n1").flag("--jwt-key-file", &file).without_log_level().start();
+    node.logs(&["jwt_key_file has 1 EC public key"]);
+    let forged = tokens::token(&json!({"alg": "HS256"}), &json!({}), tokens::hs256(bare.as_bytes()));
+    assert!(!is_let_in(&node, &forged));
+
+    files.write("key", "a secret of thirty-two bytes, ok \n");
+    let mut check = std::process::Command::new(env!("CARGO_BIN_EXE_rumormq"));
+    let output = check.args(["check", "--jwt-key-file", &file]).output().expect("it runs");
+    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    assert!(said.contains("1 HMAC secret") && said.contains("begins or ends with a blank"), "{said}");
+    assert!(!said.contains("thirty-two"), "{said}");
+}

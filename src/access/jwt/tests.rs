@@ -1,5 +1,7 @@
 //! Tokens that are accepted, and those that are not.
 
+mod key_files;
+
 use ring::hmac;
 use serde_json::{Value, json};
 
@@ -191,7 +193,6 @@ fn a_key_set_has_a_key_for_each_key_id() {
 #[test]
 fn a_key_file_that_cannot_be_used_is_refused() {
     let short = json!({"kty": "RSA", "n": BASE64_URL_SAFE_NO_PAD.encode([1; 128]), "e": "AQAB"});
-    let many = json!({"keys": vec![json!({"kty": "oct", "k": "AQAB"}); 21]});
     for (content, expected) in [
         ("\n", "it is empty"),
         ("-----BEGIN PRIVATE KEY-----\nMAA=\n-----END PRIVATE KEY-----", "it has a private key"),
@@ -199,7 +200,6 @@ fn a_key_file_that_cannot_be_used_is_refused() {
         ("{\"keys\": {}}", "it is JSON, but not a JSON Web Key Set"),
         ("{\"keys\": []}", "none of its keys is a secret"),
         (&short.to_string(), "its RSA key has fewer than 2048 bits"),
-        (&many.to_string(), "it has more than 20 keys"),
     ] {
         let error = JwtKeys::parse(content.as_bytes()).expect_err(content).to_string();
         assert!(error.starts_with(expected), "{error}");
