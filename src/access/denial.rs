@@ -26,6 +26,8 @@ pub enum Denial {
     Service,
     /// The authentication service does not answer.
     NoService,
+    /// The key of the client's token may be one that the node could not fetch.
+    NoKeys,
     /// The client is banned.
     Banned,
     /// The client's names do not fit into the mountpoint of its listener.
@@ -34,7 +36,7 @@ pub enum Denial {
 
 impl Denial {
     /// All reasons, with one example of those that concern tokens.
-    pub const ALL: [Denial; 10] = [
+    pub const ALL: [Denial; 11] = [
         Denial::WrongPassword,
         Denial::Anonymous,
         Denial::Method,
@@ -45,6 +47,7 @@ impl Denial {
         Denial::NoService,
         Denial::Banned,
         Denial::Mountpoint,
+        Denial::NoKeys,
     ];
 
     /// Returns the value of the metrics' `result` label.
@@ -58,6 +61,7 @@ impl Denial {
             Denial::Token(_) => "wrong_token",
             Denial::Service => "refused_by_service",
             Denial::NoService => "no_service",
+            Denial::NoKeys => "no_keys",
             Denial::Banned => "banned",
             Denial::Mountpoint => "no_mountpoint",
         }
@@ -81,6 +85,7 @@ impl Denial {
             Denial::NoService => 7,
             Denial::Banned => 8,
             Denial::Mountpoint => 9,
+            Denial::NoKeys => 10,
         }
     }
 
@@ -97,6 +102,7 @@ impl Denial {
             Denial::Token(fault) => fault.advice(),
             Denial::Service => "ask whoever runs the service at auth_url",
             Denial::NoService => "check the service at auth_url",
+            Denial::NoKeys => "have it try again, and check the service at jwt_key_url",
             Denial::Banned => "`rumormq bans` says why, and `rumormq unban` lets it in",
             Denial::Mountpoint => "give it names without /, + and #, or the listener another mountpoint",
         }
@@ -114,6 +120,7 @@ impl fmt::Display for Denial {
             Denial::Token(fault) => return fault.fmt(f),
             Denial::Service => "the authentication service refuses it",
             Denial::NoService => "the authentication service does not answer",
+            Denial::NoKeys => "the keys for its token have not been fetched",
             Denial::Banned => "it is banned",
             Denial::Mountpoint => {
                 "the mountpoint of its listener has its user name or client identifier, which is missing or no topic level"

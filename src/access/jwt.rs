@@ -11,7 +11,7 @@ mod tests;
 
 use std::fmt;
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -83,6 +83,13 @@ pub(super) struct JwtCheck {
     validation: Arc<Validation>,
 }
 
+/// The result of the first check of a token.
+enum Decision {
+    Final(Result<Identity, Denial>),
+    /// The token has to be checked again when these keys have been fetched.
+    AfterFetch(Arc<RemoteKeys>),
+}
+
 /// The part of a token's header that says how to check it.
 #[derive(Deserialize)]
 struct Header {
@@ -111,18 +118,49 @@ impl JwtCheck {
     pub fn check(&self, credentials: Credentials<'_>) -> Option<Verdict> {
         let texts = [credentials.password, credentials.username.map(str::as_bytes)];
         let (token, header) = texts.into_iter().flatten().find_map(|text| Some((text, header(text)?)))?;
-        let fault = match self.identity(token, &header, credentials.client_id) {
-            Ok(identity) => return Some(Verdict::Known(identity)),
-            Err(fault) => fault,
+        // Clients that arrive while the keys are fetched wait for the same answer.
+        let remote = match self.decide(token, &header, credentials.client_id) {
+            Decision::Final(Ok(identity)) => return Some(Verdict::Known(identity)),
+            Decision::Final(Err(denial)) => return Some(Verdict::Denied(denial)),
+            Decision::AfterFetch(remote) => remote,
         };
-        let wait = self.remote.as_ref().filter(|_| fault == TokenFault::Key).and_then(|remote| remote.ask());
-        let Some(mut answer) = wait else { return Some(Verdict::Denied(Denial::Token(fault))) };
-        // The issuer may have a new key.
         let (check, token, client_id) = (self.clone(), token.to_vec(), credentials.client_id.to_owned());
         Some(Verdict::Hashing(Box::pin(async move {
-            let _ = timeout(KEYS_WAIT, answer.changed()).await;
-            check.identity(&token, &header, &client_id).map_err(Denial::Token)
+            let _ = timeout(KEYS_WAIT, remote.answer()).await;
+            check.identity(&token, &header, &client_id).map_err(|fault| check.denial(fault, &header))
         })))
+    }
+
+    /// Decides about a token with the keys that are there. If it may be signed with a new key of the issuer, the keys
+    /// are requested.
+    fn decide(&self, token: &[u8], header: &Header, client_id: &str) -> Decision {
+        let fault = match self.identity(token, header, client_id) {
+            Ok(identity) => return Decision::Final(Ok(identity)),
+            Err(fault) => fault,
+        };
+        match self.issuer_of_missing_key(fault, header).filter(|remote| remote.ask(Instant::now())) {
+            Some(remote) => Decision::AfterFetch(remote.clone()),
+            None => Decision::Final(Err(self.denial(fault, header))),
+        }
+    }
+
+    /// Returns the keys of the issuer if the token is refused for want of a key that the issuer may have. A key without
+    /// a Key ID is tried for every token, so the fault alone does not tell.
+    fn issuer_of_missing_key(&self, fault: TokenFault, header: &Header) -> Option<&Arc<RemoteKeys>> {
+        let remote = self.remote.as_ref()?;
+        let is_unverified = matches!(fault, TokenFault::Key | TokenFault::Algorithm | TokenFault::Signature);
+        let has_key =
+            |keys: &Arc<JwtKeys>| keys.keys.iter().any(|key| key.id.is_some() && key.id == header.kid);
+        let is_known = || self.keys.iter().chain(&remote.current()).any(has_key);
+        (is_unverified && header.alg.parse::<Algorithm>().is_ok() && !is_known()).then_some(remote)
+    }
+
+    /// Returns the reason for refusing a client. It is not to blame while the node cannot get the key of its token.
+    fn denial(&self, fault: TokenFault, header: &Header) -> Denial {
+        match self.issuer_of_missing_key(fault, header) {
+            Some(remote) if remote.are_away() => Denial::NoKeys,
+            _ => Denial::Token(fault),
+        }
     }
 
     /// Returns the identity that a token gives to the client with this identifier.
@@ -217,16 +255,12 @@ struct JwtExchange {
 impl Exchange for JwtExchange {
     fn step(&mut self, data: Option<&[u8]>) -> Step {
         let token = data.unwrap_or_default();
-        let identity = match header(token) {
-            Some(header) => self.check.identity(token, &header, &self.client_id),
-            None => Err(TokenFault::Malformed),
-        };
-        if let (Err(TokenFault::Key), Some(remote)) = (&identity, &self.check.remote) {
-            remote.ask(); // The client is refused, and finds the key when it tries again.
-        }
-        match identity {
-            Ok(identity) => Step::Done(identity, Vec::new()),
-            Err(fault) => Step::Refused(Denial::Token(fault)),
+        let Some(header) = header(token) else { return Step::Refused(Denial::Token(TokenFault::Malformed)) };
+        match self.check.decide(token, &header, &self.client_id) {
+            Decision::Final(Ok(identity)) => Step::Done(identity, Vec::new()),
+            Decision::Final(Err(denial)) => Step::Refused(denial),
+            // An exchange cannot wait. The client finds the key when it tries again.
+            Decision::AfterFetch(_) => Step::Refused(Denial::NoKeys),
         }
     }
 }

@@ -139,7 +139,7 @@ pub(super) fn reason_code(denial: Denial) -> ReasonCode {
         Denial::Busy => ReasonCode::QuotaExceeded,
         Denial::Token(fault) if fault.is_for_others() => ReasonCode::NotAuthorized,
         Denial::Token(_) | Denial::Service => ReasonCode::BadUserNameOrPassword,
-        Denial::NoService => ReasonCode::ServerUnavailable,
+        Denial::NoService | Denial::NoKeys => ReasonCode::ServerUnavailable,
         Denial::Banned => ReasonCode::Banned,
     }
 }

@@ -40,7 +40,7 @@ impl KeyFetcher {
 
     /// Waits until the keys are there, but not for long.
     pub async fn ready(&self) {
-        let _ = timeout(START_MAX, self.keys.first_answer()).await;
+        let _ = timeout(START_MAX, self.keys.answer()).await;
     }
 }
 
@@ -58,7 +58,7 @@ async fn run(url: ServiceUrl, keys: Arc<RemoteKeys>) {
             Ok((fetched, age)) => {
                 if keys.current().is_none_or(|former| *former != fetched) {
                     tracing::info!(%url, "jwt_key_url has {fetched}");
-                    fetched.doubts("jwt_key_url").iter().for_each(|doubt| tracing::warn!(%url, "{doubt}"));
+                    fetched.doubts_about_published().iter().for_each(|doubt| tracing::warn!(%url, "{doubt}"));
                 }
                 keys.handle_fetched(Some(fetched));
                 retry = RETRY_MIN;

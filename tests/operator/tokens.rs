@@ -80,3 +80,30 @@ fn check_and_the_log_say_what_the_key_file_has() {
     assert!(said.contains("1 HMAC secret") && said.contains("begins or ends with a blank"), "{said}");
     assert!(!said.contains("thirty-two"), "{said}");
 }
+
+#[test]
+fn one_unusable_key_does_not_keep_a_withdrawn_one_valid() {
+    let service = Service::start(|_| keys("old"));
+    let node = Launch::new("n1").flag("--jwt-key-url", &service.url).start();
+    assert!(is_let_in(&node, &token("old")));
+    let short = r#"{"kty": "RSA", "kid": "short", "n": "AQAB", "e": "AQAB"}"#;
+    let new = json!({"kty": "oct", "kid": "new", "k": BASE64_URL_SAFE_NO_PAD.encode(SECRET)});
+    service.answers(move |_| ok(&format!(r#"{{"keys": [{short}, {new}]}}"#)));
+    assert!(is_let_in(&node, &token("new")) && !is_let_in(&node, &token("old")));
+    node.logs(&["key 1 (\"short\") of jwt_key_url is skipped", "fewer than 2048 bits"]);
+}
+
+#[test]
+fn nobody_is_banned_while_the_keys_are_away() {
+    let service = Service::start(|_| "nonsense".to_owned());
+    let node =
+        Launch::new("n1").flag("--jwt-key-url", &service.url).flag("--ban-after-failures", "2").start();
+    let token = token("1");
+    for _ in 0..5 {
+        let connect = Connect { username: Some("any"), password: Some(token.as_bytes()), ..connect("c") };
+        Client::start(node.mqtt_addr(), connect).gets("CONNACK 0x88");
+    }
+    assert_eq!(node.metric("auth_total", &["result=\"no_keys\""]), 5.0);
+    service.answers(|_| keys("1"));
+    awaits("the node asks again", 7 * PATIENCE, || is_let_in(&node, &token));
+}

@@ -196,6 +196,23 @@ impl JwtKeys {
         }
         doubts
     }
+
+    /// Like [`JwtKeys::doubts`], for the keys at `jwt_key_url`.
+    pub(crate) fn doubts_about_published(&self) -> Vec<String> {
+        let mut doubts = self.doubts("jwt_key_url");
+        if self.keys.is_empty() {
+            doubts.push(
+                "jwt_key_url has no key that can be used, so that its tokens are refused: check the issuer"
+                    .to_owned(),
+            );
+        }
+        if self.secrets().next().is_some() {
+            doubts.push(
+                "jwt_key_url has a secret, so that whoever can fetch it can make tokens: publish only public keys".to_owned(),
+            );
+        }
+        doubts
+    }
 }
 
 impl JwtKey {

@@ -4,7 +4,6 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 
 use super::JwtKeys;
@@ -15,29 +14,48 @@ const ASK_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The keys as they were when they were last fetched.
 pub struct RemoteKeys {
-    /// `None` until they have been fetched for the first time.
-    keys: watch::Sender<Option<Arc<JwtKeys>>>,
+    state: watch::Sender<State>,
     /// Wakes the task that fetches the keys.
     wanted: Notify,
-    /// When that task has last finished, whether it got keys or not.
-    fetched: Mutex<Option<Instant>>,
+}
+
+struct State {
+    /// `None` until the keys have been fetched for the first time.
+    keys: Option<Arc<JwtKeys>>,
+    fetch: Fetch,
+    /// When a token last caused a request.
+    asked: Option<Instant>,
+}
+
+/// The state of the last request for the keys.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fetch {
+    /// It is the first one, or a token has caused it, and it has not ended.
+    Awaited,
+    /// It has brought keys.
+    Done,
+    /// It has failed, or has brought no key that can be used.
+    Failed,
 }
 
 impl RemoteKeys {
     /// Returns the current keys.
     pub fn current(&self) -> Option<Arc<JwtKeys>> {
-        self.keys.borrow().clone()
+        self.state.borrow().keys.clone()
+    }
+
+    /// Returns whether the issuer may have keys that the node could not get, or has not got yet.
+    pub(super) fn are_away(&self) -> bool {
+        self.state.borrow().fetch != Fetch::Done
     }
 
     /// Notes that the keys were fetched, or could not be: then the former ones stay.
     pub fn handle_fetched(&self, keys: Option<JwtKeys>) {
-        let mut fetched = self.fetched.lock();
-        self.keys.send_modify(|present| {
-            if let Some(keys) = keys {
-                *present = Some(Arc::new(keys));
-            }
+        self.state.send_modify(|state| {
+            let has_any = keys.as_ref().is_some_and(|keys| !keys.keys.is_empty());
+            state.fetch = if has_any { Fetch::Done } else { Fetch::Failed };
+            state.keys = keys.map(Arc::new).or(state.keys.take());
         });
-        *fetched = Some(Instant::now());
     }
 
     /// Waits until a token names a key that is not there.
@@ -45,29 +63,34 @@ impl RemoteKeys {
         self.wanted.notified().await;
     }
 
-    /// Asks for the keys, because a token names one that is not there. Returns what to wait for, or `None` if they have
-    /// been fetched a moment ago.
-    pub(super) fn ask(&self) -> Option<watch::Receiver<Option<Arc<JwtKeys>>>> {
-        if self.fetched.lock().is_some_and(|fetched| fetched.elapsed() < ASK_INTERVAL) {
-            return None;
-        }
-        let answer = self.keys.subscribe();
-        self.wanted.notify_one();
-        Some(answer)
+    /// Asks for the keys, because a token names one that is not there. Returns whether there is an
+    /// [answer](RemoteKeys::answer) to wait for. There is none if another token has caused a request a moment ago.
+    pub(super) fn ask(&self, now: Instant) -> bool {
+        let mut is_awaited = false;
+        self.state.send_if_modified(|state| {
+            let asks =
+                state.fetch != Fetch::Awaited && state.asked.is_none_or(|asked| now >= asked + ASK_INTERVAL);
+            if asks {
+                (state.fetch, state.asked) = (Fetch::Awaited, Some(now));
+                self.wanted.notify_one();
+            }
+            is_awaited = state.fetch == Fetch::Awaited;
+            asks
+        });
+        is_awaited
     }
 
     /// Waits until the keys have been fetched, or could not be.
-    pub async fn first_answer(&self) {
-        let mut answer = self.keys.subscribe();
-        if self.fetched.lock().is_none() {
-            let _ = answer.changed().await;
-        }
+    pub async fn answer(&self) {
+        // The sender lives as long as `self`.
+        let _ = self.state.subscribe().wait_for(|state| state.fetch != Fetch::Awaited).await;
     }
 }
 
 impl Default for RemoteKeys {
     fn default() -> RemoteKeys {
-        RemoteKeys { keys: watch::Sender::new(None), wanted: Notify::new(), fetched: Mutex::default() }
+        let state = State { keys: None, fetch: Fetch::Awaited, asked: None };
+        RemoteKeys { state: watch::Sender::new(state), wanted: Notify::new() }
     }
 }
 

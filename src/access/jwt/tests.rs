@@ -1,5 +1,6 @@
 //! Tokens that are accepted, and those that are not.
 
+mod fetched_keys;
 mod key_files;
 
 use ring::hmac;
@@ -284,32 +285,4 @@ fn rules_in_a_token_are_those_of_an_acl_file_or_of_emqx() {
         let identity = check(&keys(SECRET), &hs256(&json!({"sub": name, "acl": ["deny %u/#", "#"]})));
         assert_eq!(identity.map(drop), Err(TokenFault::Rules), "{name}");
     }
-}
-
-/// The clients wait for the issuer's answer, but only if it was not asked a moment ago.
-#[tokio::test]
-async fn a_client_with_a_new_key_waits_until_it_is_fetched() {
-    let remote = Arc::new(RemoteKeys::default());
-    let check = JwtCheck::new(&JwtConfig { remote: Some(remote.clone()), ..JwtConfig::default() });
-    let set = |id: &str| {
-        let key = json!({"kty": "oct", "kid": id, "k": BASE64_URL_SAFE_NO_PAD.encode(SECRET)});
-        JwtKeys::parse_set(json!({"keys": [key]}).to_string().as_bytes()).expect("a key set")
-    };
-    let begin = |id: &str| {
-        let token = token(&json!({"alg": "HS256", "kid": id}), &json!({"sub": "alice"}), SECRET);
-        check.check(Credentials {
-            client_id: "c",
-            password: Some(token.as_bytes()),
-            ..Credentials::default()
-        })
-    };
-    let Some(Verdict::Hashing(waiting)) = begin("one") else { panic!("it does not wait") };
-    remote.wanted().await;
-    remote.handle_fetched(Some(set("one")));
-    assert_eq!(waiting.await, Ok(Identity::user("alice".into())));
-    assert!(matches!(begin("one"), Some(Verdict::Known(_))));
-    assert!(matches!(begin("two"), Some(Verdict::Denied(Denial::Token(TokenFault::Key)))));
-    remote.handle_fetched(None);
-    assert!(matches!(begin("one"), Some(Verdict::Known(_))), "the former keys stay");
-    assert!(JwtKeys::parse_set(SECRET).is_err(), "only a file may have a bare secret");
 }
