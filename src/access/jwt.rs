@@ -45,6 +45,8 @@ pub struct JwtConfig {
     pub issuer: Option<String>,
     /// The audience that a token must name. `None` if tokens must not name any.
     pub audience: Option<String>,
+    /// The claim with the user name. `None` for `username`, or else `sub`.
+    pub username_claim: Option<String>,
 }
 
 /// The reason why a token is refused.
@@ -70,6 +72,8 @@ pub enum TokenFault {
     ClientId,
     /// A claim has a type or value that is not valid.
     Claims,
+    /// It lacks the claim that is configured for the user name.
+    NoName,
     /// Its rules cannot be used.
     Rules,
 }
@@ -81,6 +85,7 @@ pub(super) struct JwtCheck {
     remote: Option<Arc<RemoteKeys>>,
     /// The requirements for all tokens. The algorithms depend on the key.
     validation: Arc<Validation>,
+    username_claim: Option<Arc<str>>,
 }
 
 /// The result of the first check of a token.
@@ -99,7 +104,7 @@ struct Header {
 
 impl JwtCheck {
     pub fn new(config: &JwtConfig) -> JwtCheck {
-        let JwtConfig { keys, remote, issuer, audience } = config;
+        let JwtConfig { keys, remote, issuer, audience, username_claim } = config;
         let leeway = CLOCK_DIFFERENCE.as_secs();
         let mut validation = Validation { leeway, validate_nbf: true, ..Validation::default() };
         validation.required_spec_claims.clear();
@@ -111,7 +116,13 @@ impl JwtCheck {
             validation.set_audience(&[audience]);
             validation.required_spec_claims.insert("aud".to_owned());
         }
-        JwtCheck { keys: keys.clone(), remote: remote.clone(), validation: Arc::new(validation) }
+        let username_claim = username_claim.as_deref().map(Into::into);
+        JwtCheck {
+            keys: keys.clone(),
+            remote: remote.clone(),
+            validation: Arc::new(validation),
+            username_claim,
+        }
     }
 
     /// Returns the answer for a client whose password or user name is a token, and `None` for all other clients.
@@ -172,7 +183,7 @@ impl JwtCheck {
         if ends_at.is_some_and(|ends_at| ends_at <= SystemTime::now()) {
             return Err(TokenFault::Expired);
         }
-        claims.identity(client_id, ends_at)
+        claims.identity(client_id, self.username_claim.as_deref(), ends_at)
     }
 
     /// Returns the claims of a token that is signed with one of the keys.
@@ -288,6 +299,7 @@ impl TokenFault {
             TokenFault::Claims => {
                 "have the issuer write the claims as the documentation of tokens describes them"
             }
+            TokenFault::NoName => "have the issuer write that claim, or change jwt_username_claim",
             TokenFault::Rules => {
                 "have the issuer write the claim acl as the documentation of tokens describes it"
             }
@@ -308,6 +320,7 @@ impl fmt::Display for TokenFault {
             TokenFault::Audience => "its token is for another audience",
             TokenFault::ClientId => "its token is for another client identifier",
             TokenFault::Claims => "a claim of its token is not valid",
+            TokenFault::NoName => "its token lacks the claim in jwt_username_claim",
             TokenFault::Rules => "the access rules in its token cannot be used",
         })
     }

@@ -170,6 +170,9 @@ pub struct Config {
     /// The audience that a token must name in its claim `aud`. None: a token with this claim is refused, because it is
     /// for another service.
     pub jwt_audience: Option<String>,
+    /// The claim with the user name, such as `preferred_username`. A token without it is refused. None: the claim
+    /// `username`, or else `sub`.
+    pub jwt_username_claim: Option<String>,
     /// The address of a service that is asked about clients, such as `https://auth.example.org/mqtt`. None: no service
     /// is asked.
     pub auth_url: Option<ServiceUrl>,
@@ -326,6 +329,7 @@ impl Default for Config {
             jwt_key_url: None,
             jwt_issuer: None,
             jwt_audience: None,
+            jwt_username_claim: None,
             auth_url: None,
             auth_timeout: Duration::from_secs(5),
             acl_file: None,

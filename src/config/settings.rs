@@ -179,6 +179,9 @@ pub const SETTINGS: &[Setting] = &[
     ),
     text(Access, "jwt_issuer", "NAME", "The issuer that tokens must name", |c| &mut c.jwt_issuer),
     text(Access, "jwt_audience", "NAME", "The audience that tokens must name", |c| &mut c.jwt_audience),
+    text(Access, "jwt_username_claim", "NAME", "The claim of tokens that has the user name", |c| {
+        &mut c.jwt_username_claim
+    }),
     text(Access, "auth_url", "URL", "The service that is asked about clients, by HTTP", |c| &mut c.auth_url),
     number(
         Access,

@@ -66,7 +66,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "jwt_key_url" | "auth_url" | "acl_url" => {
             ["https://a.org/keys", "http://127.0.0.1:1/", "https://c.org/"]
         }
-        "jwt_issuer" | "jwt_audience" => ["a", "https://b.org", "c d"],
+        "jwt_issuer" | "jwt_audience" | "jwt_username_claim" => ["a", "https://b.org", "c d"],
         "authenticators" => ["password,scram", "certificate", "password"],
         "cluster_name" => ["a", "b", "c"],
         "allow_anonymous" | "certificate_as_username" | "exclusive_subscriptions" => ["true", "true", "true"],
@@ -129,7 +129,7 @@ fn every_setting_is_reached_by_flag_environment_and_file() {
                     &links[..]
                 }
                 "certificate_as_username" | "tls_client_crl_file" => &tls[..],
-                "jwt_issuer" | "jwt_audience" => &tokens[..],
+                "jwt_issuer" | "jwt_audience" | "jwt_username_claim" => &tokens[..],
                 _ => &[],
             };
             let environment = [environment, needed].concat();

@@ -40,9 +40,11 @@ impl Config {
             found.push(field("certificate_as_username", reason.to_owned()));
         }
         found.extend(self.idle_authenticators());
-        for (name, is_set) in
-            [("jwt_issuer", self.jwt_issuer.is_some()), ("jwt_audience", self.jwt_audience.is_some())]
-        {
+        for (name, is_set) in [
+            ("jwt_issuer", self.jwt_issuer.is_some()),
+            ("jwt_audience", self.jwt_audience.is_some()),
+            ("jwt_username_claim", self.jwt_username_claim.is_some()),
+        ] {
             if is_set && !self.accepts_tokens() {
                 let reason = "no token is accepted: this needs --jwt-key-file FILE or --jwt-key-url URL";
                 found.push(field(name, reason.to_owned()));

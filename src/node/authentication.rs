@@ -65,6 +65,7 @@ impl AuthenticationServices {
                 remote: self.key_fetcher.as_ref().map(|fetcher| fetcher.keys.clone()),
                 issuer: config.jwt_issuer.clone(),
                 audience: config.jwt_audience.clone(),
+                username_claim: config.jwt_username_claim.clone(),
             }),
             callout: self.callout.clone().filter(|_| config.auth_url.is_some()),
             acl: config.acl_file.clone(),

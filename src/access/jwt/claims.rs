@@ -3,7 +3,7 @@
 use std::time::SystemTime;
 
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::TokenFault;
 use crate::access::identity::{Grant, Identity};
@@ -14,22 +14,30 @@ use crate::access::token_rules::TokenRules;
 #[derive(Deserialize)]
 pub(super) struct Claims {
     pub exp: Option<f64>,
-    sub: Option<String>,
-    username: Option<String>,
-    clientid: Option<String>,
     acl: Option<Value>,
     #[serde(default)]
     is_superuser: Value,
+    #[serde(flatten)]
+    others: Map<String, Value>,
 }
 
 impl Claims {
-    /// Returns the identity for the client with this identifier. The name of the user is the claim `username`, or else
-    /// `sub`. A token without both gives no name.
-    pub fn identity(self, client_id: &str, ends_at: Option<SystemTime>) -> Result<Identity, TokenFault> {
-        if self.clientid.is_some_and(|expected| expected != client_id) {
+    /// Returns the identity for the client with this identifier. The name of the user is in `username_claim`, which the
+    /// token must have. By default it is the claim `username`, or else `sub`, and a token without both gives no name.
+    pub fn identity(
+        self,
+        client_id: &str,
+        username_claim: Option<&str>,
+        ends_at: Option<SystemTime>,
+    ) -> Result<Identity, TokenFault> {
+        if self.name("clientid")?.is_some_and(|expected| expected != client_id) {
             return Err(TokenFault::ClientId);
         }
-        let username = self.username.or(self.sub);
+        let username = match username_claim {
+            // A client without a name would escape the rules for its user.
+            Some(claim) => Some(self.name(claim)?.ok_or(TokenFault::NoName)?),
+            None => self.name("username")?.or(self.name("sub")?),
+        };
         if username.as_ref().is_some_and(|name| name.is_empty() || name.contains(char::is_control)) {
             return Err(TokenFault::Claims);
         }
@@ -38,5 +46,16 @@ impl Claims {
             self.acl.map(|acl| TokenRules::parse(acl, subject).ok_or(TokenFault::Rules)).transpose()?;
         let grant = Grant { ends_at, is_superuser: self.is_superuser == true, rules };
         Ok(Identity::with_grant(username.map(Into::into), grant))
+    }
+
+    /// Returns the name in a claim. A whole number counts as its digits.
+    fn name(&self, claim: &str) -> Result<Option<String>, TokenFault> {
+        match self.others.get(claim) {
+            None | Some(Value::Null) => Ok(None),
+            Some(Value::String(name)) => Ok(Some(name.clone())),
+            // Other numbers are rounded, so that two users could get one name.
+            Some(Value::Number(number)) if !number.is_f64() => Ok(Some(number.to_string())),
+            Some(_) => Err(TokenFault::Claims),
+        }
     }
 }

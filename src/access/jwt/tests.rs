@@ -110,6 +110,7 @@ fn the_token_does_not_choose_its_algorithm() {
 fn claims_decide_when_for_whom_and_from_whom_a_token_is() {
     let any = keys(SECRET);
     let one = JwtConfig { issuer: Some("us".to_owned()), audience: Some("mqtt".to_owned()), ..any.clone() };
+    let named = JwtConfig { username_claim: Some("preferred_username".to_owned()), ..any.clone() };
     let alice = Ok(Some("alice".to_owned()));
     for (config, claims, expected) in [
         (&any, json!({"sub": "alice"}), alice.clone()),
@@ -130,7 +131,14 @@ fn claims_decide_when_for_whom_and_from_whom_a_token_is() {
         (&any, json!({"clientid": "d"}), Err(TokenFault::ClientId)),
         (&any, json!({"username": ""}), Err(TokenFault::Claims)),
         (&any, json!({"username": "a\nb"}), Err(TokenFault::Claims)),
-        (&any, json!({"username": 1}), Err(TokenFault::Claims)),
+        (&any, json!({"username": 1}), Ok(Some("1".to_owned()))),
+        (&any, json!({"sub": u64::MAX}), Ok(Some(u64::MAX.to_string()))),
+        (&any, json!({"sub": 1e30}), Err(TokenFault::Claims)),
+        (&any, json!({"sub": ["alice"]}), Err(TokenFault::Claims)),
+        (&any, json!({"clientid": 7}), Err(TokenFault::ClientId)),
+        (&named, json!({"sub": "f81d", "username": "bob", "preferred_username": "alice"}), alice.clone()),
+        (&named, json!({"preferred_username": 42}), Ok(Some("42".to_owned()))),
+        (&named, json!({"sub": "alice"}), Err(TokenFault::NoName)),
         (&any, json!([]), Err(TokenFault::Claims)),
         (&any, json!({"acl": "everything"}), Err(TokenFault::Rules)),
         (&one, json!({"sub": "alice", "iss": "us", "aud": ["http", "mqtt"]}), alice.clone()),
