@@ -1,5 +1,8 @@
 //! Requests to services that the operator names, by HTTP or HTTPS. Connections are kept for the next request. The time
-//! of a request and the length of its answer are limited, and redirects are not followed.
+//! of a request and the length of its answer are limited, and credentials go to no server but the one named.
+
+mod headers;
+mod redirect;
 
 use std::error::Error;
 use std::fmt;
@@ -8,8 +11,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
-use hyper::header::{CACHE_CONTROL, CONTENT_TYPE};
-use hyper::{Method, Request, Uri};
+use hyper::body::Incoming;
+use hyper::header::{ACCEPT, CACHE_CONTROL, CONTENT_TYPE, HeaderValue, LOCATION, USER_AGENT};
+use hyper::{Method, Request, Response, Uri};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -18,9 +22,25 @@ use tokio::time::timeout;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use crate::pki::tls_cryptography;
+pub use headers::{HeaderError, ServiceHeaders};
 
 /// How long a connection is kept without a request.
 const IDLE_MAX: Duration = Duration::from_secs(60);
+
+/// Most redirects that a request follows.
+const REDIRECTS_MAX: usize = 5;
+
+/// The firewalls of many providers refuse requests without a User-Agent.
+const AGENT: &str = concat!("rumormq/", env!("CARGO_PKG_VERSION"));
+
+/// A service, and the headers that it is sent.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Endpoint {
+    /// Its address.
+    pub url: ServiceUrl,
+    /// The headers. They go only to the scheme, host and port of the address.
+    pub headers: ServiceHeaders,
+}
 
 /// The address of a service: `http://` or `https://`, without a user name or password.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,6 +71,8 @@ pub struct Answer {
     pub status: u16,
     /// The body.
     pub body: Bytes,
+    /// The type of the body in lower case, without parameters; empty if the service names none.
+    pub media_type: String,
     /// How long the answer may be kept, if the service says so.
     pub max_age: Option<Duration>,
 }
@@ -70,6 +92,9 @@ pub enum HttpError {
     /// The service answered with another status.
     #[error("it answers with status {0}")]
     Status(u16),
+    /// The service redirects the request in a way that is not followed.
+    #[error("it redirects {0}, which is not followed")]
+    Redirect(&'static str),
 }
 
 impl HttpClient {
@@ -93,49 +118,67 @@ impl HttpClient {
     }
 
     /// Requests a document.
-    pub async fn get(&self, url: &ServiceUrl, limits: RequestLimits) -> Result<Answer, HttpError> {
-        self.send(Method::GET, url, Bytes::new(), limits).await
+    pub async fn get(&self, service: &Endpoint, limits: RequestLimits) -> Result<Answer, HttpError> {
+        let answer = self.request(Method::GET, service, Bytes::new(), limits.length);
+        timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
     }
 
     /// Sends a JSON document.
     pub async fn post(
         &self,
-        url: &ServiceUrl,
+        service: &Endpoint,
         json: Vec<u8>,
         limits: RequestLimits,
     ) -> Result<Answer, HttpError> {
-        self.send(Method::POST, url, json.into(), limits).await
-    }
-
-    async fn send(
-        &self,
-        method: Method,
-        url: &ServiceUrl,
-        body: Bytes,
-        limits: RequestLimits,
-    ) -> Result<Answer, HttpError> {
-        let request = Request::builder().method(method).uri(url.0.clone());
-        let request =
-            if body.is_empty() { request } else { request.header(CONTENT_TYPE, "application/json") };
-        let request =
-            request.body(Full::new(body)).map_err(|error| HttpError::Connection(error.to_string()))?;
-        let answer = async {
-            let answer = self.0.request(request).await.map_err(|error| failure(&error))?;
-            if !answer.status().is_success() {
-                return Err(HttpError::Status(answer.status().as_u16()));
-            }
-            let caching = answer.headers().get(CACHE_CONTROL).and_then(|value| value.to_str().ok());
-            let max_age = caching.and_then(max_age);
-            let status = answer.status().as_u16();
-            let body = Limited::new(answer.into_body(), limits.length).collect().await;
-            let body = body.map_err(|error| match error.is::<LengthLimitError>() {
-                true => HttpError::TooLong,
-                false => failure(&*error),
-            })?;
-            Ok(Answer { status, body: body.to_bytes(), max_age })
-        };
+        let answer = self.request(Method::POST, service, json.into(), limits.length);
         timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
     }
+
+    /// Sends a request, and follows its redirects.
+    async fn request(
+        &self,
+        method: Method,
+        service: &Endpoint,
+        body: Bytes,
+        length_max: usize,
+    ) -> Result<Answer, HttpError> {
+        let (mut url, mut credentials) = (service.url.clone(), Some(&service.headers));
+        for _ in 0..=REDIRECTS_MAX {
+            let mut request = Request::new(Full::new(body.clone()));
+            (*request.method_mut(), *request.uri_mut()) = (method.clone(), url.0.clone());
+            let headers = request.headers_mut();
+            headers.insert(USER_AGENT, HeaderValue::from_static(AGENT));
+            headers.insert(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.1"));
+            if !body.is_empty() {
+                headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+            }
+            headers.extend(credentials.map(|credentials| credentials.0.clone()).unwrap_or_default());
+            let response = self.0.request(request).await.map_err(|error| failure(&error))?;
+            let (status, location) = (response.status(), response.headers().get(LOCATION).cloned());
+            let answer = read(response, length_max).await;
+            let Some(location) = location.filter(|_| status.is_redirection()) else { return answer };
+            url = redirect::follow(&method, &url, status, &String::from_utf8_lossy(location.as_bytes()))?;
+            credentials = credentials.filter(|_| url.has_origin_of(&service.url));
+        }
+        Err(HttpError::Redirect("again and again"))
+    }
+}
+
+/// Reads an answer. The body is read with every status, because the connection can only be kept then.
+async fn read(response: Response<Incoming>, length_max: usize) -> Result<Answer, HttpError> {
+    let (head, body) = response.into_parts();
+    let body = Limited::new(body, length_max).collect().await;
+    if !head.status.is_success() {
+        return Err(HttpError::Status(head.status.as_u16()));
+    }
+    let body = body.map_err(|error| match error.is::<LengthLimitError>() {
+        true => HttpError::TooLong,
+        false => failure(&*error),
+    })?;
+    let header = |name| head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let media_type = header(CONTENT_TYPE).split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
+    let max_age = max_age(header(CACHE_CONTROL));
+    Ok(Answer { status: head.status.as_u16(), body: body.to_bytes(), media_type, max_age })
 }
 
 impl Default for HttpClient {
@@ -156,7 +199,9 @@ fn failure(mut error: &(dyn Error + 'static)) -> HttpError {
 fn max_age(caching: &str) -> Option<Duration> {
     let directives = caching.split(',').filter_map(|directive| directive.trim().split_once('='));
     let mut ages = directives.filter(|(name, _)| name.eq_ignore_ascii_case("max-age"));
-    ages.find_map(|(_, seconds)| seconds.parse().ok()).map(Duration::from_secs)
+    // A longer time would overflow the clock (RFC 9111, 1.2.2).
+    ages.find_map(|(_, seconds)| seconds.parse().ok())
+        .map(|seconds: u64| Duration::from_secs(seconds.min(1 << 31)))
 }
 
 impl ServiceUrl {
@@ -166,6 +211,16 @@ impl ServiceUrl {
         let is_loopback =
             host == "localhost" || host.parse().is_ok_and(|ip: std::net::IpAddr| ip.is_loopback());
         self.0.scheme_str() == Some("http") && !is_loopback
+    }
+
+    /// Returns whether both addresses have the same scheme, host and port.
+    fn has_origin_of(&self, other: &ServiceUrl) -> bool {
+        let origin = |ServiceUrl(url): &ServiceUrl| {
+            let is_secure = url.scheme_str() == Some("https");
+            let port = url.port_u16().unwrap_or(if is_secure { 443 } else { 80 });
+            (is_secure, url.host().map(str::to_ascii_lowercase), port)
+        };
+        origin(self) == origin(other)
     }
 }
 
@@ -194,7 +249,7 @@ mod tests {
     use super::*;
 
     /// Answers each request with the next of these texts, on one connection, and returns the address.
-    fn service(answers: Vec<String>) -> ServiceUrl {
+    fn service(answers: Vec<String>) -> Endpoint {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let url = format!("http://{}/", listener.local_addr().expect("bound"));
         std::thread::spawn(move || {
@@ -206,7 +261,7 @@ mod tests {
             }
             lines.next(); // The client closes the connection.
         });
-        url.parse().expect("an address")
+        Endpoint { url: url.parse().expect("an address"), headers: ServiceHeaders::default() }
     }
 
     #[tokio::test]
@@ -219,11 +274,15 @@ mod tests {
             )
         };
         let moved = "HTTP/1.1 302 Found\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n".to_owned();
-        let url = service(vec![ok("short"), moved, ok("much too long")]);
+        let missing = "HTTP/1.1 404 Not Found\r\nContent-Length: 4\r\n\r\ngone".to_owned();
+        let first = vec![moved.clone(), ok("short"), missing];
+        let url = service([first, vec![moved; 1 + REDIRECTS_MAX], vec![ok("much too long")]].concat());
         let client = HttpClient::new();
         let answer = client.get(&url, limits).await.expect("an answer");
         assert_eq!((&*answer.body, answer.max_age), (&b"short"[..], Some(Duration::from_secs(7))));
-        assert!(matches!(client.get(&url, limits).await, Err(HttpError::Status(302))));
+        assert!(matches!(client.get(&url, limits).await, Err(HttpError::Status(404))));
+        assert!(matches!(client.get(&url, limits).await, Err(HttpError::Redirect(_))));
+        assert_eq!(max_age("max-age=18446744073709551615"), Some(Duration::from_secs(1 << 31)));
         assert!(matches!(client.get(&url, limits).await, Err(HttpError::TooLong)));
 
         let silent = service(vec![String::new()]);

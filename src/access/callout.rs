@@ -22,7 +22,7 @@ use super::identity::Grant;
 use super::pattern::Subject;
 use super::token_rules::TokenRules;
 use super::{Access, Authenticator, Credentials, Denial, Identity, Verdict};
-use crate::http_client::ServiceUrl;
+use crate::http_client::Endpoint;
 use cache::Cache;
 use service::{Away, Outcome, Reply, Service, reply};
 
@@ -54,8 +54,8 @@ struct Waiting {
 
 impl Callout {
     /// Creates the authenticator for a service. An answer must arrive within `timeout`.
-    pub fn new(url: ServiceUrl, timeout: Duration) -> Callout {
-        Callout { service: Service::new(url, "auth_url", timeout), cache: Mutex::default() }
+    pub fn new(endpoint: Endpoint, timeout: Duration) -> Callout {
+        Callout { service: Service::new(endpoint, "auth_url", timeout), cache: Mutex::default() }
     }
 
     /// Returns the answer for a client. Returns `None` if the service is known to leave it to the next authenticator.
@@ -180,6 +180,6 @@ impl PartialEq for Callout {
 
 impl fmt::Debug for Callout {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Callout").field("url", &self.service.url).finish_non_exhaustive()
+        f.debug_struct("Callout").field("url", &self.service.endpoint.url).finish_non_exhaustive()
     }
 }

@@ -45,6 +45,20 @@ impl Config {
                  for the names of clients"
             ));
         }
+        for (name, url, headers) in [
+            ("jwt_key", &self.jwt_key_url, &self.jwt_key_header_file),
+            ("auth", &self.auth_url, &self.auth_header_file),
+            ("acl", &self.acl_url, &self.acl_header_file),
+        ] {
+            if url.is_none() && headers.is_some() {
+                doubts.push(format!("{name}_header_file is not used: give {name}_url, or leave it out"));
+            }
+            if url.as_ref().is_some_and(|url| url.to_string().contains("${")) {
+                doubts.push(format!(
+                    "{name}_url has a placeholder, which is sent as it stands: have the service read the body of the request"
+                ));
+            }
+        }
         // User names may also come from certificates, tokens and services, and these names are not known in advance.
         let names_are_known =
             !self.certificate_as_username && !self.accepts_tokens() && self.auth_url.is_none();

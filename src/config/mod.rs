@@ -64,7 +64,7 @@ pub use crate::broker::{
 };
 pub use crate::cluster::forward::limits::ForwardOverflow;
 use crate::cluster::link::tls::LinkTlsFiles;
-pub use crate::http_client::ServiceUrl;
+pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::ClientCertificates;
 pub use crate::router::Strategy;
@@ -165,6 +165,9 @@ pub struct Config {
     /// The address of a JSON Web Key Set with more such keys, such as `https://auth.example.org/keys`. The node keeps
     /// it up to date. None: there is none.
     pub jwt_key_url: Option<ServiceUrl>,
+    /// Headers for the requests to `jwt_key_url`, one a line, such as `Authorization: Bearer TOKEN`. The file is read at
+    /// the start and on SIGHUP. None: no credential is sent.
+    pub jwt_key_header_file: Option<ServiceHeaders>,
     /// The issuer that a token must name in its claim `iss`. None: the issuer does not matter.
     pub jwt_issuer: Option<String>,
     /// The audience that a token must name in its claim `aud`. None: a token with this claim is refused, because it is
@@ -176,7 +179,10 @@ pub struct Config {
     /// The address of a service that is asked about clients, such as `https://auth.example.org/mqtt`. None: no service
     /// is asked.
     pub auth_url: Option<ServiceUrl>,
-    /// Longest time that this service and the one at `acl_url` may take for an answer. With a longer time, clients wait
+    /// Headers for the requests to `auth_url`, one a line, such as `Authorization: Bearer TOKEN`. The file is read at
+    /// the start and on SIGHUP. None: no credential is sent.
+    pub auth_header_file: Option<ServiceHeaders>,
+    /// Longest time that the services at `auth_url` and `acl_url` may take for an answer. With a longer time, clients wait
     /// longer for a refusal when the service is stuck; with a shorter one, they are refused when it is only slow.
     pub auth_timeout: Duration,
     /// Topics that clients may publish and subscribe to. The file is read at the start and on SIGHUP.
@@ -185,6 +191,9 @@ pub struct Config {
     /// The address of a service that is asked about publishes and subscriptions, such as
     /// `https://auth.example.org/acl`. It can forbid what the other rules allow. None: no service is asked.
     pub acl_url: Option<ServiceUrl>,
+    /// Headers for the requests to `acl_url`, one a line, such as `Authorization: Bearer TOKEN`. The file is read at
+    /// the start and on SIGHUP. None: no credential is sent.
+    pub acl_header_file: Option<ServiceHeaders>,
     /// Refuse a subscription whose filter matches more than the client may read, so that the client is told at once.
     /// Otherwise the client gets the subscription, as with Mosquitto, and messages that it may not read are not
     /// delivered. That costs a check of the rules for each message of such a subscription, and nothing for others.
@@ -327,13 +336,16 @@ impl Default for Config {
             password_file: None,
             jwt_key_file: None,
             jwt_key_url: None,
+            jwt_key_header_file: None,
             jwt_issuer: None,
             jwt_audience: None,
             jwt_username_claim: None,
             auth_url: None,
+            auth_header_file: None,
             auth_timeout: Duration::from_secs(5),
             acl_file: None,
             acl_url: None,
+            acl_header_file: None,
             refuse_wide_subscriptions: false,
             certificate_as_username: false,
             cluster_name: "rumormq".to_owned(),

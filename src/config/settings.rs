@@ -177,18 +177,32 @@ pub const SETTINGS: &[Setting] = &[
         "The address of a JWKS with keys that clients' tokens are signed with",
         |c| &mut c.jwt_key_url,
     ),
+    text(
+        Access,
+        "jwt_key_header_file",
+        "FILE",
+        "Headers for the requests to jwt_key_url, such as a credential",
+        |c| &mut c.jwt_key_header_file,
+    ),
     text(Access, "jwt_issuer", "NAME", "The issuer that tokens must name", |c| &mut c.jwt_issuer),
     text(Access, "jwt_audience", "NAME", "The audience that tokens must name", |c| &mut c.jwt_audience),
     text(Access, "jwt_username_claim", "NAME", "The claim of tokens that has the user name", |c| {
         &mut c.jwt_username_claim
     }),
     text(Access, "auth_url", "URL", "The service that is asked about clients, by HTTP", |c| &mut c.auth_url),
+    text(
+        Access,
+        "auth_header_file",
+        "FILE",
+        "Headers for the requests to auth_url, such as a credential",
+        |c| &mut c.auth_header_file,
+    ),
     number(
         Access,
         "auth_timeout",
         Millis,
         10..=HOUR,
-        "Time for an answer of this service, and of the one at acl_url",
+        "Time for an answer of the services at auth_url and acl_url",
         |c| &mut c.auth_timeout,
     ),
     text(Access, "acl_file", "FILE", "Topics that clients may publish and subscribe to", |c| &mut c.acl_file),
@@ -198,6 +212,13 @@ pub const SETTINGS: &[Setting] = &[
         "URL",
         "The service that is asked about publishes and subscriptions, by HTTP",
         |c| &mut c.acl_url,
+    ),
+    text(
+        Access,
+        "acl_header_file",
+        "FILE",
+        "Headers for the requests to acl_url, such as a credential",
+        |c| &mut c.acl_header_file,
     ),
     text(
         Access,

@@ -50,8 +50,17 @@ fn file_with(setting: &Setting, value: &str, test: &str) -> TempFile {
 }
 
 /// Settings whose value is the content of a file. Such a value cannot be shown as text.
-const READ_FROM_FILES: [&str; 6] =
-    ["acl_file", "cookie_file", "http_read_token_file", "http_token_file", "jwt_key_file", "password_file"];
+const READ_FROM_FILES: [&str; 9] = [
+    "acl_file",
+    "acl_header_file",
+    "auth_header_file",
+    "jwt_key_header_file",
+    "cookie_file",
+    "http_read_token_file",
+    "http_token_file",
+    "jwt_key_file",
+    "password_file",
+];
 
 /// Returns three values of a setting that differ from its default.
 fn three_values(setting: &Setting) -> [String; 3] {

@@ -18,7 +18,7 @@ use crate::access::jwt::JwtKeys;
 use crate::access::password_file::PasswordFile;
 use crate::broker::{ResponseTopic, ServerReference};
 use crate::codec::packet::QoS;
-use crate::http_client::ServiceUrl;
+use crate::http_client::{ServiceHeaders, ServiceUrl};
 use crate::net::PageOrigin;
 use crate::router::Strategy;
 use crate::text_file::{self, Kind};
@@ -350,12 +350,31 @@ impl Text for Option<Arc<JwtKeys>> {
 
 impl Text for Option<ServiceUrl> {
     fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(text.parse().map_err(|error| format!("{text:?} {error}"))?);
+        let refusal = |error| match text.contains('@') {
+            true => format!(
+                "the value, which may have a password, {error}: a credential belongs in jwt_key_header_file, \
+                 auth_header_file or acl_header_file"
+            ),
+            false => format!("{text:?} {error}"),
+        };
+        *self = Some(text.parse().map_err(refusal)?);
         Ok(())
     }
 
     fn show(&self) -> String {
         self.as_ref().map(ServiceUrl::to_string).unwrap_or_default()
+    }
+}
+
+/// The text is the path of the file. The headers are never shown.
+impl Text for Option<ServiceHeaders> {
+    fn read(&mut self, text: &str) -> Result<(), String> {
+        *self = Some(read_file(text, Kind::SECRET, ServiceHeaders::parse)?);
+        Ok(())
+    }
+
+    fn show(&self) -> String {
+        String::new()
     }
 }
 

@@ -9,6 +9,7 @@ use crate::access::callout::Callout;
 use crate::access::callout::actions::ActionService;
 use crate::access::jwt::JwtConfig;
 use crate::config::{ClientListener, Config};
+use crate::http_client::{Endpoint, ServiceHeaders, ServiceUrl};
 
 /// The connections to the services in the current configuration.
 pub(super) struct AuthenticationServices {
@@ -20,7 +21,7 @@ pub(super) struct AuthenticationServices {
 impl AuthenticationServices {
     /// Begins to use the services of a configuration.
     pub fn start(config: &Config) -> AuthenticationServices {
-        let key_fetcher = config.jwt_key_url.as_ref().map(KeyFetcher::start);
+        let key_fetcher = issuer(config).map(KeyFetcher::start);
         AuthenticationServices { key_fetcher, callout: callout(config), actions: actions(config) }
     }
 
@@ -34,12 +35,16 @@ impl AuthenticationServices {
     /// Uses the services of another configuration. Those that are the same in both go on.
     pub fn replace(&mut self, former: &Config, next: &Config) {
         if next.jwt_key_url != former.jwt_key_url {
-            self.key_fetcher = next.jwt_key_url.as_ref().map(KeyFetcher::start);
+            self.key_fetcher = issuer(next).map(KeyFetcher::start);
+        } else if next.jwt_key_header_file != former.jwt_key_header_file
+            && let (Some(fetcher), Some(issuer)) = (&mut self.key_fetcher, issuer(next))
+        {
+            fetcher.restart(issuer);
         }
-        if (&next.auth_url, next.auth_timeout) != (&former.auth_url, former.auth_timeout) {
+        if (authenticator(next), next.auth_timeout) != (authenticator(former), former.auth_timeout) {
             self.callout = callout(next);
         }
-        if (&next.acl_url, next.auth_timeout) != (&former.acl_url, former.auth_timeout) {
+        if (decider(next), next.auth_timeout) != (decider(former), former.auth_timeout) {
             self.actions = actions(next);
         }
     }
@@ -81,11 +86,25 @@ impl AuthenticationServices {
 }
 
 fn callout(config: &Config) -> Option<Arc<Callout>> {
-    let url = config.auth_url.clone()?;
-    Some(Arc::new(Callout::new(url, config.auth_timeout)))
+    Some(Arc::new(Callout::new(authenticator(config)?, config.auth_timeout)))
 }
 
 fn actions(config: &Config) -> Option<Arc<ActionService>> {
-    let url = config.acl_url.clone()?;
-    Some(Arc::new(ActionService::new(url, config.auth_timeout)))
+    Some(Arc::new(ActionService::new(decider(config)?, config.auth_timeout)))
+}
+
+fn issuer(config: &Config) -> Option<Endpoint> {
+    endpoint(&config.jwt_key_url, &config.jwt_key_header_file)
+}
+
+fn authenticator(config: &Config) -> Option<Endpoint> {
+    endpoint(&config.auth_url, &config.auth_header_file)
+}
+
+fn decider(config: &Config) -> Option<Endpoint> {
+    endpoint(&config.acl_url, &config.acl_header_file)
+}
+
+fn endpoint(url: &Option<ServiceUrl>, headers: &Option<ServiceHeaders>) -> Option<Endpoint> {
+    Some(Endpoint { url: url.clone()?, headers: headers.clone().unwrap_or_default() })
 }

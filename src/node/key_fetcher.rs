@@ -7,7 +7,7 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 use crate::access::jwt::{JwtKeys, RemoteKeys};
-use crate::http_client::{HttpClient, RequestLimits, ServiceUrl};
+use crate::http_client::{Endpoint, HttpClient, RequestLimits};
 
 const LIMITS: RequestLimits = RequestLimits { time: Duration::from_secs(10), length: 1 << 20 };
 
@@ -31,11 +31,17 @@ pub(super) struct KeyFetcher {
 }
 
 impl KeyFetcher {
-    /// Starts to fetch keys from this address.
-    pub fn start(url: &ServiceUrl) -> KeyFetcher {
+    /// Starts to fetch keys from this service.
+    pub fn start(issuer: Endpoint) -> KeyFetcher {
         let keys = Arc::new(RemoteKeys::default());
-        let task = tokio::spawn(run(url.clone(), keys.clone()));
+        let task = tokio::spawn(run(issuer, keys.clone()));
         KeyFetcher { keys, task }
+    }
+
+    /// Fetches the keys with other headers. The former keys stay in use until then.
+    pub fn restart(&mut self, issuer: Endpoint) {
+        self.task.abort();
+        self.task = tokio::spawn(run(issuer, self.keys.clone()));
     }
 
     /// Waits until the keys are there, but not for long.
@@ -50,11 +56,11 @@ impl Drop for KeyFetcher {
     }
 }
 
-async fn run(url: ServiceUrl, keys: Arc<RemoteKeys>) {
-    let client = HttpClient::new();
+async fn run(issuer: Endpoint, keys: Arc<RemoteKeys>) {
+    let (client, url) = (HttpClient::new(), &issuer.url);
     let mut retry = RETRY_MIN;
     loop {
-        let next = match fetch(&client, &url).await {
+        let next = match fetch(&client, &issuer).await {
             Ok((fetched, age)) => {
                 if keys.current().is_none_or(|former| *former != fetched) {
                     tracing::info!(%url, "jwt_key_url has {fetched}");
@@ -81,8 +87,8 @@ async fn run(url: ServiceUrl, keys: Arc<RemoteKeys>) {
 }
 
 /// Returns the keys, and how long they may be kept.
-async fn fetch(client: &HttpClient, url: &ServiceUrl) -> Result<(JwtKeys, Duration), String> {
-    let answer = client.get(url, LIMITS).await.map_err(|error| error.to_string())?;
+async fn fetch(client: &HttpClient, issuer: &Endpoint) -> Result<(JwtKeys, Duration), String> {
+    let answer = client.get(issuer, LIMITS).await.map_err(|error| error.to_string())?;
     let keys = JwtKeys::parse_set(&answer.body).map_err(|error| error.to_string())?;
     Ok((keys, answer.max_age.unwrap_or(AGE).clamp(AGE_MIN, AGE_MAX)))
 }

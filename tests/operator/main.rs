@@ -13,6 +13,7 @@ mod mistakes;
 mod processes;
 mod reload;
 mod service;
+mod service_requests;
 mod tokens;
 #[path = "../support"]
 #[allow(dead_code, reason = "other targets use it, too")]

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::service::{Outcome, Service, reply};
 use crate::access::actions::Actions;
 use crate::access::origin::Origin;
-use crate::http_client::ServiceUrl;
+use crate::http_client::Endpoint;
 
 /// How long an answer counts if the service does not say it.
 const AGE: Duration = Duration::from_secs(60);
@@ -62,8 +62,8 @@ impl Action {
 
 impl ActionService {
     /// Creates the way to the service. An answer must arrive within `timeout`.
-    pub fn new(url: ServiceUrl, timeout: Duration) -> ActionService {
-        ActionService(Service::new(url, "acl_url", timeout))
+    pub fn new(endpoint: Endpoint, timeout: Duration) -> ActionService {
+        ActionService(Service::new(endpoint, "acl_url", timeout))
     }
 
     /// Asks whether the client may publish to this topic, or subscribe to this filter. Returns `None` if the service
@@ -110,6 +110,6 @@ impl PartialEq for ActionService {
 
 impl fmt::Debug for ActionService {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("ActionService").field("url", &self.0.url).finish_non_exhaustive()
+        f.debug_struct("ActionService").field("url", &self.0.endpoint.url).finish_non_exhaustive()
     }
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::breaker::Breaker;
 use crate::access::fair_queue::{FairQueue, QueuePlace};
-use crate::http_client::{Answer, HttpClient, HttpError, RequestLimits, ServiceUrl};
+use crate::http_client::{Answer, Endpoint, HttpClient, HttpError, RequestLimits};
 
 /// Most requests at a time. More clients wait for their turn.
 const PARALLEL_MAX: usize = 64;
@@ -22,8 +22,8 @@ const COMPLAINT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The way to a service.
 pub(super) struct Service {
-    /// Its address.
-    pub url: ServiceUrl,
+    /// Its address, and the headers for it.
+    pub endpoint: Endpoint,
     /// The setting with the address.
     setting: &'static str,
     /// Longest time for an answer.
@@ -62,9 +62,9 @@ pub(super) enum Outcome {
 
 impl Service {
     /// Creates the way to the service whose address is in this setting.
-    pub fn new(url: ServiceUrl, setting: &'static str, timeout: Duration) -> Service {
+    pub fn new(endpoint: Endpoint, setting: &'static str, timeout: Duration) -> Service {
         Service {
-            url,
+            endpoint,
             setting,
             timeout,
             client: HttpClient::new(),
@@ -87,14 +87,14 @@ impl Service {
     /// Sends a question. Call this when it is the client's turn.
     pub async fn ask(&self, question: Vec<u8>) -> Result<Result<Answer, HttpError>, Away> {
         let limits = RequestLimits { time: self.timeout, length: LENGTH_MAX };
-        let answer = self.client.post(&self.url, question, limits).await;
+        let answer = self.client.post(&self.endpoint, question, limits).await;
         let failure = match &answer {
             Err(error @ (HttpError::Connection(_) | HttpError::Timeout)) => Some(error.to_string()),
             // A service that answers is not away, whatever it answers to the question of a single client.
             _ => None,
         };
         let result = failure.as_deref().map_or(Ok(()), Err);
-        self.breaker.lock().handle_answer(result, &self.url, self.setting, Instant::now());
+        self.breaker.lock().handle_answer(result, &self.endpoint.url, self.setting, Instant::now());
         if failure.is_some() { Err(Away) } else { Ok(answer) }
     }
 
@@ -109,7 +109,7 @@ impl Service {
         drop(complained);
         let setting = self.setting;
         tracing::warn!(
-            url = %self.url,
+            url = %self.endpoint.url,
             client,
             error,
             "the answer of the service at {setting} cannot be used: check the service and {setting}"

@@ -10,6 +10,7 @@ use super::*;
 use crate::access::AccessConfig;
 use crate::access::acl::Acl;
 use crate::access::rules::Rules;
+use crate::http_client::{ServiceHeaders, ServiceUrl};
 use crate::topic::Topic;
 
 /// Starts a service that answers with the value of `answer` for the question, and counts the questions.
@@ -57,7 +58,8 @@ fn ok(body: &str) -> String {
 }
 
 fn access(url: ServiceUrl, timeout: Duration, config: AccessConfig) -> Arc<Access> {
-    Arc::new(Access::new(AccessConfig { callout: Some(Arc::new(Callout::new(url, timeout))), ..config }))
+    let callout = Callout::new(Endpoint { url, headers: ServiceHeaders::default() }, timeout);
+    Arc::new(Access::new(AccessConfig { callout: Some(Arc::new(callout)), ..config }))
 }
 
 const PATIENCE: Duration = Duration::from_secs(20);
