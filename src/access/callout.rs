@@ -4,6 +4,7 @@
 pub mod actions;
 mod breaker;
 mod cache;
+mod reply;
 mod service;
 #[cfg(test)]
 mod tests;
@@ -11,7 +12,7 @@ mod tests;
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime};
 
 use parking_lot::Mutex;
 use serde_json::json;
@@ -24,7 +25,8 @@ use super::token_rules::TokenRules;
 use super::{Access, Authenticator, Credentials, Denial, Identity, Verdict};
 use crate::http_client::Endpoint;
 use cache::Cache;
-use service::{Away, Outcome, Reply, Service, reply};
+use reply::{Outcome, Reply};
+use service::{Away, Service};
 
 /// Asks the service. Only the clients that it is asked about wait for it.
 pub struct Callout {
@@ -79,13 +81,15 @@ impl Callout {
         let question = question.to_string().into_bytes();
         let now = Instant::now();
         match self.cache.lock().find(&question, now) {
+            Some(Opinion::Allow(identity))
+                if identity.ends_at().is_some_and(|at| at <= SystemTime::now()) => {}
             Some(Opinion::Allow(identity)) => return Some(Verdict::Known(identity)),
             Some(Opinion::Deny) => return Some(Verdict::Denied(Denial::Service)),
             Some(Opinion::Ignore) => return None,
             None => {}
         }
         let Some(place) = self.service.enter(credentials.peer, waiting_max) else {
-            return Some(Verdict::Denied(Denial::Busy));
+            return Some(Verdict::Denied(self.no_turn()));
         };
         if !self.service.may_ask(now) {
             return Some(Verdict::Denied(Denial::NoService));
@@ -105,6 +109,11 @@ impl Callout {
         })))
     }
 
+    /// Returns the reason for a client that does not get its turn.
+    fn no_turn(&self) -> Denial {
+        if self.service.is_failing() { Denial::NoService } else { Denial::Busy }
+    }
+
     /// Asks the service when it is the client's turn.
     async fn ask(
         &self,
@@ -112,13 +121,14 @@ impl Callout {
         credentials: Credentials<'_>,
         place: QueuePlace,
     ) -> Result<Opinion, Denial> {
-        let _turn = timeout(self.service.timeout, place.wait()).await.map_err(|_| Denial::Busy)?;
+        let _turn = timeout(self.service.timeout, place.wait()).await.map_err(|_| self.no_turn())?;
         let answer = self.service.ask(question.clone()).await.map_err(|Away| Denial::NoService)?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age);
-        let opinion = reply(answer).and_then(|reply| opinion(reply, credentials)).map_err(|error| {
-            self.service.complain(credentials.client_id, &error);
-            Denial::NoService
-        })?;
+        let opinion =
+            Reply::parse(answer).and_then(|reply| opinion(reply, credentials)).map_err(|error| {
+                self.service.complain(credentials.client_id, &error);
+                Denial::NoService
+            })?;
         if let Some(max_age) = max_age {
             self.cache.lock().insert(&question, opinion.clone(), max_age, Instant::now());
         }
@@ -128,24 +138,26 @@ impl Callout {
 
 /// Returns the decision about a client. The error says why the answer cannot be used.
 fn opinion(reply: Reply, credentials: Credentials<'_>) -> Result<Opinion, String> {
-    let Reply { result, username, expire_at, acl, is_superuser } = reply;
-    match result {
+    let Reply { outcome, mut fields } = reply;
+    match outcome {
         Outcome::Allow => {}
         Outcome::Deny => return Ok(Opinion::Deny),
-        Outcome::Ignore => return Ok(Opinion::Ignore),
+        Outcome::Ignore | Outcome::Missing => return Ok(Opinion::Ignore),
     }
-    let username = username.or_else(|| credentials.username.map(str::to_owned));
+    let username = fields.username()?.or_else(|| credentials.username.map(str::to_owned));
     let subject =
         Subject { username: username.as_deref(), client_id: credentials.client_id, conditional: &[] };
-    let rules = acl.map(|acl| TokenRules::parse(acl, subject).ok_or("the acl in its answer cannot be used"));
+    let rules = fields
+        .acl
+        .take()
+        .map(|acl| TokenRules::parse(acl, subject).ok_or("the acl in its answer cannot be used"));
     let rules = rules.transpose()?;
-    let ends_at =
-        expire_at.map(|at| Duration::try_from_secs_f64(at).map_err(|_| "its expire_at is not a time"));
-    let ends_at = ends_at.transpose()?.and_then(|at| UNIX_EPOCH.checked_add(at));
-    if ends_at.is_some_and(|ends_at| ends_at <= SystemTime::now()) {
+    let now = SystemTime::now();
+    let ends_at = fields.ends_at(now)?;
+    if ends_at.is_some_and(|ends_at| ends_at <= now) {
         return Ok(Opinion::Deny);
     }
-    let grant = Grant { ends_at, is_superuser: is_superuser == true, rules };
+    let grant = Grant { ends_at, is_superuser: fields.is_superuser(), rules };
     Ok(Opinion::Allow(Identity::with_grant(username.map(Into::into), grant)))
 }
 

@@ -13,10 +13,11 @@ use super::acl_denials::log_denied;
 use super::client::{Attachment, Client};
 use super::system;
 use super::{Broker, Routing};
-use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::callout::actions::{Action, ActionService, Actor, Opinion};
+use crate::access::rules::Rules;
+use crate::access::{Access, Identity};
 use crate::codec::packet::{Connect, ReasonCode};
 
 /// With more topics and filters than this, all are forgotten before the next question.
@@ -67,9 +68,9 @@ impl Opinions {
     #[cold]
     fn begin(&mut self, broker: &Broker, client: &Client) {
         let identity = broker.permissions.identity_for_rules(client);
-        let service = broker.permissions.access_of(&identity).action_service(&identity).cloned();
-        self.asked = service.map(|service| {
-            let actor = actor(client.id(), &identity, client.lock().attachment.as_ref());
+        let access = broker.permissions.access_of(&identity);
+        self.asked = access.action_service(&identity).cloned().map(|service| {
+            let actor = actor(&access, client.id(), &identity, client.lock().attachment.as_ref());
             Box::new(Asked {
                 service,
                 actor: Arc::new(actor),
@@ -191,8 +192,9 @@ impl Broker {
         {
             return None;
         }
-        let service = self.permissions.access_of(identity).action_service(identity)?.clone();
-        let actor = actor(connect.client_id, identity, Some(attachment));
+        let access = self.permissions.access_of(identity);
+        let service = access.action_service(identity)?.clone();
+        let actor = actor(&access, connect.client_id, identity, Some(attachment));
         let (identity, peer) = (identity.clone(), attachment.peer);
         let (topic, action) = (will.topic.as_str().to_owned(), publish(will.qos as u8, will.retain));
         Some(async move {
@@ -201,7 +203,7 @@ impl Broker {
                 return Ok(());
             }
             log_denied(&actor.client_id, &identity, peer, "will", &topic, Refusal::Service);
-            Err(ReasonCode::NotAuthorized)
+            Err(if opinion.is_some() { ReasonCode::NotAuthorized } else { ReasonCode::ServerUnavailable })
         })
     }
 }
@@ -211,10 +213,11 @@ pub(super) fn publish(qos: u8, retain: bool) -> Action {
     Action::Publish { qos, retain }
 }
 
-fn actor(client_id: &str, identity: &Identity, attachment: Option<&Attachment>) -> Actor {
+fn actor(access: &Access, client_id: &str, identity: &Identity, attachment: Option<&Attachment>) -> Actor {
     Actor {
         client_id: client_id.into(),
         username: identity.username().map(Into::into),
         origin: attachment.map(Attachment::origin).unwrap_or_default(),
+        has_rules: Rules::of(access.acl().map(Arc::as_ref), identity).is_some(),
     }
 }

@@ -31,7 +31,9 @@ impl Setting {
     /// Returns when a change of this setting takes effect.
     pub fn counts(&self) -> Counts {
         match (self.section, self.name) {
-            (_, "log_level" | "acl_file" | "acl_url" | "acl_header_file") => Counts::Now,
+            (_, "log_level" | "acl_file" | "acl_url" | "acl_header_file" | "deny_ignored_actions") => {
+                Counts::Now
+            }
             (_, "http_token_file" | "http_read_token_file") => Counts::Now,
             (_, "slow_subscriber_threshold" | "refuse_wide_subscriptions") => Counts::Now,
             (_, "tls_client_crl_file" | "cluster_tls_crl_file") => Counts::Now,

@@ -194,6 +194,9 @@ pub struct Config {
     /// Headers for the requests to `acl_url`, one a line, such as `Authorization: Bearer TOKEN`. The file is read at
     /// the start and on SIGHUP. None: no credential is sent.
     pub acl_header_file: Option<ServiceHeaders>,
+    /// Deny an action that the service at `acl_url` answers with `ignore`, if neither an ACL file nor rules of the client
+    /// decide about it. This is `no_match = deny` of EMQX. Otherwise the action is allowed.
+    pub deny_ignored_actions: bool,
     /// Refuse a subscription whose filter matches more than the client may read, so that the client is told at once.
     /// Otherwise the client gets the subscription, as with Mosquitto, and messages that it may not read are not
     /// delivered. That costs a check of the rules for each message of such a subscription, and nothing for others.
@@ -346,6 +349,7 @@ impl Default for Config {
             acl_file: None,
             acl_url: None,
             acl_header_file: None,
+            deny_ignored_actions: false,
             refuse_wide_subscriptions: false,
             certificate_as_username: false,
             cluster_name: "rumormq".to_owned(),

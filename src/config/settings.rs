@@ -222,6 +222,13 @@ pub const SETTINGS: &[Setting] = &[
     ),
     text(
         Access,
+        "deny_ignored_actions",
+        "",
+        "Deny what the service at acl_url ignores, unless rules allow it",
+        |c| &mut c.deny_ignored_actions,
+    ),
+    text(
+        Access,
         "refuse_wide_subscriptions",
         "",
         "Refuse subscriptions that match more than the client may read",

@@ -79,7 +79,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "authenticators" => ["password,scram", "certificate", "password"],
         "cluster_name" => ["a", "b", "c"],
         "allow_anonymous" | "certificate_as_username" | "exclusive_subscriptions" => ["true", "true", "true"],
-        "refuse_wide_subscriptions" => ["true", "true", "true"],
+        "refuse_wide_subscriptions" | "deny_ignored_actions" => ["true", "true", "true"],
         "tls_client_certificates" => ["optional", "optional", "optional"],
         "shared_strategy" => ["random", "local_first", "sticky"],
         "fsync" => ["always", "never", "always"],

@@ -44,7 +44,9 @@ impl AuthenticationServices {
         if (authenticator(next), next.auth_timeout) != (authenticator(former), former.auth_timeout) {
             self.callout = callout(next);
         }
-        if (decider(next), next.auth_timeout) != (decider(former), former.auth_timeout) {
+        if (decider(next), next.auth_timeout, next.deny_ignored_actions)
+            != (decider(former), former.auth_timeout, former.deny_ignored_actions)
+        {
             self.actions = actions(next);
         }
     }
@@ -90,7 +92,7 @@ fn callout(config: &Config) -> Option<Arc<Callout>> {
 }
 
 fn actions(config: &Config) -> Option<Arc<ActionService>> {
-    Some(Arc::new(ActionService::new(decider(config)?, config.auth_timeout)))
+    Some(Arc::new(ActionService::new(decider(config)?, config.auth_timeout, config.deny_ignored_actions)))
 }
 
 fn issuer(config: &Config) -> Option<Endpoint> {

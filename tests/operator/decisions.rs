@@ -7,6 +7,7 @@ use rumormq::codec::packet::{Connect, Packet, Properties, QoS, Will};
 use rumormq::topic::Topic;
 use serde_json::{Value, json};
 
+use crate::directory::Directory;
 use crate::processes::Launch;
 use crate::service::{Service, ok};
 use crate::support::client::{Client, Q1, ack, connect, options, publish};
@@ -108,6 +109,39 @@ fn the_last_answers_count_while_the_service_is_away() {
     publishes(3, "a", "0x10");
     publishes(4, "no", "0x87");
     publishes(5, "b", "0x87");
+    Client::start(node.mqtt_addr(), with_will("w", "a")).gets("CONNACK 0x88");
     service.answers(decide);
     publishes(6, "b", "0x10");
+}
+
+#[test]
+fn what_the_service_leaves_open_is_decided_by_the_rules() {
+    let service = Service::start(|question| {
+        let question: Value = serde_json::from_str(question).expect("JSON");
+        match question["topic"].as_str().and_then(|topic| topic.split('/').nth(1)).expect("a topic") {
+            "allow" => ok("result=allow").replacen(
+                "\r\n",
+                "\r\nContent-Type: application/x-www-form-urlencoded\r\n",
+                1,
+            ),
+            "ignore" => ok(r#"{"result": "ignore"}"#),
+            "empty" => ok("{}"),
+            _ => ok("").replace("200 OK", "404 Not Found"),
+        }
+    });
+    let files = Directory::new("left-open");
+    let rules = files.write("acl", "topic write open/#");
+    let launch = || Launch::new("n1").flag("--acl-url", &service.url);
+    for (launch, allowed) in [
+        (launch(), &["open/allow", "open/ignore", "shut/ignore"][..]),
+        (launch().flag("--deny-ignored-actions", "true"), &["open/allow"]),
+        (launch().flag("--acl-file", &rules), &["open/allow", "open/ignore", "open/empty", "open/404"]),
+    ] {
+        let node = launch.start();
+        let mut client = Client::connect(node.mqtt_addr(), connect("c"));
+        for topic in ["open/allow", "open/ignore", "open/empty", "open/404", "shut/ignore", "shut/404"] {
+            client.sends(Packet::Publish(publish(1, Q1, topic, "x")));
+            client.gets(if allowed.contains(&topic) { "PUBACK 1 0x10" } else { "PUBACK 1 0x87" });
+        }
+    }
 }

@@ -1,11 +1,13 @@
 //! The service of the operator that is asked about publishes and subscriptions.
 
 use std::fmt;
+use std::sync::Once;
 use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use super::service::{Outcome, Service, reply};
+use super::reply::{Outcome, Reply};
+use super::service::Service;
 use crate::access::actions::Actions;
 use crate::access::origin::Origin;
 use crate::http_client::Endpoint;
@@ -14,7 +16,13 @@ use crate::http_client::Endpoint;
 const AGE: Duration = Duration::from_secs(60);
 
 /// Asks the service. It can only forbid more than the rules do.
-pub struct ActionService(Service);
+pub struct ActionService {
+    service: Service,
+    /// Whether `ignore` denies the action of a client that has no rules.
+    denies_ignored: bool,
+    /// The log line about the first action that only `ignore` has allowed.
+    first_ignored: Once,
+}
 
 /// The client that a question is about.
 #[derive(Clone, Debug)]
@@ -25,6 +33,8 @@ pub struct Actor {
     pub username: Option<Box<str>>,
     /// Its address and the name in its certificate.
     pub origin: Origin,
+    /// Whether an ACL file or rules of its own apply to it. They decide what the service leaves open.
+    pub has_rules: bool,
 }
 
 /// The action that a question is about.
@@ -61,19 +71,24 @@ impl Action {
 }
 
 impl ActionService {
-    /// Creates the way to the service. An answer must arrive within `timeout`.
-    pub fn new(endpoint: Endpoint, timeout: Duration) -> ActionService {
-        ActionService(Service::new(endpoint, "acl_url", timeout))
+    /// Creates the way to the service. An answer must arrive within `timeout`. With `denies_ignored`, the answer
+    /// `ignore` denies the action of a client that has no rules.
+    pub fn new(endpoint: Endpoint, timeout: Duration, denies_ignored: bool) -> ActionService {
+        ActionService {
+            service: Service::new(endpoint, "acl_url", timeout),
+            denies_ignored,
+            first_ignored: Once::new(),
+        }
     }
 
     /// Asks whether the client may publish to this topic, or subscribe to this filter. Returns `None` if the service
     /// gives no usable answer.
     pub async fn ask(&self, actor: &Actor, action: Action, topic: &str) -> Option<Opinion> {
-        let Actor { client_id, username, origin } = actor;
+        let Actor { client_id, username, origin, has_rules } = actor;
         // Each connection waits at most once.
-        let place = self.0.enter(origin.address, usize::MAX)?;
+        let place = self.service.enter(origin.address, usize::MAX)?;
         let _turn = place.wait().await?;
-        if !self.0.may_ask(Instant::now()) {
+        if !self.service.may_ask(Instant::now()) {
             return None;
         }
         let mut question = json!({
@@ -89,14 +104,33 @@ impl ActionService {
             question["qos"] = qos.into();
             question["retain"] = retain.into();
         }
-        let answer = self.0.ask(question.to_string().into_bytes()).await.ok()?;
+        let answer = self.service.ask(question.to_string().into_bytes()).await.ok()?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age).unwrap_or(AGE);
-        match reply(answer) {
-            Ok(reply) => Some(Opinion { allows: reply.result != Outcome::Deny, max_age }),
+        match Reply::parse(answer) {
+            Ok(reply) => Some(Opinion { allows: self.allows(reply.outcome, *has_rules), max_age }),
             Err(error) => {
-                self.0.complain(client_id, &error);
+                self.service.complain(client_id, &error);
                 None
             }
+        }
+    }
+
+    /// Returns whether the action goes on to the client's rules. Without rules, that allows it.
+    fn allows(&self, outcome: Outcome, has_rules: bool) -> bool {
+        match outcome {
+            Outcome::Allow => true,
+            Outcome::Deny => false,
+            Outcome::Ignore if !has_rules && !self.denies_ignored => {
+                self.first_ignored.call_once(|| {
+                    tracing::warn!(
+                        "the service at acl_url answers ignore, which allows the action, because the client has no rules: \
+                         set deny_ignored_actions if it should deny, or give an acl_file"
+                    );
+                });
+                true
+            }
+            // A wrong address must not allow everything.
+            Outcome::Ignore | Outcome::Missing => has_rules,
         }
     }
 }
@@ -110,6 +144,6 @@ impl PartialEq for ActionService {
 
 impl fmt::Debug for ActionService {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("ActionService").field("url", &self.0.endpoint.url).finish_non_exhaustive()
+        f.debug_struct("ActionService").field("url", &self.service.endpoint.url).finish_non_exhaustive()
     }
 }

@@ -30,6 +30,11 @@ impl Breaker {
         }
     }
 
+    /// Returns whether the last question has had no answer.
+    pub fn is_failing(&self) -> bool {
+        self.failures > 0
+    }
+
     /// Notes an answer, or the reason why there is no usable one. `setting` has the address of the service.
     pub fn handle_answer(&mut self, answer: Result<(), &str>, url: &ServiceUrl, setting: &str, now: Instant) {
         let Err(error) = answer else {

@@ -1,11 +1,10 @@
-//! A service of the operator that is asked by HTTP, and its answers.
+//! A service of the operator that is asked by HTTP.
 
 use std::net::IpAddr;
+use std::sync::Once;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use serde::Deserialize;
-use serde_json::Value;
 
 use super::breaker::Breaker;
 use crate::access::fair_queue::{FairQueue, QueuePlace};
@@ -34,31 +33,13 @@ pub(super) struct Service {
     breaker: Mutex<Breaker>,
     /// The time of the last log line about an answer that cannot be used.
     complained: Mutex<Option<Instant>>,
+    /// The log line about the first status that says nothing about the client.
+    first_status: Once,
 }
 
 /// The service is away.
 #[derive(Debug)]
 pub(super) struct Away;
-
-/// The JSON of an answer, as services for EMQX write it.
-#[derive(Deserialize)]
-pub(super) struct Reply {
-    pub result: Outcome,
-    pub username: Option<String>,
-    pub expire_at: Option<f64>,
-    pub acl: Option<Value>,
-    #[serde(default)]
-    pub is_superuser: Value,
-}
-
-/// The service's decision.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(super) enum Outcome {
-    Allow,
-    Deny,
-    Ignore,
-}
 
 impl Service {
     /// Creates the way to the service whose address is in this setting.
@@ -71,6 +52,7 @@ impl Service {
             queue: FairQueue::new(PARALLEL_MAX),
             breaker: Mutex::default(),
             complained: Mutex::default(),
+            first_status: Once::new(),
         }
     }
 
@@ -84,10 +66,26 @@ impl Service {
         self.breaker.lock().may_ask(now)
     }
 
+    /// Returns whether the last question has had no answer.
+    pub fn is_failing(&self) -> bool {
+        self.breaker.lock().is_failing()
+    }
+
     /// Sends a question. Call this when it is the client's turn.
     pub async fn ask(&self, question: Vec<u8>) -> Result<Result<Answer, HttpError>, Away> {
         let limits = RequestLimits { time: self.timeout, length: LENGTH_MAX };
         let answer = self.client.post(&self.endpoint, question, limits).await;
+        if let Err(HttpError::Status(status @ (400 | 404 | 405 | 415 | 422))) = &answer {
+            let (url, setting) = (&self.endpoint.url, self.setting);
+            self.first_status.call_once(|| {
+                tracing::warn!(
+                    %url,
+                    status,
+                    "the service at {setting} answers with a status that leaves the decision to others: unless that is \
+                     meant, check {setting}, and that the service takes a POST with JSON"
+                );
+            });
+        }
         let failure = match &answer {
             Err(error @ (HttpError::Connection(_) | HttpError::Timeout)) => Some(error.to_string()),
             // A service that answers is not away, whatever it answers to the question of a single client.
@@ -114,18 +112,5 @@ impl Service {
             error,
             "the answer of the service at {setting} cannot be used: check the service and {setting}"
         );
-    }
-}
-
-/// Reads an answer. The error says why it cannot be used.
-pub(super) fn reply(answer: Result<Answer, HttpError>) -> Result<Reply, String> {
-    let of = |result| Reply { result, username: None, expire_at: None, acl: None, is_superuser: Value::Null };
-    match answer {
-        Err(HttpError::Status(401 | 403)) => Ok(of(Outcome::Deny)),
-        Err(error) => Err(error.to_string()),
-        Ok(answer) if answer.status == 204 => Ok(of(Outcome::Allow)),
-        Ok(answer) => {
-            serde_json::from_slice(&answer.body).map_err(|error| format!("its answer is not valid: {error}"))
-        }
     }
 }

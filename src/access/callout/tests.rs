@@ -57,6 +57,14 @@ fn ok(body: &str) -> String {
     format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len())
 }
 
+fn form(body: &str) -> String {
+    ok(body).replacen("\r\n", "\r\nContent-Type: application/X-WWW-Form-Urlencoded; charset=utf-8\r\n", 1)
+}
+
+fn status(status: u16) -> String {
+    format!("HTTP/1.1 {status} Status\r\nContent-Length: 0\r\n\r\n")
+}
+
 fn access(url: ServiceUrl, timeout: Duration, config: AccessConfig) -> Arc<Access> {
     let callout = Callout::new(Endpoint { url, headers: ServiceHeaders::default() }, timeout);
     Arc::new(Access::new(AccessConfig { callout: Some(Arc::new(callout)), ..config }))
@@ -116,6 +124,58 @@ async fn the_service_decides() {
     assert!(may_read("a") && !may_read("b") && alice.ends_at().is_some());
 }
 
+/// The next authenticator accepts the client as `next`.
+#[tokio::test]
+async fn answers_mean_what_they_mean_to_emqx() {
+    let config = AccessConfig {
+        authenticators: vec![Authenticator::Http, Authenticator::Certificate],
+        certificate_as_username: true,
+        ..AccessConfig::default()
+    };
+    for (answer, expected) in [
+        (form("result=allow"), Ok(("alice", false))),
+        (form("result=allow&is_superuser=true&expire_at=4000000000\n"), Ok(("alice", true))),
+        (form("is_superuser=false&result=allow&username=b%C3%B6+b"), Ok(("bö b", false))),
+        (form(r#"{"result": "allow"}"#), Ok(("alice", false))),
+        (ok(r#"{"result": "allow", "is_superuser": 1, "username": 7}"#), Ok(("7", true))),
+        (
+            ok(r#"{"result": "allow", "is_superuser": "0", "username": "", "client_attrs": {}}"#),
+            Ok(("alice", false)),
+        ),
+        (form("result=deny"), Err(Denial::Service)),
+        (ok(r#"{"result": "deny", "expire_at": "never", "username": false}"#), Err(Denial::Service)),
+        (form("result=ignore"), Ok(("next", false))),
+        (ok(""), Ok(("next", false))),
+        (ok("{}"), Ok(("next", false))),
+        (ok(r#"{"is_superuser": true}"#), Ok(("next", false))),
+        (status(404), Ok(("next", false))),
+        (status(400), Ok(("next", false))),
+    ] {
+        let sent = answer.clone();
+        let access = access(service(move |_| sent.clone()).0, PATIENCE, config.clone());
+        let credentials = Credentials {
+            client_id: "c",
+            username: Some("alice"),
+            certificate: Some("next"),
+            ..Credentials::default()
+        };
+        let Verdict::Hashing(asking) = access.check(credentials) else { panic!("it does not wait") };
+        let identity = asking.await;
+        let got = identity.as_ref().map(|it| (it.username().expect("a name"), it.is_superuser()));
+        assert_eq!(got.map_err(|denial| *denial), expected, "{answer}");
+    }
+}
+
+#[tokio::test]
+async fn clients_in_the_queue_of_a_service_that_fails_are_told_that_it_is_away() {
+    let (url, _) = service(|_| "nonsense\r\n\r\n".to_owned());
+    let access =
+        access(url, PATIENCE, AccessConfig { max_pending_authentications: 1, ..AccessConfig::default() });
+    assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
+    let _first = access.check(Credentials { client_id: "c", ..Credentials::default() });
+    assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
+}
+
 #[tokio::test]
 async fn an_answer_is_remembered_for_as_long_as_the_service_says() {
     let (url, asked) = service(|question| {
@@ -135,7 +195,15 @@ async fn an_answer_is_remembered_for_as_long_as_the_service_says() {
 async fn nonsense_from_the_service_accepts_nobody() {
     for answer in [
         ok("nonsense"),
-        ok("{}"),
+        ok(r#"["allow"]"#),
+        ok("result=allow"),
+        form("result=deny&result=allow"),
+        ok(r#"{"result": "allow", "expire_at": 4000000000000}"#),
+        ok(r#"{"result": "allow", "expire_at": 1e19}"#),
+        ok(r#"{"result": "allow", "expire_at": "never"}"#),
+        ok(r#"{"result": "allow", "username": ["alice"]}"#),
+        status(302),
+        status(429),
         ok(r#"{"result": "yes"}"#),
         ok(r#"{"result": "allow", "acl": ["raed a"]}"#),
         ok(&" ".repeat(1 << 20)),

@@ -1,0 +1,113 @@
+//! The answers of services, as EMQX 5.8 reads them. An answer that is not understood is an error here, where EMQX asks
+//! the next source.
+
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::http_client::{Answer, HttpError};
+
+const FORM: &str = "application/x-www-form-urlencoded";
+
+/// The answer of a service.
+pub(super) struct Reply {
+    pub outcome: Outcome,
+    pub fields: Fields,
+}
+
+/// The service's decision.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Allow,
+    Deny,
+    /// The service says that others decide.
+    Ignore,
+    /// The answer has no result. A service that is set up wrongly answers like this, too.
+    Missing,
+}
+
+/// The fields of an answer in JSON or in a form, where all values are texts. A field that is missing is null.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Fields {
+    result: Value,
+    username: Value,
+    expire_at: Value,
+    is_superuser: Value,
+    pub acl: Option<Value>,
+}
+
+impl Reply {
+    /// Reads an answer. The error says why it cannot be used.
+    pub fn parse(answer: Result<Answer, HttpError>) -> Result<Reply, String> {
+        let of = |outcome| Ok(Reply { outcome, fields: Fields::default() });
+        let answer = match answer {
+            Err(HttpError::Status(401 | 403)) => return of(Outcome::Deny),
+            // 408 and 429 say that the service is overloaded.
+            Err(HttpError::Status(status @ 400..500)) if !matches!(status, 408 | 429) => {
+                return of(Outcome::Missing);
+            }
+            Err(error) => return Err(error.to_string()),
+            Ok(answer) if answer.status == 204 => return of(Outcome::Allow),
+            Ok(answer) => answer,
+        };
+        let body = answer.body.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(&answer.body).trim_ascii();
+        let fields: Fields = match body {
+            [] => Ok(Fields::default()),
+            [b'{', ..] => serde_json::from_slice(body).map_err(|error| error.to_string()),
+            _ if answer.media_type == FORM => {
+                serde_urlencoded::from_bytes(body).map_err(|error| error.to_string())
+            }
+            _ => Err(format!("it is neither a JSON object nor of the type {FORM}")),
+        }
+        .map_err(|error| format!("its answer is not valid: {error}"))?;
+        let outcome = match &fields.result {
+            Value::Null => Outcome::Missing,
+            result if result == "allow" => Outcome::Allow,
+            result if result == "deny" => Outcome::Deny,
+            result if result == "ignore" => Outcome::Ignore,
+            _ => return Err("its result is none of allow, deny and ignore".to_owned()),
+        };
+        Ok(Reply { outcome, fields })
+    }
+}
+
+impl Fields {
+    /// Returns the name that replaces the client's own. A whole number counts as its digits.
+    pub fn username(&self) -> Result<Option<String>, &'static str> {
+        match &self.username {
+            Value::Null => Ok(None),
+            Value::String(name) if !name.contains(char::is_control) => {
+                Ok(Some(name.clone()).filter(|it| !it.is_empty()))
+            }
+            Value::Number(number) if !number.is_f64() => Ok(Some(number.to_string())),
+            _ => Err("its username is not a name"),
+        }
+    }
+
+    /// Returns when the connection has to end.
+    pub fn ends_at(&self, now: SystemTime) -> Result<Option<SystemTime>, &'static str> {
+        let seconds = match &self.expire_at {
+            Value::Null => return Ok(None),
+            Value::String(digits) => digits.parse().ok(),
+            other => other.as_f64(),
+        };
+        let time = seconds
+            .and_then(|it| Duration::try_from_secs_f64(it).ok())
+            .ok_or("its expire_at is not a time")?;
+        // This is the bound of EMQX: half of the present time in milliseconds.
+        if time > now.duration_since(UNIX_EPOCH).unwrap_or_default() * 500 {
+            return Err("its expire_at is not in seconds since 1970, but perhaps in milliseconds");
+        }
+        Ok(Some(UNIX_EPOCH + time))
+    }
+
+    /// Returns whether the client may do everything: with `true` or a whole number from 1, also as a text.
+    pub fn is_superuser(&self) -> bool {
+        match &self.is_superuser {
+            Value::String(text) => text == "true" || text.parse().is_ok_and(|number: u64| number >= 1),
+            other => *other == true || other.as_u64().is_some_and(|number| number >= 1),
+        }
+    }
+}
