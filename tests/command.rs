@@ -722,7 +722,7 @@ fn import_converts_files_of_emqx_for_a_node() {
     let made = std::fs::read_to_string(&passwords).unwrap();
     assert!(made.starts_with("alice:$sha256$") && made.lines().count() == 1, "{made}");
     let rules = std::fs::read_to_string(&acl).unwrap();
-    for line in ["superuser alice", "pattern from 127.0.0.1 qos 1 write $SYS/#", "pattern readwrite #"] {
+    for line in ["superuser alice", "pattern from 127.0.0.1/32 qos 1 write $SYS/#", "pattern readwrite #"] {
         assert!(rules.lines().any(|written| written == line), "{line}: {rules}");
     }
     let (code, _, error) = output(&["check", "--password-file", &passwords, "--acl-file", &acl]);

@@ -795,6 +795,9 @@ fn what_was_probably_not_meant_is_doubted() {
             .ends_with("(alice, bob), and no client has a user name: give --password-file")
     );
     assert!(doubts(None, Some("# nobody yet\n")).starts_with("the password file has no users"));
+    assert!(
+        doubts(Some("pattern a/%u\ntopic b/%u"), None).starts_with("line 2 of the ACL file has %c or %u")
+    );
     assert!(doubts(Some("# nothing yet\n"), None).starts_with("the ACL file has no rules"));
     let many: String = (0..9).map(|number| format!("user u{number}\ntopic a\n")).collect();
     assert!(doubts(Some(&many), Some(&alice)).contains(": u0, u1, u2, u3, u4 and 4 more; "));

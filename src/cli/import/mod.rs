@@ -17,6 +17,7 @@ use super::ask::print;
 use super::backup::ImportBackup;
 use super::failure::Failure;
 use crate::text_file::{self, Kind};
+use rules::SecurityProfile;
 use users::{Algorithm, Record};
 
 /// Arguments of `rumormq import`.
@@ -48,6 +49,9 @@ struct Emqx {
     /// The algorithm of the passwords' hashes, if it is `plain` or `pbkdf2:MAC:ITERATIONS`; all others are recognised
     #[arg(long)]
     algorithm: Option<Algorithm>,
+    /// The EMQX_SECURITY_PROFILE that EMQX ran with, if rules depend on it; without it, such rules only deny
+    #[arg(long, value_name = "PROFILE")]
+    security_profile: Option<SecurityProfile>,
     /// The password file to write, which must not exist yet
     #[arg(long, value_name = "FILE", default_value = "users")]
     password_file: PathBuf,
@@ -98,7 +102,7 @@ impl Emqx {
             let _ =
                 writeln!(found.notes, "{} more users have such notes, which are not listed", found.unlisted);
         }
-        let acl = found.acl()?;
+        let acl = found.acl(self.security_profile)?;
         check_size(&self.password_file, Kind::PASSWORDS, &found.passwords)?;
         check_size(&self.acl_file, Kind::ACL, acl.as_deref().unwrap_or_default())?;
         let outputs = [
@@ -182,7 +186,7 @@ impl Found {
     }
 
     /// Returns the content of the ACL file, if it needs any.
-    fn acl(&mut self) -> Result<Option<String>, Failure> {
+    fn acl(&mut self, profile: Option<SecurityProfile>) -> Result<Option<String>, Failure> {
         if self.cheap > 0 {
             let _ = writeln!(
                 self.notes,
@@ -202,9 +206,9 @@ impl Found {
         match &self.rules {
             Some((path, text)) => {
                 let path = path.display();
-                let translation = rules::translate(text)
+                let translation = rules::translate(text, profile)
                     .map_err(|error| Failure::Usage(format!("{path}: {error}")))?;
-                for (line, note) in translation.notes {
+                for (line, note) in translation.notes.texts() {
                     let _ = writeln!(self.notes, "{path}: line {line}: {note}");
                 }
                 acl.push_str(&translation.acl);
@@ -238,7 +242,9 @@ fn write_new(path: &Path, text: &str) -> io::Result<()> {
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
-    let _ = rules::translate(text);
+    if let Ok(translation) = rules::translate(text, None) {
+        crate::access::acl::Acl::parse(&translation.acl).expect("an ACL file");
+    }
     let _ = users::read_csv(text, |_| Ok(()));
     let _ = users::read_json(text, |_| Ok(()));
 }

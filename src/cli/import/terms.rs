@@ -15,12 +15,19 @@ pub(super) enum Term {
 /// A term that ends with a full stop, and the line in which it begins.
 pub(super) type Statement = (usize, Term);
 
-/// The text is not a valid sequence of terms.
+/// The text is not a valid sequence of rules.
 #[derive(Debug, PartialEq, thiserror::Error)]
 #[error("line {line}: {fault}")]
 pub(super) struct TermError {
     line: usize,
     fault: &'static str,
+}
+
+impl TermError {
+    /// Creates the error for a line.
+    pub fn new(line: usize, fault: &'static str) -> TermError {
+        TermError { line, fault }
+    }
 }
 
 /// Greatest depth of terms. Rules have four levels.
@@ -96,7 +103,10 @@ impl Reader<'_> {
                     return self.fail("a binary must contain a string");
                 }
                 let text = self.quoted('"')?;
-                self.takes("/utf8");
+                // Without it, Erlang keeps one byte of each character.
+                if !self.takes("/utf8") && !text.is_ascii() {
+                    return self.fail("a binary with characters beyond ASCII needs /utf8 behind its string");
+                }
                 self.expect(">>", "a binary ends with >>")?;
                 Ok(Term::Text(text))
             }
@@ -134,8 +144,8 @@ impl Reader<'_> {
                     return Ok(text);
                 }
                 '\\' => match chars.next() {
-                    Some((_, c)) if !c.is_ascii_alphanumeric() => text.push(c),
-                    _ => return self.fail("a backslash before a letter or digit is not supported"),
+                    Some((_, c)) if !c.is_ascii_alphanumeric() && c != '^' => text.push(c),
+                    _ => return self.fail("a backslash before a letter, a digit or ^ is not supported"),
                 },
                 _ => text.push(c),
             }
@@ -169,7 +179,8 @@ mod tests {
             ("{allow all}.", "line 1: a comma or a closing bracket is missing"),
             ("{allow,\n\"a}.", "line 2: a quotation mark is missing"),
             ("{allow,", "line 1: the file ends within a rule"),
-            ("{allow, \"\\x41\"}.", "line 1: a backslash before a letter or digit is not supported"),
+            ("{allow, \"\\x41\"}.", "line 1: a backslash before a letter, a digit or ^ is not supported"),
+            ("<<\"é\">>.", "line 1: a binary with characters beyond ASCII needs /utf8 behind its string"),
             (&"[".repeat(100_000), "line 1: brackets are nested too deeply"),
         ] {
             assert_eq!(parse(text).expect_err(text).to_string(), expected);

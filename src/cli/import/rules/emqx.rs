@@ -1,0 +1,283 @@
+//! The rules of `acl.conf`, as EMQX means them.
+
+use clap::ValueEnum;
+use ipnet::IpNet;
+
+use super::is_writable;
+use super::notes::{Loss, Notes};
+use crate::access::emqx_topic::EmqxTopic;
+use crate::access::parse_network;
+use crate::cli::import::terms::{Term, TermError};
+
+/// Most kinds of clients that `and` results in.
+const KINDS_MAX: usize = 1000;
+
+/// The filter for all topics. To EMQX it also matches those that begin with `$`.
+const ALL_TOPICS: EmqxTopic<'static> = EmqxTopic { text: "#", is_exact: false };
+
+/// The value of `EMQX_SECURITY_PROFILE`, which rules may depend on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli::import) enum SecurityProfile {
+    Legacy,
+    Hardened,
+}
+
+/// A rule. If it allows, it has only what is understood; if it denies, it has at least what EMQX denies.
+pub(super) struct Rule<'a> {
+    pub line: usize,
+    pub allows: bool,
+    /// The kinds of clients that it applies to.
+    pub clients: Vec<Clients<'a>>,
+    pub access: Access,
+    pub topics: Vec<EmqxTopic<'a>>,
+}
+
+/// A kind of clients.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Clients<'a> {
+    pub who: Who<'a>,
+    /// Their network, if they have to be in one.
+    pub from: Option<IpNet>,
+    /// Whether the rule applies to all of them. Otherwise it has a further condition that no line can have.
+    pub is_exact: bool,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Who<'a> {
+    Everybody,
+    User(&'a str),
+    Client(&'a str),
+}
+
+/// The actions that a rule applies to.
+#[derive(PartialEq)]
+pub(super) struct Access {
+    pub reads: bool,
+    pub writes: bool,
+    /// The QoS of publishes and subscriptions, in ascending order.
+    pub qos: Vec<u8>,
+    /// The retain flag of publishes, if it matters.
+    pub retain: Option<bool>,
+}
+
+/// Reads a rule, and notes the parts that are not understood.
+pub(super) fn read<'a>(
+    line: usize,
+    term: &'a Term,
+    profile: Option<SecurityProfile>,
+    notes: &mut Notes,
+) -> Result<Rule<'a>, TermError> {
+    let (allows, parts) = match tagged(term) {
+        Some(("allow", parts)) => (true, parts),
+        Some(("deny", parts)) => (false, parts),
+        _ => return Err(TermError::new(line, "a rule begins with {allow, or {deny,")),
+    };
+    let mut reader = Reader { line, allows, profile, notes };
+    let mut rule =
+        Rule { line, allows, clients: vec![Clients::ALL], access: Access::all(), topics: vec![ALL_TOPICS] };
+    match parts {
+        [who] if atom(who) == Some("all") || matches!(tagged(who), Some(("security_profile", _))) => {
+            rule.clients = reader.clients(who);
+        }
+        [who, action, topics] => {
+            rule.clients = reader.clients(who);
+            rule.topics = reader.topics(topics);
+            match access(action) {
+                Some(access) if access.qos.is_empty() => rule.topics.clear(),
+                Some(access) => rule.access = access,
+                None if reader.note_unknown() => {}
+                None => rule.topics.clear(),
+            }
+        }
+        _ if reader.note_unknown() => {}
+        _ => rule.topics.clear(),
+    }
+    Ok(rule)
+}
+
+impl Rule<'_> {
+    /// Returns whether the rule applies to every client, action and topic.
+    pub fn is_for_everything(&self) -> bool {
+        self.clients.contains(&Clients::ALL)
+            && self.access == Access::all()
+            && self.topics.contains(&ALL_TOPICS)
+    }
+}
+
+struct Reader<'n> {
+    line: usize,
+    allows: bool,
+    profile: Option<SecurityProfile>,
+    notes: &'n mut Notes,
+}
+
+impl Reader<'_> {
+    /// Notes a part that is not understood. Returns whether the part is taken to match everything, or else nothing.
+    fn note_unknown(&mut self) -> bool {
+        self.notes.add(self.line, Loss::Unknown { allows: self.allows });
+        !self.allows
+    }
+
+    fn topics<'a>(&mut self, topics: &'a Term) -> Vec<EmqxTopic<'a>> {
+        let topic = |term: &'a Term| match (term, tagged(term)) {
+            (Term::Text(text), _) => Some(EmqxTopic::parse(text)),
+            (_, Some(("eq", [Term::Text(text)]))) => Some(EmqxTopic { text, is_exact: true }),
+            _ => None,
+        };
+        let topics: Vec<Option<EmqxTopic<'a>>> = match topics {
+            Term::List(list) => list.iter().map(topic).collect(),
+            other => vec![(atom(other) == Some("all")).then_some(ALL_TOPICS)],
+        };
+        topics
+            .into_iter()
+            .filter_map(|topic| topic.or_else(|| self.note_unknown().then_some(ALL_TOPICS)))
+            .collect()
+    }
+
+    /// Returns the kinds of clients that a condition applies to.
+    fn clients<'a>(&mut self, who: &'a Term) -> Vec<Clients<'a>> {
+        let named = |who: Option<Who<'a>>| who.map_or(Clients::SOME, |who| Clients { who, ..Clients::ALL });
+        match tagged(who) {
+            Some(("or", [Term::List(ways)])) => ways.iter().flat_map(|way| self.clients(way)).collect(),
+            Some(("and", [Term::List(parts)])) => parts.iter().fold(vec![Clients::ALL], |all, part| {
+                let more = self.clients(part);
+                if all.len() > 1 && more.len() > 1 && all.len() * more.len() > KINDS_MAX {
+                    return vec![Clients::SOME];
+                }
+                all.iter().flat_map(|one| more.iter().filter_map(|other| one.and(*other))).collect()
+            }),
+            Some(("ipaddr", [network])) => vec![in_network(network)],
+            Some(("ipaddrs", [Term::List(networks)])) => networks.iter().map(in_network).collect(),
+            Some(("user" | "username", [name])) => vec![named(only_name(name).map(Who::User))],
+            Some(("client" | "clientid", [id])) => vec![named(only_name(id).map(Who::Client))],
+            Some(("security_profile", [profile])) => {
+                self.has_profile(profile).then_some(Clients::ALL).into_iter().collect()
+            }
+            _ if atom(who) == Some("all") => vec![Clients::ALL],
+            _ => vec![Clients::SOME],
+        }
+    }
+
+    /// Returns whether EMQX ran with this profile. If that is not known, the answer is the one that allows less.
+    fn has_profile(&mut self, name: &Term) -> bool {
+        match (atom(name).and_then(|name| SecurityProfile::from_str(name, false).ok()), self.profile) {
+            (None, _) => self.note_unknown(),
+            (Some(wanted), Some(profile)) => wanted == profile,
+            (Some(_), None) => {
+                self.notes.add(self.line, Loss::Profile);
+                !self.allows
+            }
+        }
+    }
+}
+
+impl<'a> Clients<'a> {
+    const ALL: Clients<'static> = Clients { who: Who::Everybody, from: None, is_exact: true };
+    /// Clients that no line can name.
+    const SOME: Clients<'static> = Clients { is_exact: false, ..Clients::ALL };
+
+    /// Returns the clients that are of both kinds, or `None` if there are none.
+    fn and(self, other: Clients<'a>) -> Option<Clients<'a>> {
+        if self.who.excludes(other.who) {
+            return None;
+        }
+        let from = match (self.from, other.from) {
+            (Some(wide), Some(narrow)) | (Some(narrow), Some(wide)) if wide.contains(&narrow) => Some(narrow),
+            (Some(_), Some(_)) => return None,
+            (one, other) => one.or(other),
+        };
+        let (who, is_exact) = match (self.who, other.who) {
+            (Who::Everybody, who) | (who, Who::Everybody) => (who, true),
+            (who, other) => (who, who == other),
+        };
+        Some(Clients { who, from, is_exact: is_exact && self.is_exact && other.is_exact })
+    }
+}
+
+impl<'a> Who<'a> {
+    /// Returns the user name or the client identifier.
+    pub fn name(self) -> Option<&'a str> {
+        match self {
+            Who::Everybody => None,
+            Who::User(name) | Who::Client(name) => Some(name),
+        }
+    }
+
+    /// Returns whether no client is both.
+    pub fn excludes(self, other: Who<'_>) -> bool {
+        match (self, other) {
+            (Who::User(one), Who::User(other)) | (Who::Client(one), Who::Client(other)) => one != other,
+            _ => false,
+        }
+    }
+}
+
+impl Access {
+    fn all() -> Access {
+        Access { reads: true, writes: true, qos: vec![0, 1, 2], retain: None }
+    }
+}
+
+/// Returns the actions that a rule applies to, or `None` if they are not understood.
+fn access(action: &Term) -> Option<Access> {
+    let (word, options) = match tagged(action) {
+        Some((word, [Term::List(options)])) => (word, &options[..]),
+        _ => (atom(action)?, &[][..]),
+    };
+    let (reads, writes) = match word {
+        "subscribe" => (true, false),
+        "publish" => (false, true),
+        "all" | "pubsub" => (true, true),
+        _ => return None,
+    };
+    // All options `qos` count, and the first option `retain`.
+    let (mut qos, mut retain) = (None::<Vec<u8>>, None);
+    for option in options {
+        match tagged(option)? {
+            ("qos", [value]) => {
+                let list = if let Term::List(list) = value { &list[..] } else { std::slice::from_ref(value) };
+                let qos = qos.get_or_insert_default();
+                for value in list {
+                    let Term::Number(value @ 0..=2) = value else { return None };
+                    qos.push(*value as u8);
+                }
+            }
+            ("retain", [value]) => {
+                let value = atom(value)?;
+                retain = retain.or(Some(if value == "all" { None } else { Some(value.parse().ok()?) }));
+            }
+            _ => return None,
+        }
+    }
+    let qos = (0..=2).filter(|one| qos.as_ref().is_none_or(|list| list.contains(one))).collect();
+    Some(Access { reads, writes, qos, retain: retain.flatten() })
+}
+
+fn in_network(network: &Term) -> Clients<'static> {
+    let from = if let Term::Text(text) = network { parse_network(text) } else { None };
+    Clients { from, is_exact: from.is_some(), ..Clients::ALL }
+}
+
+/// Returns the only name that matches, if a line can have it. A regular expression may match a single name, too.
+fn only_name(name: &Term) -> Option<&str> {
+    let is_plain = |name: &&str| name.chars().all(|c| c.is_alphanumeric() || matches!(c, '-' | '_' | '@'));
+    let name = match (name, tagged(name)) {
+        (Term::Text(name), _) => name,
+        (_, Some(("re", [Term::Text(regex)]))) => {
+            regex.strip_prefix('^')?.strip_suffix('$').filter(is_plain)?
+        }
+        _ => return None,
+    };
+    (is_writable(name) && !name.split_whitespace().any(|word| word == "#")).then_some(name)
+}
+
+fn atom(term: &Term) -> Option<&str> {
+    if let Term::Atom(word) = term { Some(word) } else { None }
+}
+
+/// Splits a tuple into the atom at its beginning and the rest.
+fn tagged(term: &Term) -> Option<(&str, &[Term])> {
+    let Term::Tuple(parts) = term else { return None };
+    let (tag, rest) = parts.split_first()?;
+    Some((atom(tag)?, rest))
+}
