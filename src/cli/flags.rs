@@ -47,12 +47,10 @@ fn arg(setting: &'static Setting, defaults: &Config) -> Arg {
         .help(help)
         .help_heading(heading(setting.section));
     match setting.value_name {
-        "" => arg
-            .action(ArgAction::Set)
-            .num_args(0..=1)
-            .require_equals(true)
-            .default_missing_value("true")
-            .value_name("true|false"),
+        // Commands with settings have no positional arguments, so a word after a switch is its value.
+        "" => {
+            arg.action(ArgAction::Set).num_args(0..=1).default_missing_value("true").value_name("true|false")
+        }
         name if setting.is_list() => arg.action(ArgAction::Append).value_name(name),
         name => arg.action(ArgAction::Set).value_name(name),
     }
@@ -67,5 +65,46 @@ fn heading(section: Section) -> &'static str {
         Section::Cluster => "Cluster",
         Section::Limits => "Limits",
         Section::Broker => "Broker",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    use super::*;
+    use crate::cli::Arguments;
+
+    #[test]
+    fn every_switch_takes_its_value_in_either_form_or_none() {
+        let switches: Vec<_> = SETTINGS.iter().filter(|setting| setting.value_name.is_empty()).collect();
+        assert!(switches.iter().any(|switch| switch.name == "retain_available"));
+        let mut command = Arguments::command();
+        for (name, switch) in switches.iter().flat_map(|switch| [("run", switch), ("check", switch)]) {
+            for (rest, value) in [(" false", "false"), ("=false", "false"), (" true", "true"), ("", "true")] {
+                let line = format!("rumormq {name} {}{rest} --node n1", switch.flag());
+                let matches = command.try_get_matches_from_mut(line.split(' ')).expect(&line);
+                let flags = Flags::from_arg_matches(matches.subcommand_matches(name).unwrap()).unwrap();
+                assert_eq!((&*flags.0[switch.name], &*flags.0["node"]), (value, "n1"), "{line}");
+            }
+        }
+    }
+
+    /// A flag whose value may be left out would take a positional argument for its value.
+    #[test]
+    fn no_flag_needs_an_equals_sign_or_takes_a_positional_argument() {
+        let mut commands = vec![Arguments::command()];
+        while let Some(command) = commands.pop() {
+            for flag in command.get_arguments().filter(|arg| !arg.is_positional()) {
+                assert!(!flag.is_require_equals_set(), "{command} {}", flag.get_id());
+                let is_optional = flag.get_num_args() == Some((0..=1).into());
+                assert!(
+                    !is_optional || command.get_positionals().count() == 0,
+                    "{command} {}",
+                    flag.get_id()
+                );
+            }
+            commands.extend(command.get_subcommands().cloned());
+        }
     }
 }

@@ -76,7 +76,7 @@ pub(super) struct Clients {
     #[arg(long, value_name = "NAME")]
     username: Option<String>,
     /// Only clients with a connection, or only clients without one
-    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "true|false")]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true", value_name = "true|false")]
     connected: Option<bool>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]

@@ -33,7 +33,7 @@ pub(super) struct Trace {
     #[arg(long = "for", value_name = "DURATION", default_value = "10m", value_parser = some_time)]
     time: Duration,
     /// Show this many bytes of each payload, and the values of user properties
-    #[arg(long, value_name = "BYTES", num_args = 0..=1, require_equals = true, default_value = "0", default_missing_value = "256")]
+    #[arg(long, value_name = "BYTES", num_args = 0..=1, default_value = "0", default_missing_value = "256")]
     payload: usize,
     /// Where the client or topic may be
     #[arg(long, value_enum, default_value = "cluster")]
