@@ -171,6 +171,14 @@ pub struct Credentials<'a> {
     pub peer: Option<IpAddr>,
 }
 
+impl Credentials<'_> {
+    /// Removes the user name and the password if both are empty. Many devices send the empty fields of their settings.
+    fn without_blanks(self) -> Self {
+        let is_blank = self.username.is_none_or(str::is_empty) && self.password.is_none_or(<[u8]>::is_empty);
+        if is_blank { Credentials { username: None, password: None, ..self } } else { self }
+    }
+}
+
 /// The immediate result of a check.
 pub enum Verdict {
     /// The client has this identity.
@@ -327,7 +335,7 @@ impl Access {
         if !self.is_configured() {
             return Verdict::Known(Identity::ANONYMOUS);
         }
-        self.check_after(None, credentials)
+        self.check_after(None, credentials.without_blanks())
     }
 
     /// Like [`Access::check`], but asks only the authenticators after this one.

@@ -70,6 +70,23 @@ fn an_anonymous_client_needs_permission_once_there_is_an_authenticator() {
 }
 
 #[test]
+fn an_empty_name_with_an_empty_password_is_anonymous() {
+    let open = AccessConfig { allow_anonymous: true, ..config(&Authenticator::ALL) };
+    let of = |username, password: Option<&'static str>| Credentials {
+        username,
+        password: password.map(str::as_bytes),
+        ..NOBODY
+    };
+    for blank in [of(Some(""), Some("")), of(Some(""), None), of(None, Some(""))] {
+        assert_eq!(answer(open.clone(), blank), "known as None", "{blank:?}");
+        assert_eq!(answer(config(&Authenticator::ALL), blank), "anonymous", "{blank:?}");
+    }
+    for half in [of(Some("alice"), Some("")), of(Some("alice"), None), of(Some(""), Some("pencil"))] {
+        assert!(!answer(open.clone(), half).starts_with("known"), "{half:?}");
+    }
+}
+
+#[test]
 fn scram_is_offered_only_if_it_is_listed() {
     let offers = |order: &[_]| Access::new(config(order)).method(Scram::NAME).is_some();
     assert!(offers(&Authenticator::ALL));
