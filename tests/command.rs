@@ -230,9 +230,9 @@ fn clients_are_listed_and_kicked() {
         (Some(0), "{\"client\":\"x/1\",\"nodes\":[\"n1@127.0.0.1\"],\"missing\":[]}\n")
     );
     let (code, words, _) = ask(&["ban", "--client", "x/1", "--for", "10m", "--reason", "stolen"]);
-    assert_eq!((code, words.as_str()), (Some(0), "client x/1 is banned\n"));
+    assert_eq!((code, words.as_str()), (Some(0), "client x/1 is banned on all nodes\n"));
     assert!(ask(&["bans"]).1.contains("client  x/1     in 10 min  stolen\n"), "{:?}", ask(&["bans"]));
-    assert_eq!(ask(&["unban", "--client", "x/1"]).1, "client x/1 may connect again\n");
+    assert_eq!(ask(&["unban", "--client", "x/1"]).1, "client x/1 may connect again on all nodes\n");
     let (code, _, error) = ask(&["unban", "--client", "x/1"]);
     assert!(code == Some(1) && error.contains("there is no ban of client/x/1"), "{error}");
     assert_eq!(ask(&["ban"]).0, Some(2));

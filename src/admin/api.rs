@@ -19,8 +19,8 @@ use super::refusal::Refusal;
 use super::shared::{Shared, View, Watchers};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
-    ClusterView, EventsView, HealthView, KickedView, LeavingView, MatchView, PublishRequest, PublishedView,
-    RemovedUserView, RestoredView, RetainedPage, RoutesPage, SlowSubscribersPage, StatsView,
+    ClusterView, Confirmed, EventsView, HealthView, KickedView, LeavingView, MatchView, PublishRequest,
+    PublishedView, RemovedUserView, RestoredView, RetainedPage, RoutesPage, SlowSubscribersPage, StatsView,
     SubscriptionsPage, TargetGroup, TopTopicsView, TraceRequest, UnbannedView, UserRequest, UserView,
     UsersPage,
 };
@@ -109,23 +109,23 @@ fn endpoints() -> Vec<Endpoint> {
             .answers::<BansPage>(OK, "A page of them."),
         Endpoint::post("/api/v1/bans", "ban", "Bans a client, a user or an address on all nodes.", bans::ban)
             .body::<BanRequest>()
-            .answers::<BanView>(OK, "They are banned, and disconnected within a second.")
+            .answers::<Confirmed<BanView>>(OK, "They are banned on all nodes but the missing ones.")
             .refuses(StatusCode::CONFLICT, "There are as many bans as there may be."),
         Endpoint::delete("/api/v1/bans", "unban", "Lifts a ban on all nodes.", bans::unban)
             .query::<BanParameters>()
-            .answers::<UnbannedView>(OK, "They may connect again.")
+            .answers::<Confirmed<UnbannedView>>(OK, "They may connect again to all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such ban."),
         Endpoint::get("/api/v1/users", "users", "The users that were added while the nodes run.", users::list)
             .query::<PageParameters>()
             .answers::<UsersPage>(OK, "A page of them."),
         Endpoint::post("/api/v1/users", "addUser", "Adds a user on all nodes, or replaces its password.", users::add)
             .body::<UserRequest>()
-            .answers::<UserView>(OK, "It can log in within a second.")
+            .answers::<Confirmed<UserView>>(OK, "It can log in on all nodes but the missing ones.")
             .refuses(StatusCode::CONFLICT, "There are too many users, or no client is asked for a password.")
             .refuses(StatusCode::SERVICE_UNAVAILABLE, "The password cannot be hashed."),
         Endpoint::delete("/api/v1/users/{id}", "removeUser", "Removes a user that was added.", users::remove)
             .in_path("id", "The user name, percent-encoded.")
-            .answers::<RemovedUserView>(OK, "It is removed, on all nodes.")
+            .answers::<Confirmed<RemovedUserView>>(OK, "It is removed on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "No such user was added."),
         Endpoint::get("/api/v1/subscriptions", "subscriptions", "The clients' subscriptions.", clients::subscriptions)
             .query::<SubscriptionsParameters>()

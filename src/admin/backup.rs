@@ -6,6 +6,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 
 use super::body::{whole, whole_of};
+use super::confirmation::confirm_access;
 use super::parameters::part;
 use super::refusal::Refusal;
 use super::shared::View;
@@ -22,7 +23,11 @@ pub(super) async fn back_up(State(shared): View, body: Body) -> Result<Json<Back
 
 pub(super) async fn restore(State(shared): View, body: Body) -> Result<Json<RestoredView>, Refusal> {
     let page: BackupPage = read_page(&whole_of(body, Kind::BACKUP_PAGE.max_len()).await?)?;
-    let restored = tokio::task::spawn_blocking(move || shared.view.restore(&page)).await;
+    let (view, has_access) = (shared.view.clone(), !page.access.is_empty());
+    let restored = tokio::task::spawn_blocking(move || view.restore(&page)).await;
+    if has_access {
+        confirm_access(&shared.view).await;
+    }
     let refused = |why: String| Refusal(StatusCode::CONFLICT, why);
     restored.map_err(failed)?.map(Json).map_err(refused)
 }

@@ -8,10 +8,11 @@ use axum::extract::State;
 use axum::http::StatusCode;
 
 use super::body::whole;
+use super::confirmation::confirmed;
 use super::parameters::{BanParameters, PageParameters, part};
 use super::refusal::Refusal;
 use super::shared::View;
-use super::view::{BanRequest, BanView, BansPage, UnbannedView};
+use super::view::{BanRequest, BanView, BansPage, Confirmed, UnbannedView};
 use crate::access::bans::{Ban, BanTarget};
 
 /// Longest reason, in bytes.
@@ -23,7 +24,7 @@ pub(super) async fn list(State(shared): View, given: PageParameters) -> Result<J
     Ok(Json(shared.view.bans(&part(given.limit, given.cursor)?)))
 }
 
-pub(super) async fn ban(State(shared): View, body: Body) -> Result<Json<BanView>, Refusal> {
+pub(super) async fn ban(State(shared): View, body: Body) -> Result<Json<Confirmed<BanView>>, Refusal> {
     let body = whole(body).await?;
     let request: BanRequest =
         serde_json::from_slice(&body).map_err(|error| Refusal::bad_request(format!("body: {error}")))?;
@@ -37,13 +38,16 @@ pub(super) async fn ban(State(shared): View, body: Body) -> Result<Json<BanView>
     let ban = Ban { reason: request.reason, since_ms, until_ms };
     let banned = shared.view.ban(&target, &ban);
     banned.map_err(|error| Refusal(StatusCode::CONFLICT, error.to_string()))?;
-    Ok(Json(BanView::of(&target, &ban)))
+    Ok(confirmed(&shared.view, BanView::of(&target, &ban)).await)
 }
 
-pub(super) async fn unban(State(shared): View, given: BanParameters) -> Result<Json<UnbannedView>, Refusal> {
+pub(super) async fn unban(
+    State(shared): View,
+    given: BanParameters,
+) -> Result<Json<Confirmed<UnbannedView>>, Refusal> {
     let target = target(given.client, given.user, given.address)?;
     match shared.view.unban(&target) {
-        true => Ok(Json(UnbannedView { unbanned: target.to_string() })),
+        true => Ok(confirmed(&shared.view, UnbannedView { unbanned: target.to_string() }).await),
         false => Err(Refusal::not_found(format!("there is no ban of {target}"))),
     }
 }

@@ -12,6 +12,7 @@ mod backup;
 mod bans;
 mod body;
 mod clients;
+mod confirmation;
 mod cursor;
 mod endpoint;
 #[cfg(test)]
@@ -63,6 +64,7 @@ pub use crate::access::bans::{Ban, BanTarget};
 pub use crate::broker::UserRefused;
 pub use crate::broker::{BansFull, Kick};
 use crate::broker::{Published, Unpublished};
+use crate::cluster::AccessWatermark;
 pub use crate::cluster::events::Newest;
 use crate::message::Message;
 pub use crate::observation::top_topics::{Counted, CountsFull};
@@ -134,6 +136,19 @@ pub trait NodeView: Send + Sync + 'static {
     /// Removes a user that was added, on all nodes. Returns false if there is none.
     fn remove_user(&self, name: &str) -> bool {
         let _ = name;
+        false
+    }
+    /// Waits until the nodes that can be reached have the users and bans that were changed on this node. Returns `None`
+    /// if the node has no such function.
+    #[doc(hidden)]
+    fn spread_access(&self) -> Later<Option<AccessWatermark>> {
+        Box::pin(async { None })
+    }
+    /// Puts the users and bans that this node has into force. Returns whether they include those up to the watermark.
+    /// It may take a while.
+    #[doc(hidden)]
+    fn enforce_access(&self, watermark: &AccessWatermark) -> bool {
+        let _ = watermark;
         false
     }
     /// Returns a page of the subscriptions of these clients.

@@ -15,6 +15,7 @@ use super::view::{
     SubscriptionView, SubscriptionsPage,
 };
 use super::{Kick, NodeView};
+use crate::cluster::AccessWatermark;
 
 /// A question that every node answers for itself. Nodes of other versions may not know it, or may know more fields.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -29,6 +30,7 @@ pub(super) enum Question {
     CountTopics { count: String, seconds: u64 },
     TopTopics { count: String },
     Trace(TraceQuestion),
+    EnforceAccess(AccessWatermark),
 }
 
 /// The answer to a question.
@@ -45,6 +47,8 @@ pub(super) enum Reply {
     Counting(Option<String>),
     TopTopics(Option<Box<CountedReply>>),
     Trace(TraceReply),
+    /// Whether the users and bans up to the watermark are in force.
+    Enforced(bool),
     /// The node does not know the question.
     Unknown,
 }
@@ -73,6 +77,7 @@ impl Question {
                 Reply::TopTopics(view.counted_topics(count).map(|counted| Box::new(counted.into())))
             }
             Question::Trace(question) => Reply::Trace(question.answer(view)),
+            Question::EnforceAccess(watermark) => Reply::Enforced(view.enforce_access(watermark)),
         }
     }
 
@@ -85,6 +90,7 @@ impl Question {
             Question::Trace(question) => return question.ask_for_less(),
             Question::Client { .. }
             | Question::Kick { .. }
+            | Question::EnforceAccess(_)
             | Question::Stats {}
             | Question::CountTopics { .. }
             | Question::TopTopics { .. } => return false,

@@ -615,9 +615,10 @@ async fn clients_users_and_networks_are_banned() {
         let error = answer["error"].as_str().unwrap();
         assert!(status == 400 && error.contains(words), "{body}: {status} {error}");
     }
-    let (status, ban) =
+    let (status, mut ban) =
         server.call("POST", bans, r#"{"client": "a/b", "seconds": 60, "reason": "stolen"}"#).await;
     assert_eq!((status, &ban["client"], &ban["user"]), (200, &json!("a/b"), &json!(null)));
+    assert_eq!(ban.as_object_mut().unwrap().remove("missing"), Some(json!([])));
     assert_eq!(ban["until_ms"].as_u64().unwrap() - ban["since_ms"].as_u64().unwrap(), 60_000);
     assert_eq!(server.call("POST", bans, r#"{"address": "10.1.2.3/8"}"#).await.1["address"], "10.0.0.0/8");
     let (status, full) = server.call("POST", bans, r#"{"user": "u"}"#).await;
@@ -629,7 +630,7 @@ async fn clients_users_and_networks_are_banned() {
         server.json(&format!("/api/v1/bans?limit=1&cursor={}", first["next"].as_str().unwrap())).await;
     assert_eq!((&second["bans"][0], &second["next"]), (&ban, &json!(null)));
     let delete = async |query: &str| server.call("DELETE", &format!("{bans}?{query}"), "").await;
-    assert_eq!(delete("client=a%2Fb").await, (200, json!({"unbanned": "client/a/b"})));
+    assert_eq!(delete("client=a%2Fb").await, (200, json!({"unbanned": "client/a/b", "missing": []})));
     assert_eq!(delete("client=a%2Fb").await.0, 404);
     assert_eq!(delete("").await.0, 400);
     assert_eq!(delete("address=10.9.9.9%2F8").await.0, 200);
@@ -640,7 +641,7 @@ async fn users_are_added_with_a_password_or_its_hash() {
     let server = Server::start().await;
     let add = async |body: Value| server.call("POST", "/api/v1/users", &body.to_string()).await;
     let hash = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQxMjM$FHbg11hZxV5vd6C5JDpfFg";
-    let added = json!({"name": "u", "password": true, "scram": false});
+    let added = json!({"name": "u", "password": true, "scram": false, "missing": []});
     assert_eq!(add(json!({"name": "u", "password": "secret"})).await, (200, added.clone()));
     assert_eq!(add(json!({"name": "u", "verifiers": [hash]})).await, (200, added));
     for (body, status, words) in [

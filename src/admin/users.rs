@@ -8,10 +8,11 @@ use axum::http::StatusCode;
 use zeroize::Zeroizing;
 
 use super::body::whole;
+use super::confirmation::confirmed;
 use super::parameters::{PageParameters, part};
 use super::refusal::Refusal;
 use super::shared::View;
-use super::view::{RemovedUserView, UserRequest, UserView, UsersPage};
+use super::view::{Confirmed, RemovedUserView, UserRequest, UserView, UsersPage};
 use crate::access::password::PasswordVerifier;
 use crate::access::scram::ScramVerifier;
 use crate::broker::UserRefused;
@@ -20,7 +21,7 @@ pub(super) async fn list(State(shared): View, given: PageParameters) -> Result<J
     Ok(Json(shared.view.users(&part(given.limit, given.cursor)?)))
 }
 
-pub(super) async fn add(State(shared): View, body: Body) -> Result<Json<UserView>, Refusal> {
+pub(super) async fn add(State(shared): View, body: Body) -> Result<Json<Confirmed<UserView>>, Refusal> {
     let body = whole(body).await?;
     let UserRequest { name, password, verifiers } =
         serde_json::from_slice(&body).map_err(|error| Refusal::bad_request(format!("body: {error}")))?;
@@ -35,7 +36,7 @@ pub(super) async fn add(State(shared): View, body: Body) -> Result<Json<UserView
         UserRefused::Invalid(fault) => Refusal::bad_request(fault.to_string()),
         UserRefused::Full(_) | UserRefused::NoPasswords => Refusal(StatusCode::CONFLICT, error.to_string()),
     })?;
-    Ok(Json(UserView { name, password, scram }))
+    Ok(confirmed(&shared.view, UserView { name, password, scram }).await)
 }
 
 /// Hashes a password, which is slow on purpose.
@@ -48,10 +49,10 @@ async fn hash(password: Zeroizing<String>) -> Result<String, Refusal> {
 pub(super) async fn remove(
     State(shared): View,
     name: Result<Path<String>, PathRejection>,
-) -> Result<Json<RemovedUserView>, Refusal> {
+) -> Result<Json<Confirmed<RemovedUserView>>, Refusal> {
     let Path(name) = name?;
     match shared.view.remove_user(&name) {
-        true => Ok(Json(RemovedUserView { name })),
+        true => Ok(confirmed(&shared.view, RemovedUserView { name }).await),
         false => {
             Err(Refusal::not_found(format!("no user {name:?} was added; those in password files stay there")))
         }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 mod backup;
 mod bans;
 mod clients;
+mod confirmed;
 mod events;
 mod leaving;
 mod publish;
@@ -23,6 +24,7 @@ pub use backup::{
 };
 pub use bans::{BanRequest, BanView, BansPage, UnbannedView};
 pub use clients::{ClientView, ClientsPage, KickedView, Missing, SubscriptionView, SubscriptionsPage};
+pub use confirmed::Confirmed;
 pub use events::{EventKind, EventView, EventsView};
 pub use leaving::{DrainStage, DrainView, LeaveRefused, LeaveRequest};
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};

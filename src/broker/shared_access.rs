@@ -41,6 +41,8 @@ pub(super) struct SharedAccess {
     new_bans: Mutex<Vec<BanTarget>>,
     /// The users that were added.
     users: Mutex<Users>,
+    /// Held while changed users are given to the access control. Taken before any other lock.
+    pub applying_users: Mutex<()>,
     /// The entries of the set that end by themselves.
     ending: Mutex<Ending>,
 }

@@ -44,7 +44,9 @@ impl Permissions {
     }
 
     /// Lets clients log in with the present users, if these have changed.
-    pub(super) fn apply_users(&self) {
+    pub fn apply_users(&self) {
+        // A caller that finds no change must not return while another one is still applying it.
+        let _applying = self.shared_access.applying_users.lock();
         if let Some(added) = self.shared_access.take_changed_users() {
             let mut access = self.access.write();
             *access = Arc::new(access.with_added(added));

@@ -5,7 +5,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use clap::Args;
 
 use super::ask::print;
-use super::client::{Client, parse, unparse};
+use super::client::{Client, unparse};
+use super::confirmed::report;
 use super::failure::Failure;
 use super::table::{Table, terminal_width};
 use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
@@ -73,9 +74,10 @@ impl Ban {
         if self.client.json {
             return print(&body);
         }
-        let ban: BanView = parse(&body)?;
-        let (kind, name) = named(&ban);
-        print(&format!("{kind} {} is banned", name.escape_debug()))
+        report(&body, |ban: BanView| {
+            let (kind, name) = named(&ban);
+            format!("{kind} {} is banned", name.escape_debug())
+        })
     }
 }
 
@@ -89,8 +91,9 @@ impl Unban {
         if self.client.json {
             return print(&body);
         }
-        let UnbannedView { unbanned } = parse(&body)?;
-        print(&format!("{} may connect again", unbanned.replacen('/', " ", 1).escape_debug()))
+        report(&body, |UnbannedView { unbanned }| {
+            format!("{} may connect again", unbanned.replacen('/', " ", 1).escape_debug())
+        })
     }
 }
 

@@ -11,6 +11,7 @@ mod bench;
 mod check;
 mod client;
 mod completions;
+mod confirmed;
 mod cookie;
 mod dev;
 mod failure;

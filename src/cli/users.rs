@@ -3,7 +3,8 @@
 use clap::{Args, Subcommand};
 
 use super::ask::print;
-use super::client::{Client, parse, percent_encoded, unparse};
+use super::client::{Client, percent_encoded, unparse};
+use super::confirmed::report;
 use super::failure::Failure;
 use super::passwd::verifiers;
 use super::table::{Table, terminal_width};
@@ -73,7 +74,7 @@ impl Add {
         if self.client.json {
             return print(&body);
         }
-        print(&format!("{} can log in on all nodes", parse::<UserView>(&body)?.name.escape_debug()))
+        report(&body, |user: UserView| format!("{} can log in", user.name.escape_debug()))
     }
 }
 
@@ -83,7 +84,7 @@ impl Remove {
         if self.client.json {
             return print(&body);
         }
-        print(&format!("{} is removed", parse::<RemovedUserView>(&body)?.name.escape_debug()))
+        report(&body, |user: RemovedUserView| format!("{} is removed", user.name.escape_debug()))
     }
 }
 

@@ -4,9 +4,10 @@
 //! A decision is taken back by writing another value, not by clearing the key: a node that was away for long, and
 //! returns with the former value, then still finds a later one.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use rumormq_gossip::{SetId, Stamp};
+use rumormq_gossip::{ReplicaId, SetId, Stamp};
+use serde::{Deserialize, Serialize};
 
 use super::interest::ACCESS;
 use super::{Cluster, Sets, wall_clock_ms};
@@ -20,7 +21,30 @@ pub(super) fn knows(protocol: u16, set: SetId) -> bool {
     set != ACCESS || protocol >= ACCESS_SINCE
 }
 
+/// Longest time that an operator waits for a decision to reach other nodes.
+const SPREAD_MAX: Duration = Duration::from_secs(3);
+
+/// The decisions that a node has written up to some moment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct AccessWatermark {
+    origin: ReplicaId,
+    sequence: u64,
+}
+
 impl Cluster {
+    /// Waits until every live node that can be reached has the decisions that this node has written so far, or has not
+    /// confirmed them in time. Returns their watermark.
+    pub async fn spread_access(&self) -> AccessWatermark {
+        let watermark = {
+            let node = &self.sets.replication.lock().node;
+            let sequence = node.applied(ACCESS, node.me()).map_or(0, |head| head.seq);
+            AccessWatermark { origin: node.me().clone(), sequence }
+        };
+        // The watermark shows which nodes were too late.
+        let _ = tokio::time::timeout(SPREAD_MAX, self.settle_own(ACCESS, Instant::now())).await;
+        watermark
+    }
+
     /// Sets the value of a key on all nodes. The value is shown to the broker before this returns.
     pub fn write_access(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
@@ -63,6 +87,12 @@ impl Cluster {
 }
 
 impl Sets {
+    /// Returns whether the broker has been shown all decisions up to a watermark.
+    pub fn has_access_up_to(&self, watermark: &AccessWatermark) -> bool {
+        let applied = self.replication.lock().node.applied(ACCESS, &watermark.origin);
+        applied.map_or(0, |head| head.seq) >= watermark.sequence
+    }
+
     /// Returns the value of a key. A decision that was taken back has none.
     pub fn access_value(&self, key: &[u8]) -> Option<Vec<u8>> {
         let latest = self.replication.lock().node.latest(ACCESS, key)?;

@@ -70,6 +70,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use rumormq_gossip::{SetId, Stamp};
 
+pub use access::AccessWatermark;
 pub use config::ClusterConfig;
 pub use context::ClusterContext;
 use copies::Copies;

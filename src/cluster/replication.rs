@@ -9,6 +9,7 @@ use rumormq_gossip::{
     Digest, Event, Incarnation, MemberState, MemberStatus, Message, Node, NodeName, Observation, ReplicaId,
     RestartReason, SetId, Status,
 };
+use tokio::sync::oneshot;
 
 use super::Cluster;
 use super::announced::head_key;
@@ -357,6 +358,24 @@ impl Replication {
             }
             Event::Propagated { .. } | Event::Won { .. } | Event::Cleared { .. } => {}
         }
+    }
+}
+
+impl Cluster {
+    /// Resolves when every live node that can be reached has all that this node has written to a set so far, or has
+    /// not confirmed them in time.
+    pub(super) fn settle_own(&self, set: SetId, now: Instant) -> oneshot::Receiver<()> {
+        let (settled, is_settled) = oneshot::channel();
+        self.with_replication(now, |replication| {
+            let own = replication.node.applied(set, replication.node.me());
+            if let Some(last) = own.map(|head| head.seq).filter(|last| *last > 0) {
+                let then = Box::new(move |_| {
+                    let _ = settled.send(());
+                });
+                replication.when_settled(set, last, now, then);
+            }
+        });
+        is_settled
     }
 }
 

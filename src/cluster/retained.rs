@@ -7,7 +7,6 @@
 use std::time::Instant;
 
 use rumormq_gossip::{Entry, Stamp, Winner};
-use tokio::sync::oneshot;
 
 use super::host::{HybridTime, Receipt, RetainedSource, confirm_all};
 use super::interest::RETAINED;
@@ -84,22 +83,6 @@ impl Cluster {
             replication.retained_waiters.wait(retained.sequence, receipt, now);
             replication.node.await_settled(RETAINED, retained.sequence, now);
         });
-    }
-
-    /// Resolves when every live node that can be reached has all messages that this node has retained so far, or has
-    /// not confirmed them in time.
-    pub(super) fn settle_retained(&self, now: Instant) -> oneshot::Receiver<()> {
-        let (settled, is_settled) = oneshot::channel();
-        self.with_replication(now, |replication| {
-            let own = replication.node.applied(RETAINED, replication.node.me());
-            if let Some(last) = own.map(|head| head.seq).filter(|last| *last > 0) {
-                let then = Box::new(move |_| {
-                    let _ = settled.send(());
-                });
-                replication.when_settled(RETAINED, last, now, then);
-            }
-        });
-        is_settled
     }
 
     /// Handles retained messages that have expired. Those that this node has written are removed from the set.

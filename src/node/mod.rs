@@ -278,6 +278,7 @@ impl Node {
         let identity_writer =
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
         cluster.linking.ready().await?;
+        broker.permissions.apply_users();
         view.set_ready();
         note(&cluster, "ready for clients");
         bridges.start();

@@ -27,7 +27,7 @@ use crate::admin::{
 use crate::broker::{BansFull, Broker, Kick, Published, Unpublished, UserRefused};
 use crate::cluster::events::{Newest, Occurrence, Subject};
 use crate::cluster::interest::SETS;
-use crate::cluster::{Answerer, Cluster, ClusterStatus};
+use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
 use crate::observation::trace::{Order, Part as TracePart, TracerFull};
@@ -219,11 +219,27 @@ impl NodeView for View {
     }
 
     fn add_user(&self, name: &str, verifiers: Vec<String>) -> Result<(), UserRefused> {
-        self.broker.permissions.add_user(name, verifiers)
+        self.broker.permissions.add_user(name, verifiers)?;
+        self.broker.permissions.apply_users();
+        Ok(())
     }
 
     fn remove_user(&self, name: &str) -> bool {
-        self.broker.permissions.remove_user(name)
+        let was_added = self.broker.permissions.remove_user(name);
+        self.broker.permissions.apply_users();
+        was_added
+    }
+
+    fn spread_access(&self) -> Later<Option<AccessWatermark>> {
+        let cluster = self.cluster.clone();
+        Box::pin(async move { Some(cluster.spread_access().await) })
+    }
+
+    fn enforce_access(&self, watermark: &AccessWatermark) -> bool {
+        let has_all = self.cluster.sets.has_access_up_to(watermark);
+        self.broker.permissions.apply_users();
+        self.broker.enforce_bans();
+        has_all
     }
 
     fn subscriptions(&self, query: &SubscriptionsQuery) -> SubscriptionsPage {

@@ -4,7 +4,7 @@ use rumormq::access::password::PasswordVerifier;
 use rumormq::codec::packet::Connect;
 use serde_json::json;
 
-use crate::processes::{PATIENCE, Process, await_converged, awaits, start_cluster_with};
+use crate::processes::{Process, await_converged, start_cluster_with};
 use crate::support::client::{self, Client};
 
 #[track_caller]
@@ -39,16 +39,16 @@ fn added_users_log_in_on_every_node_beside_those_of_the_password_file() {
     assert!(!logs_in(&nodes[1], "alice", "a-secret"));
     add(&nodes[0], "alice", "a-secret");
     for node in &nodes {
-        awaits("alice can log in", PATIENCE, || logs_in(node, "alice", "a-secret"));
+        assert!(logs_in(node, "alice", "a-secret"));
         assert!(!logs_in(node, "alice", "guess") && logs_in(node, "bob", "of the file"));
     }
 
     // An added user counts before one of the file with the same name.
     add(&nodes[1], "bob", "added");
-    awaits("bob has another password", PATIENCE, || logs_in(&nodes[0], "bob", "added"));
+    assert!(logs_in(&nodes[0], "bob", "added"));
     assert!(!logs_in(&nodes[0], "bob", "of the file"));
     assert_eq!(nodes[0].delete("/api/v1/users/bob"), 200);
-    awaits("the file counts again", PATIENCE, || logs_in(&nodes[1], "bob", "of the file"));
+    assert!(logs_in(&nodes[1], "bob", "of the file"), "the file counts again");
     assert!(!logs_in(&nodes[1], "bob", "added"));
     assert_eq!(nodes[0].delete("/api/v1/users/bob"), 404);
 
@@ -59,7 +59,7 @@ fn added_users_log_in_on_every_node_beside_those_of_the_password_file() {
     nodes.iter_mut().for_each(Process::restart);
     await_converged(&nodes.iter().collect::<Vec<_>>());
     for node in &nodes {
-        awaits("alice can log in", PATIENCE, || logs_in(node, "alice", "a-secret"));
+        assert!(logs_in(node, "alice", "a-secret"));
         assert!(!node.page("/api/v1/users").contains("argon2"), "hashes are not shown");
     }
     drop(nodes);

@@ -2,6 +2,7 @@
 //!
 //! All tests run the real process. Tests that need root or a missing program print that, and are skipped.
 
+mod confirmed;
 mod decisions;
 mod directory;
 mod huge_files;

@@ -11,6 +11,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::send;
 use super::wire::{HandoverMessage, ROUTES_MAX};
+use crate::cluster::interest::RETAINED;
 use crate::cluster::interest::ROUTES;
 use crate::cluster::{Cluster, Handovers, Sets, Streams};
 use crate::cluster::{grace_period, origin_of};
@@ -138,7 +139,7 @@ impl Cluster {
     /// at most a quarter of the time that a connect waits for a session.
     pub(super) async fn settle_publishes(&self) {
         let deadline = Instant::now() + self.handovers.timeout / 4;
-        let _ = timeout_at(deadline, self.settle_retained(std::time::Instant::now())).await;
+        let _ = timeout_at(deadline, self.settle_own(RETAINED, std::time::Instant::now())).await;
         for peer in self.context.peers.all() {
             let last = peer.last_forward();
             while peer.is_reachable() && !peer.has_done(last) && Instant::now() < deadline {
