@@ -6,6 +6,7 @@ pub mod acl;
 pub mod actions;
 pub mod bans;
 pub mod callout;
+pub mod client_id;
 pub mod hashing;
 pub mod jwt;
 pub mod method;
@@ -33,6 +34,7 @@ mod shared_check;
 mod tests;
 mod token_rules;
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -120,6 +122,8 @@ pub struct AccessConfig {
     pub max_pending_authentications: usize,
     /// The beginning of all topics of the clients. Only listeners have one.
     pub mountpoint: Option<Mountpoint>,
+    /// Whether clients with different mountpoints may have the same identifier: see [`client_id`].
+    pub separate_client_ids: bool,
     /// The listeners with a configuration of their own, by name. It may leave out the passwords, but not have others.
     pub listeners: Vec<(Arc<str>, AccessConfig)>,
 }
@@ -138,6 +142,7 @@ impl Default for AccessConfig {
             certificate_as_username: false,
             max_pending_authentications: 1000,
             mountpoint: None,
+            separate_client_ids: false,
             listeners: Vec::new(),
         }
     }
@@ -295,6 +300,15 @@ impl Access {
             Some(mountpoint) => mountpoint.fill(subject).ok_or(Denial::Mountpoint)?,
         };
         Ok(identity.clone().within(Some(Arc::new(Scope { listener: name.into(), mountpoint }))))
+    }
+
+    /// Returns the whole identifier of a client. `identity` is the one that it has on its listener.
+    pub fn whole_id<'a>(&self, identity: &Identity, own_id: &'a str) -> Cow<'a, str> {
+        let listener = identity.scope().and_then(|scope| self.listeners.get(&*scope.listener));
+        match listener.is_some_and(|listener| listener.config.separate_client_ids) {
+            true => client_id::whole_id(identity.mountpoint(), own_id).into(),
+            false => own_id.into(),
+        }
     }
 
     /// Returns the access rules, if there are any.

@@ -1,5 +1,6 @@
 //! Authenticates clients: by certificate, by password, or by an exchange of AUTH packets (4.12).
 
+use std::borrow::Cow;
 use std::net::SocketAddr;
 use std::time::Instant;
 
@@ -83,6 +84,17 @@ impl Permissions {
         let access = self.access_of(&identity);
         identity.meet_conditions(access.acl(), id, || Some(attachment.origin()));
         Ok(identity)
+    }
+
+    /// Returns the whole identifier of a client that has this identity on its listener.
+    pub(super) fn whole_id<'a>(&self, identity: &Identity, own_id: &'a str) -> Result<Cow<'a, str>, Refused> {
+        let id = self.access().whole_id(identity, own_id);
+        // Backups and bans hold identifiers up to the longest text of MQTT.
+        if id.len() <= usize::from(u16::MAX) {
+            Ok(id)
+        } else {
+            Err(Refused(ReasonCode::ClientIdentifierNotValid))
+        }
     }
 
     /// Logs and counts a client that is refused. The reason code does not reveal which users exist.

@@ -9,6 +9,7 @@ use super::refused::Refused;
 use super::shared_access::{BAN, BansFull};
 use super::{Broker, Permissions};
 use crate::access::bans::{Ban, BanTarget};
+use crate::access::client_id::split_id;
 use crate::access::{Denial, Identity};
 use crate::cluster::wall_clock_ms;
 use crate::codec::packet::Connect;
@@ -60,6 +61,7 @@ impl Permissions {
     pub(super) fn check_bans(
         &self,
         connect: &Connect<'_>,
+        id: &str,
         identity: &Identity,
         peer: Option<SocketAddr>,
     ) -> Result<(), Refused> {
@@ -67,7 +69,7 @@ impl Permissions {
         let address = peer.map(|peer| peer.ip());
         let is_banned = !bans.is_empty()
             && !identity.is_node()
-            && bans.has(connect.client_id, identity.username(), address, wall_clock_ms());
+            && bans.has(id, identity.username(), address, wall_clock_ms());
         if is_banned { Err(self.deny(Denial::Banned, connect, peer)) } else { Ok(()) }
     }
 
@@ -84,7 +86,8 @@ impl Permissions {
             return false;
         };
         let address = attachment.peer.map(|peer| peer.ip());
-        let is_banned = bans.has(id, identity.username(), address, wall_clock_ms());
+        let has = |id| bans.has(id, identity.username(), address, wall_clock_ms());
+        let is_banned = has(id) || split_id(id).is_some_and(|(_, own_id)| has(own_id));
         if is_banned {
             attachment.signal.close(Close::Banned);
         }
@@ -93,12 +96,12 @@ impl Permissions {
 }
 
 impl Broker {
-    /// Disconnects the clients of new bans, and returns their number. For a user or an address it looks at every
-    /// session, so it takes some time.
+    /// Disconnects the clients of new bans, and returns their number. For a user, an address, or an identifier that
+    /// several mountpoints may have, it looks at every session, so it takes some time.
     pub fn enforce_bans(&self) -> usize {
         let new = self.permissions.shared_access.take_new_bans();
         let ids = new.iter().map(|target| match target {
-            BanTarget::Client(id) => Some(id),
+            BanTarget::Client(id) => self.sessions.registry.is_unambiguous(id).then_some(id),
             BanTarget::User(_) | BanTarget::Address(_) => None,
         });
         let end = |client: &Arc<Client>| self.permissions.end_if_banned(client.id(), &client.lock());

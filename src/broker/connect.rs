@@ -8,6 +8,7 @@ use super::open::{BRIDGE_CLIENTS, Connected};
 use super::pending_connect::{PendingConnect, Stage};
 use super::refused::Refused;
 use crate::access::Identity;
+use crate::access::client_id::split_id;
 use crate::codec::packet::{Connect, ReasonCode};
 
 /// A CONNECT with its connection.
@@ -37,11 +38,16 @@ impl Broker {
     pub fn connect(&self, request: Request<'_>, batch: &mut Batch) -> Result<Progress, Refused> {
         let connect = request.connect;
         if !request.internal {
-            self.permissions.check_bans(connect, &Identity::ANONYMOUS, request.attachment.peer)?;
+            self.permissions.check_bans(
+                connect,
+                connect.client_id,
+                &Identity::ANONYMOUS,
+                request.attachment.peer,
+            )?;
         }
         let authentication = match request.internal {
             true => Authentication::Proved(Proof { identity: Identity::NODE, said: None }),
-            false if connect.client_id.starts_with(BRIDGE_CLIENTS) => {
+            false if is_reserved(connect.client_id) => {
                 return Err(Refused(ReasonCode::ClientIdentifierNotValid));
             }
             false => self.permissions.authenticate(connect, request.certificate, &request.attachment)?,
@@ -66,4 +72,9 @@ impl Broker {
         }
         Ok(Progress::Pending(pending))
     }
+}
+
+/// Returns whether only the node itself may give a session this identifier.
+fn is_reserved(id: &str) -> bool {
+    id.starts_with(BRIDGE_CLIENTS) || split_id(id).is_some()
 }

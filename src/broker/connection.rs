@@ -477,7 +477,7 @@ fn topic_of_alias<'a>(
 
 /// Returns whether a client reports its own state as a bridge on this topic. No service is asked about that.
 fn is_own_state(topic: &str, client: &Client, mounted: Option<&Scope>) -> bool {
-    mounted.is_none() && system::is_own_bridge_state(topic, client.id())
+    mounted.is_none() && system::is_own_bridge_state(topic, client.own_id())
 }
 
 /// Returns the topic as the client writes it.

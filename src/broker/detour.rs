@@ -57,7 +57,8 @@ impl Routing {
         let renamed = match self.rewrite.concerns_publishes() {
             true => cache.look_up(named, || {
                 let identity = client.lock().record.identity.clone();
-                self.rewrite.topic(named, Names { client_id: client.id(), user_name: identity.username() })
+                self.rewrite
+                    .topic(named, Names { client_id: client.own_id(), user_name: identity.username() })
             }),
             false => Rewritten::Same,
         };
@@ -68,7 +69,7 @@ impl Routing {
             (Rewritten::Unfit, _) => return Err(invalid()),
         };
         let destination = detour.as_ref().map_or(Some(topic), Detour::topic).ok_or_else(invalid)?;
-        let is_own_state = detour.is_none() && system::is_own_bridge_state(topic.as_str(), client.id());
+        let is_own_state = detour.is_none() && system::is_own_bridge_state(topic.as_str(), client.own_id());
         if destination.levels().next() == Some(system::ROOT) && !is_own_state {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));
         }

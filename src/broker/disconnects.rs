@@ -247,7 +247,7 @@ impl Broker {
     pub fn note_refused(&self, client: &str, peer: Option<SocketAddr>, code: ReasonCode) {
         let advice = match code {
             ReasonCode::ClientIdentifierNotValid => {
-                "its client identifier is longer than max_client_id_len, has a control character, begins with $bridge/, or is \
+                "its client identifier is longer than max_client_id_len, has a control character, begins with $bridge/ or $mount/, or is \
                  empty though its session shall last"
             }
             ReasonCode::TopicNameInvalid => "the topic of its will has a wildcard or a control character",

@@ -238,7 +238,7 @@ impl Broker {
             Some(share) => *filter == share,
             None => filter.share.is_none() && filter.filter.matches(topic),
         });
-        let may_read = || self.permissions.check_read(&state.record, client.id(), topic).is_ok();
+        let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
         let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
         let mut qos = None;
         let mut retain = queued.retain && source == MessageSource::StaleSession;

@@ -127,7 +127,8 @@ impl Broker {
         };
         let id = assigned.as_deref().unwrap_or(connect.client_id);
         let identity = self.permissions.scoped(&identity, id, connect, &attachment)?;
-        self.adopt_rules(id, &identity, batch);
+        let whole_id = self.permissions.whole_id(&identity, id)?;
+        self.adopt_rules(&whole_id, &identity, batch);
         if assigned.is_some() {
             self.check_will(connect, id, &identity, attachment.peer)?;
         }
@@ -141,17 +142,20 @@ impl Broker {
         let may_have_moved = !connect.clean_start
             && self.context.cluster.get().is_some_and(|cluster| !cluster.context.reaches_all());
         loop {
-            let make = || Client::new(id, Session::new(limits.session.clone()), SessionRecord::default());
+            let make =
+                || Client::new(&whole_id, Session::new(limits.session.clone()), SessionRecord::default());
             let client =
-                self.sessions.registry.find_or_insert(id, limits.max_sessions, make).map_err(|_| {
-                    let address = attachment.peer.map(tracing::field::display);
-                    tracing::info!(
-                        client = id,
-                        remote_address = address,
-                        "client refused: there are as many sessions as there may be; raise max_sessions"
-                    );
-                    Refused(self.intake.reason_to_go(ReasonCode::QuotaExceeded))
-                })?;
+                self.sessions.registry.find_or_insert(&whole_id, limits.max_sessions, make).map_err(
+                    |_| {
+                        let address = attachment.peer.map(tracing::field::display);
+                        tracing::info!(
+                            client = &*whole_id,
+                            remote_address = address,
+                            "client refused: there are as many sessions as there may be; raise max_sessions"
+                        );
+                        Refused(self.intake.reason_to_go(ReasonCode::QuotaExceeded))
+                    },
+                )?;
             // The lock stays held from this check on, because other connections may ask for the same session now.
             let mut state = client.lock();
             if state.record.ended {
@@ -375,7 +379,7 @@ impl Broker {
             self.end_session(client, state, batch);
             return false;
         }
-        state.record.identity.leave_connection(client.id());
+        state.record.identity.leave_connection(client.own_id());
         let now: Instant = batch.now;
         self.sessions.set_expiry_timer(client, &mut state, now);
         let delay = state.record.will.as_ref().map(|will| will.delay.min(state.record.expiry));

@@ -70,7 +70,7 @@ impl Opinions {
         let identity = broker.permissions.identity_for_rules(client);
         let access = broker.permissions.access_of(&identity);
         self.asked = access.action_service(&identity).cloned().map(|service| {
-            let actor = actor(&access, client.id(), &identity, client.lock().attachment.as_ref());
+            let actor = actor(&access, client.own_id(), &identity, client.lock().attachment.as_ref());
             Box::new(Asked {
                 service,
                 actor: Arc::new(actor),

@@ -142,8 +142,8 @@ impl Broker {
         attachment: &Attachment,
     ) -> Result<Option<Wait<Awaited>>, Refused> {
         let Attachment { signal, peer, .. } = attachment;
-        self.permissions.check_bans(connect, identity, *peer)?;
         let id = connect.client_id;
+        self.permissions.check_bans(connect, id, identity, *peer)?;
         if id.len() > self.context.limits().max_client_id_len || discouraged_character(id).is_some() {
             return Err(Refused(ReasonCode::ClientIdentifierNotValid));
         }
@@ -152,17 +152,21 @@ impl Broker {
             return Ok(after_will(self.ask_about_will(connect, identity, attachment), None));
         }
         let identity = self.permissions.scoped(identity, id, connect, attachment)?;
+        let whole_id = self.permissions.whole_id(&identity, id)?;
+        if whole_id != id {
+            self.permissions.check_bans(connect, &whole_id, &identity, *peer)?;
+        }
         self.check_will(connect, id, &identity, *peer)?;
         let will = self.ask_about_will(connect, &identity, attachment);
         let (cluster, clean_start) = (self.context.cluster.get().cloned(), connect.clean_start);
         let ask = move |id: &str| cluster?.ask_for_session(id, clean_start, Instant::now());
-        let awaited: Option<Wait<Awaited>> = match self.follow(id, signal) {
+        let awaited: Option<Wait<Awaited>> = match self.follow(&whole_id, signal) {
             Some(mut follower) => Some(Box::pin(async move {
                 follower.wait().await;
                 let arrival = arrived(ask(follower.id())).await?;
                 Ok((Some(follower), arrival))
             })),
-            None => ask(id).map(|arrival| -> Wait<Awaited> {
+            None => ask(&whole_id).map(|arrival| -> Wait<Awaited> {
                 Box::pin(async { Ok((None, arrived(Some(arrival)).await?)) })
             }),
         };

@@ -79,7 +79,7 @@ impl Permissions {
         let ClientState { record, attachment, .. } = &mut *state;
         let access = self.access_of(&record.identity);
         let origin = || attachment.as_ref().map(Attachment::origin);
-        record.identity.meet_conditions(access.acl(), client.id(), origin);
+        record.identity.meet_conditions(access.acl(), client.own_id(), origin);
         record.identity.clone()
     }
 
@@ -110,7 +110,7 @@ impl Permissions {
     #[cold]
     #[inline(never)]
     pub(super) fn may_receive(&self, client: &Client, topic: Topic<'_>) -> bool {
-        let checked = self.check_read(&client.lock().record, client.id(), topic);
+        let checked = self.check_read(&client.lock().record, client.own_id(), topic);
         if let Err(refusal) = checked {
             self.report_withheld(client, topic, refusal);
         }
@@ -132,7 +132,7 @@ impl Broker {
         let rules = Rules::of(access.acl().map(Arc::as_ref), &identity)?;
         // If the subscription would be refused for it, the result must be exact.
         let looks_max = if access.refuses_wide_subscriptions() { usize::MAX } else { LOOKS_MAX };
-        let refusal = rules.check_subscribe(client.id(), &filter.filter, qos as u8, looks_max).err()?;
+        let refusal = rules.check_subscribe(client.own_id(), &filter.filter, qos as u8, looks_max).err()?;
         (!self.routing.given_filters(client).contains(filter)).then_some(refusal)
     }
 
@@ -144,7 +144,7 @@ impl Broker {
         let ClientState { record, session, .. } = &mut *state;
         let taken = session.take_queued(|queued| {
             let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
-            self.permissions.check_read(record, client.id(), topic).is_err()
+            self.permissions.check_read(record, client.own_id(), topic).is_err()
                 && !given.iter().any(|given| given.filter.matches(topic))
         });
         state.note_unsaved();

@@ -187,10 +187,10 @@ impl PublishCheck {
         }
         let action = || Actions::publish(publish.qos as u8, publish.retain);
         if let Some(permits) = &mut self.permits
-            && !permits.may_publish(client.id(), topic, action())
-            && !system::is_own_bridge_state(topic.as_str(), client.id())
+            && !permits.may_publish(client.own_id(), topic, action())
+            && !system::is_own_bridge_state(topic.as_str(), client.own_id())
         {
-            let refusal = permits.refusal(client.id(), topic, action()).unwrap_or(Refusal::NotAllowed);
+            let refusal = permits.refusal(client.own_id(), topic, action()).unwrap_or(Refusal::NotAllowed);
             return Err(broker.permissions.refuse_publish(client, topic, refusal));
         }
         let is_text = publish.properties.payload_format_indicator == Some(true);

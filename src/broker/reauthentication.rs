@@ -53,7 +53,7 @@ impl ReAuthentication {
             (ReasonCode::ReAuthenticate, none @ None) => {
                 let access = broker.permissions.access_of(&known);
                 let Some(method) = access.method(&self.method) else { return violation };
-                (none.insert(method.begin(client.id())), packet.properties.authentication_data)
+                (none.insert(method.begin(client.own_id())), packet.properties.authentication_data)
             }
             (ReasonCode::ContinueAuthentication, Some(exchange)) => {
                 (exchange, Some(packet.properties.authentication_data.unwrap_or_default()))

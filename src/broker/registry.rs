@@ -3,13 +3,14 @@
 use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::sync::futures::Notified;
 
 use super::client::Client;
+use crate::access::client_id::split_id;
 
 /// The clients with a session on this node.
 #[derive(Debug)]
@@ -22,6 +23,8 @@ pub struct Registry {
     len: AtomicUsize,
     /// Notified when a client comes and there was none.
     first_came: Notify,
+    /// Whether there has been a client whose identifier contains a mountpoint.
+    had_separate_ids: AtomicBool,
 }
 
 /// With this number, a task that looks at all sessions never blocks others for long.
@@ -62,7 +65,13 @@ pub struct Taken;
 impl Default for Registry {
     fn default() -> Registry {
         let shards = std::array::from_fn(|_| Mutex::default());
-        Registry { shards, hasher: RandomState::new(), len: AtomicUsize::new(0), first_came: Notify::new() }
+        Registry {
+            shards,
+            hasher: RandomState::new(),
+            len: AtomicUsize::new(0),
+            first_came: Notify::new(),
+            had_separate_ids: AtomicBool::new(false),
+        }
     }
 }
 
@@ -83,6 +92,7 @@ impl Registry {
             self.len.fetch_sub(1, Ordering::Relaxed);
             return Err(RegistryFull);
         }
+        self.note_id(id);
         let client = Arc::new(make());
         clients.insert(Key(client.clone()));
         Ok(client)
@@ -104,11 +114,24 @@ impl Registry {
         if clients.get(client.id()).is_some_and(|Key(former)| !may_go(former)) {
             return Err(Taken);
         }
+        self.note_id(client.id());
         let former = clients.replace(Key(client));
         if former.is_none() {
             self.count_one();
         }
         Ok(former.map(|Key(former)| former))
+    }
+
+    /// Returns whether at most one client has this identifier, as its whole or its own one. [`Registry::find`] then
+    /// finds that client.
+    pub fn is_unambiguous(&self, id: &str) -> bool {
+        split_id(id).is_some() || !self.had_separate_ids.load(Ordering::SeqCst)
+    }
+
+    fn note_id(&self, id: &str) {
+        if split_id(id).is_some() {
+            self.had_separate_ids.store(true, Ordering::SeqCst);
+        }
     }
 
     /// Returns whether there is a client with this identifier.

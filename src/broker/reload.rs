@@ -164,7 +164,7 @@ impl Routing {
             return HashSet::new();
         }
         let identity = client.lock().record.identity.clone();
-        let names = Names { client_id: client.id(), user_name: identity.username() };
+        let names = Names { client_id: client.own_id(), user_name: identity.username() };
         let filters = self.auto_subscribe.iter().filter_map(|each| each.filter(names));
         filters.filter_map(|text| Some(self.requested_filter(client, &text).ok()?.0)).collect()
     }

@@ -103,7 +103,7 @@ impl Broker {
             let delivered = value::with_application(&found.entry, found.expires_at, |application| {
                 if subscription.restricted
                     && let Err(refusal) =
-                        self.permissions.check_read(&state.record, client.id(), application.topic)
+                        self.permissions.check_read(&state.record, client.own_id(), application.topic)
                 {
                     denied = Some(refusal);
                     return None;

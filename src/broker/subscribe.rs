@@ -108,7 +108,7 @@ impl Broker {
         if identity.is_node() {
             return;
         }
-        let names = Names { client_id: client.id(), user_name: identity.username() };
+        let names = Names { client_id: client.own_id(), user_name: identity.username() };
         let filters = self.routing.auto_subscribe.iter().filter_map(|each| {
             Some(Requested { text: each.filter(names)?, options: each.options, is_forbidden: false })
         });
@@ -343,7 +343,7 @@ impl Routing {
         let identity = client.lock().record.identity.clone();
         requested.filter = mounted_filter(identity.mountpoint(), requested.filter)?;
         if self.rewrite.concerns_subscriptions() {
-            let names = Names { client_id: client.id(), user_name: identity.username() };
+            let names = Names { client_id: client.own_id(), user_name: identity.username() };
             requested.filter = match self.rewrite.filter(&requested.filter, names) {
                 Rewritten::Same => requested.filter,
                 Rewritten::To(text) => TopicFilter::parse(&text).map_err(invalid)?,

@@ -38,10 +38,11 @@ impl Sessions {
         let now = Instant::now();
         let (trace, begun) = self.context.tracer.begin(order, after, now, wall_clock_ms())?;
         if begun && let Selector::Client(pattern) = trace.selector() {
-            match pattern.exact() {
+            match pattern.exact().filter(|id| self.registry.is_unambiguous(id)) {
                 Some(id) => self.registry.find(id).iter().for_each(|client| client.trace(&trace)),
                 None => {
-                    let meant = self.registry.clients().filter(|client| pattern.matches(client.id()));
+                    let meant =
+                        self.registry.clients().filter(|client| trace.selector().is_of_client(client.id()));
                     meant.for_each(|client| client.trace(&trace));
                 }
             }

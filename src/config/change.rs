@@ -74,7 +74,8 @@ impl Config {
         self.listener.iter().filter_map(|listener| {
             let next = new.listener.iter().find(|it| it.is_same_socket(listener))?;
             let differing = listener.differing(next);
-            let has_moved = listener.mountpoint != next.mountpoint;
+            let has_moved = listener.mountpoint != next.mountpoint
+                || listener.separate_client_ids != next.separate_client_ids;
             let is_now = !has_moved && differing.iter().all(|setting| setting.counts() == Counts::Now);
             let counts = if is_now { Counts::Now } else { Counts::NewConnections };
             let key = format!("[[listener]] {}", listener.name);

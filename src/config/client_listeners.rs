@@ -23,6 +23,8 @@ pub struct ClientListener {
     pub address: SocketAddr,
     /// The beginning of all topics of the clients, which they do not see.
     pub mountpoint: Option<Mountpoint>,
+    /// Whether clients with different mountpoints may have the same identifier.
+    pub separate_client_ids: bool,
     /// The node's configuration, with the listener's own values.
     pub config: Config,
     /// The number of its table, from 1. `None` if a setting of the node opens it.
@@ -50,6 +52,7 @@ impl Config {
             protocol: table.protocol,
             address: table.address,
             mountpoint: table.mountpoint.clone(),
+            separate_client_ids: table.separate_client_ids,
             config: table.within(self),
             table: Some(at),
         };
@@ -58,6 +61,7 @@ impl Config {
             protocol,
             address,
             mountpoint: None,
+            separate_client_ids: false,
             config: self.clone(),
             table: None,
         };
@@ -116,6 +120,12 @@ impl Config {
                 "{:?} is the name of something else: give the listener another name",
                 table.name
             ));
+        }
+        if table.separate_client_ids && table.mountpoint.is_none() {
+            found.push(
+                "separate_client_ids has no effect without a mountpoint: write one, such as mountpoint = \"%u/\", or remove it"
+                    .to_owned(),
+            );
         }
         for key in ["tls_certificate_file", "tls_key_file", "tls_client_ca_file", "tls_client_certificates"] {
             if table.has_own(key) && !table.protocol.has_tls() {

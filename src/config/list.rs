@@ -44,6 +44,7 @@ pub(super) const LISTS: &[List] = &[
             "protocol = \"mqtts\"                        # or mqtt, ws, wss",
             "address = \"0.0.0.0:8884\"",
             "mountpoint = \"sensors/\"                   # in front of all topics of its clients, which do not see it",
+            "separate_client_ids = true                # clients with other mountpoints may have the same identifiers",
             "# All below are settings of the node if they are not here.",
             "tls_client_ca_file = \"/etc/rumormq/sensors.pem\"",
             "acl_file = \"/etc/rumormq/sensors.acl\"",

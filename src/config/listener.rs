@@ -24,6 +24,8 @@ pub struct ListenerConfig {
     pub address: SocketAddr,
     /// The beginning of all topics of the clients, which they do not see. `None`: they see whole topics.
     pub mountpoint: Option<Mountpoint>,
+    /// Whether clients with different mountpoints may have the same client identifier, each with its own session.
+    pub separate_client_ids: bool,
     /// The settings that the listener has in place of the node's, with their texts.
     own: BTreeMap<&'static str, String>,
     /// Their values. The other settings have their defaults, which are not used.
@@ -49,6 +51,7 @@ pub(super) const KEYS: &[&str] = &[
     "protocol",
     "address",
     "mountpoint",
+    "separate_client_ids",
     "tls_certificate_file",
     "tls_key_file",
     "tls_client_ca_file",
@@ -60,13 +63,21 @@ pub(super) const KEYS: &[&str] = &[
     "max_packet_size",
 ];
 /// Number of keys that only a listener has.
-const OF_LISTENER: usize = 4;
+const OF_LISTENER: usize = 5;
 
 impl ListenerConfig {
     /// Creates a listener with the settings of its node.
     pub fn new(name: &str, protocol: ListenerProtocol, address: SocketAddr) -> ListenerConfig {
         let (own, values) = (BTreeMap::new(), Box::default());
-        ListenerConfig { name: lasting(name), protocol, address, mountpoint: None, own, values }
+        ListenerConfig {
+            name: lasting(name),
+            protocol,
+            address,
+            mountpoint: None,
+            separate_client_ids: false,
+            own,
+            values,
+        }
     }
 
     /// Gives the listener its own value of a setting: one of `tls_certificate_file`, `tls_key_file`,
@@ -120,6 +131,10 @@ impl ListenerConfig {
             let mountpoint =
                 text.parse().map_err(|why| Mistake::at(at.clone(), format!("mountpoint: {why}")))?;
             listener.mountpoint = Some(mountpoint);
+        }
+        if let Some((text, at)) = texts.get("separate_client_ids") {
+            let read = listener.separate_client_ids.read(text);
+            read.map_err(|why| Mistake::at(at.clone(), format!("separate_client_ids: {why}")))?;
         }
         for (key, (text, at)) in texts.iter().filter(|(key, _)| KEYS[OF_LISTENER..].contains(*key)) {
             listener.set(key, text).map_err(|reason| Mistake::at(at.clone(), format!("{key}: {reason}")))?;

@@ -57,7 +57,8 @@ impl AuthenticationServices {
         let tables = config.listeners_with_settings().into_iter().filter(ClientListener::has_table);
         let listeners = tables.map(|listener| {
             let access = self.access_alone(&listener.config);
-            (listener.name.into(), AccessConfig { mountpoint: listener.mountpoint, ..access })
+            let ClientListener { name, mountpoint, separate_client_ids, .. } = listener;
+            (name.into(), AccessConfig { mountpoint, separate_client_ids, ..access })
         });
         AccessConfig { listeners: listeners.collect(), ..self.access_alone(config) }
     }
@@ -82,6 +83,7 @@ impl AuthenticationServices {
             certificate_as_username: config.certificate_as_username,
             max_pending_authentications: config.limits.max_pending_authentications,
             mountpoint: None,
+            separate_client_ids: false,
             listeners: Vec::new(),
         }
     }

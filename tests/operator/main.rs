@@ -15,6 +15,7 @@ mod processes;
 mod reload;
 mod service;
 mod service_requests;
+mod tenants;
 mod tokens;
 #[path = "../support"]
 #[allow(dead_code, reason = "other targets use it, too")]

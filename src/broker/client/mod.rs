@@ -19,6 +19,7 @@ pub use writing::{OutputSource, Written, write_out};
 
 use super::delivery_time::ReadAt;
 use super::session_record::SessionRecord;
+use crate::access::client_id::own_id;
 use crate::observation::trace::Tap;
 use crate::session::Session;
 
@@ -116,9 +117,15 @@ impl Client {
         }
     }
 
-    /// Returns the client identifier.
+    /// Returns the whole client identifier, which names the session in the cluster.
     pub fn id(&self) -> &str {
         &self.id
+    }
+
+    /// Returns the identifier that the client itself uses, which `%c` stands for.
+    #[inline]
+    pub fn own_id(&self) -> &str {
+        own_id(&self.id)
     }
 
     /// Returns the claim with which this node has the session. While a new claim is being made, this is the highest

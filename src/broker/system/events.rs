@@ -8,6 +8,7 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use crate::access::Identity;
+use crate::access::client_id::{own_id, split_id};
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
@@ -73,7 +74,7 @@ impl Broker {
             let event = if subscription.is_some() { "subscribed" } else { "unsubscribed" };
             self.announce(client.id(), event, &mut batch, || {
                 let mut payload = json!({
-                    "clientid": client.id(),
+                    "clientid": client.own_id(),
                     "username": identity.username(),
                     "protocol": "mqtt",
                     "topic": filter.to_string(),
@@ -97,8 +98,13 @@ impl Broker {
         if self.routing.system.interval.is_zero() || !self.routing.router.has_system_filters() {
             return;
         }
-        let topic = format!("$SYS/brokers/{}/clients/{client_id}/{event}", self.context.node_name());
-        self.routing.say(&topic, &payload().to_string(), batch, |application, batch| {
+        let topic =
+            format!("$SYS/brokers/{}/clients/{}/{event}", self.context.node_name(), own_id(client_id));
+        let mut payload = payload();
+        if let Some((mountpoint, _)) = split_id(client_id) {
+            payload["mountpoint"] = mountpoint.into();
+        }
+        self.routing.say(&topic, &payload.to_string(), batch, |application, batch| {
             let matches = self.routing.router.matches(application.topic, None);
             self.publish(application, &matches, None, None, None, batch);
         });
@@ -109,7 +115,7 @@ impl Broker {
 fn describe(client_id: &str, identity: &Identity, connection: Option<&ConnectionRecord>) -> Value {
     let protocol = connection.map(|connection| protocol(connection.version));
     json!({
-        "clientid": client_id,
+        "clientid": own_id(client_id),
         "username": identity.username(),
         "ipaddress": connection.and_then(|connection| connection.peer).map(|peer| peer.ip().to_canonical().to_string()),
         "sockport": connection.and_then(|connection| connection.port),

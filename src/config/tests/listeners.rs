@@ -99,6 +99,10 @@ fn mistakes_in_a_table_are_told_with_their_place() {
             "5:1: [[listener]] max_conections is not a setting; did you mean [[listener]] max_connections?",
         ),
         (
+            with("separate_client_ids = \"maybe\""),
+            "5:23: [[listener]] number 1: separate_client_ids: \"maybe\" is not true or false",
+        ),
+        (
             with("mountpoint = \"t\""),
             "5:14: [[listener]] number 1: mountpoint: \"t\" does not end with a slash: write \"t/\"",
         ),

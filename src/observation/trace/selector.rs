@@ -1,5 +1,6 @@
 //! Selects the clients or topics of a trace.
 
+use crate::access::client_id::split_id;
 use crate::topic::{FilterError, Topic, TopicFilter};
 
 /// The subject of a trace.
@@ -37,7 +38,7 @@ impl Selector {
 
     /// Returns whether the trace includes this client.
     pub fn is_of_client(&self, id: &str) -> bool {
-        matches!(self, Selector::Client(pattern) if pattern.matches(id))
+        matches!(self, Selector::Client(pattern) if pattern.matches(id) || split_id(id).is_some_and(|(_, own_id)| pattern.matches(own_id)))
     }
 
     /// Returns whether the trace includes publishes to this topic.
