@@ -192,7 +192,7 @@ fn failure(mut error: &(dyn Error + 'static)) -> HttpError {
     while let Some(cause) = error.source() {
         error = cause;
     }
-    HttpError::Connection(error.to_string())
+    HttpError::Connection(crate::pki::explain(error))
 }
 
 /// Returns the value of `max-age` in a Cache-Control header.

@@ -66,7 +66,10 @@ impl Remote {
         let _ = stream.set_nodelay(true);
         match &self.tls {
             None => Ok(Box::new(stream)),
-            Some((connector, name)) => Ok(Box::new(connector.connect(name.clone(), stream).await?)),
+            Some((connector, name)) => match connector.connect(name.clone(), stream).await {
+                Ok(stream) => Ok(Box::new(stream)),
+                Err(error) => Err(io::Error::new(error.kind(), crate::pki::explain(&error))),
+            },
         }
     }
 }

@@ -5,10 +5,10 @@ use std::net::IpAddr;
 use std::time::{Duration, SystemTime};
 
 use tokio_rustls::rustls::pki_types::CertificateDer;
-use x509_cert::Certificate;
 use x509_cert::der::Decode;
 use x509_cert::ext::pkix::SubjectAltName;
 use x509_cert::ext::pkix::name::GeneralName;
+use x509_cert::{Certificate, Version};
 
 /// Time before a certificate expires from which on there are warnings.
 const EXPIRES_SOON: Duration = Duration::from_secs(14 * 24 * 3600);
@@ -76,6 +76,11 @@ impl fmt::Display for AlternativeName {
 
 fn is_usable(name: &str) -> bool {
     !name.is_empty() && !name.contains(char::is_control)
+}
+
+/// Returns whether a certificate is of X.509 version 1, which has no extensions.
+pub(super) fn is_version_1(certificate: &CertificateDer<'_>) -> bool {
+    Certificate::from_der(certificate).is_ok_and(|it| it.tbs_certificate().version() == Version::V1)
 }
 
 /// Returns a warning if a certificate is not valid yet, has expired, or expires soon. The text continues a sentence

@@ -7,7 +7,9 @@ use tokio_rustls::rustls::RootCertStore;
 use tokio_rustls::rustls::pki_types::pem::{Error as PemError, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
+use super::certificate::is_version_1;
 use super::chain::in_order;
+use super::handshake_failure::ISSUE_VERSION_3;
 use super::pem::Pem;
 use super::revocation::{ListError, RevocationLists};
 use crate::text_file::{self, Kind};
@@ -51,6 +53,17 @@ pub enum FileError {
         /// The flag that names the file.
         flag: &'static str,
     },
+    /// The certificate is of X.509 version 1, which the library for TLS cannot read.
+    #[error(
+        "the certificate in {} is of X.509 version 1, which cannot be used; {ISSUE_VERSION_3}; give the new one with {flag}",
+        path.display()
+    )]
+    Version1 {
+        /// The file.
+        path: PathBuf,
+        /// The flag that names the file.
+        flag: &'static str,
+    },
     /// The certificates of the authorities cannot be used.
     #[error("the authorities in {} cannot be used: {reason}; give the right file with {flag}", path.display())]
     Authorities {
@@ -75,7 +88,11 @@ pub enum FileError {
 
 /// Reads a certificate and the certificates that lead to its authority.
 pub fn chain(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, FileError> {
-    Ok(in_order(certificates(path, flag)?))
+    let chain = in_order(certificates(path, flag)?);
+    match chain.first().is_some_and(is_version_1) {
+        true => Err(FileError::Version1 { path: path.to_owned(), flag }),
+        false => Ok(chain),
+    }
 }
 
 /// Reads the first private key.

@@ -9,11 +9,13 @@ pub mod public_key;
 pub mod revocation;
 
 mod chain;
+mod handshake_failure;
 mod pem;
 
 use std::sync::Arc;
 
 pub use files::FileError;
+pub use handshake_failure::explain;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 
 /// Returns the cryptography for TLS. The library deprecates it, because it has no key exchange that resists quantum

@@ -9,6 +9,7 @@ mod huge_files;
 mod listeners;
 mod logs;
 mod mistakes;
+mod old_tls;
 #[path = "../processes/mod.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod processes;

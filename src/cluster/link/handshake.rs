@@ -41,7 +41,7 @@ pub enum HandshakeError {
     #[error(transparent)]
     Secure(#[from] SecureError),
     /// The peer shows no valid certificate, or refuses the certificate of this node.
-    #[error("TLS with the peer fails: {0}")]
+    #[error("TLS with the peer fails: {}", crate::pki::explain(.0))]
     Tls(rustls::Error),
     /// The peer's certificate belongs to another node.
     #[error("the peer calls itself {name}, and its certificate is for {identity}")]

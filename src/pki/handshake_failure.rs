@@ -1,0 +1,44 @@
+//! Explains the failures of TLS handshakes that old certificates and old peers cause. The library only names them.
+
+use std::error::Error;
+use std::io;
+
+use tokio_rustls::rustls::{AlertDescription, CertificateError, Error as TlsError, PeerIncompatible};
+
+/// The way to replace a certificate of X.509 version 1.
+pub(super) const ISSUE_VERSION_3: &str = "issue it again as version 3, which any extension makes it: `openssl x509 -req \
+                                          ... -extfile FILE`, with a line such as subjectAltName=DNS:NAME in the file";
+
+/// Returns the text of an error. For a known failure of TLS, the text has the cause and the remedy.
+pub fn explain(error: &(dyn Error + 'static)) -> String {
+    if let Some(inner) = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref) {
+        return explain(inner);
+    }
+    match error.downcast_ref::<TlsError>() {
+        // The library has no variant of its own for this error of its verifier.
+        Some(TlsError::InvalidCertificate(CertificateError::Other(other)))
+            if format!("{other:?}").contains("UnsupportedCertVersion") =>
+        {
+            format!("the peer's certificate is of X.509 version 1, which is not accepted; {ISSUE_VERSION_3}")
+        }
+        Some(TlsError::PeerIncompatible(PeerIncompatible::NoCipherSuitesInCommon | PeerIncompatible::NoKxGroupsInCommon)) => {
+            "the client offers only CBC ciphers, or other ciphers or curves that this node does not have; enable ECDHE with \
+             AES-GCM or ChaCha20-Poly1305 in the client, with X25519, P-256 or P-384 and for the kind of the node's key (RSA \
+             or ECDSA), or let a proxy end its TLS"
+                .to_owned()
+        }
+        Some(TlsError::PeerIncompatible(
+            PeerIncompatible::Tls12NotOffered
+            | PeerIncompatible::Tls12NotOfferedOrEnabled
+            | PeerIncompatible::SignatureAlgorithmsExtensionRequired
+            | PeerIncompatible::ServerDoesNotSupportTls12Or13,
+        )) => format!(
+            "the peer seems to have only TLS 1.1 or older ({error}); enable TLS 1.2 or 1.3 there, or let a proxy end its TLS"
+        ),
+        Some(TlsError::AlertReceived(AlertDescription::HandshakeFailure)) => format!(
+            "{error}; the peer may want a certificate, or have only CBC ciphers: then enable ECDHE with AES-GCM or \
+             ChaCha20-Poly1305 there"
+        ),
+        _ => error.to_string(),
+    }
+}
