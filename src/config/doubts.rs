@@ -1,5 +1,7 @@
 //! Warnings about configurations that work but are probably mistakes.
 
+use std::collections::HashSet;
+
 use super::Config;
 
 /// Most names that a warning lists.
@@ -8,14 +10,19 @@ const MAX_NAMES: usize = 5;
 impl Config {
     /// Returns a sentence for each probable mistake. The node starts all the same.
     pub fn doubts(&self) -> Vec<String> {
-        let cookies =
-            self.cookies.iter().filter_map(|cookie| Some(format!("the cookie {}", cookie.doubt()?)));
-        cookies.chain(self.doubts_about_users()).collect()
+        self.doubts_beside(&HashSet::new())
     }
 
-    fn doubts_about_users(&self) -> Vec<String> {
+    /// Like [`Config::doubts`], for a node that also has these users from `rumormq users add`.
+    pub(crate) fn doubts_beside(&self, added: &HashSet<String>) -> Vec<String> {
+        let cookies =
+            self.cookies.iter().filter_map(|cookie| Some(format!("the cookie {}", cookie.doubt()?)));
+        cookies.chain(self.doubts_about_users(added)).collect()
+    }
+
+    fn doubts_about_users(&self, added: &HashSet<String>) -> Vec<String> {
         let mut doubts = Vec::new();
-        if self.password_file.as_ref().is_some_and(|passwords| passwords.is_empty()) {
+        if added.is_empty() && self.password_file.as_ref().is_some_and(|passwords| passwords.is_empty()) {
             doubts.push(
                 "the password file has no users: add some with `rumormq passwd FILE NAME`, or on all nodes with `rumormq users add NAME`"
                     .to_owned(),
@@ -68,8 +75,11 @@ impl Config {
         if acl.is_empty() {
             doubts.push("the ACL file has no rules, so that no client may publish or subscribe: check that it is the right file".to_owned());
         }
-        let is_unknown =
-            |name: &&str| self.password_file.as_ref().is_none_or(|passwords| passwords.user(name).is_none());
+        let is_unknown = |name: &&str| {
+            self.password_file
+                .as_ref()
+                .is_none_or(|passwords| passwords.user(name).is_none() && !added.contains(*name))
+        };
         let mut unknown: Vec<&str> = acl.users().filter(is_unknown).collect();
         if unknown.is_empty() {
             return doubts;
@@ -82,7 +92,7 @@ impl Config {
         doubts.push(match self.password_file {
             Some(_) => format!(
                 "the ACL file has rules for users who are not in the password file: {names}; add them with \
-                 `rumormq passwd FILE NAME`, or check how they are written"
+                 `rumormq passwd FILE NAME` unless `rumormq users list` has them, or check how they are written"
             ),
             None => format!(
                 "the ACL file has rules for users ({names}), and no client has a user name: give --password-file"

@@ -207,7 +207,6 @@ impl Node {
     /// `join_grace` for one.
     pub async fn start(config: Config) -> Result<Node, StartError> {
         config.validate()?;
-        preflight::warn_of_doubts(&config);
         let in_force = tokio::sync::Mutex::new(config.clone());
         let name = config.node_name()?;
         let bind =
@@ -279,6 +278,7 @@ impl Node {
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
         cluster.linking.ready().await?;
         broker.permissions.apply_users();
+        preflight::warn_of_doubts(&config, &broker);
         view.set_ready();
         note(&cluster, "ready for clients");
         bridges.start();

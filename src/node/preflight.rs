@@ -1,8 +1,11 @@
 //! Checks a configuration without starting a node.
 
+use std::collections::HashSet;
+
 use super::StartError;
 use super::listeners::ListenerTls;
 use crate::bridge;
+use crate::broker::Broker;
 use crate::cluster::link::tls::LinkTls;
 use crate::config::Config;
 
@@ -21,12 +24,16 @@ pub fn unusable_files(config: &Config) -> Vec<StartError> {
     unusable
 }
 
-/// Logs the probable mistakes in a valid configuration, and what its key file was taken for.
-pub(super) fn warn_of_doubts(config: &Config) {
+/// Logs the probable mistakes in a valid configuration of this broker, and what its key file was taken for.
+pub(super) fn warn_of_doubts(config: &Config, broker: &Broker) {
     if let Some(keys) = &config.jwt_key_file {
         tracing::info!("jwt_key_file has {keys}");
     }
-    for advice in config.doubts() {
+    let mut added = HashSet::new();
+    broker.permissions.for_each_added_user(|name, _| {
+        added.insert(name.to_owned());
+    });
+    for advice in config.doubts_beside(&added) {
         tracing::warn!("{advice}");
     }
 }

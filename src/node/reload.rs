@@ -38,7 +38,7 @@ impl Node {
         let (broker, revoked) = (self.broker.clone(), self.tls.revoked());
         let ended = tokio::task::spawn_blocking(move || broker.replace_revoked(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;
-        preflight::warn_of_doubts(&next);
+        preflight::warn_of_doubts(&next, &self.broker);
         if !in_force.cookies.iter().any(|cookie| next.cookies.contains(cookie)) && !next.cookies.is_empty() {
             tracing::warn!(
                 "none of the cookies until now is accepted any more, and nodes that still use them are turned away: give all \

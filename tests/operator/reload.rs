@@ -2,6 +2,7 @@
 
 use rumormq::codec::packet::{Connect, Packet};
 
+use crate::confirmed::asks;
 use crate::directory::Directory;
 use crate::processes::{Launch, PATIENCE, Process, awaits};
 use crate::support::client::{Client, Q0, Q1, lasting, options, publish, subscribe};
@@ -182,4 +183,26 @@ fn a_reload_is_refused_if_a_setting_that_needs_a_restart_makes_it_unsafe() {
     after_hang_up(&node, "cannot reload, and nothing has changed");
     node.logs(&["ws 0.0.0.0:0 can be reached from other machines"]);
     gets(&node, lasting("anybody", 0), "CONNACK 0x87");
+}
+
+#[test]
+fn users_that_were_added_are_no_reason_for_a_warning() {
+    let files = Directory::new("reload-added");
+    let launch =
+        Launch::new("n1").flag("--password-file", &files.users(&[])).flag("--data-dir", &files.path("data"));
+    let mut node = launch.flag("--acl-file", &files.write("rules", "user carol\ntopic c\n")).start();
+    let warnings = |node: &Process| node.log().matches("password file").count();
+    node.logs(&["WARN", "not in the password file: carol;"]);
+    let before = warnings(&node);
+    asks(&node, "users add carol");
+    reload(&node);
+    assert_eq!(warnings(&node), before, "{}", node.log());
+
+    node.terminate();
+    node.wait();
+    node.restart();
+    files.write("rules", "user carol\ntopic c\nuser dave\ntopic d\n");
+    reload(&node);
+    node.logs(&["WARN", "not in the password file: dave;"]);
+    assert!(node.log().matches("carol;").count() <= 1 && node.log().matches("has no users").count() <= 1);
 }
