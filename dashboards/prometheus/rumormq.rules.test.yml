@@ -149,3 +149,22 @@ tests:
               description: >-
                 The network is split, or Prometheus cannot reach a node that the others reach. Both sides of a split
                 serve their clients. Messages for the other side wait in the forward buffers, for forward_buffer_age.
+
+  - name: a certificate comes within 14 days of its end, and an authority of a bridge has ended
+    interval: 1m
+    input_series:
+      - series: 'rumormq_certificate_expiry_seconds{node="n1@h", setting="[tls] tls_certificate_file", subject="CN=h"}'
+        values: "1209720-60x10"
+      - series: 'rumormq_certificate_expiry_seconds{node="n1@h", setting="[[bridge]] b tls_ca_file", subject="CN=old"}'
+        values: "-5-60x10"
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RumorMQCertificateEnds}
+      - eval_time: 5m
+        alertname: RumorMQCertificateEnds
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1@h, setting: "[tls] tls_certificate_file", subject: CN=h}
+            exp_annotations:
+              summary: "CN=h in [tls] tls_certificate_file of n1@h ends within 14 days, or has ended"
+              description: >-
+                Replace its file, and send SIGHUP; a bridge needs a restart. Once a certificate has ended, new connections
+                that depend on it fail.

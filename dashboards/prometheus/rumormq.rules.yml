@@ -98,3 +98,14 @@ groups:
           description: >-
             It is down, or cut off. Messages for its clients wait in the other nodes' forward buffers. If it does not
             return, it stays a target until the others have forgotten it (forget_after).
+
+      # The authorities of a bridge are often all those of the system, of which some always end soon.
+      - alert: RumorMQCertificateEnds
+        expr: rumormq_certificate_expiry_seconds{setting!~"..bridge.. .* tls_ca_file"} < 14 * 24 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }} in {{ $labels.setting }} of {{ $labels.node }} ends within 14 days, or has ended"
+          description: >-
+            Replace its file, and send SIGHUP; a bridge needs a restart. Once a certificate has ended, new connections
+            that depend on it fail.

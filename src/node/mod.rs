@@ -20,6 +20,7 @@ mod saver;
 mod slow;
 mod stats;
 mod subscription;
+mod tls_files;
 mod view;
 
 use std::io;
@@ -60,6 +61,7 @@ use pause::pause;
 pub use preflight::unusable_files;
 use saver::{Directory, Saver};
 pub use subscription::{SubscribeError, Subscription};
+use tls_files::TlsFilesInUse;
 use view::View;
 
 /// The reason why a node does not start.
@@ -211,6 +213,7 @@ impl Node {
         let name = config.node_name()?;
         let bind =
             |listener: &'static str, address| move |error| StartError::Bind { listener, address, error };
+        let tls_files = TlsFilesInUse::read(&config);
         let tls = ListenerTls::new(ListenerTls::read(&config)?);
         let clients = listeners::bind(&config, &tls)?;
         let http = HttpServer::bind(config.http).await.map_err(bind("http", config.http))?;
@@ -252,7 +255,7 @@ impl Node {
         let mut bridges = Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
         let departure = Arc::new(Departure::new(plan));
-        let view = Arc::new(View::new(broker.clone(), cluster.clone(), departure.clone()));
+        let view = Arc::new(View::new(broker.clone(), cluster.clone(), departure.clone(), tls_files));
         let drain = Drain {
             broker: broker.clone(),
             cluster: cluster.clone(),
@@ -329,7 +332,9 @@ impl Node {
     /// Reads the certificates and keys for clients again. Open connections keep the previous ones, and those of clients
     /// with revoked certificates end. After an error, new connections also use the previous ones.
     pub fn reload_certificates(&self) -> Result<(), TlsError> {
+        let files = self.view.tls_files.lock().with_listeners_read_again();
         self.tls.reload()?;
+        *self.view.tls_files.lock() = files;
         self.broker.replace_revoked(self.tls.revoked());
         Ok(())
     }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::listeners::{self, ListenerTls};
+use super::tls_files::TlsFilesInUse;
 use super::{Node, ReloadError, StartError, keys, preflight};
 use crate::cluster::link::tls::LinkTls;
 use crate::config::{Change, Config};
@@ -16,7 +17,7 @@ impl Node {
     /// If the node would not run with the new settings. Then nothing has changed.
     pub async fn reload(&self, config: &Config) -> Result<Vec<Change>, ReloadError> {
         let mut in_force = self.in_force.lock().await;
-        let changes = in_force.changes(config);
+        let mut changes = in_force.changes(config);
         // A setting that waits for a restart must not be the one that makes the others safe.
         let next = in_force.adopting(config);
         next.validate()?;
@@ -26,15 +27,18 @@ impl Node {
         let listeners = next.clone();
         // Deriving keys is slow on purpose, and files may be slow.
         let read = tokio::task::spawn_blocking(move || {
+            let files = TlsFilesInUse::read(&listeners);
             let links = link_files.map(|files| LinkTls::load(&files, &me)).transpose()?;
             let clients = ListenerTls::read(&listeners)?;
-            Ok::<_, StartError>((keys(&cluster, &cookies)?, links.map(Arc::new), clients))
+            Ok::<_, StartError>((keys(&cluster, &cookies)?, links.map(Arc::new), clients, files))
         });
-        let (keys, links, clients) = read.await.map_err(|_| ReloadError::Panicked)??;
+        let (keys, links, clients, files) = read.await.map_err(|_| ReloadError::Panicked)??;
 
         // This is the last step that can fail. After it, everything is replaced.
         self.cluster.linking.replace_secrets(keys, links)?;
         self.tls.replace(clients);
+        changes.extend(self.view.tls_files.lock().changes(&files));
+        self.view.tls_files.lock().adopt(files);
         let (broker, revoked) = (self.broker.clone(), self.tls.revoked());
         let ended = tokio::task::spawn_blocking(move || broker.replace_revoked(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use rumormq_gossip::{Head, LaneStatus, MemberState as State, MemberStatus, NodeName, ReplicaId};
 use tokio::sync::watch;
 
@@ -12,6 +13,7 @@ use super::clients::ClientRoll;
 use super::departure::Departure;
 use super::members::{link_of, state_of};
 use super::stats::Stats;
+use super::tls_files::TlsFilesInUse;
 use super::{backup, clients, metrics, slow};
 use crate::access::bans::{Ban, BanTarget};
 use crate::admin::view::{
@@ -45,13 +47,20 @@ pub struct View {
     departure: Arc<Departure>,
     stats: Stats,
     roll: ClientRoll,
+    /// The files for TLS. The node replaces them when it reads them again.
+    pub(super) tls_files: Mutex<TlsFilesInUse>,
 }
 
 impl View {
     /// Creates the view of a node that is not ready yet.
-    pub fn new(broker: Arc<Broker>, cluster: Arc<Cluster>, departure: Arc<Departure>) -> View {
+    pub(super) fn new(
+        broker: Arc<Broker>,
+        cluster: Arc<Cluster>,
+        departure: Arc<Departure>,
+        tls_files: TlsFilesInUse,
+    ) -> View {
         let (ready, stats, roll) = (AtomicBool::new(false), Stats::new(), ClientRoll::default());
-        View { broker, cluster, ready, departure, stats, roll }
+        View { broker, cluster, ready, departure, stats, roll, tls_files: Mutex::new(tls_files) }
     }
 
     /// Notes which node has a copy of these clients' sessions.
@@ -301,7 +310,7 @@ impl NodeView for View {
     }
 
     fn metrics(&self) -> String {
-        metrics::render(&self.broker, &self.cluster)
+        metrics::render(&self.broker, &self.cluster, &self.tls_files)
     }
 
     fn targets(&self) -> Vec<TargetGroup> {

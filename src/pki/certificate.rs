@@ -83,6 +83,28 @@ pub(super) fn is_version_1(certificate: &CertificateDer<'_>) -> bool {
     Certificate::from_der(certificate).is_ok_and(|it| it.tbs_certificate().version() == Version::V1)
 }
 
+/// The end of a certificate's validity, and the fields that tell it from others.
+#[derive(Clone, Debug)]
+pub struct Expiry {
+    /// The subject, such as `CN=node1`.
+    pub subject: String,
+    /// The serial number, in hexadecimal digits.
+    pub serial: String,
+    /// The last moment at which the certificate is valid.
+    pub at: SystemTime,
+}
+
+/// Returns the end of a certificate's validity, or `None` if the certificate cannot be read.
+pub fn expiry(certificate: &CertificateDer<'_>) -> Option<Expiry> {
+    let certificate = Certificate::from_der(certificate).ok()?;
+    let certificate = certificate.tbs_certificate();
+    Some(Expiry {
+        subject: certificate.subject().to_string(),
+        serial: certificate.serial_number().to_string(),
+        at: certificate.validity().not_after.to_system_time(),
+    })
+}
+
 /// Returns a warning if a certificate is not valid yet, has expired, or expires soon. The text continues a sentence
 /// that begins with the certificate.
 pub fn validity_warning(certificate: &CertificateDer<'_>, now: SystemTime) -> Option<String> {

@@ -139,7 +139,7 @@ pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLis
 }
 
 /// Reads at least one certificate, in the order of the file.
-fn certificates(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, FileError> {
+pub fn certificates(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, FileError> {
     let content = read(path, Kind::CERTIFICATES, "certificate", flag)?;
     let pem = Pem::new(&content);
     let all = CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<Vec<_>, _>>();

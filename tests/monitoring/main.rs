@@ -16,6 +16,7 @@ mod processes;
 #[path = "../support"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod support {
+    pub mod certificates;
     pub mod client;
     pub mod describe;
 }
@@ -23,3 +24,12 @@ mod prometheus;
 mod rules;
 mod status_page;
 mod tool;
+
+/// Gives a node a listener with TLS, so that it has the metrics of certificates.
+fn with_tls(launch: processes::Launch, identity: &support::certificates::Identity) -> processes::Launch {
+    let [certificate, key] = [&identity.certificate, &identity.key].map(|path| path.to_str().expect("text"));
+    launch
+        .flag("--mqtts", "127.0.0.1:0")
+        .flag("--tls-certificate-file", certificate)
+        .flag("--tls-key-file", key)
+}

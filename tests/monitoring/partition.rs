@@ -10,7 +10,8 @@ use crate::panels::{DASHBOARDS, Panel};
 use crate::processes::netns::Network;
 use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 use crate::prometheus::{Condition, Prometheus, Series, now};
-use crate::{picture, tool};
+use crate::support::certificates::Authority;
+use crate::{picture, tool, with_tls};
 
 /// When the cluster was in each state, in seconds.
 pub struct Moments {
@@ -30,11 +31,13 @@ pub struct Moments {
 fn every_panel_and_alert_shows_what_happens() {
     let (Some(network), true) = (Network::new(), tool::is_there("prometheus")) else { return };
     let hosts: Vec<_> = (0..3).map(|_| network.host()).collect();
+    let authority = Authority::new();
+    let identity = authority.server();
     let mut nodes: Vec<Process> = Vec::new();
     for (number, host) in hosts.iter().enumerate() {
         let launch = Launch::within(host, &format!("n{}", number + 1)).cookie("a secret for tests only");
         let launch = nodes.last().into_iter().fold(launch, |launch, last| launch.join(last.cluster_addr()));
-        nodes.push(launch.start());
+        nodes.push(with_tls(launch, &identity).start());
     }
     await_converged(&nodes.iter().collect::<Vec<_>>());
     // Prometheus can reach all nodes at all times. It is only told of one.

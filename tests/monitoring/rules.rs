@@ -7,7 +7,8 @@ use std::process::Command;
 use crate::dashboards::folder;
 use crate::exposition::Exposition;
 use crate::panels::DASHBOARDS;
-use crate::{processes, tool};
+use crate::support::certificates::Authority;
+use crate::{processes, tool, with_tls};
 
 #[test]
 fn promtool_accepts_the_configuration_and_tests_the_alerts() {
@@ -50,7 +51,9 @@ fn names(text: &str) -> BTreeSet<String> {
 
 #[test]
 fn the_metrics_of_panels_and_alerts_exist() {
-    let nodes = processes::start_cluster(2);
+    let authority = Authority::new();
+    let identity = authority.server();
+    let nodes = processes::start_cluster_with(2, |launch| with_tls(launch, &identity));
     let page = Exposition::parse(&nodes[0].page("/metrics"));
     let known: BTreeSet<&str> = page.samples.iter().map(|sample| sample.name.as_str()).collect();
     let queries = DASHBOARDS.iter().flat_map(|dashboard| dashboard.panels).flat_map(|panel| panel.queries);

@@ -2,6 +2,7 @@
 //!
 //! All tests run the real process. Tests that need root or a missing program print that, and are skipped.
 
+mod certificates;
 mod confirmed;
 mod decisions;
 mod directory;

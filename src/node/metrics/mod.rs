@@ -1,6 +1,7 @@
 //! The metrics page. Some metrics are counted when something happens, and others are read on request.
 
 mod broker;
+mod certificates;
 mod convergence;
 mod forwards;
 mod members;
@@ -10,17 +11,19 @@ mod process;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::time::Instant;
+use std::time::{Instant, SystemTime};
 
 use page::Page;
+use parking_lot::Mutex;
 use prometheus::TextEncoder;
 use prometheus::proto::MetricFamily;
 
+use super::tls_files::TlsFilesInUse;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 
 /// Returns all metrics in the text format of Prometheus.
-pub fn render(broker: &Broker, cluster: &Cluster) -> String {
+pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFilesInUse>) -> String {
     let mut page = Page::default();
     let now = Instant::now();
     let snapshot = cluster.sets.status(now);
@@ -32,6 +35,7 @@ pub fn render(broker: &Broker, cluster: &Cluster) -> String {
     page.gauge("trie_filters", "Filters in the topic trie.", broker.routing.filter_count() as f64);
     page.broker(&broker.census());
     page.tracer(&broker.context.tracer);
+    page.certificates(&tls_files.lock(), SystemTime::now());
     page.0.extend(process::collect());
     page.0.extend(broker.context.metrics.registry.gather());
     page.0.extend(cluster.context.counters.registry.gather());

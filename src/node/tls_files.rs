@@ -1,0 +1,121 @@
+//! The files for TLS that a node uses, as they were when it read them. A reload compares them, and the metrics show when
+//! their certificates end.
+
+use std::path::{Path, PathBuf};
+
+use ring::digest::{SHA256, digest};
+
+use crate::config::{Change, Config, Counts};
+use crate::pki::certificate::{self, Expiry};
+use crate::pki::files;
+use crate::text_file::{self, Kind};
+
+/// Most certificates of a file whose end is kept: those that end first. A system's file of authorities has hundreds.
+const EXPIRIES_MAX: usize = 20;
+
+/// The files of listeners, links and bridges.
+#[derive(Debug, Default)]
+pub(super) struct TlsFilesInUse(Vec<FileInUse>);
+
+#[derive(Clone, Debug)]
+struct FileInUse {
+    /// The setting that names the file, with its section or table.
+    key: String,
+    path: PathBuf,
+    /// When another content takes effect.
+    counts: Counts,
+    /// `None` if the file cannot be read.
+    digest: Option<Vec<u8>>,
+    expiries: Vec<Expiry>,
+}
+
+impl TlsFilesInUse {
+    /// Reads the files of a valid configuration.
+    pub fn read(config: &Config) -> TlsFilesInUse {
+        let mut all = TlsFilesInUse::default();
+        for listener in config.listeners_with_settings() {
+            let Ok(Some(files)) = listener.tls_files() else { continue };
+            let table = config.listener.iter().find(|table| table.name == listener.name);
+            for (name, path, counts) in [
+                ("tls_certificate_file", Some(files.certificate), Counts::NewConnections),
+                ("tls_key_file", Some(files.key), Counts::NewConnections),
+                ("tls_client_ca_file", files.client_ca, Counts::NewConnections),
+                ("tls_client_crl_file", files.client_crl, Counts::Now),
+            ] {
+                let key = match table.and_then(|table| table.own_text(name)) {
+                    Some(_) => format!("[[listener]] {} {name}", listener.name),
+                    None => format!("[tls] {name}"),
+                };
+                all.add(key, path.as_deref(), counts);
+            }
+        }
+        for (name, path, counts) in [
+            ("cluster_tls_certificate_file", &config.cluster_tls_certificate_file, Counts::NewConnections),
+            ("cluster_tls_key_file", &config.cluster_tls_key_file, Counts::NewConnections),
+            ("cluster_tls_ca_file", &config.cluster_tls_ca_file, Counts::NewConnections),
+            ("cluster_tls_crl_file", &config.cluster_tls_crl_file, Counts::Now),
+        ] {
+            all.add(format!("[cluster] {name}"), path.as_deref(), counts);
+        }
+        for bridge in &config.bridge {
+            let Some(tls) = &bridge.tls else { continue };
+            let (certificate, key) = tls.identity.clone().unzip();
+            let authorities = Some(tls.ca_file.clone());
+            for (name, path) in
+                [("tls_ca_file", authorities), ("tls_certificate_file", certificate), ("tls_key_file", key)]
+            {
+                all.add(format!("[[bridge]] {} {name}", bridge.name), path.as_deref(), Counts::Restart);
+            }
+        }
+        all
+    }
+
+    fn add(&mut self, key: String, path: Option<&Path>, counts: Counts) {
+        let Some(path) = path.filter(|_| self.0.iter().all(|file| file.key != key)) else { return };
+        if !path.is_file() {
+            return; // A pipe can be read only once, and TLS needs its content.
+        }
+        let kind = if key.ends_with("_crl_file") { Kind::REVOCATION_LISTS } else { Kind::CERTIFICATES };
+        let digest =
+            text_file::read_bytes(path, kind).ok().map(|bytes| digest(&SHA256, &bytes).as_ref().to_vec());
+        let has_certificates = key.ends_with("_certificate_file") || key.ends_with("_ca_file");
+        let certificates = has_certificates.then(|| files::certificates(path, "").ok()).flatten();
+        let mut expiries: Vec<Expiry> =
+            certificates.iter().flatten().filter_map(certificate::expiry).collect();
+        expiries.sort_by_key(|expiry| expiry.at);
+        expiries.truncate(EXPIRIES_MAX);
+        self.0.push(FileInUse { key, path: path.to_owned(), counts, digest, expiries });
+    }
+
+    /// Returns the files that have the same name in `next`, and another content.
+    pub fn changes(&self, next: &TlsFilesInUse) -> Vec<Change> {
+        let has_changed = |file: &&FileInUse| {
+            next.0.iter().any(|it| (&it.key, &it.path) == (&file.key, &file.path) && it.digest != file.digest)
+        };
+        let change = |file: &FileInUse| Change { key: file.key.clone(), values: None, counts: file.counts };
+        self.0.iter().filter(has_changed).map(change).collect()
+    }
+
+    /// Replaces the files with those of `next`, except for those that only a restart reads again.
+    pub fn adopt(&mut self, next: TlsFilesInUse) {
+        self.0.retain(|file| file.counts == Counts::Restart);
+        self.0.extend(next.0.into_iter().filter(|file| file.counts != Counts::Restart));
+    }
+
+    /// Returns the same files, after those of the listeners were read again.
+    pub fn with_listeners_read_again(&self) -> TlsFilesInUse {
+        let mut next = TlsFilesInUse::default();
+        for file in &self.0 {
+            match file.key.starts_with("[tls]") || file.key.starts_with("[[listener]]") {
+                true => next.add(file.key.clone(), Some(&file.path), file.counts),
+                false => next.0.push(file.clone()),
+            }
+        }
+        next
+    }
+
+    /// Returns the ends of the certificates, each with the key of the setting that names its file.
+    pub fn expiries(&self) -> impl Iterator<Item = (&str, &Expiry)> {
+        self.0.iter().flat_map(|file| file.expiries.iter().map(|expiry| (file.key.as_str(), expiry)))
+    }
+}
