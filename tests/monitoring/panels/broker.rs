@@ -263,4 +263,15 @@ const PANELS: &[Panel] = &[
         healthy: "below 80 %. Raise LimitNOFILE before it is reached.",
         ..LINES
     },
+    Panel {
+        title: "Certificates",
+        unit: "s",
+        queries: &[query(
+            "min by (node, setting) (rumormq_certificate_expiry_seconds{@})",
+            "{{node}} {{setting}}",
+        )],
+        shows: "Time until the first certificate of each file in use ends. Nodes without TLS have none.",
+        healthy: "above 14 days, and up again with each renewal.",
+        ..LINES
+    },
 ];
