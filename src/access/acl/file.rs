@@ -8,6 +8,9 @@ use crate::access::origin::Connections;
 use crate::access::pattern::has_names;
 use crate::topic::{FilterError, TopicFilter};
 
+/// Greatest sum of the [sizes](Rule::size) of all rules. Rules of this size are loaded with 2 GB of memory.
+const SIZE_MAX: usize = 10_000_000;
+
 /// An error in an ACL file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {fault}")]
@@ -53,6 +56,12 @@ pub enum Fault {
     /// The line `order` has another word, or follows a rule.
     #[error("the only order is `order first-match`, and it stands before all rules")]
     Order,
+    /// The rules up to this line would take too much memory.
+    #[error(
+        "the rules have more than {SIZE_MAX} topic levels, the limit for an ACL file; a rule with conditions counts twice, \
+         and 8 more"
+    )]
+    TooLarge,
 }
 
 /// The rule that decides if several match.
@@ -122,6 +131,12 @@ impl Rule<'_> {
         !is_plain || self.connections != Connections::ALL
     }
 
+    /// Returns the memory that the rule may take, in topic levels. A rule with conditions may be in two sets of its own.
+    fn size(&self) -> usize {
+        let levels = 1 + self.filter.as_str().matches('/').count();
+        if self.has_conditions() { 2 * levels + 8 } else { levels }
+    }
+
     /// Returns whether the rule depends on the QoS or the retain flag.
     pub fn depends_on_packet(&self) -> bool {
         self.actions.depends_on_publish() || self.actions.depends_on_subscription()
@@ -149,6 +164,7 @@ impl<Name> About<Name> {
 /// Calls `add` for each rule of a file. Returns the order of the rules.
 pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Result<Order, AclError> {
     let (mut about, mut order, mut has_rules) = (About::Anonymous, Order::default(), false);
+    let mut size = 0;
     for (line, text) in (1..).zip(content.lines()) {
         let text = text.trim();
         if text.is_empty() || text.starts_with('#') {
@@ -183,7 +199,12 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
             .map_err(|error| fault(Fault::Filter { filter: filter.to_owned(), error }))?;
         has_rules |= effect != Effect::AllowAll;
         let is_pattern = about == About::All;
-        add(Rule { line, about, connections, effect, actions, filter, is_pattern, is_exact });
+        let rule = Rule { line, about, connections, effect, actions, filter, is_pattern, is_exact };
+        size += rule.size();
+        if size > SIZE_MAX {
+            return Err(fault(Fault::TooLarge));
+        }
+        add(rule);
     }
     Ok(order)
 }

@@ -46,6 +46,13 @@ fn ask(acl: &Acl, subject: Subject<'_>, what: &str, text: &str) -> Result<(), Re
 }
 
 #[test]
+fn rules_with_conditions_count_more_towards_the_limit() {
+    let rules = |access| format!("topic {access} a{}\n", "/".repeat(49_995)).repeat(101);
+    assert!(file::read(&rules("deny"), drop).is_ok());
+    assert_eq!(file::read(&rules("denyread"), drop), Err(AclError { line: 101, fault: Fault::TooLarge }));
+}
+
+#[test]
 fn rules_decide_by_user_client_and_topic() {
     let acl = Acl::parse(FILE).expect("rules");
     let (alice, bob) = (Some("alice"), Some("bob"));
