@@ -178,18 +178,21 @@ impl Case {
         self.translation.notes.0.iter().any(|(loss, lines)| {
             let (allows, denies) = (lines.contains(&allowing), denying.is_some_and(|it| lines.contains(&it)));
             let is_earlier = lines.first().is_some_and(|line| *line < allowing);
-            // A denial of everything is not written, so no line shows that it decides.
-            let may_deny = denies || denying.is_none() && is_earlier;
-            // An earlier denial also beats a rule with `eq` for topics that it does not match itself.
+            // A denial of everything is not written, and neither are the rules behind it.
+            let is_written = |line: usize| self.translation.acl.contains(&format!("# Line {line}\n"));
+            let ends_file = |&line: &usize| !self.rules[line - 1].allows && !is_written(line);
+            let may_deny = denies || lines.range(..allowing).any(ends_file);
+            // An earlier denial beats a rule with `eq` as a whole. The refusal may then name a later line, or none.
             let is_eq =
                 self.rules[allowing - 1].topics.iter().any(|it| it.strip_prefix("eq ") == Some(wanted));
-            let beats_eq = is_eq && wanted.ends_with('#') && is_earlier;
+            let beats_eq = is_eq && is_earlier;
             match loss {
                 Loss::LeftOut { .. } => allows,
                 Loss::Widened { .. } => denies || beats_eq,
                 Loss::Profile => allows || may_deny || beats_eq,
                 Loss::Names => {
-                    (allows || denies) && client.user.into_iter().chain([client.id]).any(is_unusual)
+                    (allows || denies || beats_eq)
+                        && client.user.into_iter().chain([client.id]).any(is_unusual)
                 }
                 Loss::System => allows && topic.starts_with('$'),
                 Loss::SingleLevel => allows && wanted.ends_with('#'),
