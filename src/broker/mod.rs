@@ -76,6 +76,7 @@ mod topic_memo;
 mod unsubscribe;
 
 // Sessions, on this node and on their way.
+mod bridge_sessions;
 pub mod client;
 mod clients;
 mod delivery_time;

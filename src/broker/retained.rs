@@ -108,6 +108,13 @@ impl RetainedMessages {
         self.kept.read().topics.place(topic).is_some()
     }
 
+    /// Returns the topic's message, unless it has expired.
+    pub fn find(&self, topic: Topic<'_>, now: Instant) -> Option<Found> {
+        let kept = self.kept.read();
+        let held = kept.topics.message(topic).filter(|held| held.is_visible(now))?;
+        Some(Found { entry: held.entry.clone(), expires_at: held.due })
+    }
+
     /// Returns the stamp of the topic's message, or of its removal. It is the lowest stamp if none is known.
     pub fn stamp(&self, topic: Topic<'_>) -> Stamp {
         let kept = self.kept.read();

@@ -82,21 +82,31 @@ impl Routing {
         now: Instant,
     ) -> Result<SubscriptionFilter, ReasonCode> {
         let (filter, _) = self.requested_filter(client, text)?;
+        self.remove_subscription(client, &filter, now).map(|()| filter)
+    }
+
+    /// Like [`Routing::unsubscribe_one`], for a filter as the session has it.
+    pub(super) fn remove_subscription(
+        &self,
+        client: &Arc<Client>,
+        filter: &SubscriptionFilter,
+        now: Instant,
+    ) -> Result<(), ReasonCode> {
         let mut state = client.lock();
         if filter.share.is_none() {
             state.record.owed_retained.forget(&filter.filter);
             state.session.forget_filter(filter.filter.as_str());
         }
-        let former = state.record.subscriptions.remove(&filter);
+        let former = state.record.subscriptions.remove(filter);
         if state.session.expects_stale_session() {
-            state.record.lineage.note_unsubscribed(&filter);
+            state.record.lineage.note_unsubscribed(filter);
         }
         state.note_record_unsaved();
         drop(state);
         former.ok_or(ReasonCode::NoSubscriptionExisted)?;
-        self.unroute(&filter, &Subscriber(client.clone()));
-        self.release_exclusive(&filter, client, now);
-        Ok(filter)
+        self.unroute(filter, &Subscriber(client.clone()));
+        self.release_exclusive(filter, client, now);
+        Ok(())
     }
 
     /// Tells the cluster that local subscribers of these filters are gone.

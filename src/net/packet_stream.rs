@@ -2,7 +2,7 @@
 
 use std::io;
 
-use bytes::{Bytes, BytesMut};
+use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadHalf, WriteHalf, split};
 
 use crate::codec;
@@ -23,6 +23,8 @@ pub struct PacketStream {
     unflushed: bool,
     /// The largest packet that is accepted.
     max_packet_size: u32,
+    /// The bytes of a skipped packet that are still to come.
+    skipped: usize,
 }
 
 /// The result of [`PacketStream::progress`].
@@ -39,7 +41,7 @@ impl PacketStream {
     pub fn new(stream: Box<dyn Stream>, max_packet_size: u32) -> PacketStream {
         let (read, write) = split(stream);
         let (input, output) = (BytesMut::new(), BytesMut::new());
-        PacketStream { read, write, input, output, unflushed: false, max_packet_size }
+        PacketStream { read, write, input, output, unflushed: false, max_packet_size, skipped: 0 }
     }
 
     /// Reads or writes, whichever is possible first. If `may_read` is `false`, it only writes. No data is lost if the
@@ -70,10 +72,23 @@ impl PacketStream {
 
     /// Returns the next complete packet that was read, if there is one.
     pub fn next_frame(&mut self) -> io::Result<Option<Bytes>> {
+        let skipped = self.skipped.min(self.input.len());
+        self.input.advance(skipped);
+        self.skipped -= skipped;
         let length = codec::frame_len(&self.input, self.max_packet_size)
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
         let whole = length.filter(|length| *length <= self.input.len());
         Ok(whole.map(|length| self.input.split_to(length).freeze()))
+    }
+
+    /// Returns the bytes that were read and not taken.
+    pub fn unread(&self) -> &[u8] {
+        &self.input
+    }
+
+    /// Drops the next `len` bytes, including those that are still to be read.
+    pub fn skip(&mut self, len: usize) {
+        self.skipped += len;
     }
 
     /// Sends these bytes and returns the next packet.

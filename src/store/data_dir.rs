@@ -106,7 +106,7 @@ impl DataDir {
     }
 
     /// Replaces a file as a whole.
-    fn replace(&self, name: &str, content: &[u8]) -> Result<(), StoreError> {
+    pub fn replace(&self, name: &str, content: &[u8]) -> Result<(), StoreError> {
         let _writing = self.writing.lock();
         let new = self.path.join(format!("{name}.new"));
         let failed = |error| StoreError::Io { action: "write", path: self.path.join(name), error };

@@ -223,6 +223,13 @@ impl Sets {
         replication.node.winner(SESSIONS, id.as_bytes()).map(|winner| Claim::of(&winner))
     }
 
+    /// Returns the client identifiers of claimed sessions that begin with `prefix`. It reads all claims. Do not call
+    /// this while a client is locked.
+    pub fn claimed_sessions(&self, prefix: &str) -> Vec<String> {
+        let claims = self.replication.lock().node.winners_page(SESSIONS, prefix.as_bytes(), None, usize::MAX);
+        claims.iter().map(|claim| String::from_utf8_lossy(claim.entry.key()).into_owned()).collect()
+    }
+
     /// Returns the node whose claim on a session counts. Do not call this while a client is locked.
     pub fn session_node(&self, id: &str) -> Option<NodeName> {
         self.session_owner(id).map(|claim| claim.owner.name)
