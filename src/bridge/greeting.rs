@@ -4,17 +4,15 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use super::relay::Peer;
+use super::subscriptions::Options;
 use crate::broker::BRIDGE_MARK;
 use crate::codec;
 use crate::codec::packet::{
-    ConnAck, Packet, PacketId, Properties, ProtocolVersion, QoS, RetainHandling, Subscribe,
-    SubscriptionOptions,
+    ConnAck, Packet, PacketId, PropertySet, ProtocolVersion, QoS, Subscribe, SubscriptionOptions,
 };
 
 /// The number of unacknowledged messages for a broker that does not state its limit.
-pub const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
-/// The packet identifier of the SUBSCRIBE. No message gets it until all others are in use.
-const SUBSCRIBE_ID: PacketId = PacketId::MAX;
+const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
 /// The limits of the other broker.
 pub struct Accepted {
@@ -22,8 +20,10 @@ pub struct Accepted {
     pub peer: Peer,
     /// Most unacknowledged messages at a time.
     pub receive_maximum: NonZeroU16,
-    /// Highest QoS.
-    pub maximum_qos: QoS,
+    /// Whether it has the bridge's session.
+    pub session_present: bool,
+    /// Whether it has Subscription Identifiers.
+    pub has_identifiers: bool,
     /// Time between signs of life.
     pub keep_alive: Duration,
 }
@@ -38,12 +38,15 @@ impl Accepted {
             peer: Peer {
                 version,
                 max_packet_size: said.maximum_packet_size.map_or(u32::MAX, |size| size.get()),
+                maximum_qos: said.maximum_qos.unwrap_or(QoS::ExactlyOnce),
                 retain: said.retain_available != Some(false),
                 is_rumormq: mark(connack).is_some(),
                 cluster: cluster.map(str::to_owned),
             },
             receive_maximum: said.receive_maximum.unwrap_or(RECEIVE_MAXIMUM),
-            maximum_qos: said.maximum_qos.unwrap_or(QoS::ExactlyOnce),
+            session_present: connack.session_present,
+            has_identifiers: version == ProtocolVersion::V500
+                && said.subscription_identifiers_available != Some(false),
             keep_alive: server_keep_alive.filter(|time| !time.is_zero()).unwrap_or(keep_alive),
         }
     }
@@ -56,18 +59,18 @@ pub fn mark<'a>(connack: &ConnAck<'a>) -> Option<&'a str> {
     users.iter().find(|(name, _)| *name == BRIDGE_MARK).map(|(_, cluster)| *cluster)
 }
 
-/// Returns a SUBSCRIBE for these filters, or `None` if there are none. Messages keep their retain flag, and retained
-/// messages are sent only for new subscriptions.
-pub fn subscribe(filters: &[(String, QoS)], maximum_qos: QoS, version: ProtocolVersion) -> Option<Vec<u8>> {
-    let options = |qos: QoS| SubscriptionOptions {
+/// Returns a SUBSCRIBE for one filter. Messages keep their retain flag.
+pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: Options) -> Vec<u8> {
+    let Options { version, maximum_qos, retain_handling, identifier } = options;
+    let options = SubscriptionOptions {
         qos: qos.min(maximum_qos),
         no_local: true,
         retain_as_published: true,
-        retain_handling: RetainHandling::SendIfNew,
+        retain_handling,
     };
-    let filters: Vec<_> = filters.iter().map(|(filter, qos)| (filter.as_str(), options(*qos))).collect();
-    let subscribe = Subscribe { packet_id: SUBSCRIBE_ID, filters, properties: Properties::NONE };
-    (!subscribe.filters.is_empty()).then(|| encode(&Packet::Subscribe(subscribe), version))
+    let set = PropertySet { subscription_identifiers: Vec::from_iter(identifier), ..PropertySet::EMPTY };
+    let subscribe = Subscribe { packet_id, filters: vec![(filter, options)], properties: set.into() };
+    encode(&Packet::Subscribe(subscribe), version)
 }
 
 /// Encodes a packet of the bridge, which is valid in all versions.
@@ -87,10 +90,13 @@ mod tests {
         let connack = ConnAck {
             session_present: false,
             reason: crate::codec::packet::ReasonCode::Success,
-            properties: Properties::NONE,
+            properties: PropertySet::EMPTY.into(),
         };
         let accepted = Accepted::of(&connack, ProtocolVersion::V311, Duration::from_secs(9));
-        assert_eq!((accepted.receive_maximum, accepted.maximum_qos), (RECEIVE_MAXIMUM, QoS::ExactlyOnce));
+        assert_eq!(
+            (accepted.receive_maximum, accepted.peer.maximum_qos),
+            (RECEIVE_MAXIMUM, QoS::ExactlyOnce)
+        );
         assert_eq!(accepted.keep_alive, Duration::from_secs(9));
         assert!(accepted.peer.retain && accepted.peer.cluster.is_none());
     }

@@ -7,30 +7,55 @@
 //! until the other broker has acknowledged them. In the other direction they wait there. If either connection breaks,
 //! both are opened again, and both sides send their unacknowledged messages again.
 //!
+//! `run` is the task of a bridge. `exchange` joins the pure parts that it feeds, and has their picture.
+//!
 //! Each node that has a bridge in its configuration runs it. This module knows no routing and no cluster.
 
 mod config;
+mod exchange;
+mod gate;
 mod greeting;
+mod local;
 mod loop_detector;
+mod memory;
 mod relay;
 mod remote;
+mod retained;
 mod run;
+mod subscriptions;
+mod suspects;
 mod topics;
 
+use std::collections::HashSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use prometheus::{IntCounterVec, IntGaugeVec, Opts};
+use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
 pub use config::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use remote::RemoteError;
 
 use crate::broker::Broker;
+use crate::store::DataDir;
+
+/// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
+const WAIT_MAX: Duration = Duration::from_secs(10);
+/// The pauses between further searches for removed bridges. Another node may continue such a session from its copy
+/// after this node has started.
+const RETIRE_PAUSES_SECS: [u64; 6] = [2, 4, 8, 16, 64, 256];
 
 /// The bridges of a node. They end when this is dropped.
 #[derive(Default)]
 pub struct Bridges {
+    /// The broker and the node's name.
+    node: Option<(Arc<Broker>, String)>,
+    dir: Option<Arc<DataDir>>,
     prepared: Vec<run::Bridge>,
+    /// Closed when all sessions on this node agree with the configuration.
+    preparing: Option<mpsc::Receiver<()>>,
+    stopping: watch::Sender<bool>,
     running: Vec<JoinHandle<()>>,
 }
 
@@ -63,20 +88,68 @@ impl Bridges {
         name: &str,
         cluster: &str,
     ) -> Result<Bridges, RemoteError> {
+        let mut bridges = Bridges::default();
+        bridges.node = Some((broker.clone(), name.to_owned()));
         if configs.is_empty() {
-            return Ok(Bridges::default());
+            return Ok(bridges);
         }
         let metrics = Metrics::new(&broker.context.metrics.registry);
         let (name, cluster) = (name.to_owned(), cluster.to_owned());
         let node = Node { broker: broker.clone(), name, cluster, metrics };
         let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), node.clone());
-        let prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
-        Ok(Bridges { prepared, running: Vec::new() })
+        bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
+        Ok(bridges)
     }
 
-    /// Starts the bridges.
+    /// Lets the bridges keep their files in the node's data directory, if it has one.
+    #[must_use]
+    pub fn with_data_dir(mut self, dir: Option<Arc<DataDir>>) -> Bridges {
+        self.dir = dir;
+        self
+    }
+
+    /// Starts the bridges, and retires those that this node had at an earlier start and has no longer.
     pub fn start(&mut self) {
-        self.running.extend(self.prepared.drain(..).map(|bridge| tokio::spawn(bridge.run())));
+        let Some((broker, node)) = self.node.take() else { return };
+        let (preparing, receiver) = mpsc::channel(1);
+        self.preparing = Some(receiver);
+        let names: Vec<String> = self.prepared.iter().map(|bridge| bridge.name().to_owned()).collect();
+        for bridge in self.prepared.drain(..) {
+            let task = bridge.run(self.dir.clone(), preparing.clone(), self.stopping.subscribe());
+            self.running.push(tokio::spawn(task));
+        }
+        let (dir, mut stopping) = (self.dir.take(), self.stopping.subscribe());
+        self.running.push(tokio::spawn(async move {
+            let mut kept: HashSet<String> = names.iter().cloned().collect();
+            local::retire_others(&broker, &node, &mut kept).await;
+            if let Some(dir) = dir {
+                let _ = tokio::task::spawn_blocking(move || memory::forget_others(&dir, &names)).await;
+            }
+            drop(preparing);
+            for secs in RETIRE_PAUSES_SECS {
+                tokio::select! {
+                    () = tokio::time::sleep(Duration::from_secs(secs)) => {}
+                    _ = stopping.changed() => return,
+                }
+                local::retire_others(&broker, &node, &mut kept).await;
+            }
+        }));
+    }
+
+    /// Waits until the sessions of the bridges have the configured subscriptions. It does not wait for other brokers.
+    pub async fn ready(&mut self) {
+        if let Some(preparing) = &mut self.preparing {
+            let _ = tokio::time::timeout(WAIT_MAX, preparing.recv()).await;
+        }
+    }
+
+    /// Ends the bridges, after they have written their files.
+    pub async fn stop(mut self) {
+        self.stopping.send_replace(true);
+        let deadline = tokio::time::Instant::now() + WAIT_MAX;
+        for task in &mut self.running {
+            let _ = tokio::time::timeout_at(deadline, task).await;
+        }
     }
 }
 
@@ -125,5 +198,7 @@ impl Metrics {
         add(&self.dropped, "unmatched", counts.unmatched);
         add(&self.dropped, "refused", counts.refused);
         add(&self.dropped, "refused_here", counts.refused_here);
+        add(&self.dropped, "set_aside", counts.set_aside);
+        add(&self.dropped, "unchanged", counts.unchanged);
     }
 }

@@ -1,13 +1,16 @@
-//! Handles the packets of both sides of a bridge. It is pure: it takes frames, and returns bytes for the two
+//! Handles the packets of both sides of a bridge. It is pure: it takes packets, and returns bytes for the two
 //! connections.
 
+use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
 use std::time::Instant;
 
 use super::loop_detector::LoopDetector;
 use super::topics::Topics;
 use crate::broker::BRIDGE_MARK;
-use crate::codec::packet::{Ack, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode};
+use crate::codec::packet::{
+    Ack, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
+};
 use crate::codec::{self, DecodeError};
 use crate::topic::Topic;
 
@@ -21,6 +24,8 @@ pub struct Peer {
     pub version: ProtocolVersion,
     /// Largest packet that it accepts.
     pub max_packet_size: u32,
+    /// Highest QoS that it accepts.
+    pub maximum_qos: QoS,
     /// Whether it accepts retained messages.
     pub retain: bool,
     /// Whether it is a RumorMQ. These keep the marks in messages.
@@ -57,6 +62,8 @@ struct Way {
     held: Vec<u8>,
     /// Whether the operator was told of a message that looped.
     has_told: bool,
+    /// Messages with QoS 2 that were passed on with QoS 1, and are not acknowledged yet.
+    lowered: HashSet<PacketId>,
 }
 
 /// Most bytes that are held back.
@@ -69,6 +76,8 @@ pub struct Here {
     pub max_packet_size: u32,
     /// Whether it accepts retained messages.
     pub retain: bool,
+    /// Highest QoS that it accepts.
+    pub maximum_qos: QoS,
 }
 
 /// The counters of a relay.
@@ -80,7 +89,7 @@ pub struct Counts {
     pub inward: u64,
     /// Messages that were dropped because they had been on the target side before.
     pub loops: u64,
-    /// Messages that are too large for the other broker.
+    /// Messages that are too large for the target side.
     pub too_large: u64,
     /// Messages whose topics are not bridged.
     pub unmatched: u64,
@@ -88,6 +97,10 @@ pub struct Counts {
     pub refused: u64,
     /// Messages that this node refused.
     pub refused_here: u64,
+    /// Messages that the other broker hangs up on.
+    pub set_aside: u64,
+    /// Retained messages that this side has had before.
+    pub unchanged: u64,
 }
 
 /// The reason why a relay ends.
@@ -109,6 +122,14 @@ pub enum RelayError {
         /// The reason code.
         reason: ReasonCode,
     },
+}
+
+impl RelayError {
+    /// Returns whether the other broker is the cause.
+    pub fn is_remote(&self) -> bool {
+        let (RelayError::Undecodable { side, .. } | RelayError::Disconnected { side, .. }) = self;
+        *side == Side::Remote.name()
+    }
 }
 
 /// The side that a packet comes from or goes to.
@@ -137,14 +158,66 @@ impl Relay {
         Relay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
     }
 
-    /// Handles a whole packet from this node.
-    pub fn handle_local(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
-        self.handle(Side::Local, frame, LOCAL_VERSION, now)
+    /// Returns the properties of the other broker.
+    pub fn peer(&self) -> &Peer {
+        &self.peer
     }
 
-    /// Handles a whole packet from the other broker.
-    pub fn handle_remote(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
-        self.handle(Side::Remote, frame, self.peer.version, now)
+    /// Sends a PINGREQ to this node.
+    pub fn ping_local(&mut self) {
+        self.send(Side::Local, &Packet::PingReq);
+    }
+
+    /// Decodes a whole packet from this node.
+    pub fn decode_local<'a>(&self, frame: &'a [u8]) -> Result<Packet<'a>, RelayError> {
+        decode(Side::Local, frame, LOCAL_VERSION)
+    }
+
+    /// Decodes a whole packet from the other broker.
+    pub fn decode_remote<'a>(&self, frame: &'a [u8]) -> Result<Packet<'a>, RelayError> {
+        decode(Side::Remote, frame, self.peer.version)
+    }
+
+    /// Handles a packet from this node.
+    pub fn handle_local(&mut self, packet: &Packet<'_>, now: Instant) -> Result<(), RelayError> {
+        self.handle(Side::Local, packet, now)
+    }
+
+    /// Handles a packet from the other broker.
+    pub fn handle_remote(&mut self, packet: &Packet<'_>, now: Instant) -> Result<(), RelayError> {
+        self.handle(Side::Remote, packet, now)
+    }
+
+    /// Acknowledges a retained message of the other broker without passing it on.
+    pub fn skip_unchanged(&mut self, publish: &Publish<'_>) {
+        self.counts.unchanged += 1;
+        self.end_delivery(Side::Remote, publish.qos, publish.packet_id);
+    }
+
+    /// Acknowledges a message of the other broker that is too large or malformed. `bytes` is its beginning, and `len`
+    /// its whole length. Returns `false` if more of the beginning is needed.
+    pub fn skip_unreadable(&mut self, bytes: &[u8], len: usize) -> bool {
+        let Some((qos, topic, packet_id)) = publish_head(bytes) else { return false };
+        let topic = String::from_utf8_lossy(topic);
+        match len > self.here.max_packet_size as usize {
+            true => self.count_too_large(Side::Local, &topic, len),
+            false => {
+                self.counts.refused_here += 1;
+                tracing::warn!(
+                    ?topic,
+                    "the bridge drops a malformed message of the other broker: check its publisher"
+                );
+            }
+        }
+        self.end_delivery(Side::Remote, qos, packet_id);
+        true
+    }
+
+    /// Ends the delivery of a message that was passed on with this QoS, and that the other broker hangs up on.
+    pub fn set_aside(&mut self, qos: QoS, packet_id: Option<PacketId>) {
+        self.counts.set_aside += 1;
+        let was_lowered = packet_id.is_some_and(|id| self.outward.lowered.remove(&id));
+        self.end_delivery(Side::Local, if was_lowered { QoS::ExactlyOnce } else { qos }, packet_id);
     }
 
     /// Passes on messages that were held back for long enough. Returns when to call it again, if there are more.
@@ -154,27 +227,18 @@ impl Relay {
         outward.into_iter().chain(inward).min()
     }
 
-    /// Sends a PINGREQ to the other broker.
-    pub fn ping(&mut self) {
-        self.send(Side::Remote, &Packet::PingReq);
-    }
-
-    fn handle(
-        &mut self,
-        from: Side,
-        frame: &[u8],
-        version: ProtocolVersion,
-        now: Instant,
-    ) -> Result<(), RelayError> {
+    fn handle(&mut self, from: Side, packet: &Packet<'_>, now: Instant) -> Result<(), RelayError> {
         let side = from.name();
-        let packet =
-            codec::decode(frame, version).map_err(|error| RelayError::Undecodable { side, error })?;
         let to = if from == Side::Local { Side::Remote } else { Side::Local };
-        match &packet {
+        match packet {
             Packet::Publish(publish) => self.handle_publish(from, publish, now),
             Packet::PubAck(ack) => {
                 self.count_refused(from, ack.reason);
-                self.pass_on(to, Packet::PubAck, ack);
+                let way = if to == Side::Local { &mut self.outward } else { &mut self.inward };
+                match way.lowered.remove(&ack.packet_id) {
+                    true => self.end_delivery(to, QoS::ExactlyOnce, Some(ack.packet_id)),
+                    false => self.pass_on(to, Packet::PubAck, ack),
+                }
             }
             Packet::PubRec(ack) => {
                 self.count_refused(from, ack.reason);
@@ -182,11 +246,11 @@ impl Relay {
             }
             Packet::PubRel(ack) => self.pass_on(to, Packet::PubRel, ack),
             Packet::PubComp(ack) => self.pass_on(to, Packet::PubComp, ack),
-            Packet::SubAck(answer) => {
+            Packet::SubAck(answer) if from == Side::Local => {
                 for reason in answer.reasons.iter().filter(|reason| reason.is_error()) {
                     tracing::warn!(
                         ?reason,
-                        "{side} refuses a subscription of the bridge: allow it there, or remove the topic from [[bridge]]"
+                        "{side} refuses a subscription of the bridge: raise its limits, or remove the topic from [[bridge]]"
                     );
                 }
             }
@@ -221,11 +285,11 @@ impl Relay {
                 true => self.counts.loops += 1,
                 false => self.counts.unmatched += 1,
             }
-            return self.end_delivery(from, publish);
+            return self.end_delivery(from, publish.qos, publish.packet_id);
         };
         if way.is_loop(topic, publish.payload, now) {
             self.counts.loops += 1;
-            return self.end_delivery(from, publish);
+            return self.end_delivery(from, publish.qos, publish.packet_id);
         }
         let mut set = PropertySet::clone(&publish.properties);
         set.subscription_identifiers = Vec::new();
@@ -236,7 +300,12 @@ impl Relay {
         };
         set.user_properties.extend(marks.into_iter().flatten().map(|mark| (BRIDGE_MARK, mark)));
         let retain = publish.retain && if to == Side::Local { self.here.retain } else { self.peer.retain };
-        let passed_on = Publish { topic: Some(topic), retain, properties: set.into(), ..publish.clone() };
+        // The message may have been queued before the limit was known.
+        let qos =
+            publish.qos.min(if to == Side::Local { self.here.maximum_qos } else { self.peer.maximum_qos });
+        let packet_id = publish.packet_id.filter(|_| qos != QoS::AtMostOnce);
+        let passed_on =
+            Publish { topic: Some(topic), retain, qos, packet_id, properties: set.into(), ..publish.clone() };
         let (out, version, limit) = match to {
             Side::Local => (&mut self.to_local, LOCAL_VERSION, self.here.max_packet_size),
             Side::Remote => (&mut self.to_remote, self.peer.version, self.peer.max_packet_size),
@@ -247,19 +316,34 @@ impl Relay {
             (Ok(()), Side::Remote) => self.counts.outward += 1,
             (Ok(()), Side::Local) => self.counts.inward += 1,
             (Err(_), _) => {
-                self.counts.too_large += 1;
-                self.end_delivery(from, publish);
+                self.count_too_large(to, topic.as_str(), publish.payload.len());
+                return self.end_delivery(from, publish.qos, publish.packet_id);
             }
+        }
+        match packet_id {
+            Some(id) if qos < publish.qos => drop(way.lowered.insert(id)),
+            Some(_) => {}
+            None => self.end_delivery(from, publish.qos, publish.packet_id),
         }
     }
 
-    /// Ends the delivery of a message that is not passed on.
-    fn end_delivery(&mut self, from: Side, publish: &Publish<'_>) {
-        let Some(packet_id) = publish.packet_id else { return };
+    fn count_too_large(&mut self, to: Side, topic: &str, bytes: usize) {
+        self.counts.too_large += 1;
+        let side = to.name();
+        tracing::warn!(
+            ?topic,
+            bytes,
+            "the bridge drops a message that is too large for {side}: raise its max_packet_size"
+        );
+    }
+
+    /// Ends the delivery of a message whose acknowledgement does not come from the target side.
+    fn end_delivery(&mut self, from: Side, qos: QoS, packet_id: Option<PacketId>) {
+        let Some(packet_id) = packet_id else { return };
         let ack = |reason| Ack { packet_id, reason, properties: Properties::NONE };
         // An error ends the exchange of QoS 2 at once. 3.1.1 has no error codes. There a PUBREL follows, which this
         // node answers although it does not know the message.
-        let answer = match publish.qos {
+        let answer = match qos {
             QoS::ExactlyOnce => Packet::PubRec(ack(ReasonCode::ImplementationSpecificError)),
             _ => Packet::PubAck(ack(ReasonCode::Success)),
         };
@@ -291,7 +375,14 @@ impl Relay {
 impl Way {
     fn new(topics: Topics, marks_stay: bool) -> Way {
         let loop_detector = (!marks_stay).then(LoopDetector::default);
-        Way { topics, loop_detector, hasher: RandomState::new(), held: Vec::new(), has_told: false }
+        Way {
+            topics,
+            loop_detector,
+            hasher: RandomState::new(),
+            held: Vec::new(),
+            has_told: false,
+            lowered: HashSet::new(),
+        }
     }
 
     /// Returns whether a message has come back in a loop and must be dropped.
@@ -320,6 +411,23 @@ impl Way {
             out.append(&mut self.held);
         }
         until
+    }
+}
+
+fn decode(from: Side, frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, RelayError> {
+    codec::decode(frame, version).map_err(|error| RelayError::Undecodable { side: from.name(), error })
+}
+
+/// Returns the QoS, the topic and the packet identifier from the beginning of a PUBLISH, which need not be valid.
+fn publish_head(bytes: &[u8]) -> Option<(QoS, &[u8], Option<PacketId>)> {
+    let (first, rest) = bytes.split_first()?;
+    let qos = QoS::from_bits(first >> 1 & 0b11)?;
+    let length_width = rest.iter().position(|byte| byte & 0x80 == 0)? + 1;
+    let (topic_len, rest) = rest[length_width..].split_first_chunk()?;
+    let (topic, rest) = rest.split_at_checked(u16::from_be_bytes(*topic_len).into())?;
+    match qos {
+        QoS::AtMostOnce => Some((qos, topic, None)),
+        _ => Some((qos, topic, PacketId::new(u16::from_be_bytes(*rest.first_chunk()?)))),
     }
 }
 

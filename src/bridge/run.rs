@@ -2,22 +2,33 @@
 
 use std::convert::Infallible;
 use std::io;
-use std::num::{NonZeroU16, NonZeroU32};
+use std::num::NonZeroU32;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
+
+use tokio::sync::{mpsc, watch};
+use tracing::Instrument;
 
 use super::Node;
 use super::config::{BridgeConfig, BridgeTopic};
-use super::greeting::{Accepted, RECEIVE_MAXIMUM, encode, mark, subscribe};
-use super::relay::{Here, LOCAL_VERSION, Relay, RelayError};
+use super::exchange::{Exchange, Lasting};
+use super::gate::{Gate, Window};
+use super::greeting::{Accepted, encode, mark};
+use super::local::{self, LocalError, LocalSession};
+use super::memory::{Memory, Saved};
+use super::relay::{Here, Relay, RelayError};
 use super::remote::{Remote, RemoteError};
+use super::retained::{CatchUp, Ledger, Near};
+use super::subscriptions::{Options, Subscriptions};
+use super::suspects::{Cause, Suspects};
 use super::topics::Topics;
-use crate::broker::{BRIDGE_CLIENTS, BRIDGE_MARK, Capabilities};
-use crate::codec;
+use crate::broker::{BRIDGE_MARK, Capabilities};
 use crate::codec::packet::{
-    Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
+    Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode, RetainHandling,
 };
+use crate::codec::{self, DecodeError};
 use crate::net::packet_stream::{PacketStream, Progress};
-use crate::net::pipe;
+use crate::store::DataDir;
 use crate::text_file;
 
 /// Longest time for the other broker to accept the connection and to answer CONNECT.
@@ -41,16 +52,19 @@ pub struct Bridge {
     password: Option<Vec<u8>>,
     /// The client identifier at the other broker.
     client_id: String,
-    /// The client identifier on this node.
-    local_id: String,
+    local: LocalSession,
     /// The mark of messages if both clusters have the same name.
     own_mark: String,
-    outward: Vec<(String, QoS)>,
+    /// The filters at the other broker.
     inward: Vec<(String, QoS)>,
     /// Whether the other broker accepts the bridge bit, as far as is known.
     bridge_bit: bool,
     /// Whether the bridge has been connected before.
     begun: bool,
+    /// The pause before the next connection.
+    wait: Duration,
+    lasting: Lasting,
+    memory: Option<Memory>,
 }
 
 /// The reason why the connections of a bridge end.
@@ -71,20 +85,35 @@ enum RunError {
          cannot be told from new ones"
     )]
     SameCluster(String),
-    #[error("this node refuses the bridge: {0:?}")]
-    RefusedHere(ReasonCode),
-    #[error("the connection to {0} is lost: {1}")]
-    Lost(&'static str, io::Error),
+    #[error(transparent)]
+    Local(#[from] LocalError),
+    #[error("the connection to the other broker is lost: {0}")]
+    Lost(io::Error),
     #[error(transparent)]
     Relay(#[from] RelayError),
 }
 
-fn lost(error: io::Error) -> RunError {
-    RunError::Lost("the other broker", error)
-}
-
-fn lost_here(error: io::Error) -> RunError {
-    RunError::Lost("this node", error)
+impl RunError {
+    /// Returns whether the other side has ended the connection.
+    fn cause(&self) -> Cause {
+        use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
+        match self {
+            RunError::Lost(error)
+                if matches!(
+                    error.kind(),
+                    BrokenPipe | ConnectionAborted | ConnectionReset | UnexpectedEof
+                ) =>
+            {
+                Cause::HangUp(None)
+            }
+            RunError::Relay(error) if error.is_remote() => match error {
+                RelayError::Disconnected { reason, .. } => Cause::HangUp(Some(*reason)),
+                // Some brokers refuse a message with a reason code that its acknowledgement cannot have.
+                RelayError::Undecodable { .. } => Cause::HangUp(None),
+            },
+            _ => Cause::Other,
+        }
+    }
 }
 
 /// Returns the password from the bridge's file, if it has one.
@@ -110,24 +139,84 @@ impl Bridge {
             remote: Remote::new(&config)?,
             password: password(&config)?,
             client_id: config.client_id.clone().unwrap_or_else(default_id),
-            local_id: format!("{BRIDGE_CLIENTS}{}/{}", config.name, node.name),
+            local: LocalSession::new(
+                node.broker.clone(),
+                &config.name,
+                &node.name,
+                pick(|topic| topic.out, BridgeTopic::local),
+            ),
             own_mark: format!("{}/{:016x}", node.cluster, getrandom::u64().unwrap_or_default()),
-            outward: pick(|topic| topic.out, BridgeTopic::local),
             inward: pick(|topic| topic.into, BridgeTopic::remote),
             bridge_bit: config.version == ProtocolVersion::V311,
             begun: false,
+            wait: RETRY_MIN,
+            lasting: Lasting {
+                subscriptions: Subscriptions::new(Vec::new(), Default::default()),
+                ledger: Ledger::default(),
+                suspects: Suspects::default(),
+            },
+            memory: None,
             config,
             node,
         })
     }
 
-    /// Runs the bridge until the task is aborted.
-    pub async fn run(mut self) {
-        let name = self.config.name.clone();
-        if let Err(error) = self.open_session().await {
-            tracing::error!(bridge = name, "{error}: raise the limit in this message, and restart the node");
+    /// Returns the name of the bridge.
+    pub fn name(&self) -> &str {
+        &self.config.name
+    }
+
+    /// Runs the bridge until `stopping` changes. `preparing` is dropped when its session keeps messages.
+    pub async fn run(
+        mut self,
+        dir: Option<Arc<DataDir>>,
+        preparing: mpsc::Sender<()>,
+        mut stopping: watch::Receiver<bool>,
+    ) {
+        self.prepare(dir).await;
+        drop(preparing);
+        tokio::select! {
+            () = self.keep_connected() => {}
+            _ = stopping.changed() => {}
         }
-        let mut wait = RETRY_MIN;
+        if let Some(memory) = &mut self.memory {
+            memory.flush(&mut self.lasting).await;
+        }
+    }
+
+    /// Takes over what an earlier start has left, as far as it agrees with the configuration.
+    async fn prepare(&mut self, dir: Option<Arc<DataDir>>) {
+        let (name, outward) = (&self.config.name, Topics::outward(&self.config.topics));
+        let prepared = self.local.prepare(|topic| outward.qos(topic).is_some()).await;
+        let (was_present, dropped) = prepared.unwrap_or_else(|error| {
+            tracing::error!(bridge = name, "{error}: raise the limit in this message, and restart the node");
+            (false, 0)
+        });
+        if dropped > 0 {
+            self.node.metrics.dropped.with_label_values(&[name, "unmatched"]).inc_by(dropped as u64);
+            tracing::warn!(
+                bridge = name,
+                messages = dropped,
+                "messages that waited for the other broker are dropped, because their topics no longer go out: check \
+                 [[bridge]] if that is not intended"
+            );
+        }
+        let mut saved = Saved::default();
+        if let Some(dir) = dir {
+            let (memory, content) = Memory::open(dir, &self.config, &self.client_id).await;
+            (self.memory, saved) = (Some(memory), content);
+        }
+        // A node that has lost the session may have lost its retained messages, too. That must not clear them there.
+        self.lasting.ledger = Ledger::with(if was_present { saved.retained } else { Default::default() });
+        self.lasting.ledger.has_changed = !was_present;
+        self.lasting.subscriptions = Subscriptions::new(self.inward.clone(), saved.filters);
+        if let Some(memory) = &mut self.memory {
+            memory.flush(&mut self.lasting).await;
+        }
+    }
+
+    async fn keep_connected(&mut self) {
+        let name = self.config.name.clone();
         loop {
             let began = Instant::now();
             let Err(error) = self.connect_and_relay().await;
@@ -137,26 +226,14 @@ impl Bridge {
                 continue;
             }
             if began.elapsed() > RETRY_MAX {
-                wait = RETRY_MIN;
+                self.wait = RETRY_MIN;
             }
-            tracing::warn!(bridge = name, retry_in = ?wait, "{error}; the bridge tries again: check [[bridge]] and the other broker");
-            tokio::time::sleep(wait).await;
-            wait = RETRY_MAX.min(wait * 2);
-        }
-    }
-
-    /// Creates the bridge's session on this node. From here on it keeps messages for the other broker, whether or not
-    /// that can be reached.
-    async fn open_session(&self) -> Result<(), RunError> {
-        if self.outward.is_empty() {
-            return Ok(());
-        }
-        let mut local = self.connect_local(RECEIVE_MAXIMUM, QoS::ExactlyOnce).await?;
-        loop {
-            let frame = local.ask(&[]).await.map_err(lost_here)?;
-            if matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))) {
-                return Ok(());
+            tracing::warn!(bridge = name, retry_in = ?self.wait, "{error}; the bridge tries again: check [[bridge]] and the other broker");
+            if let Some(memory) = &mut self.memory {
+                memory.flush(&mut self.lasting).await;
             }
+            tokio::time::sleep(self.wait).await;
+            self.wait = RETRY_MAX.min(self.wait * 2);
         }
     }
 
@@ -164,27 +241,60 @@ impl Bridge {
         let opening = tokio::time::timeout(CONNECT_MAX, self.connect_remote());
         let (mut remote, accepted) = opening.await.unwrap_or(Err(RunError::Silent))?;
         self.begun = true;
-        let local = self.connect_local(accepted.receive_maximum, accepted.maximum_qos).await?;
+        let (mut local, _) = self.local.connect(accepted.receive_maximum).await?;
+        self.local.subscribe(&mut local, accepted.peer.maximum_qos);
+        let keep_alive = accepted.keep_alive;
+        let mut exchange = self.begin_exchange(accepted).await;
+        self.node.metrics.up.with_label_values(&[&self.config.name]).set(1);
+        tracing::info!(bridge = self.config.name, address = self.config.address, "bridge connected");
+        // The pure parts do not know the bridge's name, which their lines in the log need.
+        let span = tracing::error_span!("bridge", name = self.config.name);
+        let Err(error) =
+            self.relay(&mut exchange, &mut remote, &mut local, keep_alive).instrument(span).await;
+        drop(remote);
+        let ended = Instant::now();
+        self.node.metrics.count(&self.config.name, exchange.relay.counts);
+        local.output.extend_from_slice(&exchange.relay.to_local);
+        local::close(local).await;
+        if exchange.handle_break(error.cause(), &mut self.lasting, &self.local, ended) {
+            self.wait = RETRY_MIN;
+        }
+        Err(error)
+    }
+
+    async fn begin_exchange(&mut self, accepted: Accepted) -> Exchange {
+        let Accepted { mut peer, receive_maximum, session_present, has_identifiers, .. } = accepted;
         // If this node refuses a message, it closes the local connection, and the message would come again on the next
         // one.
         let limits = self.node.broker.context.limits();
-        let Capabilities { max_qos, retain_available, .. } = limits.capabilities;
-        let here = Here { max_packet_size: limits.max_packet_size, retain: retain_available };
-        let subscribe = subscribe(&self.inward, max_qos, accepted.peer.version);
-        remote.output.extend_from_slice(&subscribe.unwrap_or_default());
-        self.node.metrics.up.with_label_values(&[&self.config.name]).set(1);
-        tracing::info!(bridge = self.config.name, address = self.config.address, "bridge connected");
+        let Capabilities { max_qos: maximum_qos, retain_available: retain, .. } = limits.capabilities;
+        let here = Here { max_packet_size: limits.max_packet_size, retain, maximum_qos };
+        // An identifier of at most four bytes on the wire.
+        let identifier =
+            NonZeroU32::new(getrandom::u32().unwrap_or_default() >> 4).filter(|_| has_identifiers);
+        let retain_handling = if retain { RetainHandling::Send } else { RetainHandling::SendIfNew };
+        let options = Options { version: peer.version, maximum_qos, retain_handling, identifier };
+        self.lasting.subscriptions.handle_connected(options, session_present);
+
         let (outward, inward) = (Topics::outward(&self.config.topics), Topics::inward(&self.config.topics));
-        let mut peer = accepted.peer;
-        let cluster = match peer.cluster.as_ref() == Some(&self.node.cluster) {
-            true => {
-                peer.cluster = None;
-                self.own_mark.clone()
-            }
-            false => self.node.cluster.clone(),
+        let (backlog, local) = (self.local.backlog(), self.local.clone());
+        let topics = tokio::task::spawn_blocking(move || local.retained_topics()).await.unwrap_or_default();
+        let if_retained =
+            |topics: &Topics, retains: bool| if retains { topics.clone() } else { Topics::default() };
+        let ways = (if_retained(&outward, retain && peer.retain), if_retained(&inward, retain));
+        let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, Instant::now());
+
+        let messages = receive_maximum.min(limits.session.max_inflight).get().into();
+        let gate = Gate::new(
+            peer.version,
+            Window { messages, bytes: limits.session.max_queued_bytes },
+            Instant::now(),
+        );
+        let cluster = match peer.cluster.take_if(|name| *name == self.node.cluster) {
+            Some(_) => self.own_mark.clone(),
+            None => self.node.cluster.clone(),
         };
-        let relay = Relay::new(outward, inward, cluster, peer, here);
-        self.relay(relay, remote, local, accepted.keep_alive).await
+        Exchange::new(Relay::new(outward, inward, cluster, peer, here), gate, catch_up, identifier, backlog)
     }
 
     /// Opens the connection to the other broker, up to CONNACK.
@@ -281,79 +391,84 @@ impl Bridge {
         Ok(is_rumormq)
     }
 
-    /// Opens the connection to this node, up to CONNACK. Its output has the SUBSCRIBE.
-    async fn connect_local(
-        &self,
-        receive_maximum: NonZeroU16,
-        maximum_qos: QoS,
-    ) -> Result<PacketStream, RunError> {
-        let mut local = PacketStream::new(Box::new(pipe::connect(&self.node.broker)), u32::MAX);
-        let connect = Connect {
-            version: LOCAL_VERSION,
-            clean_start: false,
-            keep_alive_secs: 0,
-            client_id: &self.local_id,
-            will: None,
-            username: None,
-            password: None,
-            properties: PropertySet {
-                session_expiry_interval_secs: Some(u32::MAX),
-                receive_maximum: Some(receive_maximum),
-                ..PropertySet::EMPTY
-            }
-            .into(),
-        };
-        let connect = encode(&Packet::Connect(Box::new(connect)), LOCAL_VERSION);
-        let answer = local.ask(&connect).await.map_err(lost_here)?;
-        match codec::decode(&answer, LOCAL_VERSION) {
-            Ok(Packet::ConnAck(connack)) if connack.reason == ReasonCode::Success => {}
-            Ok(Packet::ConnAck(connack)) => return Err(RunError::RefusedHere(connack.reason)),
-            _ => return Err(RunError::RefusedHere(ReasonCode::ProtocolError)),
-        }
-        let subscribe = subscribe(&self.outward, maximum_qos, LOCAL_VERSION);
-        local.output.extend_from_slice(&subscribe.unwrap_or_default());
-        Ok(local)
-    }
-
     /// Passes packets on until a connection breaks.
     async fn relay(
-        &self,
-        mut relay: Relay,
-        mut remote: PacketStream,
-        mut local: PacketStream,
+        &mut self,
+        exchange: &mut Exchange,
+        remote: &mut PacketStream,
+        local: &mut PacketStream,
         keep_alive: Duration,
     ) -> Result<Infallible, RunError> {
         let mut heard = Instant::now();
         let mut pings = tokio::time::interval(keep_alive);
         pings.tick().await;
+        // Messages that have waited there may have come together with CONNACK.
+        self.read_remote(exchange, remote)?;
         loop {
-            let held_until = relay.poll_held(Instant::now());
-            remote.output.extend_from_slice(&std::mem::take(&mut relay.to_remote));
-            local.output.extend_from_slice(&std::mem::take(&mut relay.to_local));
-            self.node.metrics.count(&self.config.name, std::mem::take(&mut relay.counts));
-            let (read_remote, read_local) =
-                (local.output.len() < BACKLOG_MAX, remote.output.len() < BACKLOG_MAX);
+            while let Some(frame) = local.next_frame().map_err(LocalError::Lost)? {
+                exchange.handle_local(&frame, &mut self.lasting, &self.local, Instant::now())?;
+            }
+            let due = exchange.poll(&mut self.lasting, &self.local, Instant::now());
+            let write_due =
+                self.memory.as_mut().and_then(|memory| memory.poll(&mut self.lasting, Instant::now()));
+            let due = due.into_iter().chain(write_due).min();
+            remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
+            local.output.extend_from_slice(&std::mem::take(&mut exchange.relay.to_local));
+            self.node.metrics.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
+            let read_remote = local.output.len() < BACKLOG_MAX;
+            let read_local = remote.output.len() + exchange.gate.waiting_bytes() < BACKLOG_MAX;
             tokio::select! {
-                progress = remote.progress(read_remote) => if progress.map_err(lost)? == Progress::Read {
+                progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == Progress::Read {
                     heard = Instant::now();
-                    while let Some(frame) = remote.next_frame().map_err(lost)? {
-                        relay.handle_remote(&frame, Instant::now())?;
-                    }
+                    self.read_remote(exchange, remote)?;
                 },
-                progress = local.progress(read_local) => if progress.map_err(lost_here)? == Progress::Read {
-                    while let Some(frame) = local.next_frame().map_err(lost_here)? {
-                        relay.handle_local(&frame, Instant::now())?;
-                    }
-                },
-                // Messages that were held back may be passed on now.
-                () = tokio::time::sleep_until(held_until.unwrap_or(heard).into()), if held_until.is_some() => {}
+                progress = local.progress(read_local) => drop(progress.map_err(LocalError::Lost)?),
+                () = tokio::time::sleep_until(due.unwrap_or(heard).into()), if due.is_some() => {}
                 _ = pings.tick() => {
                     if heard.elapsed() > keep_alive * 3 / 2 {
                         return Err(RunError::Silent);
                     }
-                    relay.ping();
+                    exchange.gate.ping();
                 }
+            }
+            if !read_remote {
+                exchange.handle_delay(Instant::now());
             }
         }
     }
+
+    /// Handles the packets that have come from the other broker. A message that cannot be read is skipped, because it
+    /// would come again on each connection.
+    fn read_remote(&mut self, exchange: &mut Exchange, remote: &mut PacketStream) -> Result<(), RunError> {
+        loop {
+            match remote.next_frame() {
+                Ok(None) => return Ok(()),
+                Ok(Some(frame)) => {
+                    let handled =
+                        exchange.handle_remote(&frame, &mut self.lasting, &self.local, Instant::now());
+                    if handled.is_err()
+                        && codec::is_publish(&frame)
+                        && exchange.relay.skip_unreadable(&frame, frame.len())
+                    {
+                        continue;
+                    }
+                    handled?;
+                }
+                Err(error) => match codec::frame_len(remote.unread(), 0) {
+                    Err(DecodeError::PacketTooLarge { len, .. }) if is_message(remote.unread()) => {
+                        if !exchange.relay.skip_unreadable(remote.unread(), len) {
+                            return Ok(());
+                        }
+                        remote.skip(len);
+                    }
+                    _ => return Err(RunError::Lost(error)),
+                },
+            }
+        }
+    }
+}
+
+/// Returns whether these bytes begin a PUBLISH with a valid QoS.
+fn is_message(bytes: &[u8]) -> bool {
+    codec::is_publish(bytes) && QoS::from_bits(bytes[0] >> 1 & 0b11).is_some()
 }

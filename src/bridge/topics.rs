@@ -1,12 +1,16 @@
 //! Translates topics between the two sides of a bridge.
 
 use super::config::BridgeTopic;
+use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
 
 /// The topics in one direction.
+#[derive(Clone, Default)]
 pub struct Topics(Vec<Rule>);
 
+#[derive(Clone)]
 struct Rule {
+    qos: QoS,
     filter: TopicFilter,
     from_prefix: String,
     to_prefix: String,
@@ -17,6 +21,7 @@ impl Topics {
     pub fn outward(topics: &[BridgeTopic]) -> Topics {
         let rule = |topic: &BridgeTopic| Rule {
             filter: topic.filter.clone(),
+            qos: topic.qos,
             from_prefix: topic.local_prefix.clone(),
             to_prefix: topic.remote_prefix.clone(),
         };
@@ -27,6 +32,7 @@ impl Topics {
     pub fn inward(topics: &[BridgeTopic]) -> Topics {
         let rule = |topic: &BridgeTopic| Rule {
             filter: topic.filter.clone(),
+            qos: topic.qos,
             from_prefix: topic.remote_prefix.clone(),
             to_prefix: topic.local_prefix.clone(),
         };
@@ -35,18 +41,36 @@ impl Topics {
 
     /// Returns the name of the topic on the target side, by the first rule that matches.
     pub fn rename(&self, topic: Topic<'_>) -> Option<String> {
+        self.0
+            .iter()
+            .find_map(|rule| Some(format!("{}{}", rule.to_prefix, rule.rest(&rule.from_prefix, topic)?)))
+    }
+
+    /// Returns the topic that gets this name on the target side.
+    pub fn source(&self, target: Topic<'_>) -> Option<String> {
         self.0.iter().find_map(|rule| {
-            let rest = topic.as_str().strip_prefix(&*rule.from_prefix)?;
-            let matches = Topic::new(rest).is_ok_and(|rest| rule.filter.matches(rest));
-            matches.then(|| format!("{}{rest}", rule.to_prefix))
+            let source = format!("{}{}", rule.from_prefix, rule.rest(&rule.to_prefix, target)?);
+            (self.rename(Topic::new(&source).ok()?)? == target.as_str()).then_some(source)
         })
+    }
+
+    /// Returns the highest QoS of the rules that match a topic.
+    pub fn qos(&self, topic: Topic<'_>) -> Option<QoS> {
+        self.0.iter().filter(|rule| rule.rest(&rule.from_prefix, topic).is_some()).map(|rule| rule.qos).max()
+    }
+}
+
+impl Rule {
+    /// Returns the topic without the prefix, if the filter matches that.
+    fn rest<'a>(&self, prefix: &str, topic: Topic<'a>) -> Option<&'a str> {
+        let rest = topic.as_str().strip_prefix(prefix)?;
+        Topic::new(rest).is_ok_and(|rest| self.filter.matches(rest)).then_some(rest)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::codec::packet::QoS;
 
     fn topic(filter: &str, out: bool, into: bool, local: &str, remote: &str) -> BridgeTopic {
         BridgeTopic {

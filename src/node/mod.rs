@@ -252,7 +252,8 @@ impl Node {
         let scope = if config.session_copies > 1 { CopyScope::Sessions } else { CopyScope::Wills };
         let saver = Saver::start(directory, scope, broker.clone(), cluster.clone());
         let saver = Some(saver.await?);
-        let mut bridges = Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
+        let mut bridges = Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?
+            .with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
         let departure = Arc::new(Departure::new(plan));
         let view = Arc::new(View::new(broker.clone(), cluster.clone(), departure.clone(), tls_files));
@@ -285,6 +286,7 @@ impl Node {
         view.set_ready();
         note(&cluster, "ready for clients");
         bridges.start();
+        bridges.ready().await;
         authentication.ready().await;
         let admission = Admission::new(broker.clone(), TrustedProxies::new(config.trusted_proxies));
         let listening =
@@ -454,7 +456,7 @@ impl Node {
         self.departure.begin_end();
         self.drain.abort();
         self.cluster.context.events.end();
-        self.bridges = Bridges::default();
+        std::mem::take(&mut self.bridges).stop().await;
         self.listening.iter().for_each(JoinHandle::abort);
         self.cluster.linking.announce_stop();
         self.broker.sessions.close_all(why);

@@ -5,13 +5,18 @@
 #[path = "../support/certificates.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod certificates;
+mod hang_ups;
 mod incoming;
+mod line;
 mod mosquitto;
 #[path = "../processes/mod.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod processes;
+mod removed;
 mod replacement;
+mod retained;
 mod scenarios;
+mod site;
 #[path = "../support"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod support {

@@ -7,7 +7,17 @@ use crate::topic::TopicFilter;
 const V311: ProtocolVersion = ProtocolVersion::V311;
 const V500: ProtocolVersion = ProtocolVersion::V500;
 
-const HERE: Here = Here { max_packet_size: 300, retain: true };
+const HERE: Here = Here { max_packet_size: 300, retain: true, maximum_qos: QoS::ExactlyOnce };
+
+impl Relay {
+    fn local(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
+        self.handle_local(&self.decode_local(frame)?, now)
+    }
+
+    fn remote(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
+        self.handle_remote(&self.decode_remote(frame)?, now)
+    }
+}
 
 fn relay(version: ProtocolVersion, cluster: Option<&str>) -> Relay {
     relay_to(HERE, version, cluster)
@@ -23,7 +33,14 @@ fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> Rela
         remote_prefix: "r/".to_owned(),
     }];
     let (is_rumormq, cluster) = (cluster.is_some(), cluster.map(ToOwned::to_owned));
-    let peer = Peer { version, max_packet_size: 200, retain: true, is_rumormq, cluster };
+    let peer = Peer {
+        version,
+        max_packet_size: 200,
+        maximum_qos: QoS::ExactlyOnce,
+        retain: true,
+        is_rumormq,
+        cluster,
+    };
     Relay::new(Topics::outward(&topics), Topics::inward(&topics), "here".to_owned(), peer, here)
 }
 
@@ -54,11 +71,11 @@ fn ack(reason: ReasonCode) -> Ack<'static> {
 fn a_message_is_renamed_and_keeps_its_identifier() {
     let mut relay = relay(V500, None);
     let message = publish(QoS::ExactlyOnce, "t/1", &[("k", "v")]);
-    relay.handle_local(&bytes(&Packet::Publish(message.clone()), V500), Instant::now()).unwrap();
+    relay.local(&bytes(&Packet::Publish(message.clone()), V500), Instant::now()).unwrap();
     let renamed = publish(QoS::ExactlyOnce, "r/t/1", &[("k", "v"), (BRIDGE_MARK, "here")]);
     assert_eq!(relay.to_remote, bytes(&Packet::Publish(renamed), V500));
     assert_eq!(relay.counts, Counts { outward: 1, ..Counts::default() });
-    relay.handle_remote(&bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500), Instant::now()).unwrap();
+    relay.remote(&bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500));
 }
 
@@ -66,11 +83,11 @@ fn a_message_is_renamed_and_keeps_its_identifier() {
 fn a_message_from_the_other_broker_is_renamed_too() {
     let mut relay = relay(V311, None);
     let message = publish(QoS::AtLeastOnce, "r/t/1", &[]);
-    relay.handle_remote(&bytes(&Packet::Publish(message), V311), Instant::now()).unwrap();
+    relay.remote(&bytes(&Packet::Publish(message), V311), Instant::now()).unwrap();
     let marked = publish(QoS::AtLeastOnce, "t/1", &[(BRIDGE_MARK, ">here")]);
     assert_eq!(relay.to_local, bytes(&Packet::Publish(marked), V500));
     relay
-        .handle_local(&bytes(&Packet::PubAck(ack(ReasonCode::NoMatchingSubscribers)), V500), Instant::now())
+        .local(&bytes(&Packet::PubAck(ack(ReasonCode::NoMatchingSubscribers)), V500), Instant::now())
         .unwrap();
     assert_eq!(relay.to_remote, bytes(&Packet::PubAck(ack(ReasonCode::Success)), V311));
 }
@@ -88,7 +105,7 @@ fn a_message_does_not_return_to_a_cluster() {
         let mut relay = relay(V500, Some("there"));
         let users: Vec<_> = marks.iter().map(|mark| (BRIDGE_MARK, *mark)).collect();
         let frame = bytes(&Packet::Publish(publish(QoS::AtLeastOnce, topic, &users)), V500);
-        relay.handle(from, &frame, V500, Instant::now()).unwrap();
+        relay.handle(from, &decode(from, &frame, V500).unwrap(), Instant::now()).unwrap();
         assert_eq!(relay.counts, Counts { loops: 1, ..Counts::default() });
         let (answered, other) = match from {
             Side::Local => (&relay.to_local, &relay.to_remote),
@@ -108,13 +125,13 @@ fn a_message_is_marked_with_the_clusters_it_has_passed() {
     let mark = |cluster| (BRIDGE_MARK, cluster);
     let mut into = relay(V500, Some("there"));
     let message = publish(QoS::AtMostOnce, "r/t", &[mark("x")]);
-    into.handle_remote(&bytes(&Packet::Publish(message), V500), Instant::now()).unwrap();
+    into.remote(&bytes(&Packet::Publish(message), V500), Instant::now()).unwrap();
     let mut users = vec![mark("x"), mark("there"), mark(">here")];
     assert_eq!(into.to_local, bytes(&Packet::Publish(publish(QoS::AtMostOnce, "t", &users)), V500));
     // The message continues from here.
     let mut onward = relay(V500, Some("third"));
     onward
-        .handle_local(&bytes(&Packet::Publish(publish(QoS::AtMostOnce, "t", &users)), V500), Instant::now())
+        .local(&bytes(&Packet::Publish(publish(QoS::AtMostOnce, "t", &users)), V500), Instant::now())
         .unwrap();
     users.push(mark("here"));
     assert_eq!(onward.to_remote, bytes(&Packet::Publish(publish(QoS::AtMostOnce, "r/t", &users)), V500));
@@ -124,12 +141,12 @@ fn a_message_is_marked_with_the_clusters_it_has_passed() {
 fn a_message_that_cannot_be_passed_on_is_acknowledged() {
     let mut relay = relay(V500, None);
     let large = Publish { payload: &[0; 250], ..publish(QoS::ExactlyOnce, "t/1", &[]) };
-    relay.handle_local(&bytes(&Packet::Publish(large.clone()), V500), Instant::now()).unwrap();
+    relay.local(&bytes(&Packet::Publish(large.clone()), V500), Instant::now()).unwrap();
     let refusal = bytes(&Packet::PubRec(ack(ReasonCode::ImplementationSpecificError)), V500);
     assert_eq!((&relay.to_local, relay.to_remote.len()), (&refusal, 0));
     assert_eq!(relay.counts, Counts { too_large: 1, ..Counts::default() });
     relay
-        .handle_remote(&bytes(&Packet::Publish(publish(QoS::AtLeastOnce, "s", &[])), V500), Instant::now())
+        .remote(&bytes(&Packet::Publish(publish(QoS::AtLeastOnce, "s", &[])), V500), Instant::now())
         .unwrap();
     assert_eq!(relay.to_remote, bytes(&Packet::PubAck(ack(ReasonCode::Success)), V500));
     assert_eq!(relay.counts.unmatched, 1);
@@ -138,9 +155,7 @@ fn a_message_that_cannot_be_passed_on_is_acknowledged() {
 #[test]
 fn refusals_are_counted_and_passed_on() {
     let mut relay = relay(V500, None);
-    relay
-        .handle_remote(&bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500), Instant::now())
-        .unwrap();
+    relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500));
     assert_eq!(relay.counts, Counts { refused: 1, ..Counts::default() });
 }
@@ -152,12 +167,9 @@ fn a_disconnect_or_malformed_packet_ends_the_relay() {
         properties: Properties::NONE,
     };
     let frame = bytes(&Packet::Disconnect(disconnect), V500);
+    assert!(matches!(relay(V500, None).remote(&frame, Instant::now()), Err(RelayError::Disconnected { .. })));
     assert!(matches!(
-        relay(V500, None).handle_remote(&frame, Instant::now()),
-        Err(RelayError::Disconnected { .. })
-    ));
-    assert!(matches!(
-        relay(V500, None).handle_remote(&[0x00, 0], Instant::now()),
+        relay(V500, None).remote(&[0x00, 0], Instant::now()),
         Err(RelayError::Undecodable { .. })
     ));
 }
@@ -166,7 +178,7 @@ fn a_disconnect_or_malformed_packet_ends_the_relay() {
 fn a_message_is_only_retained_if_the_broker_supports_it() {
     let mut relay = relay_to(Here { retain: false, ..HERE }, V311, None);
     let message = publish(QoS::AtMostOnce, "r/t/1", &[]);
-    relay.handle_remote(&bytes(&Packet::Publish(message), V311), Instant::now()).unwrap();
+    relay.remote(&bytes(&Packet::Publish(message), V311), Instant::now()).unwrap();
     let here = Publish { retain: false, ..publish(QoS::AtMostOnce, "t/1", &[(BRIDGE_MARK, ">here")]) };
     assert_eq!(relay.to_local, bytes(&Packet::Publish(here), V500));
 }
@@ -178,7 +190,7 @@ fn a_loop_without_marks_ends() {
     let message = |topic| bytes(&Packet::Publish(publish(QoS::AtMostOnce, topic, &[])), V500);
     for round in 0.. {
         assert!(round < 1000, "it goes on");
-        relay.handle_local(&message("t/1"), now).unwrap();
+        relay.local(&message("t/1"), now).unwrap();
         if relay.counts.loops > 0 {
             break;
         }
@@ -188,7 +200,38 @@ fn a_loop_without_marks_ends() {
         assert!(!std::mem::take(&mut relay.to_remote).is_empty());
         now += std::time::Duration::from_millis(1);
     }
-    relay.handle_local(&message("t/2"), now).unwrap();
+    relay.local(&message("t/2"), now).unwrap();
     assert!(!relay.to_remote.is_empty());
     assert_eq!(relay.counts.loops, 1);
+}
+
+#[test]
+fn a_message_above_the_highest_qos_is_lowered() {
+    let message = bytes(&Packet::Publish(publish(QoS::ExactlyOnce, "t/1", &[])), V500);
+    let ended = bytes(&Packet::PubRec(ack(ReasonCode::ImplementationSpecificError)), V500);
+    for qos in [QoS::AtLeastOnce, QoS::AtMostOnce] {
+        let mut relay = relay(V500, None);
+        relay.peer.maximum_qos = qos;
+        relay.local(&message, Instant::now()).unwrap();
+        assert_eq!(
+            relay.to_remote,
+            bytes(&Packet::Publish(publish(qos, "r/t/1", &[(BRIDGE_MARK, "here")])), V500)
+        );
+        if qos == QoS::AtLeastOnce {
+            assert!(relay.to_local.is_empty());
+            relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::Success)), V500), Instant::now()).unwrap();
+        }
+        assert_eq!(relay.to_local, ended);
+    }
+}
+
+#[test]
+fn an_unreadable_message_is_acknowledged_by_its_beginning() {
+    let mut relay = relay(V311, None);
+    let large = Publish { payload: &[0; 400], ..publish(QoS::AtLeastOnce, "r/t", &[]) };
+    let frame = bytes(&Packet::Publish(large), V311);
+    assert!((0..10).all(|len| !relay.skip_unreadable(&frame[..len], frame.len())));
+    assert!(relay.skip_unreadable(&frame[..10], frame.len()));
+    assert_eq!(relay.to_remote, bytes(&Packet::PubAck(ack(ReasonCode::Success)), V311));
+    assert_eq!(relay.counts, Counts { too_large: 1, ..Counts::default() });
 }

@@ -1,0 +1,274 @@
+//! Joins the pure parts of a bridge for one pair of connections.
+//!
+//! ```text
+//! this node -> relay -> gate -> the other broker        `subscriptions` adds requests before the gate
+//! this node <- relay <--------- the other broker        `retained` watches both ways, and adds what an outage has lost
+//! ```
+//!
+//! `handle_*` takes input, and `poll` gives output.
+
+use std::num::NonZeroU32;
+use std::time::{Duration, Instant};
+
+use super::gate::{Gate, Outcome, Subject};
+use super::relay::{Relay, RelayError};
+use super::retained::{CatchUp, Fate, Incoming, Ledger, Near, Source, digest};
+use super::subscriptions::{Request, Subscriptions};
+use super::suspects::{Cause, Suspects};
+use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
+use crate::topic::Topic;
+
+/// The time between two polls while a part waits for a time or for this node.
+const TICK: Duration = Duration::from_millis(50);
+
+/// The state of a bridge that outlasts its connections.
+pub struct Lasting {
+    /// The subscriptions at the other broker.
+    pub subscriptions: Subscriptions,
+    /// The retained messages of both sides.
+    pub ledger: Ledger,
+    /// The packets that the other broker may hang up on.
+    pub suspects: Suspects,
+}
+
+/// The traffic of one pair of connections.
+pub struct Exchange {
+    /// Has the bytes for this node, and the counters.
+    pub relay: Relay,
+    /// Has the bytes for the other broker.
+    pub gate: Gate,
+    catch_up: CatchUp,
+    /// The Subscription Identifier of this connection.
+    identifier: Option<NonZeroU32>,
+    has_suback: bool,
+    /// The number of messages that have waited in the session, and have not come yet.
+    backlog: usize,
+    /// Whether a PINGREQ was sent since the other broker has been quiet.
+    has_asked: bool,
+}
+
+impl Exchange {
+    /// Creates the exchange of new connections. `backlog` is the number of messages in the bridge's session.
+    pub fn new(
+        relay: Relay,
+        gate: Gate,
+        catch_up: CatchUp,
+        identifier: Option<NonZeroU32>,
+        backlog: usize,
+    ) -> Exchange {
+        Exchange { relay, gate, catch_up, identifier, has_suback: false, backlog, has_asked: false }
+    }
+
+    /// Handles a whole packet from this node.
+    pub fn handle_local(
+        &mut self,
+        frame: &[u8],
+        lasting: &mut Lasting,
+        near: &impl Near,
+        now: Instant,
+    ) -> Result<(), RelayError> {
+        let packet = self.relay.decode_local(frame)?;
+        if matches!(packet, Packet::PingResp) {
+            self.catch_up.handle_stored(&mut lasting.ledger, near);
+        }
+        if matches!(packet, Packet::Publish(Publish { packet_id: Some(_), .. }) | Packet::PubRel(_)) {
+            self.backlog = self.backlog.saturating_sub(1);
+        }
+        self.relay.handle_local(&packet, now)
+    }
+
+    /// Handles a whole packet from the other broker.
+    pub fn handle_remote(
+        &mut self,
+        frame: &[u8],
+        lasting: &mut Lasting,
+        near: &impl Near,
+        now: Instant,
+    ) -> Result<(), RelayError> {
+        let packet = self.relay.decode_remote(frame)?;
+        if let Packet::Publish(publish) = &packet {
+            return self.handle_publish(publish, lasting, near, now);
+        }
+        self.has_suback |= matches!(packet, Packet::SubAck(_));
+        self.gate.handle_remote(&packet, &mut lasting.suspects, now);
+        self.handle_events(lasting, now);
+        self.relay.handle_remote(&packet, now)
+    }
+
+    /// Notes that the other broker's messages are delayed, because this node is slow.
+    pub fn handle_delay(&mut self, now: Instant) {
+        self.catch_up.handle_delay(now);
+    }
+
+    /// Handles the end of the connections. Returns whether the next ones should follow soon.
+    pub fn handle_break(
+        &mut self,
+        cause: Cause,
+        lasting: &mut Lasting,
+        near: &impl Near,
+        now: Instant,
+    ) -> bool {
+        self.catch_up.handle_break(&mut lasting.ledger, near);
+        lasting.suspects.handle_break(self.gate.at_break(now), cause, now)
+    }
+
+    /// Does the work that is due. Returns when to call it again if no input comes.
+    pub fn poll(&mut self, lasting: &mut Lasting, near: &impl Near, now: Instant) -> Option<Instant> {
+        let has_more = self.catch_up.is_busy() && self.poll_catch_up(lasting, near, now);
+        let held_until = self.relay.poll_held(now);
+        if held_until.is_none() && self.catch_up.poll_ping() {
+            self.relay.ping_local();
+        }
+        lasting.subscriptions.poll(now);
+        self.gate.handle_output(&std::mem::take(&mut lasting.subscriptions.to_remote), |_| ());
+        self.gate.handle_output(&std::mem::take(&mut self.relay.to_remote), |subject| {
+            if let Some(value) = subject.retained {
+                self.catch_up.handle_sending(&mut lasting.ledger, &subject.name, value);
+            }
+        });
+        self.gate.poll(&mut lasting.suspects, now);
+        self.handle_events(lasting, now);
+        let tick = (self.gate.is_busy() || self.catch_up.is_busy()).then_some(now + TICK);
+        [has_more.then_some(now), held_until, tick].into_iter().flatten().min()
+    }
+
+    fn poll_catch_up(&mut self, lasting: &mut Lasting, near: &impl Near, now: Instant) -> bool {
+        let Lasting { subscriptions, ledger, .. } = lasting;
+        let is_quiet = subscriptions.is_answered() && self.catch_up.is_quiet(now);
+        if is_quiet && !self.has_asked {
+            self.gate.ping();
+        }
+        let has_ended = is_quiet && self.gate.is_ping_answered();
+        self.has_asked = is_quiet && !has_ended;
+        self.catch_up.poll_inward(ledger, subscriptions, near, has_ended, now);
+        for name in std::mem::take(&mut self.catch_up.cleared) {
+            let clear = Publish {
+                dup: false,
+                qos: QoS::AtMostOnce,
+                retain: true,
+                topic: Topic::new(&name).ok(),
+                packet_id: None,
+                properties: Properties::NONE,
+                payload: &[],
+            };
+            // Only a DISCONNECT is an error.
+            let _ = self.relay.handle_remote(&Packet::Publish(clear), now);
+        }
+        if self.backlog > 0 && near.backlog() > 0 {
+            return false;
+        }
+        self.backlog = 0;
+        self.catch_up.poll_outward(ledger, near, self.relay.peer().maximum_qos)
+    }
+
+    fn handle_publish(
+        &mut self,
+        publish: &Publish<'_>,
+        lasting: &mut Lasting,
+        near: &impl Near,
+        now: Instant,
+    ) -> Result<(), RelayError> {
+        let source = match self.identifier {
+            _ if publish.dup => Source::Earlier,
+            Some(own) if publish.properties.subscription_identifiers.contains(&own) => Source::Current,
+            None if self.has_suback => Source::Either,
+            _ => Source::Earlier,
+        };
+        self.catch_up.handle_traffic(now);
+        let retained = publish.topic.filter(|_| publish.retain);
+        let message = retained.map(|topic| Incoming {
+            topic,
+            value: digest(publish.payload),
+            qos: publish.qos,
+            source,
+        });
+        let before = self.relay.counts;
+        match message.is_some_and(|message| self.catch_up.is_repetition(&lasting.ledger, message, near)) {
+            true => self.relay.skip_unchanged(publish),
+            false => self.relay.handle_remote(&Packet::Publish(publish.clone()), now)?,
+        }
+        let after = self.relay.counts;
+        if let Some(topic) = publish.topic.filter(|_| after.unmatched > before.unmatched) {
+            lasting.subscriptions.handle_unmatched(topic);
+        }
+        if let Some(message) = message {
+            let fate = match after.loops + after.unchanged > before.loops + before.unchanged {
+                true => Fate::Known,
+                false if after.inward > before.inward => Fate::Passed,
+                false => Fate::Unfit,
+            };
+            self.catch_up.handle_incoming(&mut lasting.ledger, message, fate, near, now);
+        }
+        Ok(())
+    }
+
+    fn handle_events(&mut self, lasting: &mut Lasting, now: Instant) {
+        for (subject, outcome) in std::mem::take(&mut self.gate.events) {
+            match subject.qos {
+                Some(qos) => self.handle_message_outcome(&subject, qos, outcome, &mut lasting.ledger),
+                None => self.handle_request_outcome(&subject, outcome, &mut lasting.subscriptions, now),
+            }
+        }
+    }
+
+    fn handle_message_outcome(&mut self, subject: &Subject, qos: QoS, outcome: Outcome, ledger: &mut Ledger) {
+        let Subject { name: topic, bytes, .. } = subject;
+        match outcome {
+            Outcome::Answered(reason) if reason.is_error() => tracing::warn!(
+                topic,
+                ?reason,
+                "the other broker refuses a message of the bridge: allow it there, or remove the topic from [[bridge]]"
+            ),
+            Outcome::Answered(_) => {}
+            Outcome::Held => {
+                return tracing::warn!(
+                    topic,
+                    bytes,
+                    "the other broker hangs up on a message, so the bridge holds it back and goes on with others: check \
+                     the limits and permissions there"
+                );
+            }
+            Outcome::SetAside => {
+                tracing::error!(
+                    topic,
+                    bytes,
+                    "the other broker hangs up on a message, so the bridge sets it aside, and it will not arrive: check \
+                     the limits and permissions there"
+                );
+                self.relay.set_aside(qos, subject.packet_id);
+            }
+        }
+        let is_accepted = matches!(outcome, Outcome::Answered(reason) if !reason.is_error());
+        self.catch_up.handle_sent(ledger, subject, is_accepted);
+    }
+
+    fn handle_request_outcome(
+        &mut self,
+        subject: &Subject,
+        outcome: Outcome,
+        subscriptions: &mut Subscriptions,
+        now: Instant,
+    ) {
+        let (filter, Some(packet_id)) = (&subject.name, subject.packet_id) else { return };
+        let reason = if let Outcome::Answered(reason) = outcome { Some(reason) } else { None };
+        let request = subscriptions.handle_outcome(packet_id, filter, reason);
+        if request != Some(Request::Removal) {
+            self.catch_up.handle_delay(now);
+        }
+        if !reason.is_none_or(ReasonCode::is_error) {
+            return;
+        }
+        match request {
+            Some(Request::Configured) => {
+                tracing::warn!(
+                    filter,
+                    reason = reason.map_or_else(|| "it hangs up".to_owned(), |reason| format!("{reason:?}")),
+                    "the other broker refuses a subscription of the bridge: allow it there, or remove the topic from [[bridge]]"
+                );
+                self.catch_up.handle_refused(None);
+            }
+            Some(Request::Probe) => self.catch_up.handle_refused(Some(filter)),
+            Some(Request::Removal) | None => {}
+        }
+    }
+}

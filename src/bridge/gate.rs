@@ -1,0 +1,341 @@
+//! The last step of packets on their way to the other broker. It is pure: `now` is an argument.
+//!
+//! The gate notes which messages and requests the other broker has not answered. Normally they pass at once. A
+//! [suspect](super::suspects) is sent alone: after everything before it is answered, and with nothing behind it. So if
+//! the other broker hangs up, it is known on what. Acknowledgements never wait.
+//!
+//! `handle_*` takes input, and `poll` fills `to_remote` and `events`.
+
+use std::collections::VecDeque;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::time::{Duration, Instant};
+
+use super::retained::{Digest, digest};
+use super::suspects::{Break, Plan, Suspects};
+use crate::codec;
+use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
+
+const PINGREQ: [u8; 2] = [0xC0, 0];
+/// The retain flag in the first byte of a PUBLISH.
+const RETAIN: u8 = 1;
+/// Most PINGREQs of a line test that are not answered yet.
+const PINGS_MAX: u64 = 16 << 10;
+/// Most messages that are held back.
+const HELD_MAX: usize = 8;
+/// How long a suspect, and the packets behind it, wait for a broker that answers PINGREQ but not an earlier packet.
+const ANSWER_MAX: Duration = Duration::from_secs(10);
+
+/// The gate of one connection.
+pub struct Gate {
+    version: ProtocolVersion,
+    window: Window,
+    waiting: VecDeque<Item>,
+    waiting_bytes: usize,
+    /// Convicted suspects. They wait until other messages show whether the other broker takes any.
+    held: Vec<Item>,
+    /// Each with the number of PINGREQs that were sent before it.
+    unanswered: VecDeque<(Subject, u64)>,
+    pings_sent: u64,
+    pings_answered: u64,
+    /// Whether a packet was sent since the last PINGREQ that only a PINGRESP confirms.
+    needs_ping: bool,
+    trial: Option<Trial>,
+    answered_at: Instant,
+    /// Bytes for the other broker.
+    pub to_remote: Vec<u8>,
+    /// The outcomes since they were last taken.
+    pub events: Vec<(Subject, Outcome)>,
+}
+
+/// The limits for unacknowledged messages of the bridge's session. At either limit, no further message comes.
+#[derive(Clone, Copy, Debug)]
+pub struct Window {
+    /// The number of messages.
+    pub messages: usize,
+    /// Their bytes.
+    pub bytes: usize,
+}
+
+/// The description of a message or a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Subject {
+    /// The same on every connection on which the packet is sent.
+    pub key: u64,
+    /// The topic of a message, or the filter of a request.
+    pub name: String,
+    /// The QoS of a message; `None` for SUBSCRIBE and UNSUBSCRIBE.
+    pub qos: Option<QoS>,
+    /// The packet identifier.
+    pub packet_id: Option<PacketId>,
+    /// The payload of a message with the retain flag.
+    pub retained: Option<Digest>,
+    /// Whether the retain flag was removed.
+    pub is_stripped: bool,
+    /// Whether later messages may have overtaken it.
+    pub was_held: bool,
+    /// The bytes of the packet.
+    pub bytes: usize,
+}
+
+/// What has become of a message or a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The other broker has answered with this reason code.
+    Answered(ReasonCode),
+    /// The other broker hangs up on it. It is tried again later, and packets behind it go on.
+    Held,
+    /// The other broker hangs up on it. It is not sent again.
+    SetAside,
+}
+
+struct Item {
+    frame: Vec<u8>,
+    subject: Subject,
+}
+
+/// The steps of sending a suspect.
+#[derive(Clone, Copy)]
+enum Trial {
+    /// Waits until all earlier packets are answered.
+    Quiet,
+    /// Tests the line with this many further PINGREQs, and until this time.
+    LineTest { pings: u64, until: Instant },
+    /// Waits for the answer to the suspect.
+    Sent { key: u64, at: Instant },
+}
+
+impl Gate {
+    /// Creates the gate of a new connection.
+    pub fn new(version: ProtocolVersion, window: Window, now: Instant) -> Gate {
+        Gate {
+            version,
+            window,
+            waiting: VecDeque::new(),
+            waiting_bytes: 0,
+            held: Vec::new(),
+            unanswered: VecDeque::new(),
+            pings_sent: 0,
+            pings_answered: 0,
+            needs_ping: false,
+            trial: None,
+            answered_at: now,
+            to_remote: Vec::new(),
+            events: Vec::new(),
+        }
+    }
+
+    /// Handles whole packets for the other broker. Calls `note` with each message and request.
+    pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&Subject)) {
+        while let Ok(Some(len)) = codec::frame_len(frames, u32::MAX)
+            && let Some((frame, rest)) = frames.split_at_checked(len)
+        {
+            frames = rest;
+            match codec::decode(frame, self.version).ok().and_then(|packet| Subject::of(&packet, len)) {
+                Some(subject) => {
+                    note(&subject);
+                    self.waiting_bytes += len;
+                    self.waiting.push_back(Item { frame: frame.to_vec(), subject });
+                }
+                None => self.to_remote.extend_from_slice(frame),
+            }
+        }
+    }
+
+    /// Handles a packet of the other broker.
+    pub fn handle_remote(&mut self, packet: &Packet<'_>, suspects: &mut Suspects, now: Instant) {
+        let (packet_id, is_message, reason) = match packet {
+            Packet::PubAck(ack) | Packet::PubRec(ack) => (ack.packet_id, true, ack.reason),
+            Packet::SubAck(answer) | Packet::UnsubAck(answer) => {
+                (answer.packet_id, false, answer.reasons.first().copied().unwrap_or(ReasonCode::Success))
+            }
+            Packet::PingResp => return self.handle_pingresp(suspects, now),
+            _ => return,
+        };
+        let is_meant = |(sent, _): &(Subject, u64)| {
+            sent.packet_id == Some(packet_id) && sent.qos.is_some() == is_message
+        };
+        if let Some((subject, _)) =
+            self.unanswered.iter().position(is_meant).and_then(|at| self.unanswered.remove(at))
+        {
+            self.answer(subject, reason, suspects, now);
+        }
+    }
+
+    /// Sends a PINGREQ.
+    pub fn ping(&mut self) {
+        self.to_remote.extend_from_slice(&PINGREQ);
+        self.pings_sent += 1;
+        self.needs_ping = false;
+    }
+
+    /// Sends the packets that may go now.
+    pub fn poll(&mut self, suspects: &mut Suspects, now: Instant) {
+        if self.trial.is_none() {
+            let due = self.held.extract_if(.., |item| suspects.plan(&item.subject, now) != Plan::Hold);
+            for item in due.collect::<Vec<_>>().into_iter().rev() {
+                self.waiting_bytes += item.frame.len();
+                self.waiting.push_front(item);
+            }
+        }
+        while self.advance(suspects, now) {}
+        if self.needs_ping && self.is_ping_answered() {
+            self.ping();
+        }
+    }
+
+    /// Returns the bytes that wait for a suspect.
+    pub fn waiting_bytes(&self) -> usize {
+        self.waiting_bytes
+    }
+
+    /// Returns whether the gate waits for a time, so that it has to be polled without input.
+    pub fn is_busy(&self) -> bool {
+        self.trial.is_some() || !self.held.is_empty()
+    }
+
+    /// Returns whether the other broker has answered every PINGREQ.
+    pub fn is_ping_answered(&self) -> bool {
+        self.pings_answered == self.pings_sent
+    }
+
+    /// Returns the state in which the connection has ended.
+    pub fn at_break(&self, now: Instant) -> Break<'_> {
+        match (self.trial, self.waiting.front(), self.unanswered.front()) {
+            (Some(Trial::LineTest { .. }), Some(item), _) => Break::InLineTest(&item.subject),
+            (Some(Trial::Sent { key, at }), _, Some((subject, _))) if subject.key == key => {
+                Break::InTrial(subject, now.saturating_duration_since(at))
+            }
+            _ => Break::Unanswered(self.unanswered.iter().map(|(subject, _)| subject.key).collect()),
+        }
+    }
+
+    /// Takes one step. Returns whether another may follow at once.
+    fn advance(&mut self, suspects: &mut Suspects, now: Instant) -> bool {
+        if self.trial.is_some() && self.is_ping_answered() && now >= self.answered_at + ANSWER_MAX {
+            self.unanswered.drain(..).for_each(|(subject, _)| suspects.forget(subject.key));
+        }
+        if let Some(Trial::Sent { .. }) = self.trial {
+            if !self.unanswered.is_empty() {
+                return false;
+            }
+            self.trial = None;
+        }
+        let Some(next) = self.waiting.front() else { return false };
+        let plan = suspects.plan(&next.subject, now);
+        let is_quiet = self.unanswered.is_empty() && self.is_ping_answered();
+        match (plan, self.trial) {
+            (Plan::Alone { .. }, None) => {
+                self.trial = Some(Trial::Quiet);
+                self.ping();
+                return false;
+            }
+            (Plan::Alone { .. }, Some(Trial::LineTest { pings, until })) if pings > 0 => {
+                let count = pings.min(PINGS_MAX.saturating_sub(self.pings_sent - self.pings_answered));
+                (0..count).for_each(|_| self.ping());
+                self.trial = Some(Trial::LineTest { pings: pings - count, until });
+                return false;
+            }
+            (Plan::Alone { .. }, _) if !is_quiet => return false,
+            (Plan::Alone { line_test: Some(time) }, Some(Trial::Quiet)) => {
+                // A PINGREQ has two bytes, so these are twice the bytes of the suspect.
+                self.trial = Some(Trial::LineTest { pings: next.frame.len() as u64, until: now + time });
+                return true;
+            }
+            (Plan::Alone { .. }, Some(Trial::LineTest { until, .. })) if now < until => return false,
+            // A line that has broken meanwhile may only show it when it is written to.
+            (Plan::Alone { .. }, Some(Trial::LineTest { until, .. })) if self.answered_at < until => {
+                self.ping();
+                return false;
+            }
+            _ => self.trial = None,
+        }
+        let Some(item) = self.waiting.pop_front() else { return false };
+        self.waiting_bytes -= item.frame.len();
+        match plan {
+            Plan::Pass => self.send(item, suspects, now),
+            Plan::Alone { .. } => {
+                self.trial = Some(Trial::Sent { key: item.subject.key, at: now });
+                self.send(item, suspects, now);
+                self.ping();
+            }
+            Plan::Hold => self.hold(item, suspects),
+            Plan::SetAside => self.set_aside(item, suspects),
+        }
+        true
+    }
+
+    fn send(&mut self, Item { mut frame, mut subject }: Item, suspects: &Suspects, now: Instant) {
+        if suspects.strips_retain(&subject, now) {
+            frame[0] &= !RETAIN;
+            subject.is_stripped = true;
+        }
+        self.to_remote.extend_from_slice(&frame);
+        // Other messages with QoS 0 are never sent again, so they cannot block the bridge.
+        if subject.packet_id.is_some() || subject.retained.is_some() {
+            self.needs_ping |= subject.packet_id.is_none();
+            self.unanswered.push_back((subject, self.pings_sent));
+        }
+    }
+
+    fn hold(&mut self, mut item: Item, suspects: &mut Suspects) {
+        item.subject.was_held = true;
+        self.events.push((item.subject.clone(), Outcome::Held));
+        self.held.push(item);
+        let messages = || self.held.iter().filter(|item| item.subject.qos.is_some());
+        let bytes: usize = messages().map(|item| item.frame.len()).sum();
+        let is_full =
+            messages().count() >= self.window.messages.min(HELD_MAX + 1) || bytes >= self.window.bytes / 2;
+        if is_full && let Some(oldest) = self.held.iter().position(|item| item.subject.qos.is_some()) {
+            let oldest = self.held.remove(oldest);
+            self.set_aside(oldest, suspects);
+        }
+    }
+
+    fn set_aside(&mut self, item: Item, suspects: &mut Suspects) {
+        suspects.forget(item.subject.key);
+        self.events.push((item.subject, Outcome::SetAside));
+    }
+
+    /// A broker handles packets in order, so PINGRESP confirms the messages with QoS 0 before its PINGREQ.
+    fn handle_pingresp(&mut self, suspects: &mut Suspects, now: Instant) {
+        self.pings_answered = self.pings_sent.min(self.pings_answered + 1);
+        self.answered_at = now;
+        let (confirmed, rest): (VecDeque<_>, _) = std::mem::take(&mut self.unanswered)
+            .into_iter()
+            .partition(|(subject, pings)| subject.packet_id.is_none() && *pings < self.pings_answered);
+        self.unanswered = rest;
+        for (subject, _) in confirmed {
+            self.answer(subject, ReasonCode::Success, suspects, now);
+        }
+    }
+
+    fn answer(&mut self, subject: Subject, reason: ReasonCode, suspects: &mut Suspects, now: Instant) {
+        self.answered_at = now;
+        suspects.handle_answer(&subject, !reason.is_error(), now);
+        self.events.push((subject, Outcome::Answered(reason)));
+    }
+}
+
+impl Subject {
+    /// Describes a message or a request. Returns `None` for other packets.
+    fn of(packet: &Packet<'_>, bytes: usize) -> Option<Subject> {
+        let mut hasher = DefaultHasher::new();
+        std::mem::discriminant(packet).hash(&mut hasher);
+        let (name, qos, packet_id, retained) = match packet {
+            Packet::Publish(publish) => {
+                (publish.packet_id, publish.payload).hash(&mut hasher);
+                let retained = publish.retain.then(|| digest(publish.payload));
+                (publish.topic?.as_str(), Some(publish.qos), publish.packet_id, retained)
+            }
+            Packet::Subscribe(request) => (request.filters.first()?.0, None, Some(request.packet_id), None),
+            Packet::Unsubscribe(request) => (*request.filters.first()?, None, Some(request.packet_id), None),
+            _ => return None,
+        };
+        name.hash(&mut hasher);
+        let (key, name) = (hasher.finish(), name.to_owned());
+        Some(Subject { key, name, qos, packet_id, retained, is_stripped: false, was_held: false, bytes })
+    }
+}
+
+#[cfg(test)]
+mod tests;

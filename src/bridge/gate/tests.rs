@@ -1,0 +1,171 @@
+//! A gate between a session and a simulated broker, on a line that may break.
+
+use std::collections::BTreeMap;
+
+use super::*;
+use crate::bridge::greeting::encode;
+use crate::bridge::suspects::Cause;
+use crate::codec::packet::{Ack, Properties, Publish};
+use crate::topic::Topic;
+
+const VERSION: ProtocolVersion = ProtocolVersion::V311;
+const ROUND_TRIP: Duration = Duration::from_millis(20);
+
+struct World {
+    /// The unacknowledged messages of the session, by packet identifier.
+    session: BTreeMap<u16, (String, bool)>,
+    suspects: Suspects,
+    now: Instant,
+    /// The payloads that the broker has accepted, with their retain flags.
+    arrived: Vec<(String, bool)>,
+    set_aside: Vec<String>,
+}
+
+/// The bytes and the time after which a connection breaks.
+type Lifetime = (usize, Duration);
+const STEADY: Lifetime = (usize::MAX, Duration::from_secs(5));
+
+impl World {
+    fn with(payloads: &[&str], retain: bool) -> World {
+        let session = (1..).zip(payloads.iter().map(|payload| ((*payload).to_owned(), retain))).collect();
+        let (suspects, now) = (Suspects::default(), Instant::now());
+        World { session, suspects, now, arrived: Vec::new(), set_aside: Vec::new() }
+    }
+
+    /// Runs one connection. A broker that hangs up loses the answers that it has not sent yet.
+    fn connect(&mut self, (mut bytes, time): Lifetime, cause: Cause, refuses: impl Fn(&Publish<'_>) -> bool) {
+        let mut gate = Gate::new(VERSION, Window { messages: 20, bytes: 1 << 20 }, self.now);
+        for (id, (payload, retain)) in &self.session {
+            let publish = Publish {
+                dup: false,
+                qos: QoS::AtLeastOnce,
+                retain: *retain,
+                topic: Topic::new(&payload[..1]).ok(),
+                packet_id: PacketId::new(*id),
+                properties: Properties::NONE,
+                payload: payload.as_bytes(),
+            };
+            gate.handle_output(&encode(&Packet::Publish(publish), VERSION), |_| ());
+        }
+        let end = self.now + time;
+        'connection: while self.now < end && !self.session.is_empty() {
+            gate.poll(&mut self.suspects, self.now);
+            self.take_events(&mut gate);
+            self.now += ROUND_TRIP;
+            let sent = std::mem::take(&mut gate.to_remote);
+            let (mut rest, mut answers) = (&sent[..], Vec::new());
+            while let Some(len) = codec::frame_len(rest, u32::MAX).unwrap() {
+                let Some(left) = bytes.checked_sub(len).filter(|_| self.now < end) else { break 'connection };
+                answers.push(match codec::decode(&rest[..len], VERSION).unwrap() {
+                    Packet::Publish(publish) if refuses(&publish) => break 'connection,
+                    Packet::Publish(publish) => {
+                        let message = (String::from_utf8_lossy(publish.payload).into_owned(), publish.retain);
+                        if !self.arrived.contains(&message) {
+                            self.arrived.push(message);
+                        }
+                        let (packet_id, reason) = (publish.packet_id.unwrap(), ReasonCode::Success);
+                        Packet::PubAck(Ack { packet_id, reason, properties: Properties::NONE })
+                    }
+                    _ => Packet::PingResp,
+                });
+                (bytes, rest) = (left, &rest[len..]);
+            }
+            answers.iter().for_each(|answer| gate.handle_remote(answer, &mut self.suspects, self.now));
+            self.take_events(&mut gate);
+        }
+        self.suspects.handle_break(gate.at_break(self.now), cause, self.now);
+    }
+
+    fn take_events(&mut self, gate: &mut Gate) {
+        for (subject, outcome) in gate.events.drain(..).filter(|(_, outcome)| *outcome != Outcome::Held) {
+            let (payload, _) = self.session.remove(&subject.packet_id.unwrap().get()).unwrap();
+            self.set_aside.extend((outcome == Outcome::SetAside).then_some(payload));
+        }
+    }
+
+    /// Connects until the session is empty. Returns the number of connections.
+    fn drain(&mut self, cause: Cause, refuses: impl Fn(&Publish<'_>) -> bool) -> usize {
+        let drained = (1..500).find(|_| {
+            self.connect(STEADY, cause, &refuses);
+            self.session.is_empty()
+        });
+        drained.expect("the bridge is blocked")
+    }
+
+    fn payloads(&self) -> Vec<&str> {
+        self.arrived.iter().map(|(payload, _)| payload.as_str()).collect()
+    }
+}
+
+const CLOSED: Cause = Cause::HangUp(None);
+
+fn is_bad(publish: &Publish<'_>) -> bool {
+    publish.payload.starts_with(b"bad")
+}
+
+#[test]
+fn only_the_messages_that_the_broker_hangs_up_on_are_set_aside() {
+    let mut world = World::with(&["1", "2", "bad 1", "bad 2", "3", "bad 3", "4"], false);
+    world.drain(CLOSED, is_bad);
+    assert_eq!(world.payloads(), ["1", "2", "3", "4"]);
+    assert_eq!(world.set_aside, ["bad 1", "bad 2", "bad 3"]);
+}
+
+#[test]
+fn more_bad_messages_in_a_row_than_can_be_held_block_nothing() {
+    let bad: Vec<String> = (0..12).map(|n| format!("bad {n}")).collect();
+    let mut world = World::with(&bad.iter().map(String::as_str).chain(["good"]).collect::<Vec<_>>(), false);
+    world.drain(CLOSED, is_bad);
+    assert_eq!((world.payloads(), world.set_aside.len()), (vec!["good"], 12));
+}
+
+#[test]
+fn a_reason_code_that_blames_the_message_is_believed() {
+    let mut world = World::with(&["bad", "1"], false);
+    assert_eq!(world.drain(Cause::HangUp(Some(ReasonCode::PacketTooLarge)), is_bad), 4);
+    assert_eq!((world.payloads(), world.set_aside.len()), (vec!["1"], 1));
+}
+
+#[test]
+fn messages_go_without_a_retain_flag_that_the_broker_hangs_up_on() {
+    let mut world = World::with(&["a", "b", "c", "d", "e"], true);
+    assert!(world.drain(CLOSED, |publish| publish.retain) < 25, "not each topic is tried");
+    assert_eq!(world.payloads(), ["a", "b", "c", "d", "e"]);
+}
+
+#[test]
+fn a_broker_that_takes_no_message_for_a_while_loses_none() {
+    for cause in [CLOSED, Cause::Other, Cause::HangUp(Some(ReasonCode::QuotaExceeded))] {
+        let mut world = World::with(&["1", "2", "3"], false);
+        (0..200).for_each(|_| world.connect(STEADY, cause, |_| true));
+        world.now += Duration::from_secs(600);
+        world.drain(cause, |_| false);
+        assert_eq!(world.payloads(), ["1", "2", "3"]);
+    }
+}
+
+/// Each line breaks after a random number of bytes or a random time. Some never carry the large message.
+#[test]
+fn a_line_that_breaks_often_sets_nothing_aside() {
+    let large = "x".repeat(300);
+    for seed in 1..=600u64 {
+        let mut state = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15);
+        let mut below = |bound: u64| {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            (state >> 33) % bound
+        };
+        let mut world = World::with(&["1", &large, "2", "3"], seed % 5 == 0);
+        let (bytes, ms) = (50 + below(1000), 10 + below(150));
+        for _ in 0..100 {
+            let lifetime = match seed % 3 {
+                0 => (below(bytes) as usize, STEADY.1),
+                1 => (bytes as usize, STEADY.1),
+                _ => (usize::MAX, Duration::from_millis(below(ms))),
+            };
+            world.connect(lifetime, CLOSED, |_| false);
+        }
+        world.drain(CLOSED, |_| false);
+        assert_eq!(world.payloads(), ["1", &large, "2", "3"], "seed {seed}");
+        assert!(world.arrived.iter().all(|(_, retain)| *retain == (seed % 5 == 0)), "seed {seed}");
+    }
+}

@@ -1,0 +1,187 @@
+//! The session of a bridge on this node.
+
+use std::collections::HashSet;
+use std::io;
+use std::num::NonZeroU16;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::greeting::{encode, subscribe};
+use super::relay::LOCAL_VERSION;
+use super::retained::{Digest, NONE, Near, digest};
+use super::subscriptions::Options;
+use crate::broker::{BRIDGE_CLIENTS, Broker, Kick};
+use crate::codec;
+use crate::codec::packet::{
+    Connect, Disconnect, Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, RetainHandling,
+};
+use crate::net::packet_stream::PacketStream;
+use crate::net::pipe;
+use crate::topic::{Topic, TopicFilter};
+
+/// Longest time for this node to take the last packets of a connection.
+const CLOSE_MAX: Duration = Duration::from_secs(1);
+
+/// The session of one bridge.
+#[derive(Clone)]
+pub struct LocalSession {
+    broker: Arc<Broker>,
+    /// The client identifier.
+    id: String,
+    /// The filters of the topics that go out.
+    filters: Vec<(String, QoS)>,
+}
+
+/// The reason why the session cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum LocalError {
+    /// CONNACK has this reason code.
+    #[error("this node refuses the bridge: {0:?}")]
+    Refused(ReasonCode),
+    /// The connection has ended.
+    #[error("the connection to this node is lost: {0}")]
+    Lost(#[from] io::Error),
+}
+
+impl LocalSession {
+    /// Describes the session of the bridge `name` on the node `node`.
+    pub fn new(broker: Arc<Broker>, name: &str, node: &str, filters: Vec<(String, QoS)>) -> LocalSession {
+        LocalSession { broker, id: format!("{BRIDGE_CLIENTS}{name}/{node}"), filters }
+    }
+
+    /// Gives the session the configured subscriptions, and no others. From here on it keeps messages for the other
+    /// broker, whether or not that can be reached. Returns whether the session is one of an earlier start, and the
+    /// number of its messages that were dropped because their topics no longer go out.
+    pub async fn prepare(&self, goes_out: impl Fn(Topic<'_>) -> bool) -> Result<(bool, usize), LocalError> {
+        let (mut stream, was_present) = self.connect(NonZeroU16::MIN).await?;
+        self.subscribe(&mut stream, QoS::ExactlyOnce);
+        let mut unanswered = self.filters.len();
+        while unanswered > 0 {
+            let frame = stream.ask(&[]).await?;
+            unanswered -= usize::from(matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))));
+        }
+        let filters: Vec<&str> = self.filters.iter().map(|(filter, _)| filter.as_str()).collect();
+        for filter in self.broker.keep_subscriptions(&self.id, &filters, Instant::now()) {
+            tracing::info!(
+                client = self.id,
+                filter,
+                "the bridge unsubscribes from a topic that is no longer configured"
+            );
+        }
+        Ok((was_present, self.broker.keep_queued(&self.id, goes_out)))
+    }
+
+    /// Opens a connection, up to CONNACK. Returns it, and whether the session was present.
+    pub async fn connect(&self, receive_maximum: NonZeroU16) -> Result<(PacketStream, bool), LocalError> {
+        let mut stream = PacketStream::new(Box::new(pipe::connect(&self.broker)), u32::MAX);
+        let connect = Connect {
+            version: LOCAL_VERSION,
+            clean_start: false,
+            keep_alive_secs: 0,
+            client_id: &self.id,
+            will: None,
+            username: None,
+            password: None,
+            properties: PropertySet {
+                session_expiry_interval_secs: Some(u32::MAX),
+                receive_maximum: Some(receive_maximum),
+                ..PropertySet::EMPTY
+            }
+            .into(),
+        };
+        let answer = stream.ask(&encode(&Packet::Connect(Box::new(connect)), LOCAL_VERSION)).await?;
+        match codec::decode(&answer, LOCAL_VERSION) {
+            Ok(Packet::ConnAck(connack)) if connack.reason == ReasonCode::Success => {
+                Ok((stream, connack.session_present))
+            }
+            Ok(Packet::ConnAck(connack)) => Err(LocalError::Refused(connack.reason)),
+            _ => Err(LocalError::Refused(ReasonCode::ProtocolError)),
+        }
+    }
+
+    /// Adds the requests for the configured subscriptions to the output. Stored retained messages are left to the catch-up.
+    pub fn subscribe(&self, stream: &mut PacketStream, maximum_qos: QoS) {
+        for (filter, qos) in &self.filters {
+            let retain_handling =
+                if is_system(filter) { RetainHandling::Send } else { RetainHandling::DoNotSend };
+            let options = Options { version: LOCAL_VERSION, maximum_qos, retain_handling, identifier: None };
+            stream.output.extend_from_slice(&subscribe(PacketId::MAX, filter, *qos, options));
+        }
+    }
+
+    /// Returns the topics that have a retained message and match a filter. It blocks if there are many.
+    pub fn retained_topics(&self) -> Vec<String> {
+        let mut topics = Vec::new();
+        for filter in self.filters.iter().filter_map(|(filter, _)| TopicFilter::parse(filter).ok()) {
+            self.broker.routing.for_each_retained(Some(&filter), Instant::now(), |message, _| {
+                topics.push(message.topic.as_str().to_owned());
+            });
+        }
+        topics
+    }
+
+    /// Ends the subscriptions of a bridge that is no longer configured. Its messages stay until the session expires,
+    /// because the bridge may be missing by mistake.
+    async fn retire(&self, name: &str) -> Result<(), LocalError> {
+        // The session may be on another node. A connection brings it here, but its expiry begins again.
+        if self.broker.sessions.client(&self.id).is_none() {
+            self.connect(NonZeroU16::MIN).await?;
+        }
+        self.broker.keep_subscriptions(&self.id, &[], Instant::now());
+        match self.backlog() {
+            0 => drop(self.broker.kick(&self.id, Kick::Session)),
+            messages => tracing::warn!(
+                bridge = name,
+                client = self.id,
+                messages,
+                "the bridge is no longer configured, and its messages wait until max_session_expiry: bring it back to \
+                 deliver them, or remove them with `rumormq kick`"
+            ),
+        }
+        Ok(())
+    }
+}
+
+impl Near for LocalSession {
+    fn value(&self, topic: Topic<'_>) -> Digest {
+        self.broker.routing.with_retained(topic, Instant::now(), digest).unwrap_or(NONE)
+    }
+
+    fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool {
+        // The node's own values are not in the store, and must not count as cleared.
+        is_system(topic.as_str()) && self.value(topic) == NONE
+            || self.broker.offer_retained(&self.id, topic, qos, Instant::now())
+    }
+
+    fn backlog(&self) -> usize {
+        let summary = self.broker.sessions.client(&self.id).and_then(|client| client.summary());
+        summary.map_or(0, |session| session.inflight + session.queued)
+    }
+}
+
+fn is_system(topic: &str) -> bool {
+    topic.starts_with("$SYS/")
+}
+
+/// Ends a connection after this node has handled its output. Messages that come meanwhile are sent again on the next.
+pub async fn close(mut stream: PacketStream) {
+    let goodbye = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
+    stream.output.extend_from_slice(&encode(&Packet::Disconnect(goodbye), LOCAL_VERSION));
+    let closed = async { while stream.ask(&[]).await.is_ok() {} };
+    let _ = tokio::time::timeout(CLOSE_MAX, closed).await;
+}
+
+/// Retires the sessions of this node's bridges whose names are not in `kept`, and adds their names.
+pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
+    for id in broker.bridge_sessions() {
+        let Some((name, of)) = id.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.split_once('/')) else {
+            continue;
+        };
+        if of != node || !kept.insert(name.to_owned()) {
+            continue;
+        }
+        if let Err(error) = LocalSession::new(broker.clone(), name, node, Vec::new()).retire(name).await {
+            tracing::warn!(client = id, %error, "a bridge that is no longer configured stays subscribed: remove it with `rumormq kick`");
+        }
+    }
+}

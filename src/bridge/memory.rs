@@ -1,0 +1,155 @@
+//! The file `bridge-NAME.json` in the data directory. It has what a bridge knows of the other broker: the filters of its
+//! session there, and the digests of retained messages. A bridge works without the file, but catches up less exactly.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+use tokio::task::{JoinHandle, spawn_blocking};
+
+use super::config::{BridgeConfig, BridgeTopic};
+use super::exchange::Lasting;
+use super::retained::Entry;
+use crate::store::DataDir;
+
+const PREFIX: &str = "bridge-";
+const SUFFIX: &str = ".json";
+/// The shortest time between two writes, and the further time for each retained topic.
+const INTERVAL: (Duration, Duration) = (Duration::from_secs(1), Duration::from_micros(100));
+
+/// The content of the file. A later version adds fields, which this one ignores.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Saved {
+    /// The address of the other broker.
+    pub address: String,
+    /// The client identifier there.
+    pub client_id: String,
+    /// The filters that the session there may have.
+    pub filters: BTreeSet<String>,
+    /// The bridged topics for which `retained` holds.
+    topics: Vec<String>,
+    /// The entries of the ledger.
+    pub retained: HashMap<String, Entry>,
+}
+
+/// The writer of one bridge's file.
+pub struct Memory {
+    dir: Arc<DataDir>,
+    name: String,
+    /// The last content, without `retained`.
+    head: Saved,
+    next_write: Instant,
+    writing: Option<JoinHandle<()>>,
+}
+
+impl Memory {
+    /// Reads the file of a bridge. Returns its writer, and the content that still holds.
+    pub async fn open(dir: Arc<DataDir>, config: &BridgeConfig, client_id: &str) -> (Memory, Saved) {
+        let describe = |topic: &BridgeTopic| {
+            let (into, out) = (if topic.into { "<" } else { "" }, if topic.out { ">" } else { "" });
+            format!("{} {into}-{out} {}", topic.local(), topic.remote())
+        };
+        let head = Saved {
+            address: config.address.clone(),
+            client_id: client_id.to_owned(),
+            topics: config.topics.iter().map(describe).collect(),
+            ..Saved::default()
+        };
+        let name = format!("{PREFIX}{}{SUFFIX}", config.name);
+        let reading = spawn_blocking({
+            let (dir, name) = (dir.clone(), name.clone());
+            move || read(&dir, &name)
+        });
+        let mut saved = reading.await.unwrap_or_default();
+        if saved.topics != head.topics {
+            saved.retained.clear();
+        }
+        (Memory { dir, name, head, next_write: Instant::now(), writing: None }, saved)
+    }
+
+    /// Begins to write changes if it is time. Returns when to call it again.
+    pub fn poll(&mut self, lasting: &mut Lasting, now: Instant) -> Option<Instant> {
+        if now >= self.next_write && self.writing.as_ref().is_none_or(JoinHandle::is_finished) {
+            self.write(lasting, now);
+        }
+        let has_changed =
+            lasting.ledger.has_changed || lasting.subscriptions.known.len() != self.head.filters.len();
+        has_changed.then(|| self.next_write.max(now + INTERVAL.0 / 10))
+    }
+
+    /// Writes changes, and waits until they are on disk.
+    pub async fn flush(&mut self, lasting: &mut Lasting) {
+        self.finish().await;
+        self.write(lasting, Instant::now());
+        self.finish().await;
+    }
+
+    async fn finish(&mut self) {
+        if let Some(writing) = &mut self.writing {
+            let _ = writing.await;
+            self.writing = None;
+        }
+    }
+
+    fn write(&mut self, lasting: &mut Lasting, now: Instant) {
+        let (entries, known) = (&lasting.ledger.entries, &lasting.subscriptions.known);
+        self.next_write = now + INTERVAL.0;
+        if !std::mem::take(&mut lasting.ledger.has_changed) && *known == self.head.filters {
+            return;
+        }
+        self.next_write += INTERVAL.1 * u32::try_from(entries.len()).unwrap_or(u32::MAX);
+        self.head.filters.clone_from(known);
+        let saved = Saved {
+            address: self.head.address.clone(),
+            client_id: self.head.client_id.clone(),
+            filters: known.clone(),
+            topics: self.head.topics.clone(),
+            retained: entries.clone(),
+        };
+        let (dir, name) = (self.dir.clone(), self.name.clone());
+        self.writing = Some(spawn_blocking(move || {
+            // Texts and numbers can always be written.
+            if let Err(error) = dir.replace(&name, &serde_json::to_vec(&saved).unwrap_or_default()) {
+                tracing::warn!(%error, "the file of a bridge is not up to date: check the data directory");
+            }
+        }));
+    }
+}
+
+/// Removes the files of bridges that are not among `configured`, and names their sessions at other brokers. It blocks.
+pub fn forget_others(dir: &DataDir, configured: &[String]) {
+    let files = std::fs::read_dir(dir.path()).into_iter().flatten().flatten();
+    for file in files.filter_map(|file| file.file_name().into_string().ok()) {
+        let bridge = file.strip_prefix(PREFIX).and_then(|rest| rest.strip_suffix(SUFFIX));
+        let Some(bridge) = bridge.filter(|bridge| !configured.iter().any(|name| name == bridge)) else {
+            continue;
+        };
+        let Saved { address, client_id, filters, .. } = read(dir, &file);
+        if !filters.is_empty() {
+            tracing::warn!(
+                bridge,
+                address,
+                client = client_id,
+                "the bridge is no longer configured, but the other broker may still queue messages for it: remove its \
+                 session there"
+            );
+        }
+        // If this fails, the next start tries again.
+        let _ = std::fs::remove_file(dir.path().join(&file));
+    }
+}
+
+fn read(dir: &DataDir, name: &str) -> Saved {
+    let path = dir.path().join(name);
+    match std::fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
+        Ok(saved) => saved,
+        Err(error) => {
+            if error.kind() != std::io::ErrorKind::NotFound {
+                tracing::warn!(path = %path.display(), %error, "the bridge starts without its file: check the disk");
+            }
+            Saved::default()
+        }
+    }
+}

@@ -1,0 +1,249 @@
+//! Keeps the subscriptions of the bridge's session at the other broker equal to the configuration. It is pure.
+//!
+//! MQTT cannot list the subscriptions of a session, and a new session would lose the messages that wait in the old
+//! one. So the bridge remembers its filters, and unsubscribes from those that it no longer has. If a message comes that
+//! no configured filter matches, the bridge unsubscribes from the filters that can match its topic.
+//!
+//! Each filter has its own packet, because some brokers hang up on a packet with many.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::num::NonZeroU32;
+use std::time::{Duration, Instant};
+
+use super::greeting::{encode, subscribe};
+use crate::codec::packet::{
+    Packet, PacketId, Properties, ProtocolVersion, QoS, ReasonCode, RetainHandling, Unsubscribe,
+};
+use crate::topic::{Topic, TopicFilter};
+
+/// Most filters that are tried for one topic. These are all filters that match a topic of up to six levels.
+const GUESSES_MAX: usize = 256;
+/// Most filters that are tried within [`GUESS_PERIOD`].
+const GUESSED_MAX: usize = 4096;
+const GUESS_PERIOD: Duration = Duration::from_secs(600);
+/// Most topics that wait for their filters to be tried.
+const UNMATCHED_MAX: usize = 64;
+
+/// The subscriptions at the other broker. They outlast the connections.
+pub struct Subscriptions {
+    configured: Vec<(String, QoS)>,
+    /// The filters that the session may have.
+    pub known: BTreeSet<String>,
+    /// Topics of messages that no configured filter matches.
+    unmatched: BTreeSet<String>,
+    /// The filters that were unsubscribed from since `guessed_since`.
+    guessed: HashSet<String>,
+    guessed_since: Option<Instant>,
+    options: Options,
+    pending: HashMap<PacketId, Request>,
+    last_id: u16,
+    /// Packets for the other broker.
+    pub to_remote: Vec<u8>,
+}
+
+/// The form of the requests on one connection.
+#[derive(Clone, Copy)]
+pub struct Options {
+    /// The protocol version.
+    pub version: ProtocolVersion,
+    /// Highest QoS.
+    pub maximum_qos: QoS,
+    /// Whether retained messages are requested for subscriptions that exist already.
+    pub retain_handling: RetainHandling,
+    /// The Subscription Identifier, if the other broker has them.
+    pub identifier: Option<NonZeroU32>,
+}
+
+/// The purpose of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Request {
+    /// Subscribes to a configured filter.
+    Configured,
+    /// Subscribes to one topic for a moment, to get its retained message.
+    Probe,
+    /// Unsubscribes.
+    Removal,
+}
+
+impl Subscriptions {
+    /// Creates the subscriptions of a bridge. `known` has the filters of earlier starts of the node.
+    pub fn new(configured: Vec<(String, QoS)>, mut known: BTreeSet<String>) -> Subscriptions {
+        known.extend(configured.iter().map(|(filter, _)| filter.clone()));
+        Subscriptions {
+            configured,
+            known,
+            unmatched: BTreeSet::new(),
+            guessed: HashSet::new(),
+            guessed_since: None,
+            options: Options {
+                version: ProtocolVersion::V500,
+                maximum_qos: QoS::ExactlyOnce,
+                retain_handling: RetainHandling::Send,
+                identifier: None,
+            },
+            pending: HashMap::new(),
+            last_id: 0,
+            to_remote: Vec::new(),
+        }
+    }
+
+    /// Handles a new connection. It subscribes before it unsubscribes, so that a filter which replaces another leaves
+    /// no gap.
+    pub fn handle_connected(&mut self, options: Options, session_present: bool) {
+        (self.options, self.last_id) = (options, 0);
+        self.pending.clear();
+        self.to_remote.clear();
+        for (filter, qos) in self.configured.clone() {
+            self.subscribe(&filter, qos, Request::Configured);
+        }
+        let removed: Vec<_> =
+            self.known.iter().filter(|filter| !self.is_configured(filter)).cloned().collect();
+        for filter in removed {
+            match session_present {
+                true => self.unsubscribe(&filter),
+                false => drop(self.known.remove(&filter)),
+            }
+        }
+    }
+
+    /// Handles a message that no configured filter matches.
+    pub fn handle_unmatched(&mut self, topic: Topic<'_>) {
+        if self.unmatched.len() < UNMATCHED_MAX && !self.guessed.contains(topic.as_str()) {
+            self.unmatched.insert(topic.as_str().to_owned());
+        }
+    }
+
+    /// Handles the end of a request for a filter. `reason` is `None` if the other broker hangs up on the request.
+    /// Returns its purpose.
+    pub fn handle_outcome(
+        &mut self,
+        id: PacketId,
+        filter: &str,
+        reason: Option<ReasonCode>,
+    ) -> Option<Request> {
+        let request = self.pending.remove(&id)?;
+        if request == Request::Probe {
+            // The answer to the removal of an earlier probe may have come after this one was sent.
+            self.known.insert(filter.to_owned());
+        }
+        if request == Request::Removal && reason.is_some_and(|reason| !reason.is_error()) {
+            // The UNSUBACK of 3.1.1 does not say whether there was a subscription.
+            let has_said =
+                self.options.version == ProtocolVersion::V500 && reason == Some(ReasonCode::Success);
+            if (self.known.remove(filter) || has_said)
+                && let Ok(filter) = TopicFilter::parse(filter)
+            {
+                self.unmatched.retain(|topic| !Topic::new(topic).is_ok_and(|topic| filter.matches(topic)));
+            }
+        }
+        Some(request)
+    }
+
+    /// Asks for the retained message of a topic.
+    pub fn begin_probe(&mut self, topic: &str, qos: QoS) {
+        let configured = self.configured.iter().rev().find(|(filter, _)| filter == topic);
+        self.subscribe(topic, configured.map_or(qos, |(_, qos)| *qos), Request::Probe);
+    }
+
+    /// Ends the subscription of a probe.
+    pub fn end_probe(&mut self, topic: &str) {
+        if !self.is_configured(topic) {
+            self.unsubscribe(topic);
+        }
+    }
+
+    /// Returns whether all requests have ended.
+    pub fn is_answered(&self) -> bool {
+        self.pending.is_empty()
+    }
+
+    /// Unsubscribes from the filters of the next unmatched topic, once the earlier requests have ended.
+    pub fn poll(&mut self, now: Instant) {
+        if self.guessed_since.is_some_and(|since| now >= since + GUESS_PERIOD) {
+            (self.guessed, self.guessed_since) = (HashSet::new(), None);
+        }
+        while self.is_answered()
+            && self.guessed.len() < GUESSED_MAX
+            && let Some(topic) = self.unmatched.pop_first()
+        {
+            tracing::info!(
+                topic,
+                "the other broker sends a topic that is not bridged; the bridge unsubscribes from it"
+            );
+            self.guessed_since.get_or_insert(now);
+            for filter in matching_filters(&topic) {
+                if self.guessed.insert(filter.clone()) && !self.is_configured(&filter) {
+                    self.unsubscribe(&filter);
+                }
+            }
+        }
+    }
+
+    fn is_configured(&self, filter: &str) -> bool {
+        self.configured.iter().any(|(configured, _)| configured == filter)
+    }
+
+    fn subscribe(&mut self, filter: &str, qos: QoS, request: Request) {
+        self.known.insert(filter.to_owned());
+        let packet_id = self.begin(request);
+        self.to_remote.extend(subscribe(packet_id, filter, qos, self.options));
+    }
+
+    fn unsubscribe(&mut self, filter: &str) {
+        let packet_id = self.begin(Request::Removal);
+        let packet = Unsubscribe { packet_id, filters: vec![filter], properties: Properties::NONE };
+        self.to_remote.extend(encode(&Packet::Unsubscribe(packet), self.options.version));
+    }
+
+    /// Returns the packet identifier of a new request. They count down, because those of messages count up.
+    fn begin(&mut self, request: Request) -> PacketId {
+        let packet_id = PacketId::new(self.last_id.wrapping_sub(1)).unwrap_or(PacketId::MAX);
+        self.last_id = packet_id.get();
+        self.pending.insert(packet_id, request);
+        packet_id
+    }
+}
+
+/// Returns filters that match a topic, those with few `+` first.
+fn matching_filters(topic: &str) -> Vec<String> {
+    let levels: Vec<&str> = topic.split('/').collect();
+    // Each filter has the first level that may still become `+`, so that none is made twice.
+    let mut filters = vec![(levels.clone(), 0)];
+    let prefixes = (0..=levels.len()).take(GUESSES_MAX - 1);
+    filters.extend(prefixes.map(|len| ([&levels[..len], &["#"]].concat(), 0)));
+    let mut next = 0;
+    while let Some((filter, first)) = filters.get(next).cloned() {
+        let room = GUESSES_MAX - filters.len();
+        for at in (first..filter.len()).filter(|at| filter[*at] != "#").take(room) {
+            let mut wider = filter.clone();
+            wider[at] = "+";
+            filters.push((wider, at + 1));
+        }
+        next += 1;
+    }
+    filters.into_iter().map(|(filter, _)| filter.join("/")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_filters_of_a_topic_are_found() {
+        let mut filters = matching_filters("a/b");
+        filters.sort();
+        let all = ["#", "+/#", "+/+", "+/+/#", "+/b", "+/b/#", "a/#", "a/+", "a/+/#", "a/b", "a/b/#"];
+        assert_eq!(filters, all);
+        assert_eq!(matching_filters("1/2/3/4/5/6").into_iter().collect::<HashSet<_>>().len(), 64 + 127);
+    }
+
+    #[test]
+    fn a_deep_topic_gets_the_plainest_filters() {
+        let filters = matching_filters("1/2/3/4/5/6/7/8/9/10");
+        assert_eq!(filters.len(), GUESSES_MAX);
+        for filter in ["1/2/3/4/5/6/7/8/9/#", "1/+/3/#", "1/+/3/4/5/6/7/+/9/10"] {
+            assert!(filters.iter().any(|found| found == filter), "{filter}");
+        }
+        assert_eq!(matching_filters(&"/".repeat(1000)).len(), GUESSES_MAX);
+    }
+}

@@ -1,0 +1,245 @@
+//! Finds the packet that the other broker hangs up on, and tells that from a line that breaks. It is pure.
+//!
+//! Packets become suspects when two connections in a row have ended without an answer to them. The [gate](super::gate)
+//! sends each suspect alone. An answer ends the suspicion at any stage.
+//!
+//! | stage | the suspect is | after a hang-up |
+//! |---|---|---|
+//! | `Tried` | sent alone; every third time after a line test | `Stripped` or `Held`, if it is the ninth |
+//! | `Stripped` | sent without its retain flag | `Held` |
+//! | `Held` | sent again after a growing pause; other packets go on | `Held`; but `Last` once another message is accepted |
+//! | `Last` | sent once more | `SetAside` |
+//!
+//! A line test shows that the connection carries twice the bytes of the suspect, and lasts much longer than it did
+//! with the suspect. A break during the test shows that the line is at fault: the count begins again, and more hang-ups
+//! are needed. Requests stay `Held`, because they block nothing.
+
+use std::collections::{HashMap, HashSet};
+use std::time::{Duration, Instant};
+
+use super::gate::Subject;
+use crate::codec::packet::ReasonCode;
+
+/// One of this many trials begins with a line test.
+const ROUND: u32 = 3;
+/// The number of hang-ups that convict a suspect, and the most after breaks in line tests.
+const HANG_UPS: (u32, u32) = (3 * ROUND, 10 * ROUND);
+/// A line test lasts this many times as long as the last trial.
+const LINE_TEST_FACTOR: u32 = 8;
+/// The shortest line test and the longest.
+const LINE_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
+/// The first pause of a held suspect, and the longest. It doubles after each hang-up.
+const PAUSE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_secs(600));
+/// How long a topic's messages go without the retain flag, before the flag is tried again.
+const STRIPPED_FOR: Duration = Duration::from_secs(3600);
+/// Most suspects, and most topics without the retain flag. Beyond it, all are forgotten.
+const ENTRIES_MAX: usize = 65_536;
+
+/// The suspects of a bridge. They outlast its connections.
+#[derive(Default)]
+pub struct Suspects {
+    stages: HashMap<u64, Stage>,
+    /// The packets without an answer when the last connection ended.
+    unanswered: HashSet<u64>,
+    /// The topics that the other broker accepts only without the retain flag, and until when that is assumed.
+    stripped: HashMap<String, Instant>,
+    /// Until when that is assumed for all topics.
+    all_stripped: Option<Instant>,
+    has_accepted_retained: bool,
+    /// Whether a suspect may be a `Held` message.
+    holds_messages: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Stage {
+    Tried { hang_ups: u32, needed: u32, took: Duration },
+    Stripped,
+    Held { until: Instant, pause: Duration, is_message: bool },
+    Last,
+    SetAside,
+}
+
+/// The treatment of a packet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Plan {
+    /// It is sent with others.
+    Pass,
+    /// It is sent alone.
+    Alone {
+        /// The duration of the line test before it, if there is one.
+        line_test: Option<Duration>,
+    },
+    /// It is held back.
+    Hold,
+    /// It is never sent.
+    SetAside,
+}
+
+/// The state in which a connection has ended.
+pub enum Break<'a> {
+    /// The packets with these keys had no answer, oldest first.
+    Unanswered(Vec<u64>),
+    /// The line was tested for this suspect.
+    InLineTest(&'a Subject),
+    /// This suspect had been on its way alone for this time.
+    InTrial(&'a Subject, Duration),
+}
+
+/// The way in which a connection has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// The other side has closed it, with the reason code of its DISCONNECT if it has sent one.
+    HangUp(Option<ReasonCode>),
+    /// Anything else, such as silence.
+    Other,
+}
+
+impl Suspects {
+    /// Returns the treatment of a packet.
+    pub fn plan(&self, subject: &Subject, now: Instant) -> Plan {
+        match self.stages.get(&subject.key) {
+            None => Plan::Pass,
+            Some(Stage::Tried { hang_ups, took, .. }) if hang_ups % ROUND == ROUND - 1 => {
+                Plan::Alone { line_test: Some((*took * LINE_TEST_FACTOR).clamp(LINE_TEST.0, LINE_TEST.1)) }
+            }
+            Some(Stage::Held { until, .. }) if now < *until => Plan::Hold,
+            Some(Stage::SetAside) => Plan::SetAside,
+            Some(_) => Plan::Alone { line_test: None },
+        }
+    }
+
+    /// Returns whether a message is sent without its retain flag.
+    pub fn strips_retain(&self, subject: &Subject, now: Instant) -> bool {
+        subject.retained.is_some()
+            && (matches!(self.stages.get(&subject.key), Some(Stage::Stripped))
+                || self.stripped.get(&subject.name).copied().max(self.all_stripped) > Some(now))
+    }
+
+    /// Handles the answer to a packet.
+    pub fn handle_answer(&mut self, subject: &Subject, is_accepted: bool, now: Instant) {
+        self.unanswered.remove(&subject.key);
+        let stage = self.stages.remove(&subject.key);
+        if !is_accepted || subject.qos.is_none() {
+            return;
+        }
+        self.has_accepted_retained |= subject.retained.is_some() && !subject.is_stripped;
+        if matches!(stage, Some(Stage::Stripped)) {
+            self.strip(&subject.name, now);
+        }
+        if std::mem::take(&mut self.holds_messages) {
+            let held =
+                self.stages.values_mut().filter(|it| matches!(it, Stage::Held { is_message: true, .. }));
+            held.for_each(|stage| *stage = Stage::Last);
+        }
+    }
+
+    /// Ends the suspicion of a packet.
+    pub fn forget(&mut self, key: u64) {
+        self.stages.remove(&key);
+    }
+
+    /// Handles the end of a connection. Returns whether the search has come nearer to its end, so that the next
+    /// connection should follow soon.
+    pub fn handle_break(&mut self, state: Break<'_>, cause: Cause, now: Instant) -> bool {
+        match (state, cause) {
+            (Break::InLineTest(subject), _) => {
+                if let Some(Stage::Tried { hang_ups, needed, .. }) = self.stages.get_mut(&subject.key) {
+                    (*hang_ups, *needed) = (0, HANG_UPS.1.min(*needed + ROUND));
+                }
+                false
+            }
+            (Break::InTrial(subject, took), Cause::HangUp(reason)) if may_blame_packet(reason) => {
+                self.handle_hang_up(subject, took, reason, now);
+                true
+            }
+            (Break::Unanswered(keys), Cause::HangUp(reason)) if may_blame_packet(reason) => {
+                let Some(oldest) = keys.first() else { return false };
+                if self.unanswered.contains(oldest) {
+                    self.suspect(&keys);
+                }
+                self.unanswered = keys.into_iter().collect();
+                true
+            }
+            _ => false,
+        }
+    }
+
+    fn suspect(&mut self, keys: &[u64]) {
+        if self.stages.len() + keys.len() > ENTRIES_MAX {
+            self.stages.clear();
+        }
+        for key in keys.iter().take(ENTRIES_MAX) {
+            let untried = Stage::Tried { hang_ups: 0, needed: HANG_UPS.0, took: Duration::ZERO };
+            self.stages.entry(*key).or_insert(untried);
+        }
+    }
+
+    fn handle_hang_up(
+        &mut self,
+        subject: &Subject,
+        took: Duration,
+        reason: Option<ReasonCode>,
+        now: Instant,
+    ) {
+        let Some(stage) = self.stages.get_mut(&subject.key) else { return };
+        let is_message = subject.qos.is_some();
+        let has_flag = subject.retained.is_some() && !subject.is_stripped;
+        let held = |pause: Duration| Stage::Held { until: now + pause, pause, is_message };
+        *stage = match *stage {
+            // A line sends no DISCONNECT.
+            _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => Stage::Stripped,
+            _ if is_message && reason.is_some_and(blames_message) => Stage::SetAside,
+            Stage::Tried { hang_ups, needed, .. } if hang_ups + 1 < needed => {
+                Stage::Tried { hang_ups: hang_ups + 1, needed, took }
+            }
+            Stage::Tried { .. } if has_flag => Stage::Stripped,
+            Stage::Tried { .. } | Stage::Stripped => held(PAUSE.0),
+            Stage::Held { pause, .. } => held(PAUSE.1.min(pause * 2)),
+            Stage::Last | Stage::SetAside => Stage::SetAside,
+        };
+        self.holds_messages |= is_message;
+    }
+
+    /// Notes that the other broker accepts a topic only without the retain flag.
+    fn strip(&mut self, topic: &str, now: Instant) {
+        if self.stripped.len() >= ENTRIES_MAX {
+            self.stripped.clear();
+        }
+        self.stripped.insert(topic.to_owned(), now + STRIPPED_FOR);
+        let is_general = self.stripped.len() > 1 && !self.has_accepted_retained;
+        self.all_stripped = is_general.then_some(now + STRIPPED_FOR);
+        tracing::warn!(
+            topic,
+            all_topics = is_general,
+            "the other broker hangs up on a retained message, so the bridge leaves out the retain flag for an hour: \
+             allow retained messages there"
+        );
+    }
+}
+
+/// Returns whether a packet of the bridge may be the cause of a hang-up with this reason code.
+fn may_blame_packet(reason: Option<ReasonCode>) -> bool {
+    use ReasonCode::*;
+    reason.is_none_or(|reason| {
+        blames_message(reason)
+            || matches!(
+                reason,
+                UnspecifiedError
+                    | MalformedPacket
+                    | ProtocolError
+                    | ImplementationSpecificError
+                    | NotAuthorized
+                    | RetainNotSupported
+                    | TopicFilterInvalid
+                    | WildcardSubscriptionsNotSupported
+            )
+    })
+}
+
+/// Returns whether the reason code of a DISCONNECT says that a message can never be accepted.
+fn blames_message(reason: ReasonCode) -> bool {
+    matches!(
+        reason,
+        ReasonCode::PacketTooLarge | ReasonCode::TopicNameInvalid | ReasonCode::PayloadFormatInvalid
+    )
+}
