@@ -238,7 +238,7 @@ impl View {
             assert_eq!(rule["health"], "ok", "{rule}");
             let expression = rule["query"].as_str().expect("a query");
             // Without the comparison, the expression always has a value.
-            let bound = [" > ", " == ", " != "].iter().find_map(|sign| expression.split_once(sign));
+            let bound = [" > ", " < ", " == ", " != "].iter().find_map(|sign| expression.split_once(sign));
             let (value, _) = bound.expect("a bound");
             let found = self.prometheus.query(value, end);
             assert!(found.iter().any(|series| series.value().is_finite()), "nothing for {value}");
