@@ -64,7 +64,9 @@ async fn run(issuer: Endpoint, keys: Arc<RemoteKeys>) {
             Ok((fetched, age)) => {
                 if keys.current().is_none_or(|former| *former != fetched) {
                     tracing::info!(%url, "jwt_key_url has {fetched}");
-                    fetched.doubts_about_published().iter().for_each(|doubt| tracing::warn!(%url, "{doubt}"));
+                    for advice in fetched.doubts_about_published() {
+                        tracing::warn!(%url, "{advice}");
+                    }
                 }
                 keys.handle_fetched(Some(fetched));
                 retry = RETRY_MIN;
