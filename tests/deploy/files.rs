@@ -334,3 +334,17 @@ fn the_readme_is_one_screen_and_names_every_page() {
         assert!(links.contains(&format!("docs/{name}")), "{name}");
     }
 }
+
+#[test]
+fn reason_codes_have_their_names() {
+    let mut count = 0;
+    for (file, text) in all().into_iter().filter(|(file, _)| file.ends_with(".md")) {
+        let text = prose(&text).flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ");
+        for rest in text.split(" 0x").skip(1) {
+            let name = rest.get(2..).and_then(|rest| rest.strip_prefix(" ("));
+            assert!(name.is_some_and(|name| name.starts_with(char::is_uppercase)), "{file}: 0x{rest:.40}");
+            count += 1;
+        }
+    }
+    assert!(count > 50, "{count}");
+}
