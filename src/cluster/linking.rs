@@ -1,10 +1,12 @@
 //! Finds the other nodes, and links to them.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Instant;
 
 use parking_lot::{Mutex, RwLock};
+use rumormq_gossip::NodeName;
 use rumormq_gossip::chitchat::{GossipCounters, Membership};
 
 use super::complaints::Complaints;
@@ -61,6 +63,11 @@ impl Linking {
     /// Returns the members that this node has met, for its next start.
     pub fn known_peers(&self) -> Vec<KnownPeer> {
         self.known.lock().all()
+    }
+
+    /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
+    pub(super) fn recent_members(&self, now: Instant) -> BTreeSet<NodeName> {
+        self.known.lock().met_within(self.context.config.gossip.forget_after, now).cloned().collect()
     }
 
     /// Returns the addresses to try when no live node is known: those that the operator has given, and those of members

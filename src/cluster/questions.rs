@@ -130,7 +130,7 @@ impl Cluster {
         let deadline = tokio::time::Instant::now() + PATIENCE;
         let mut results: BTreeMap<NodeName, Result<Vec<u8>, Unanswered>> = BTreeMap::new();
         let mut asked: BTreeMap<ReplicaId, Arc<Peer>> = BTreeMap::new();
-        for (name, replica) in self.sets.askable() {
+        for (name, replica) in self.sets.askable(self.linking.recent_members(Instant::now())) {
             let peer = self.context.peers.find(&name);
             match (replica, peer) {
                 (None, _) => drop(results.insert(name, Err(Unanswered::Dead))),
@@ -194,10 +194,14 @@ impl Cluster {
 
 impl Sets {
     /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
-    /// not.
-    fn askable(&self) -> BTreeMap<NodeName, Option<ReplicaId>> {
+    /// not. The members that were `met` include those from before this node's start, which the sets may not know.
+    fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<ReplicaId>> {
         let snapshot = self.status(Instant::now());
-        let mut members: BTreeMap<NodeName, Option<ReplicaId>> = BTreeMap::new();
+        for member in &snapshot.members {
+            met.remove(&member.replica.name);
+        }
+        let mut members: BTreeMap<NodeName, Option<ReplicaId>> =
+            met.into_iter().map(|name| (name, None)).collect();
         for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
             let name = member.replica.name.clone();
             match member.state {

@@ -186,3 +186,22 @@ fn a_file_that_is_no_backup_is_refused() {
         assert!(!output.status.success() && text.contains(reason), "{name}: {text}");
     }
 }
+
+#[test]
+fn a_node_that_is_away_is_named_also_after_a_restart_of_the_others() {
+    let dir = DataDir::new("backup-away-restart");
+    let mut first = dir.launch("n1").flag("--join-grace", "1s").start();
+    let mut second = Launch::new("n2").join(first.cluster_addr()).start();
+    let away = second.name().to_owned();
+    awaits("the node is a member", PATIENCE, || first.state_of(&away) == Some(MemberState::Alive));
+    second.kill();
+    first.terminate();
+    first.wait();
+    first.restart();
+    let file = dir.0.join("backup").to_str().expect("a path").to_owned();
+    succeeds(
+        &rumormq(&first, &["export", &file]),
+        &[&format!("the sessions of {away} are not in the backup")],
+    );
+    succeeds(&rumormq(&first, &["ban", "--user", "x"]), &[&format!("on all nodes but {away}")]);
+}

@@ -9,7 +9,9 @@ use clap::Args;
 
 use super::PAGE_TIME;
 use super::file::{Coverage, Entries, Writer};
-use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView, MemberState, TargetGroup};
+use crate::admin::view::{
+    BackupList, BackupPage, BackupRequest, ClusterView, MemberState, StatsView, TargetGroup,
+};
 use crate::cli::ask::{print, tell};
 use crate::cli::client::{Scope, Target, parse, unparse};
 use crate::cli::failure::Failure;
@@ -86,7 +88,10 @@ impl Export {
             }
         }
         // A node may have joined meanwhile.
-        let coverage = coverage(sources, [before, &cluster(&self.target)?]);
+        let after = cluster(&self.target)?;
+        // After its own restart, a node has members that are away only among those that do not answer.
+        let stats: StatsView = parse(&self.target.ask("/api/v1/stats", &[("scope", "cluster")])?)?;
+        let coverage = coverage(sources, [before, &after], stats.missing.into_iter().map(|it| it.node));
         let note = coverage.note();
         let entries = writer.finish(coverage).map_err(failed)?;
         file.sync_all().map_err(failed)?;
@@ -126,10 +131,12 @@ fn peers(target: &Target, view: &ClusterView) -> Result<Vec<Source>, Failure> {
 }
 
 /// Returns which members were asked and which were not. A node that has left has no sessions.
-fn coverage(sources: &[Source], views: [&ClusterView; 2]) -> Coverage {
+fn coverage(sources: &[Source], views: [&ClusterView; 2], silent: impl Iterator<Item = String>) -> Coverage {
     let mut coverage = Coverage::default();
     coverage.nodes.extend(sources.iter().map(|source| source.name.clone()));
     let members = views.iter().flat_map(|view| &view.members).filter(|it| it.state != MemberState::Left);
-    coverage.missing.extend(members.map(|it| it.name.clone()).filter(|name| !coverage.nodes.contains(name)));
+    coverage.missing.extend(
+        members.map(|it| it.name.clone()).chain(silent).filter(|name| !coverage.nodes.contains(name)),
+    );
     coverage
 }
