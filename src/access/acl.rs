@@ -23,7 +23,7 @@ use conditional::ConditionalRules;
 use file::{About, Order, Rule};
 use index::{Index, Line};
 
-pub use file::{AclError, Fault};
+pub use file::{AclError, Fault, is_well_worded};
 pub(super) use file::{Effect, Permission, permission};
 
 /// The rules of an ACL file. An action that no rule allows is denied. A rule that denies an action beats all rules that

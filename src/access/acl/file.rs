@@ -42,6 +42,16 @@ pub enum Fault {
     /// A condition is not valid.
     #[error("{0}")]
     Condition(String),
+    /// The filter has words or marks that were hardly meant as a part of a topic.
+    #[error(
+        "{filter:?} would be taken as a topic, word for word, and so deny nothing that is meant: {remedy}"
+    )]
+    Misworded {
+        /// The filter, as written in the file.
+        filter: String,
+        /// The way to write the rule.
+        remedy: &'static str,
+    },
     /// A comment follows a name or a filter.
     #[error("{0:?}: a comment needs a line of its own, else it would be part of the name or filter")]
     Comment(String),
@@ -195,6 +205,10 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
             _ => return Err(fault(Fault::Word(word.to_owned()))),
         };
         let Permission { connections, effect, actions, filter, is_exact } = permission;
+        if effect != Effect::Allow && has_emqx_names(filter) {
+            let remedy = "write a `pattern` line with %c and %u";
+            return Err(fault(Fault::Misworded { filter: filter.to_owned(), remedy }));
+        }
         let filter = TopicFilter::parse(filter)
             .map_err(|error| fault(Fault::Filter { filter: filter.to_owned(), error }))?;
         has_rules |= effect != Effect::AllowAll;
@@ -338,11 +352,40 @@ fn access<'a>(line: &'static str, rest: &'a str) -> Result<(Effect, Actions, &'a
     if filter.is_empty() {
         return Err(Fault::NoFilter(line));
     }
+    if let Some(remedy) = miswording(effect != Effect::Allow, filter) {
+        return Err(Fault::Misworded { filter: filter.to_owned(), remedy });
+    }
     // No filter has a # after a blank.
     match filter.split_whitespace().skip(1).any(|part| part.starts_with('#')) {
         true => Err(Fault::Comment(filter.to_owned())),
         false => Ok((effect, actions, filter)),
     }
+}
+
+/// Returns the remedy if the filter shows that a denial is worded in a way that the format does not have.
+fn miswording(denies: bool, filter: &str) -> Option<&'static str> {
+    let (word, behind) = split_word(filter);
+    let word = if behind.is_empty() { String::new() } else { word.to_ascii_lowercase() };
+    let is_quoted =
+        ['"', '\''].into_iter().any(|mark| filter.starts_with(mark) && filter[1..].ends_with(mark));
+    match (denies, word.as_str()) {
+        (_, "deny" | "denyread" | "denywrite") | (true, "read" | "write" | "readwrite" | "disconnect") => {
+            Some("write one word: deny, denyread, denywrite or disconnect")
+        }
+        (true, "from" | "certificate" | "qos" | "retained" | "unretained" | "eq") => {
+            Some("write conditions before the word that denies")
+        }
+        _ => (denies && is_quoted).then_some("write the filter without quotation marks"),
+    }
+}
+
+fn has_emqx_names(filter: &str) -> bool {
+    filter.contains("${clientid}") || filter.contains("${username}")
+}
+
+/// Returns whether a rule in a file may have this filter.
+pub fn is_well_worded(denies: bool, filter: &str) -> bool {
+    miswording(denies, filter).is_none() && !(denies && has_emqx_names(filter))
 }
 
 fn split_word(line: &str) -> (&str, &str) {

@@ -295,6 +295,26 @@ fn filters_of_mosquitto_are_no_conditions() {
 }
 
 #[test]
+fn a_denial_in_other_words_is_refused() {
+    for (line, remedy) in [
+        ("topic deny write secret/#", "write one word"),
+        ("topic Deny READ secret/#", "write one word"),
+        ("topic read deny secret/#", "write one word"),
+        ("topic deny retained secret/#", "write conditions before"),
+        ("topic denywrite qos 1 secret/#", "write conditions before"),
+        ("pattern disconnect from 127.0.0.0/8 secret/#", "write conditions before"),
+        ("topic deny \"secret/a\"", "without quotation marks"),
+        ("pattern deny secret/${clientid}", "with %c and %u"),
+    ] {
+        let error = Acl::parse(&format!("topic readwrite #\n{line}")).expect_err(line).to_string();
+        assert!(error.starts_with("line 2: ") && error.contains(remedy), "{error}");
+    }
+    for line in ["topic deny read", "topic deny living room/#", "topic deny \"", "topic read write only/#"] {
+        assert!(Acl::parse(line).is_ok(), "{line}");
+    }
+}
+
+#[test]
 fn faults_are_told_with_their_line() {
     let comment = |text: &str| {
         format!(

@@ -104,6 +104,10 @@ impl Reader<'_> {
     /// Adds the rule for a topic of EMQX.
     fn add_emqx(&mut self, allows: bool, actions: Actions, text: &str) -> Option<()> {
         let topic = EmqxTopic::parse(text);
+        // A blank too many would make a denial one of another topic.
+        if !allows && topic.text.trim() != topic.text {
+            return None;
+        }
         let filled = topic.fill(self.subject.fill("%c").as_deref(), self.subject.fill("%u").as_deref())?;
         // A name must not lead to topics that wildcards do not match.
         if topic.has_placeholders() && topic.text.starts_with("${") && filled.starts_with('$') {
@@ -165,7 +169,12 @@ fn with_qos(value: &Value) -> Option<Actions> {
         Value::Array(list) => list.iter().map(one).collect(),
         value => one(value).map(|qos| vec![qos]),
     };
-    Some(list?.into_iter().map(Actions::with_qos).fold(Actions::NONE, Actions::or))
+    Some(
+        list.filter(|list| !list.is_empty())?
+            .into_iter()
+            .map(Actions::with_qos)
+            .fold(Actions::NONE, Actions::or),
+    )
 }
 
 /// Returns the actions that meet the field `retain`. It is no condition on reading.

@@ -85,6 +85,8 @@ fn a_rule_that_is_not_understood_refuses_all() {
         with("action", json!("read")),
         with("qos", json!([1, 3])),
         with("qos", json!("")),
+        with("qos", json!([])),
+        json!([{"permission": "deny", "action": "all", "topic": "eq  a"}]),
         with("qos", json!(1.5)),
         with("retain", json!("yes")),
         with("ipaddr", json!("10.0.0.0/8")),

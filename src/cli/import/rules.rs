@@ -12,6 +12,7 @@ mod tests;
 use std::fmt::Write;
 
 use super::terms::{TermError, parse};
+use crate::access::acl::is_well_worded;
 use crate::access::emqx_topic::EmqxTopic;
 use crate::access::pattern::has_names;
 use crate::access::rule_filter::RuleFilter;
@@ -116,7 +117,7 @@ impl<'a> Writer<'a> {
         topic: EmqxTopic<'_>,
     ) {
         let is_eq = topic.is_exact && topic.text.contains(['+', '#']);
-        let filter = filter_for(clients.who, topic);
+        let filter = filter_for(clients.who, topic).filter(|filter| is_well_worded(!rule.allows, filter));
         if !clients.is_exact || filter.is_none() {
             let (topic, for_clients) = (topic.text.to_owned(), !clients.is_exact);
             let loss = if rule.allows {
