@@ -33,7 +33,7 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
 const MAGIC_NUMBERS: [&[u8]; 4] = [b"\x1F\x8B\x08", b"PK\x03\x04", b"%PDF-", b"\xFE\xED\xFE\xED"];
 
 /// Text that is no secret, with its name. Each expression is too narrow for random text to match it.
-static OTHER_TEXTS: LazyLock<[(Regex, &str); 7]> = LazyLock::new(|| {
+static OTHER_TEXTS: LazyLock<[(Regex, &str); 8]> = LazyLock::new(|| {
     [
         (
             r#"(?i)(begin|end) [a-z0-9 ]*(public key|private key|certificate)|putty-user-key-file|\bkty["']?\s*:"#,
@@ -50,13 +50,17 @@ static OTHER_TEXTS: LazyLock<[(Regex, &str); 7]> = LazyLock::new(|| {
         ),
         (r"^\$(\{\w+(:?[-?].*)?\}|[A-Z]+(_[A-Z0-9]+)+|\(\w+ .*\))$", "a variable that was not replaced"),
         (
-            r"(?i)^(HTTP/\d|[345]\d\d:? [a-z ]+$|(not found|unauthorized|forbidden|bad gateway|null|undefined)$)",
+            r"(?i)^(HTTP/\d|(curl|wget|cat|error): |[345]\d\d:? [a-z ]+$|(not found|unauthorized|forbidden|bad gateway|null|undefined)$)",
             "the error message of a download",
         ),
+        (r"^$|^(#|//) \w+ \w|^<[a-zA-Z _-]{3,}>$", "a comment or a placeholder"),
         (r#"^\[\s*(\]$|\{\s*"|"[^"]*"\s*[,\]])"#, "a JSON array, and not a JSON Web Key Set"),
     ]
     .map(|(expression, name)| (Regex::new(expression).expect("it is a regular expression"), name))
 });
+
+/// The exponent 65537 in DER, with which nearly every RSA public key ends.
+const RSA_END: &[u8] = b"\x02\x03\x01\x00\x01";
 
 /// Most bytes of a secret. Longer content is a document.
 const SECRET_MAX: usize = 16 << 10;
@@ -130,6 +134,9 @@ fn resemblance(content: &[u8], text: &str) -> Option<&'static str> {
     if MAGIC_NUMBERS.iter().any(|magic| content.starts_with(magic)) {
         return Some("an archive or a document");
     }
+    if content.iter().all(|byte| *byte == 0) {
+        return Some("a file that was never written, with zero bytes only");
+    }
     if content.len() > SECRET_MAX {
         return Some("a document of more than 16 KiB");
     }
@@ -139,7 +146,9 @@ fn resemblance(content: &[u8], text: &str) -> Option<&'static str> {
     if looks_like_token(text.as_bytes()) {
         return Some("a token, and not the key that it is signed with");
     }
-    let is_key = |bytes: Vec<u8>| public_key::has_marks_of_key(&bytes) || bytes.starts_with(b"-----BEGIN ");
+    let is_key = |bytes: Vec<u8>| {
+        public_key::has_marks_of_key(&bytes) || bytes.starts_with(b"-----BEGIN ") || bytes.ends_with(RSA_END)
+    };
     // The beginning of a word may be missing, or belong to other text.
     let mut words = text.split(|character| !is_base64(character)).chain([text]);
     let has_key = |word: &str| {
@@ -168,9 +177,10 @@ fn from_base64(text: &str) -> Option<Vec<u8>> {
     BASE64.decode(&text[..text.len() - usize::from(text.len() % 4 == 1)]).ok()
 }
 
-/// Decodes hexadecimal digits, which may have blanks and colons between them.
+/// Decodes hexadecimal digits, which may have blanks, colons and commas between them, and `0x` before them.
 fn from_hex(text: &str) -> Option<Vec<u8>> {
-    let digits = text.trim_start_matches("0x").chars().filter(|it| !it.is_whitespace() && *it != ':');
+    let text = text.replace("0x", "");
+    let digits = text.chars().filter(|it| !it.is_whitespace() && !":,".contains(*it));
     let digits: Vec<u8> = digits.map(|digit| Some(digit.to_digit(16)? as u8)).collect::<Option<_>>()?;
     Some(digits.as_chunks().0.iter().map(|[high, low]| high << 4 | low).collect())
 }

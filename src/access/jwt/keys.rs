@@ -176,7 +176,7 @@ impl JwtKeys {
         let skipped = self.skipped.iter().take(WARNINGS_MAX);
         let mut doubts: Vec<String> = skipped
             .map(|(key, reason)| {
-                format!("{key} of {setting} is skipped, and its tokens are refused: {reason}")
+                format!("{key} of {setting} is skipped, and its tokens are refused: {reason}; replace it if they are needed")
             })
             .collect();
         if self.skipped.len() > WARNINGS_MAX {
