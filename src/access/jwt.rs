@@ -28,6 +28,9 @@ use keys::{JwtKey, TRIED_MAX};
 pub use keys::{JwtKeyError, JwtKeys};
 pub use remote_keys::RemoteKeys;
 
+/// From this number on, `exp` is in milliseconds. In seconds it would be after the year 33,000, and never come.
+const MILLISECONDS_FROM: f64 = 1e12;
+
 /// The difference between the clocks of the issuer and the node for which a new token is accepted.
 const CLOCK_DIFFERENCE: Duration = Duration::from_secs(60);
 
@@ -178,7 +181,8 @@ impl JwtCheck {
     fn identity(&self, token: &[u8], header: &Header, client_id: &str) -> Result<Identity, TokenFault> {
         let claims = self.verify(token, header)?;
         // The library accepts a token for a while after it has expired. The connection would end at once.
-        let ends_at = claims.exp.map(|exp| UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(exp).ok()?));
+        let exp = claims.exp.map(|exp| if exp >= MILLISECONDS_FROM { exp / 1000.0 } else { exp });
+        let ends_at = exp.map(|exp| UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(exp).ok()?));
         let ends_at = ends_at.flatten();
         if ends_at.is_some_and(|ends_at| ends_at <= SystemTime::now()) {
             return Err(TokenFault::Expired);

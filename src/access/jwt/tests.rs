@@ -120,6 +120,7 @@ fn claims_decide_when_for_whom_and_from_whom_a_token_is() {
         (&any, json!({"sub": "alice", "exp": in_secs(60) as f64 + 0.5}), alice.clone()),
         (&any, json!({"sub": "alice", "exp": u64::MAX}), alice.clone()),
         (&any, json!({"exp": in_secs(-1)}), Err(TokenFault::Expired)),
+        (&any, json!({"exp": 1_600_000_000_000_u64}), Err(TokenFault::Expired)),
         (&any, json!({"exp": 0}), Err(TokenFault::Expired)),
         (&any, json!({"exp": -1}), Err(TokenFault::Claims)),
         (&any, json!({"exp": "soon"}), Err(TokenFault::Claims)),
