@@ -1,9 +1,11 @@
 //! The answers of services, as EMQX 5.8 reads them. An answer that is not understood is an error here, where EMQX asks
 //! the next source.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use crate::http_client::{Answer, HttpError};
@@ -36,6 +38,8 @@ pub(super) struct Fields {
     expire_at: Value,
     is_superuser: Value,
     pub acl: Option<Value>,
+    #[serde(flatten)]
+    others: BTreeMap<String, IgnoredAny>,
 }
 
 impl Reply {
@@ -62,7 +66,16 @@ impl Reply {
             _ => Err(format!("it is neither a JSON object nor of the type {FORM}")),
         }
         .map_err(|error| format!("its answer is not valid: {error}"))?;
+        // Such a field was meant to restrict the client.
+        let is_rule = |name: &String| name.eq_ignore_ascii_case("acl") || name.starts_with("acl[");
+        if fields.others.keys().any(is_rule) {
+            return Err("its rules are not JSON in the field acl".to_owned());
+        }
         let outcome = match &fields.result {
+            // The service may have said no, in other words.
+            Value::Null if !fields.others.is_empty() => {
+                return Err("it has fields, but none is called result".to_owned());
+            }
             Value::Null => Outcome::Missing,
             result if result == "allow" => Outcome::Allow,
             result if result == "deny" => Outcome::Deny,

@@ -148,6 +148,10 @@ async fn answers_mean_what_they_mean_to_emqx() {
         (ok(""), Ok(("next", false))),
         (ok("{}"), Ok(("next", false))),
         (ok(r#"{"is_superuser": true}"#), Ok(("next", false))),
+        (ok(r#"{"Result": "deny"}"#), Err(Denial::NoService)),
+        (ok(r#"{"data": {"result": "deny"}}"#), Err(Denial::NoService)),
+        (form("deny"), Err(Denial::NoService)),
+        (form("result=allow&acl[]=write+a"), Err(Denial::NoService)),
         (status(404), Ok(("next", false))),
         (status(400), Ok(("next", false))),
     ] {
