@@ -17,7 +17,46 @@ impl Config {
     pub(crate) fn doubts_beside(&self, added: &HashSet<String>) -> Vec<String> {
         let cookies =
             self.cookies.iter().filter_map(|cookie| Some(format!("the cookie {}", cookie.doubt()?)));
-        cookies.chain(self.doubts_about_users(added)).collect()
+        cookies.chain(self.doubts_about_users(added)).chain(self.doubts_about_tenants()).collect()
+    }
+
+    /// Returns a sentence for each way in which a reload with `new` leaves a node more open than may be expected.
+    pub(crate) fn doubts_about_reload(&self, new: &Config) -> Vec<String> {
+        let checks = |it: &Config| {
+            let authenticates = it.password_file.is_some()
+                || it.accepts_tokens()
+                || it.auth_url.is_some()
+                || it.certificate_as_username;
+            [
+                ("authenticator", authenticates),
+                ("acl_file", it.acl_file.is_some()),
+                ("acl_url", it.acl_url.is_some()),
+            ]
+        };
+        let lost = checks(self).into_iter().zip(checks(new)).filter(|((_, had), (_, has))| *had && !has);
+        let lost = lost.map(|((name, _), _)| {
+            format!("the node has no {name} any more, and lets clients pass that were refused: check the configuration")
+        });
+        let unmatched =
+            self.listener.iter().filter(|it| !new.listener.iter().any(|new| new.is_same_socket(it)));
+        let unmatched = unmatched.map(|listener| {
+            format!(
+                "the listener {} stays open with its former settings and rules, because no table has its name, protocol \
+                 and address: restart the node",
+                listener.name
+            )
+        });
+        lost.chain(unmatched).collect()
+    }
+
+    fn doubts_about_tenants(&self) -> impl Iterator<Item = String> {
+        let tenants = self.listener.iter().filter(|listener| listener.separate_client_ids);
+        tenants.filter(|listener| listener.within(self).acl_file.is_none()).map(|listener| {
+            format!(
+                "without rules, the tenants of the listener {} see each other's clients below $SYS: give it an acl_file",
+                listener.name
+            )
+        })
     }
 
     fn doubts_about_users(&self, added: &HashSet<String>) -> Vec<String> {

@@ -778,6 +778,22 @@ fn what_is_no_toml_is_told_as_it_was_meant() {
 }
 
 #[test]
+fn a_node_that_is_more_open_than_it_seems_is_doubted() {
+    let mut listener = ListenerConfig::new("tenants", ListenerProtocol::Mqtt, ([127, 0, 0, 1], 1884).into());
+    listener.separate_client_ids = true;
+    let open = Config { listener: vec![listener], ..Config::default() };
+    assert!(open.doubts().join("\n").contains("see each other's clients below $SYS"));
+    let acl_file = Some(Arc::new(Acl::parse("pattern readwrite #").unwrap()));
+    let closed = Config { acl_file, certificate_as_username: true, ..open };
+    assert_eq!(closed.doubts(), [""; 0]);
+    assert_eq!(closed.doubts_about_reload(&closed), [""; 0]);
+    let doubts = closed.doubts_about_reload(&Config::default()).join("\n");
+    for words in ["no authenticator any more", "no acl_file any more", "tenants stays open with its former"] {
+        assert!(doubts.contains(words), "{doubts}");
+    }
+}
+
+#[test]
 fn what_was_probably_not_meant_is_doubted() {
     let doubts = |acl: Option<&str>, passwords: Option<&str>| {
         let acl_file = acl.map(|text| Arc::new(Acl::parse(text).unwrap()));

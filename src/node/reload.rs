@@ -43,6 +43,9 @@ impl Node {
         let ended = tokio::task::spawn_blocking(move || broker.replace_revoked(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;
         preflight::warn_of_doubts(&next, &self.broker);
+        for advice in in_force.doubts_about_reload(config) {
+            tracing::warn!("{advice}");
+        }
         if !in_force.cookies.iter().any(|cookie| next.cookies.contains(cookie)) && !next.cookies.is_empty() {
             tracing::warn!(
                 "none of the cookies until now is accepted any more, and nodes that still use them are turned away: give all \
