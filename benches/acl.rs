@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use rumormq::access::acl::Acl;
 use rumormq::access::actions::Actions;
-use rumormq::access::origin::Origin;
+use rumormq::access::origin::ClientOrigin;
 use rumormq::access::pattern::Subject;
 use rumormq::topic::{Topic, TopicFilter};
 
@@ -69,7 +69,7 @@ fn decide_by_connection(count: usize) {
     };
     let acl = Acl::parse(&(0..count).map(rule).collect::<String>()).expect("rules");
     let subject = Subject { username: Some("alice"), client_id: "c", conditional: &[] };
-    let origin = Origin { address: "10.0.0.3".parse().ok(), certificate: Some("gateway".into()) };
+    let origin = ClientOrigin { address: "10.0.0.3".parse().ok(), certificate: Some("gateway".into()) };
     measure("connect", |_| assert_eq!(black_box(acl.conditional(subject, Some(&origin))).len(), 2));
     let conditional = acl.conditional(subject, Some(&origin));
     let subject = Subject { conditional: &conditional, ..subject };

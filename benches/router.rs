@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::QoS;
-use rumormq::router::{MatchCache, PeerIndex, Retained, Router, Search, Subscription};
+use rumormq::router::{MatchCache, MatchOptions, PeerIndex, RetainedTrie, Router, Search};
 use rumormq::topic::{Topic, TopicFilter};
 
 type Subscriber = Arc<str>;
 
-const SUBSCRIPTION: Subscription = Subscription {
+const SUBSCRIPTION: MatchOptions = MatchOptions {
     qos: QoS::AtMostOnce,
     no_local: false,
     retain_as_published: false,
@@ -113,7 +113,7 @@ fn million_routes() {
 }
 
 fn million_retained() {
-    let mut retained = Retained::default();
+    let mut retained = RetainedTrie::default();
     let before = resident_bytes();
     let start = Instant::now();
     for i in 0..1_000_000u32 {

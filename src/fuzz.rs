@@ -11,7 +11,7 @@ use rumormq_gossip::Message;
 
 use crate::access::acl::Acl;
 use crate::access::actions::Actions;
-use crate::access::origin::Origin;
+use crate::access::origin::ClientOrigin;
 use crate::access::password_file::PasswordFile;
 use crate::access::pattern::Subject;
 use crate::cluster::forward::share_reports::ShareReport;
@@ -21,14 +21,14 @@ use crate::cluster::link::frame::Frame;
 use crate::cluster::link::hello::Hello;
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
-use crate::router::{PeerIndex, PeerSet, Router, Subscription};
+use crate::router::{MatchOptions, PeerIndex, PeerSet, Router};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// A function with its name. The folder `fuzz/corpus` has one of this name.
-pub type Target = (&'static str, fn(&[u8]));
+pub type FuzzTarget = (&'static str, fn(&[u8]));
 
 /// All functions.
-pub const TARGETS: &[Target] = &[
+pub const TARGETS: &[FuzzTarget] = &[
     ("acl", acl),
     ("backup", crate::cli::backup::fuzz),
     ("configuration", crate::config::fuzz),
@@ -83,7 +83,7 @@ fn acl(data: &[u8]) {
     let Ok(acl) = Acl::parse(text) else { return };
     for username in [None, Some("u")] {
         let subject = Subject { username, client_id: "c", conditional: &[] };
-        let origin = Origin { address: "10.0.0.1".parse().ok(), certificate: Some("a b".into()) };
+        let origin = ClientOrigin { address: "10.0.0.1".parse().ok(), certificate: Some("a b".into()) };
         let conditional = acl.conditional(subject, Some(&origin));
         let subject = Subject { conditional: &conditional, ..subject };
         for name in ["a", "a/b", "c/u"] {
@@ -112,7 +112,7 @@ fn password_file(data: &[u8]) {
 fn router(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
     let (router, mut list) = (Router::<u32>::new(), BTreeSet::<(TopicFilter, Option<PeerIndex>)>::new());
-    let subscription = Subscription {
+    let subscription = MatchOptions {
         qos: crate::codec::packet::QoS::AtMostOnce,
         no_local: false,
         retain_as_published: false,

@@ -35,7 +35,7 @@ const AGENT: &str = concat!("rumormq/", env!("CARGO_PKG_VERSION"));
 
 /// A service, and the headers that it is sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Endpoint {
+pub struct ServiceEndpoint {
     /// Its address.
     pub url: ServiceUrl,
     /// The headers. They go only to the scheme, host and port of the address.
@@ -66,7 +66,7 @@ pub struct RequestLimits {
 
 /// The answer of a service with a status of 200 to 299.
 #[derive(Debug)]
-pub struct Answer {
+pub struct HttpAnswer {
     /// The status.
     pub status: u16,
     /// The body.
@@ -118,7 +118,11 @@ impl HttpClient {
     }
 
     /// Requests a document.
-    pub async fn get(&self, service: &Endpoint, limits: RequestLimits) -> Result<Answer, HttpError> {
+    pub async fn get(
+        &self,
+        service: &ServiceEndpoint,
+        limits: RequestLimits,
+    ) -> Result<HttpAnswer, HttpError> {
         let answer = self.request(Method::GET, service, Bytes::new(), limits.length);
         timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
     }
@@ -126,10 +130,10 @@ impl HttpClient {
     /// Sends a JSON document.
     pub async fn post(
         &self,
-        service: &Endpoint,
+        service: &ServiceEndpoint,
         json: Vec<u8>,
         limits: RequestLimits,
-    ) -> Result<Answer, HttpError> {
+    ) -> Result<HttpAnswer, HttpError> {
         let answer = self.request(Method::POST, service, json.into(), limits.length);
         timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
     }
@@ -138,10 +142,10 @@ impl HttpClient {
     async fn request(
         &self,
         method: Method,
-        service: &Endpoint,
+        service: &ServiceEndpoint,
         body: Bytes,
         length_max: usize,
-    ) -> Result<Answer, HttpError> {
+    ) -> Result<HttpAnswer, HttpError> {
         let (mut url, mut credentials) = (service.url.clone(), Some(&service.headers));
         for _ in 0..=REDIRECTS_MAX {
             let mut request = Request::new(Full::new(body.clone()));
@@ -165,7 +169,7 @@ impl HttpClient {
 }
 
 /// Reads an answer. The body is read with every status, because the connection can only be kept then.
-async fn read(response: Response<Incoming>, length_max: usize) -> Result<Answer, HttpError> {
+async fn read(response: Response<Incoming>, length_max: usize) -> Result<HttpAnswer, HttpError> {
     let (head, body) = response.into_parts();
     let body = Limited::new(body, length_max).collect().await;
     if !head.status.is_success() {
@@ -178,7 +182,7 @@ async fn read(response: Response<Incoming>, length_max: usize) -> Result<Answer,
     let header = |name| head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let media_type = header(CONTENT_TYPE).split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
     let max_age = max_age(header(CACHE_CONTROL));
-    Ok(Answer { status: head.status.as_u16(), body: body.to_bytes(), media_type, max_age })
+    Ok(HttpAnswer { status: head.status.as_u16(), body: body.to_bytes(), media_type, max_age })
 }
 
 impl Default for HttpClient {
@@ -249,7 +253,7 @@ mod tests {
     use super::*;
 
     /// Answers each request with the next of these texts, on one connection, and returns the address.
-    fn service(answers: Vec<String>) -> Endpoint {
+    fn service(answers: Vec<String>) -> ServiceEndpoint {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let url = format!("http://{}/", listener.local_addr().expect("bound"));
         std::thread::spawn(move || {
@@ -261,7 +265,7 @@ mod tests {
             }
             lines.next(); // The client closes the connection.
         });
-        Endpoint { url: url.parse().expect("an address"), headers: ServiceHeaders::default() }
+        ServiceEndpoint { url: url.parse().expect("an address"), headers: ServiceHeaders::default() }
     }
 
     #[tokio::test]

@@ -18,7 +18,7 @@ use crate::topic::{Topic, discouraged_character};
 pub use carried::CarriedProperties;
 #[cfg(test)]
 pub(crate) use delivery_token::tests::OtherNode;
-pub use delivery_token::{DeliveryToken, Origin, PortableToken, ShareOutcome};
+pub use delivery_token::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
 pub use on_disk::{OnDisk, Unneeded};
 
 /// Payloads of at least this many bytes are shared instead of copied.
@@ -26,7 +26,7 @@ pub const SHARED_PAYLOAD_MIN: usize = 2048;
 
 /// An application message on its way to subscribers. It borrows from a packet, a will or a stored message.
 #[derive(Clone, Copy, Debug)]
-pub struct Application<'a> {
+pub struct ApplicationMessage<'a> {
     /// The topic of the publish.
     pub topic: Topic<'a>,
     /// The payload.
@@ -43,7 +43,7 @@ pub struct Application<'a> {
     pub expires_at: Option<Instant>,
 }
 
-impl Application<'_> {
+impl ApplicationMessage<'_> {
     /// Returns the first character of the topic or response topic that makes some subscribers treat the packet as
     /// malformed.
     #[inline]
@@ -226,7 +226,7 @@ pub fn forwarded(set: &PropertySet<'_>) -> bool {
 impl Message {
     /// Creates a message with QoS 1, not retained, without properties or expiry.
     pub fn new(topic: Topic<'_>, payload: impl AsRef<[u8]>) -> Message {
-        let application = Application {
+        let application = ApplicationMessage {
             topic,
             payload: payload.as_ref(),
             backing: None,
@@ -282,10 +282,10 @@ impl Message {
 
     /// Calls `deliver` with the message in its borrowed form.
     #[doc(hidden)]
-    pub fn with_application<R>(&self, deliver: impl FnOnce(&Application<'_>) -> R) -> Option<R> {
+    pub fn with_application<R>(&self, deliver: impl FnOnce(&ApplicationMessage<'_>) -> R) -> Option<R> {
         let properties = self.properties();
         let topic = Topic::new(&self.topic).ok()?;
-        Some(deliver(&Application {
+        Some(deliver(&ApplicationMessage {
             topic,
             payload: &self.payload,
             backing: Some(&self.payload),

@@ -14,16 +14,16 @@ use ring::digest;
 use smallvec::SmallVec;
 
 use super::actions::Actions;
-use super::origin::Origin;
+use super::origin::ClientOrigin;
 use super::pattern::{Subject, has_names};
 use super::rule_filter::as_topic;
 use super::rule_set::{Roots, RuleSet};
 use crate::topic::{NodeId, Topic, TopicFilter};
 use conditional::ConditionalRules;
-use file::{About, Order, Rule};
+use file::{About, Rule, RuleOrder};
 use index::{Index, Line};
 
-pub use file::{AclError, Fault, is_well_worded};
+pub use file::{AclError, AclFault, is_well_worded};
 pub(super) use file::{Effect, Permission, permission};
 
 /// The rules of an ACL file. An action that no rule allows is denied. A rule that denies an action beats all rules that
@@ -167,7 +167,7 @@ impl Acl {
 
     /// Returns the rules with conditions that apply to a client with this connection, for [`Subject::conditional`].
     /// `None` stands for a client that is away.
-    pub fn conditional(&self, subject: Subject<'_>, origin: Option<&Origin>) -> Box<[RuleSet]> {
+    pub fn conditional(&self, subject: Subject<'_>, origin: Option<&ClientOrigin>) -> Box<[RuleSet]> {
         self.conditional.find(subject, origin)
     }
 
@@ -279,8 +279,8 @@ impl Acl {
     /// Returns the line before which denials beat the rule in the line `allow`.
     fn end_of_denials(&self, allow: Line) -> Line {
         match self.index.order {
-            Order::DenialWins => Line::NONE,
-            Order::FirstMatch => allow,
+            RuleOrder::DenialWins => Line::NONE,
+            RuleOrder::FirstMatch => allow,
         }
     }
 

@@ -23,9 +23,9 @@ use super::identity::Grant;
 use super::pattern::Subject;
 use super::token_rules::TokenRules;
 use super::{Access, Authenticator, Credentials, Denial, Identity, Verdict};
-use crate::http_client::Endpoint;
+use crate::http_client::ServiceEndpoint;
 use cache::Cache;
-use reply::{Outcome, Reply};
+use reply::{ServiceDecision, ServiceReply};
 use service::{Away, Service};
 
 /// Asks the service. Only the clients that it is asked about wait for it.
@@ -36,7 +36,7 @@ pub struct Callout {
 
 /// The service's answer about a client.
 #[derive(Clone, Debug, PartialEq)]
-enum Opinion {
+enum ServiceVerdict {
     /// The client is accepted with this identity.
     Allow(Identity),
     /// The client is refused.
@@ -56,7 +56,7 @@ struct Waiting {
 
 impl Callout {
     /// Creates the authenticator for a service. An answer must arrive within `timeout`.
-    pub fn new(endpoint: Endpoint, timeout: Duration) -> Callout {
+    pub fn new(endpoint: ServiceEndpoint, timeout: Duration) -> Callout {
         Callout { service: Service::new(endpoint, "auth_url", timeout), cache: Mutex::default() }
     }
 
@@ -81,11 +81,11 @@ impl Callout {
         let question = question.to_string().into_bytes();
         let now = Instant::now();
         match self.cache.lock().find(&question, now) {
-            Some(Opinion::Allow(identity))
+            Some(ServiceVerdict::Allow(identity))
                 if identity.ends_at().is_some_and(|at| at <= SystemTime::now()) => {}
-            Some(Opinion::Allow(identity)) => return Some(Verdict::Known(identity)),
-            Some(Opinion::Deny) => return Some(Verdict::Denied(Denial::Service)),
-            Some(Opinion::Ignore) => return None,
+            Some(ServiceVerdict::Allow(identity)) => return Some(Verdict::Known(identity)),
+            Some(ServiceVerdict::Deny) => return Some(Verdict::Denied(Denial::Service)),
+            Some(ServiceVerdict::Ignore) => return None,
             None => {}
         }
         let Some(place) = self.service.enter(credentials.peer, waiting_max) else {
@@ -97,14 +97,15 @@ impl Callout {
         let (callout, access, waiting) = (self.clone(), access.clone(), Waiting::new(credentials));
         Some(Verdict::Hashing(Box::pin(async move {
             match callout.ask(question, waiting.credentials(), place).await? {
-                Opinion::Allow(identity) => Ok(identity),
-                Opinion::Deny => Err(Denial::Service),
-                Opinion::Ignore => match access.check_after(Some(Authenticator::Http), waiting.credentials())
-                {
-                    Verdict::Known(identity) => Ok(identity),
-                    Verdict::Denied(denial) => Err(denial),
-                    Verdict::Hashing(verification) => verification.await,
-                },
+                ServiceVerdict::Allow(identity) => Ok(identity),
+                ServiceVerdict::Deny => Err(Denial::Service),
+                ServiceVerdict::Ignore => {
+                    match access.check_after(Some(Authenticator::Http), waiting.credentials()) {
+                        Verdict::Known(identity) => Ok(identity),
+                        Verdict::Denied(denial) => Err(denial),
+                        Verdict::Hashing(verification) => verification.await,
+                    }
+                }
             }
         })))
     }
@@ -120,12 +121,12 @@ impl Callout {
         question: Vec<u8>,
         credentials: Credentials<'_>,
         place: QueuePlace,
-    ) -> Result<Opinion, Denial> {
+    ) -> Result<ServiceVerdict, Denial> {
         let _turn = timeout(self.service.timeout, place.wait()).await.map_err(|_| self.no_turn())?;
         let answer = self.service.ask(question.clone()).await.map_err(|Away| Denial::NoService)?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age);
         let opinion =
-            Reply::parse(answer).and_then(|reply| opinion(reply, credentials)).map_err(|error| {
+            ServiceReply::parse(answer).and_then(|reply| opinion(reply, credentials)).map_err(|error| {
                 self.service.complain(credentials.client_id, &error);
                 Denial::NoService
             })?;
@@ -137,12 +138,12 @@ impl Callout {
 }
 
 /// Returns the decision about a client. The error says why the answer cannot be used.
-fn opinion(reply: Reply, credentials: Credentials<'_>) -> Result<Opinion, String> {
-    let Reply { outcome, mut fields } = reply;
+fn opinion(reply: ServiceReply, credentials: Credentials<'_>) -> Result<ServiceVerdict, String> {
+    let ServiceReply { outcome, mut fields } = reply;
     match outcome {
-        Outcome::Allow => {}
-        Outcome::Deny => return Ok(Opinion::Deny),
-        Outcome::Ignore | Outcome::Missing => return Ok(Opinion::Ignore),
+        ServiceDecision::Allow => {}
+        ServiceDecision::Deny => return Ok(ServiceVerdict::Deny),
+        ServiceDecision::Ignore | ServiceDecision::Missing => return Ok(ServiceVerdict::Ignore),
     }
     let username = fields.username()?.or_else(|| credentials.username.map(str::to_owned));
     let subject =
@@ -155,10 +156,10 @@ fn opinion(reply: Reply, credentials: Credentials<'_>) -> Result<Opinion, String
     let now = SystemTime::now();
     let ends_at = fields.ends_at(now)?;
     if ends_at.is_some_and(|ends_at| ends_at <= now) {
-        return Ok(Opinion::Deny);
+        return Ok(ServiceVerdict::Deny);
     }
     let grant = Grant { ends_at, is_superuser: fields.is_superuser(), rules };
-    Ok(Opinion::Allow(Identity::with_grant(username.map(Into::into), grant)))
+    Ok(ServiceVerdict::Allow(Identity::with_grant(username.map(Into::into), grant)))
 }
 
 impl Waiting {

@@ -10,7 +10,7 @@ use ring::hmac;
 
 use super::fair_queue::FairQueue;
 use super::password_file::PasswordFile;
-use super::shared_check::{Question, SharedChecks};
+use super::shared_check::{PasswordQuestion, SharedChecks};
 use super::{Denial, Identity};
 
 /// The queue of password checks. Its length is limited, and a client that finds it full is refused. Clients that give
@@ -52,7 +52,7 @@ impl Hashing {
     ) -> Option<Verification> {
         let question = digest.as_ref().and_then(|digest| {
             let digest = digest.as_ref().try_into().ok()?;
-            Some(Question { file: *passwords.fingerprint(), username: name.into(), digest })
+            Some(PasswordQuestion { file: *passwords.fingerprint(), username: name.into(), digest })
         });
         let check = self.checks.enter(question, password);
         let place = match check.has_begun() {

@@ -6,7 +6,7 @@ use std::time::SystemTime;
 use serde::{Deserialize, Serialize};
 
 use super::acl::Acl;
-use super::origin::Origin;
+use super::origin::ClientOrigin;
 use super::pattern::Subject;
 use super::rule_set::RuleSet;
 use super::token_rules::TokenRules;
@@ -20,14 +20,14 @@ pub struct Identity {
     /// The permission of the client's token. `None` for clients without a token.
     grant: Option<Arc<Grant>>,
     /// The listener of the client. `None` if it always has the users and rules of the node.
-    scope: Option<Arc<Scope>>,
+    scope: Option<Arc<ListenerScope>>,
     /// `None` if the ACL file has no rules with conditions.
     conditional: Option<Arc<MetConditions>>,
 }
 
 /// A listener that may have users, rules or a mountpoint of its own.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Scope {
+pub struct ListenerScope {
     /// The name of the listener.
     pub listener: Box<str>,
     /// The beginning of all topics of the client, which it does not see; empty if there is none.
@@ -39,7 +39,7 @@ pub struct Scope {
 struct MetConditions {
     acl: Arc<Acl>,
     /// The client's connection, or its last one. `None` if neither is known.
-    origin: Option<Origin>,
+    origin: Option<ClientOrigin>,
     rules: Box<[RuleSet]>,
 }
 
@@ -73,12 +73,12 @@ impl Identity {
     }
 
     /// Returns the identity of the same client on another listener.
-    pub fn within(self, scope: Option<Arc<Scope>>) -> Identity {
+    pub fn within(self, scope: Option<Arc<ListenerScope>>) -> Identity {
         Identity { scope, ..self }
     }
 
     /// Returns the listener of the client, if it may have users and rules of its own.
-    pub fn scope(&self) -> Option<&Arc<Scope>> {
+    pub fn scope(&self) -> Option<&Arc<ListenerScope>> {
         self.scope.as_ref()
     }
 
@@ -128,7 +128,7 @@ impl Identity {
         &mut self,
         acl: Option<&Arc<Acl>>,
         client_id: &str,
-        origin: impl FnOnce() -> Option<Origin>,
+        origin: impl FnOnce() -> Option<ClientOrigin>,
     ) {
         let acl = acl.filter(|acl| acl.has_conditions());
         let former = self.conditional.as_ref();

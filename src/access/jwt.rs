@@ -20,7 +20,7 @@ use jsonwebtoken::{Algorithm, Validation, decode};
 use serde::Deserialize;
 use tokio::time::timeout;
 
-use super::method::{Exchange, Method, Step};
+use super::method::{AuthStep, Exchange, Method};
 use super::{Credentials, Denial, Identity, Verdict};
 use claims::Claims;
 
@@ -268,14 +268,16 @@ struct JwtExchange {
 }
 
 impl Exchange for JwtExchange {
-    fn step(&mut self, data: Option<&[u8]>) -> Step {
+    fn step(&mut self, data: Option<&[u8]>) -> AuthStep {
         let token = data.unwrap_or_default();
-        let Some(header) = header(token) else { return Step::Refused(Denial::Token(TokenFault::Malformed)) };
+        let Some(header) = header(token) else {
+            return AuthStep::Refused(Denial::Token(TokenFault::Malformed));
+        };
         match self.check.decide(token, &header, &self.client_id) {
-            Decision::Final(Ok(identity)) => Step::Done(identity, Vec::new()),
-            Decision::Final(Err(denial)) => Step::Refused(denial),
+            Decision::Final(Ok(identity)) => AuthStep::Done(identity, Vec::new()),
+            Decision::Final(Err(denial)) => AuthStep::Refused(denial),
             // An exchange cannot wait. The client finds the key when it tries again.
-            Decision::AfterFetch(_) => Step::Refused(Denial::NoKeys),
+            Decision::AfterFetch(_) => AuthStep::Refused(Denial::NoKeys),
         }
     }
 }

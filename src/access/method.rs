@@ -15,12 +15,12 @@ pub trait Method: Send + Sync {
 /// The running exchange with one client. It runs on the threads that serve all clients, so it must not block.
 pub trait Exchange: Send {
     /// Handles the client's data. `None` means that the client sent none, which is possible only in the first step.
-    fn step(&mut self, data: Option<&[u8]>) -> Step;
+    fn step(&mut self, data: Option<&[u8]>) -> AuthStep;
 }
 
 /// The server's next step.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum AuthStep {
     /// Send this data, and wait for the client.
     Continue(Vec<u8>),
     /// The client has proved this identity. Send the data with the acceptance.

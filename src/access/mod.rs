@@ -48,7 +48,7 @@ use callout::Callout;
 use callout::actions::ActionService;
 pub use denial::{Denial, DenialLog};
 use hashing::Hashing;
-pub use identity::{Identity, Scope};
+pub use identity::{Identity, ListenerScope};
 use jwt::{JwtCheck, JwtConfig};
 use method::Method;
 use mountpoint::Mountpoint;
@@ -299,7 +299,7 @@ impl Access {
             None => Box::default(),
             Some(mountpoint) => mountpoint.fill(subject).ok_or(Denial::Mountpoint)?,
         };
-        Ok(identity.clone().within(Some(Arc::new(Scope { listener: name.into(), mountpoint }))))
+        Ok(identity.clone().within(Some(Arc::new(ListenerScope { listener: name.into(), mountpoint }))))
     }
 
     /// Returns the whole identifier of a client. `identity` is the one that it has on its listener.

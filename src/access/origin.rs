@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 
 /// The connection of a client, as far as rules depend on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Origin {
+pub struct ClientOrigin {
     /// The client's address.
     pub address: Option<IpAddr>,
     /// The name in the client's certificate.

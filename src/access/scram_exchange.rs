@@ -7,12 +7,12 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use subtle::ConstantTimeEq;
 
-use super::method::{Exchange, Method, Step};
+use super::method::{AuthStep, Exchange, Method};
 use super::password_file::PasswordFile;
 use super::scram::{KEY_LEN, ScramVerifier, hash, sign};
 use super::{Denial, Identity};
 
-const REFUSED: Step = Step::Refused(Denial::Proof);
+const REFUSED: AuthStep = AuthStep::Refused(Denial::Proof);
 
 /// The method for the users of a password file.
 pub struct Scram(Arc<PasswordFile>);
@@ -66,8 +66,8 @@ const NONCE_LEN: usize = 18;
 const MAX_MESSAGE_LEN: usize = 4096;
 
 impl Exchange for ScramExchange {
-    fn step(&mut self, data: Option<&[u8]>) -> Step {
-        let Some(data) = data else { return Step::Continue(Vec::new()) }; // The client sends the first message.
+    fn step(&mut self, data: Option<&[u8]>) -> AuthStep {
+        let Some(data) = data else { return AuthStep::Continue(Vec::new()) }; // The client sends the first message.
         if data.len() > MAX_MESSAGE_LEN {
             return REFUSED;
         }
@@ -77,7 +77,7 @@ impl Exchange for ScramExchange {
                 Some(challenge) => {
                     let answer = challenge.server_first.clone().into_bytes();
                     self.awaits = Awaits::ClientFinal(Box::new(challenge));
-                    Step::Continue(answer)
+                    AuthStep::Continue(answer)
                 }
                 None => REFUSED,
             },
@@ -119,7 +119,7 @@ fn challenge(passwords: &PasswordFile, message: &str) -> Option<Challenge> {
 
 impl Challenge {
     /// Checks the message `c=HEADER,r=NONCE,p=PROOF`. Returns `None` if it has another format or proves nothing.
-    fn check(self, message: &str) -> Option<Step> {
+    fn check(self, message: &str) -> Option<AuthStep> {
         let (without_proof, proof) = message.rsplit_once(",p=")?;
         let mut attributes = without_proof.split(',');
         let header = STANDARD.decode(attributes.next()?.strip_prefix("c=")?).ok()?;
@@ -135,7 +135,7 @@ impl Challenge {
             return None;
         }
         let answer = format!("v={}", STANDARD.encode(sign(&self.verifier.server_key, said.as_bytes())));
-        Some(Step::Done(Identity::user(self.user?), answer.into_bytes()))
+        Some(AuthStep::Done(Identity::user(self.user?), answer.into_bytes()))
     }
 }
 
@@ -173,7 +173,7 @@ mod tests {
     }
 
     /// Runs the exchange with an independent client. The second value says whether that client accepted the server.
-    fn log_in(name: &str, password: &str) -> (Step, bool) {
+    fn log_in(name: &str, password: &str) -> (AuthStep, bool) {
         let config = SASLConfig::with_credentials(None, name.to_owned(), password.to_owned()).expect("valid");
         let mechanism = Mechname::parse(Scram::NAME.as_bytes()).expect("a name");
         let mut client = SASLClient::new(config).start_suggested(&[mechanism]).expect("known");
@@ -182,22 +182,22 @@ mod tests {
         client.step(None, &mut said).expect("the first message");
         loop {
             match server.step(Some(&said)) {
-                Step::Continue(answer) => {
+                AuthStep::Continue(answer) => {
                     said.clear();
                     client.step(Some(&answer), &mut said).expect("an answer");
                 }
-                Step::Done(identity, answer) => {
+                AuthStep::Done(identity, answer) => {
                     let believed = client.step(Some(&answer), &mut Vec::new()).is_ok();
-                    return (Step::Done(identity, Vec::new()), believed);
+                    return (AuthStep::Done(identity, Vec::new()), believed);
                 }
-                refused @ Step::Refused(_) => return (refused, false),
+                refused @ AuthStep::Refused(_) => return (refused, false),
             }
         }
     }
 
     #[test]
     fn who_knows_the_password_is_let_in() {
-        let done = |name: &str| (Step::Done(Identity::user(name.into()), Vec::new()), true);
+        let done = |name: &str| (AuthStep::Done(Identity::user(name.into()), Vec::new()), true);
         assert_eq!(log_in("alice", "pencil"), done("alice"));
         assert_eq!(log_in("a,b=c", "IX"), done("a,b=c"), "escaped, and normalised");
         assert_eq!(log_in("alice", "Pencil"), (REFUSED, false));
@@ -207,7 +207,8 @@ mod tests {
     #[test]
     fn an_unknown_user_looks_like_a_known_one() {
         let salt_and_iterations = |name: &str| {
-            let Step::Continue(answer) = scram().begin("c").step(Some(format!("n,,n={name},r=x").as_bytes()))
+            let AuthStep::Continue(answer) =
+                scram().begin("c").step(Some(format!("n,,n={name},r=x").as_bytes()))
             else {
                 panic!("no challenge for {name}");
             };
@@ -251,8 +252,12 @@ mod tests {
             ["", "c=biws", "c=biws,r=x", "c=biws,r=x,p=", "c=!,r=x,p=eA==", "p=eA==", ",p=", "c=,r=,p=eA=="]
         {
             let mut exchange = scram().begin("c");
-            assert_eq!(exchange.step(None), Step::Continue(Vec::new()), "who lets the server begin is asked");
-            assert!(matches!(exchange.step(Some(b"n,,n=alice,r=x")), Step::Continue(_)));
+            assert_eq!(
+                exchange.step(None),
+                AuthStep::Continue(Vec::new()),
+                "who lets the server begin is asked"
+            );
+            assert!(matches!(exchange.step(Some(b"n,,n=alice,r=x")), AuthStep::Continue(_)));
             assert_eq!(exchange.step(Some(last.as_bytes())), REFUSED, "{last:?}");
             assert_eq!(exchange.step(Some(last.as_bytes())), REFUSED, "over is over");
         }

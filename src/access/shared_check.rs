@@ -11,12 +11,12 @@ use zeroize::Zeroizing;
 
 /// The waiting and running checks, by question. There are no more of them than clients that wait for them.
 #[derive(Clone, Debug, Default)]
-pub struct SharedChecks(Arc<Mutex<HashMap<Question, Weak<SharedCheck>>>>);
+pub struct SharedChecks(Arc<Mutex<HashMap<PasswordQuestion, Weak<SharedCheck>>>>);
 
 /// The question whether a password belongs to a user. It holds the keyed digest of the password. The key is secret, so
 /// the time of a comparison reveals nothing about the password.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Question {
+pub struct PasswordQuestion {
     /// The hash of the password file.
     pub file: [u8; 32],
     /// The user name that the client gives, whether or not there is such a user.
@@ -31,7 +31,7 @@ pub struct SharedCheck {
     pub password: Zeroizing<Vec<u8>>,
     progress: watch::Sender<Progress>,
     /// The map that this check is entered in, and its question. `None` if it is not shared.
-    entry: Option<(SharedChecks, Question)>,
+    entry: Option<(SharedChecks, PasswordQuestion)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ pub struct CheckRun(Arc<SharedCheck>);
 impl SharedChecks {
     /// Returns the check for this question, which may be running already. Without a question the caller gets its own
     /// check.
-    pub fn enter(&self, question: Option<Question>, password: &[u8]) -> Arc<SharedCheck> {
+    pub fn enter(&self, question: Option<PasswordQuestion>, password: &[u8]) -> Arc<SharedCheck> {
         let new = |entry| {
             let password = Zeroizing::new(password.to_vec());
             Arc::new(SharedCheck { password, progress: watch::Sender::new(Progress::Waiting), entry })
@@ -139,8 +139,8 @@ impl Drop for SharedCheck {
 mod tests {
     use super::*;
 
-    fn question(username: &str, digest: u8) -> Option<Question> {
-        Some(Question { file: [0; 32], username: username.into(), digest: [digest; 32] })
+    fn question(username: &str, digest: u8) -> Option<PasswordQuestion> {
+        Some(PasswordQuestion { file: [0; 32], username: username.into(), digest: [digest; 32] })
     }
 
     #[tokio::test]

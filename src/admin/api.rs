@@ -8,15 +8,15 @@ use axum::http::{StatusCode, Uri, header};
 use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
 
-use super::endpoint::{Endpoint, document};
+use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
 use super::parameters::{
     BanParameters, ClientsParameters, EventsParameters, KickParameters, MatchParameters, PageParameters,
     RetainedParameters, RoutesParameters, ScopeParameter, SlowParameters, SubscriptionsParameters,
     TopTopicsParameters, TopicParameter,
 };
-use super::refusal::Refusal;
-use super::shared::{Shared, View, Watchers};
+use super::refusal::ApiError;
+use super::shared::{ApiView, Shared, Watchers};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
     ClusterView, Confirmed, EventsView, HealthView, KickedView, LeavingView, MatchView, PublishRequest,
@@ -34,7 +34,7 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
     let endpoints = endpoints();
     let document = document(&endpoints).to_string().into();
     let mut router = axum::Router::new();
-    for Endpoint { path, changes, handler, .. } in endpoints {
+    for ApiEndpoint { path, changes, handler, .. } in endpoints {
         let handler = match changes {
             true => handler.route_layer(from_fn_with_state(guard.clone(), guard::guard_changing)),
             false => handler,
@@ -49,28 +49,28 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
 }
 
 /// Returns the table of paths.
-fn endpoints() -> Vec<Endpoint> {
+fn endpoints() -> Vec<ApiEndpoint> {
     const OK: StatusCode = StatusCode::OK;
     const NOT_FOUND: StatusCode = StatusCode::NOT_FOUND;
     vec![
-        Endpoint::get("/", "statusPage", "The status page, for people.", status_page::show)
+        ApiEndpoint::get("/", "statusPage", "The status page, for people.", status_page::show)
             .answers_text("text/html", "The page; it asks for what it shows."),
-        Endpoint::get("/metrics", "metrics", "All metrics, for Prometheus.", metrics)
+        ApiEndpoint::get("/metrics", "metrics", "All metrics, for Prometheus.", metrics)
             .answers_text("text/plain", "In the text format of Prometheus."),
-        Endpoint::get("/healthz", "health", "Whether the process is up.", healthz)
+        ApiEndpoint::get("/healthz", "health", "Whether the process is up.", healthz)
             .answers::<HealthView>(OK, "It is."),
-        Endpoint::get("/readyz", "readiness", "Whether clients should be sent to this node.", readyz)
+        ApiEndpoint::get("/readyz", "readiness", "Whether clients should be sent to this node.", readyz)
             .answers::<HealthView>(OK, "They should.")
             .answers::<HealthView>(StatusCode::SERVICE_UNAVAILABLE, "They should not; the reason says why."),
-        Endpoint::get("/api/v1/cluster", "cluster", "The members of the cluster, as this node sees them.", cluster)
+        ApiEndpoint::get("/api/v1/cluster", "cluster", "The members of the cluster, as this node sees them.", cluster)
             .answers::<ClusterView>(OK, "The members."),
-        Endpoint::get("/api/v1/stats", "stats", "What the node does, in numbers, or all nodes.", stats)
+        ApiEndpoint::get("/api/v1/stats", "stats", "What the node does, in numbers, or all nodes.", stats)
             .query::<ScopeParameter>()
             .answers::<StatsView>(OK, "The numbers."),
-        Endpoint::get("/api/v1/events", "events", "What has happened lately, as this node has seen it.", stream::events)
+        ApiEndpoint::get("/api/v1/events", "events", "What has happened lately, as this node has seen it.", stream::events)
             .query::<EventsParameters>()
             .answers::<EventsView>(OK, "The events that are remembered."),
-        Endpoint::get(
+        ApiEndpoint::get(
             "/api/v1/events/stream",
             "watch",
             "Server-sent events: `event` with each that happens, `cluster` with the members whenever that is so and every few \
@@ -80,21 +80,21 @@ fn endpoints() -> Vec<Endpoint> {
         .query::<EventsParameters>()
         .answers_text("text/event-stream", "It ends after some minutes: come back with the last event's number.")
         .refuses(StatusCode::SERVICE_UNAVAILABLE, "There are as many watchers as can be."),
-        Endpoint::get("/api/v1/routes", "routes", "The route table: who wants which topic filter.", routes::routes)
+        ApiEndpoint::get("/api/v1/routes", "routes", "The route table: who wants which topic filter.", routes::routes)
             .query::<RoutesParameters>()
             .answers::<RoutesPage>(OK, "A page of it."),
-        Endpoint::get("/api/v1/match", "match", "Who would get a publish to a topic.", routes::matches)
+        ApiEndpoint::get("/api/v1/match", "match", "Who would get a publish to a topic.", routes::matches)
             .query::<MatchParameters>()
             .answers::<MatchView>(OK, "The filters that match."),
-        Endpoint::get("/api/v1/clients", "clients", "The clients with a session.", clients::list)
+        ApiEndpoint::get("/api/v1/clients", "clients", "The clients with a session.", clients::list)
             .query::<ClientsParameters>()
             .answers::<ClientsPage>(OK, "A page of them."),
-        Endpoint::get("/api/v1/clients/{id}", "client", "One client.", clients::find)
+        ApiEndpoint::get("/api/v1/clients/{id}", "client", "One client.", clients::find)
             .in_path("id", "The client identifier, percent-encoded.")
             .query::<ScopeParameter>()
             .answers::<ClientView>(OK, "The client.")
             .refuses(NOT_FOUND, "There is no such client."),
-        Endpoint::delete(
+        ApiEndpoint::delete(
             "/api/v1/clients/{id}",
             "kick",
             "Disconnects a client (5.0: with 0x98) and ends its session, unless that is to stay. Its will is published.",
@@ -104,33 +104,33 @@ fn endpoints() -> Vec<Endpoint> {
         .query::<KickParameters>()
         .answers::<KickedView>(OK, "It is gone.")
         .refuses(NOT_FOUND, "There is no such client, or no connection to end."),
-        Endpoint::get("/api/v1/bans", "bans", "The bans, which all nodes have.", bans::list)
+        ApiEndpoint::get("/api/v1/bans", "bans", "The bans, which all nodes have.", bans::list)
             .query::<PageParameters>()
             .answers::<BansPage>(OK, "A page of them."),
-        Endpoint::post("/api/v1/bans", "ban", "Bans a client, a user or an address on all nodes.", bans::ban)
+        ApiEndpoint::post("/api/v1/bans", "ban", "Bans a client, a user or an address on all nodes.", bans::ban)
             .body::<BanRequest>()
             .answers::<Confirmed<BanView>>(OK, "They are banned on all nodes but the missing ones.")
             .refuses(StatusCode::CONFLICT, "There are as many bans as there may be."),
-        Endpoint::delete("/api/v1/bans", "unban", "Lifts a ban on all nodes.", bans::unban)
+        ApiEndpoint::delete("/api/v1/bans", "unban", "Lifts a ban on all nodes.", bans::unban)
             .query::<BanParameters>()
             .answers::<Confirmed<UnbannedView>>(OK, "They may connect again to all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such ban."),
-        Endpoint::get("/api/v1/users", "users", "The users that were added while the nodes run.", users::list)
+        ApiEndpoint::get("/api/v1/users", "users", "The users that were added while the nodes run.", users::list)
             .query::<PageParameters>()
             .answers::<UsersPage>(OK, "A page of them."),
-        Endpoint::post("/api/v1/users", "addUser", "Adds a user on all nodes, or replaces its password.", users::add)
+        ApiEndpoint::post("/api/v1/users", "addUser", "Adds a user on all nodes, or replaces its password.", users::add)
             .body::<UserRequest>()
             .answers::<Confirmed<UserView>>(OK, "It can log in on all nodes but the missing ones.")
             .refuses(StatusCode::CONFLICT, "There are too many users, or no client is asked for a password.")
             .refuses(StatusCode::SERVICE_UNAVAILABLE, "The password cannot be hashed."),
-        Endpoint::delete("/api/v1/users/{id}", "removeUser", "Removes a user that was added.", users::remove)
+        ApiEndpoint::delete("/api/v1/users/{id}", "removeUser", "Removes a user that was added.", users::remove)
             .in_path("id", "The user name, percent-encoded.")
             .answers::<Confirmed<RemovedUserView>>(OK, "It is removed on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "No such user was added."),
-        Endpoint::get("/api/v1/subscriptions", "subscriptions", "The clients' subscriptions.", clients::subscriptions)
+        ApiEndpoint::get("/api/v1/subscriptions", "subscriptions", "The clients' subscriptions.", clients::subscriptions)
             .query::<SubscriptionsParameters>()
             .answers::<SubscriptionsPage>(OK, "A page of them."),
-        Endpoint::get(
+        ApiEndpoint::get(
             "/api/v1/slow-subscribers",
             "slowSubscribers",
             "Clients that take long for what is published for them: now, and lately as far as that is noted.",
@@ -138,7 +138,7 @@ fn endpoints() -> Vec<Endpoint> {
         )
         .query::<SlowParameters>()
         .answers::<SlowSubscribersPage>(OK, "A page of them."),
-        Endpoint::get(
+        ApiEndpoint::get(
             "/api/v1/top-topics",
             "topTopics",
             "The topics that are published to most. It counts from the request on, and answers when the time is over.",
@@ -147,14 +147,14 @@ fn endpoints() -> Vec<Endpoint> {
         .query::<TopTopicsParameters>()
         .answers::<TopTopicsView>(OK, "The topics.")
         .refuses(StatusCode::SERVICE_UNAVAILABLE, "There are as many counts as can be."),
-        Endpoint::get("/api/v1/retained", "retained", "The retained messages, which all nodes have.", routes::retained)
+        ApiEndpoint::get("/api/v1/retained", "retained", "The retained messages, which all nodes have.", routes::retained)
             .query::<RetainedParameters>()
             .answers::<RetainedPage>(OK, "A page of them."),
-        Endpoint::delete("/api/v1/retained", "clearRetained", "Clears a topic's retained message.", routes::clear_retained)
+        ApiEndpoint::delete("/api/v1/retained", "clearRetained", "Clears a topic's retained message.", routes::clear_retained)
             .query::<TopicParameter>()
             .answers::<ClearedView>(OK, "It is cleared, on all nodes.")
             .refuses(NOT_FOUND, "The topic has none."),
-        Endpoint::post(
+        ApiEndpoint::post(
             "/api/v1/trace",
             "trace",
             "Traces a client or a topic. Server-sent events: `trace` with the trace's name, `event` with each that happens (a \
@@ -165,12 +165,12 @@ fn endpoints() -> Vec<Endpoint> {
         .body::<TraceRequest>()
         .answers_text("text/event-stream", "It ends after some minutes: come back with the trace's name.")
         .refuses(StatusCode::SERVICE_UNAVAILABLE, "There are as many traces as can be."),
-        Endpoint::post("/api/v1/publish", "publish", "Publishes a message, past all access rules.", routes::publish)
+        ApiEndpoint::post("/api/v1/publish", "publish", "Publishes a message, past all access rules.", routes::publish)
             .body::<PublishRequest>()
             .answers::<PublishedView>(OK, "It is published.")
             .refuses(StatusCode::PAYLOAD_TOO_LARGE, "It is larger than a packet, or a request, may be.")
             .refuses(StatusCode::SERVICE_UNAVAILABLE, "There is no room to keep it until it can be delivered."),
-        Endpoint::post(
+        ApiEndpoint::post(
             "/api/v1/backup",
             "backup",
             "A page of a backup: retained messages, users and bans, or the sessions of this node with their messages.",
@@ -178,7 +178,7 @@ fn endpoints() -> Vec<Endpoint> {
         )
         .body::<BackupRequest>()
         .answers::<BackupPage>(OK, "The page."),
-        Endpoint::post(
+        ApiEndpoint::post(
             "/api/v1/restore",
             "restore",
             "Takes back a page of a backup. What exists is left alone.",
@@ -187,31 +187,31 @@ fn endpoints() -> Vec<Endpoint> {
         .body::<BackupPage>()
         .answers::<RestoredView>(OK, "What was taken back.")
         .refuses(StatusCode::CONFLICT, "It cannot be read, or there is no room for more. What came before is there."),
-        Endpoint::get("/api/v1/leave", "leaving", "How far a node is that is drained.", leaving::leaving)
+        ApiEndpoint::get("/api/v1/leave", "leaving", "How far a node is that is drained.", leaving::leaving)
             .answers::<LeavingView>(OK, "How far."),
-        Endpoint::post("/api/v1/leave", "leave", "Has the node leave its cluster for good, and end.", leaving::leave)
+        ApiEndpoint::post("/api/v1/leave", "leave", "Has the node leave its cluster for good, and end.", leaving::leave)
             .body::<LeaveRequest>()
             .answers::<LeavingView>(StatusCode::ACCEPTED, "It leaves, or is drained before that.")
             .refuses(StatusCode::CONFLICT, "There is no other node to take its clients and sessions."),
-        Endpoint::get(
+        ApiEndpoint::get(
             "/api/v1/prometheus/targets",
             "prometheusTargets",
             "All members of the cluster, dead ones included, for Prometheus' http_sd.",
             targets,
         )
         .answers::<Vec<TargetGroup>>(OK, "The members that others reach over HTTP, sorted by name."),
-        Endpoint::get("/api/v1/openapi.json", "openapi", "This description.", openapi)
+        ApiEndpoint::get("/api/v1/openapi.json", "openapi", "This description.", openapi)
             .answers::<serde_json::Map<String, serde_json::Value>>(OK, "OpenAPI 3.1."),
     ]
 }
 
-async fn metrics(State(shared): View) -> impl IntoResponse {
+async fn metrics(State(shared): ApiView) -> impl IntoResponse {
     let page = tokio::task::spawn_blocking(move || shared.view.metrics()).await;
     // The task does not panic. If it did, the answer would be empty.
     ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], page.unwrap_or_default())
 }
 
-async fn targets(State(shared): View) -> Json<Vec<TargetGroup>> {
+async fn targets(State(shared): ApiView) -> Json<Vec<TargetGroup>> {
     Json(shared.view.targets())
 }
 
@@ -219,7 +219,7 @@ async fn healthz() -> Json<HealthView> {
     Json(HealthView { status: "ok".to_owned(), reason: None })
 }
 
-async fn readyz(State(shared): View) -> (StatusCode, Json<HealthView>) {
+async fn readyz(State(shared): ApiView) -> (StatusCode, Json<HealthView>) {
     let (status, text, reason) = match shared.view.readiness() {
         Readiness::Ready => (StatusCode::OK, "ready", None),
         Readiness::NotReady(reason) => (StatusCode::SERVICE_UNAVAILABLE, "not ready", Some(reason)),
@@ -227,22 +227,22 @@ async fn readyz(State(shared): View) -> (StatusCode, Json<HealthView>) {
     (status, Json(HealthView { status: text.to_owned(), reason }))
 }
 
-async fn cluster(State(shared): View) -> Json<ClusterView> {
+async fn cluster(State(shared): ApiView) -> Json<ClusterView> {
     Json(shared.view.cluster())
 }
 
-async fn stats(State(shared): View, given: ScopeParameter) -> Json<StatsView> {
+async fn stats(State(shared): ApiView, given: ScopeParameter) -> Json<StatsView> {
     Json(clients::stats(&shared.view, given.scope).await)
 }
 
-async fn openapi(State(shared): View) -> Response {
+async fn openapi(State(shared): ApiView) -> Response {
     ([(header::CONTENT_TYPE, "application/json")], shared.document.to_string()).into_response()
 }
 
-async fn unknown_path(uri: Uri) -> Refusal {
-    Refusal::not_found(format!("there is nothing at {}", uri.path()))
+async fn unknown_path(uri: Uri) -> ApiError {
+    ApiError::not_found(format!("there is nothing at {}", uri.path()))
 }
 
-async fn wrong_method() -> Refusal {
-    Refusal(StatusCode::METHOD_NOT_ALLOWED, "this path does not answer this method".to_owned())
+async fn wrong_method() -> ApiError {
+    ApiError(StatusCode::METHOD_NOT_ALLOWED, "this path does not answer this method".to_owned())
 }

@@ -8,12 +8,12 @@ use axum::http::StatusCode;
 use super::body::{whole, whole_of};
 use super::confirmation::confirm_access;
 use super::parameters::part;
-use super::refusal::Refusal;
-use super::shared::View;
+use super::refusal::ApiError;
+use super::shared::ApiView;
 use super::view::{BackupPage, BackupRequest, RestoredView};
 use crate::text_file::Kind;
 
-pub(super) async fn back_up(State(shared): View, body: Body) -> Result<Json<BackupPage>, Refusal> {
+pub(super) async fn back_up(State(shared): ApiView, body: Body) -> Result<Json<BackupPage>, ApiError> {
     let request: BackupRequest = read(&whole(body).await?)?;
     let after = part(None, request.cursor)?.after;
     let page = tokio::task::spawn_blocking(move || shared.view.back_up(request.list, after)).await;
@@ -21,28 +21,28 @@ pub(super) async fn back_up(State(shared): View, body: Body) -> Result<Json<Back
     page.map(Json).map_err(failed)
 }
 
-pub(super) async fn restore(State(shared): View, body: Body) -> Result<Json<RestoredView>, Refusal> {
+pub(super) async fn restore(State(shared): ApiView, body: Body) -> Result<Json<RestoredView>, ApiError> {
     let page: BackupPage = read_page(&whole_of(body, Kind::BACKUP_PAGE.max_len()).await?)?;
     let (view, has_access) = (shared.view.clone(), !page.access.is_empty());
     let restored = tokio::task::spawn_blocking(move || view.restore(&page)).await;
     if has_access {
         confirm_access(&shared.view).await;
     }
-    let refused = |why: String| Refusal(StatusCode::CONFLICT, why);
+    let refused = |why: String| ApiError(StatusCode::CONFLICT, why);
     restored.map_err(failed)?.map(Json).map_err(refused)
 }
 
-fn read_page(body: &[u8]) -> Result<BackupPage, Refusal> {
-    let text = str::from_utf8(body).map_err(|error| Refusal::bad_request(format!("body: {error}")))?;
-    let too_large = |error| Refusal(StatusCode::PAYLOAD_TOO_LARGE, format!("body: {error}"));
+fn read_page(body: &[u8]) -> Result<BackupPage, ApiError> {
+    let text = str::from_utf8(body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
+    let too_large = |error| ApiError(StatusCode::PAYLOAD_TOO_LARGE, format!("body: {error}"));
     Kind::BACKUP_PAGE.check(text).map_err(too_large)?;
     read(body)
 }
 
-fn read<T: serde::de::DeserializeOwned>(body: &[u8]) -> Result<T, Refusal> {
-    serde_json::from_slice(body).map_err(|error| Refusal::bad_request(format!("body: {error}")))
+fn read<T: serde::de::DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
+    serde_json::from_slice(body).map_err(|error| ApiError::bad_request(format!("body: {error}")))
 }
 
-fn failed(error: tokio::task::JoinError) -> Refusal {
-    Refusal(StatusCode::INTERNAL_SERVER_ERROR, error.to_string())
+fn failed(error: tokio::task::JoinError) -> ApiError {
+    ApiError(StatusCode::INTERNAL_SERVER_ERROR, error.to_string())
 }

@@ -6,7 +6,7 @@ use axum::body::{Body, Bytes, to_bytes};
 use axum::http::StatusCode;
 use tokio::time::timeout;
 
-use super::refusal::Refusal;
+use super::refusal::ApiError;
 
 /// Most bytes of a request's body.
 const MAX: usize = 2 << 20;
@@ -14,16 +14,16 @@ const MAX: usize = 2 << 20;
 const RECEIVE_MAX: Duration = Duration::from_secs(30);
 
 /// Returns the whole body.
-pub(super) async fn whole(body: Body) -> Result<Bytes, Refusal> {
+pub(super) async fn whole(body: Body) -> Result<Bytes, ApiError> {
     whole_of(body, MAX).await
 }
 
 /// Returns the whole body, which has at most `max` bytes.
-pub(super) async fn whole_of(body: Body, max: usize) -> Result<Bytes, Refusal> {
-    let late = |_| Refusal(StatusCode::REQUEST_TIMEOUT, "the body did not come in time".to_owned());
+pub(super) async fn whole_of(body: Body, max: usize) -> Result<Bytes, ApiError> {
+    let late = |_| ApiError(StatusCode::REQUEST_TIMEOUT, "the body did not come in time".to_owned());
     let too_large = |_| {
         let why = format!("the body cannot be read, or has more than {max} bytes");
-        Refusal(StatusCode::PAYLOAD_TOO_LARGE, why)
+        ApiError(StatusCode::PAYLOAD_TOO_LARGE, why)
     };
     timeout(RECEIVE_MAX, to_bytes(body, max)).await.map_err(late)?.map_err(too_large)
 }

@@ -12,8 +12,8 @@ use super::parameters::{
     ClientsParameters, KickParameters, Scope, ScopeParameter, SlowParameters, SubscriptionsParameters, part,
 };
 use super::question::Question;
-use super::refusal::Refusal;
-use super::shared::View;
+use super::refusal::ApiError;
+use super::shared::ApiView;
 use super::view::{
     ClientView, ClientsPage, KickedView, Missing, SlowSubscribersPage, StatsView, SubscriptionsPage,
 };
@@ -23,9 +23,9 @@ pub(super) async fn stats(view: &Arc<dyn NodeView>, scope: Scope) -> StatsView {
 }
 
 pub(super) async fn list(
-    State(shared): View,
+    State(shared): ApiView,
     given: ClientsParameters,
-) -> Result<Json<ClientsPage>, Refusal> {
+) -> Result<Json<ClientsPage>, ApiError> {
     let part = part(given.limit, given.cursor)?;
     let limit = part.limit;
     let ClientsParameters { prefix, username, connected, scope, .. } = given;
@@ -34,9 +34,9 @@ pub(super) async fn list(
 }
 
 pub(super) async fn subscriptions(
-    State(shared): View,
+    State(shared): ApiView,
     given: SubscriptionsParameters,
-) -> Result<Json<SubscriptionsPage>, Refusal> {
+) -> Result<Json<SubscriptionsPage>, ApiError> {
     let part = part(given.limit, given.cursor)?;
     let limit = part.limit;
     let SubscriptionsParameters { client, filter, scope, .. } = given;
@@ -45,9 +45,9 @@ pub(super) async fn subscriptions(
 }
 
 pub(super) async fn slow(
-    State(shared): View,
+    State(shared): ApiView,
     given: SlowParameters,
-) -> Result<Json<SlowSubscribersPage>, Refusal> {
+) -> Result<Json<SlowSubscribersPage>, ApiError> {
     let part = part(given.limit, given.cursor)?;
     let limit = part.limit;
     let question = Question::Slow(SlowQuery { threshold_ms: given.threshold_ms, part });
@@ -55,10 +55,10 @@ pub(super) async fn slow(
 }
 
 pub(super) async fn find(
-    State(shared): View,
+    State(shared): ApiView,
     id: Result<Path<String>, PathRejection>,
     given: ScopeParameter,
-) -> Result<Json<ClientView>, Refusal> {
+) -> Result<Json<ClientView>, ApiError> {
     let Path(id) = id?;
     let replies = Question::Client { id: id.clone() }.ask(&shared.view, given.scope).await;
     let (client, missing) = replies.into_client();
@@ -66,10 +66,10 @@ pub(super) async fn find(
 }
 
 pub(super) async fn kick(
-    State(shared): View,
+    State(shared): ApiView,
     id: Result<Path<String>, PathRejection>,
     given: KickParameters,
-) -> Result<Json<KickedView>, Refusal> {
+) -> Result<Json<KickedView>, ApiError> {
     let Path(client) = id?;
     let question = Question::Kick { id: client.clone(), kick: given.session.into() };
     let (nodes, missing) = question.ask(&shared.view, given.scope).await.into_kicked();
@@ -79,7 +79,7 @@ pub(super) async fn kick(
     }
 }
 
-fn no_client(id: &str, scope: Scope, missing: &[Missing], what: &str) -> Refusal {
+fn no_client(id: &str, scope: Scope, missing: &[Missing], what: &str) -> ApiError {
     let place = match scope {
         Scope::Node => "on this node (scope=cluster asks all)",
         Scope::Cluster => "on any node that has answered",
@@ -87,5 +87,5 @@ fn no_client(id: &str, scope: Scope, missing: &[Missing], what: &str) -> Refusal
     let silent: Vec<&str> = missing.iter().map(|missing| missing.node.as_str()).collect();
     let silent =
         if silent.is_empty() { String::new() } else { format!("; no answer from {}", silent.join(", ")) };
-    Refusal::not_found(format!("client {id:?} has no {what} {place}{silent}"))
+    ApiError::not_found(format!("client {id:?} has no {what} {place}{silent}"))
 }

@@ -27,7 +27,7 @@ enum Content {
 }
 
 /// A method of a path.
-pub(super) struct Endpoint {
+pub(super) struct ApiEndpoint {
     pub(super) path: &'static str,
     method: &'static str,
     /// Whether the request needs permission to make changes.
@@ -42,15 +42,15 @@ pub(super) struct Endpoint {
     answers: Vec<(StatusCode, &'static str, Content)>,
 }
 
-impl Endpoint {
+impl ApiEndpoint {
     /// Describes a GET request. `name` is its name in client programs.
     pub(super) fn get<T: 'static>(
         path: &'static str,
         name: &'static str,
         summary: &'static str,
         handler: impl Handler<T, Shared>,
-    ) -> Endpoint {
-        Endpoint::new("get", path, name, summary, get(handler))
+    ) -> ApiEndpoint {
+        ApiEndpoint::new("get", path, name, summary, get(handler))
     }
 
     /// Describes a POST request.
@@ -59,8 +59,8 @@ impl Endpoint {
         name: &'static str,
         summary: &'static str,
         handler: impl Handler<T, Shared>,
-    ) -> Endpoint {
-        Endpoint { changes: true, ..Endpoint::new("post", path, name, summary, post(handler)) }
+    ) -> ApiEndpoint {
+        ApiEndpoint { changes: true, ..ApiEndpoint::new("post", path, name, summary, post(handler)) }
     }
 
     /// Describes a DELETE request.
@@ -69,8 +69,8 @@ impl Endpoint {
         name: &'static str,
         summary: &'static str,
         handler: impl Handler<T, Shared>,
-    ) -> Endpoint {
-        Endpoint { changes: true, ..Endpoint::new("delete", path, name, summary, delete(handler)) }
+    ) -> ApiEndpoint {
+        ApiEndpoint { changes: true, ..ApiEndpoint::new("delete", path, name, summary, delete(handler)) }
     }
 
     fn new(
@@ -79,40 +79,40 @@ impl Endpoint {
         name: &'static str,
         summary: &'static str,
         handler: MethodRouter<Shared>,
-    ) -> Endpoint {
+    ) -> ApiEndpoint {
         let (in_path, query, body, answers) = (None, None, None, Vec::new());
-        Endpoint { path, method, changes: false, handler, name, summary, in_path, query, body, answers }
+        ApiEndpoint { path, method, changes: false, handler, name, summary, in_path, query, body, answers }
     }
 
     /// Adds a parameter in the path.
-    pub(super) fn in_path(self, name: &'static str, what: &'static str) -> Endpoint {
-        Endpoint { in_path: Some((name, what)), ..self }
+    pub(super) fn in_path(self, name: &'static str, what: &'static str) -> ApiEndpoint {
+        ApiEndpoint { in_path: Some((name, what)), ..self }
     }
 
     /// Adds a query. Its parameters are the fields of `T`.
-    pub(super) fn query<T: JsonSchema>(self) -> Endpoint {
-        Endpoint { query: Some(schema_of::<T>), ..self }
+    pub(super) fn query<T: JsonSchema>(self) -> ApiEndpoint {
+        ApiEndpoint { query: Some(schema_of::<T>), ..self }
     }
 
     /// Adds a body of type `T`.
-    pub(super) fn body<T: JsonSchema>(self) -> Endpoint {
-        Endpoint { body: Some(schema_of::<T>), ..self }
+    pub(super) fn body<T: JsonSchema>(self) -> ApiEndpoint {
+        ApiEndpoint { body: Some(schema_of::<T>), ..self }
     }
 
     /// Adds an answer of type `T`.
-    pub(super) fn answers<T: JsonSchema>(mut self, status: StatusCode, what: &'static str) -> Endpoint {
+    pub(super) fn answers<T: JsonSchema>(mut self, status: StatusCode, what: &'static str) -> ApiEndpoint {
         self.answers.push((status, what, Content::Json(schema_of::<T>)));
         self
     }
 
     /// Adds an answer that is text of this media type.
-    pub(super) fn answers_text(mut self, media_type: &'static str, what: &'static str) -> Endpoint {
+    pub(super) fn answers_text(mut self, media_type: &'static str, what: &'static str) -> ApiEndpoint {
         self.answers.push((StatusCode::OK, what, Content::Text(media_type)));
         self
     }
 
     /// Adds an error answer.
-    pub(super) fn refuses(self, status: StatusCode, why: &'static str) -> Endpoint {
+    pub(super) fn refuses(self, status: StatusCode, why: &'static str) -> ApiEndpoint {
         self.answers::<ErrorView>(status, why)
     }
 
@@ -211,7 +211,7 @@ fn drop_null(schema: &mut Value) {
 }
 
 /// Returns the OpenAPI 3.1 document of the endpoints.
-pub(super) fn document(endpoints: &[Endpoint]) -> Value {
+pub(super) fn document(endpoints: &[ApiEndpoint]) -> Value {
     let settings = || {
         SchemaSettings::draft2020_12()
             .with(|settings| settings.definitions_path = "/components/schemas".into())

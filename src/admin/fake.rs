@@ -14,7 +14,7 @@ use super::view::{
 };
 use super::{
     Answers, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, Later, LeaveRefused, LeaveRequest,
-    NodeView, Part, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, UserRefused,
+    NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, UserRefused,
     answer,
 };
 use crate::access::bans::Bans;
@@ -217,7 +217,7 @@ impl NodeView for FakeNode {
         }
     }
 
-    fn bans(&self, part: &Part) -> BansPage {
+    fn bans(&self, part: &PageRange) -> BansPage {
         let mut first = FirstEntries::of(part);
         self.bans.for_each(|target, ban| first.insert(target.to_string(), BanView::of(target, ban)));
         first.into()
@@ -239,7 +239,7 @@ impl NodeView for FakeNode {
     }
 
     /// The only user is `a1`.
-    fn users(&self, part: &Part) -> UsersPage {
+    fn users(&self, part: &PageRange) -> UsersPage {
         let mut first = FirstEntries::of(part);
         first.insert("a1".to_owned(), UserView { name: "a1".to_owned(), password: true, scram: false });
         first.into()

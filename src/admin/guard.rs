@@ -18,7 +18,7 @@ use axum::response::{IntoResponse, Response};
 use parking_lot::RwLock;
 use prometheus::IntCounter;
 
-use super::refusal::Refusal;
+use super::refusal::ApiError;
 use crate::config::AdminToken;
 
 /// The source of a request. The server adds it to each request.
@@ -129,7 +129,7 @@ impl Guard {
         if let Some(counter) = &self.refused {
             counter.inc();
         }
-        let mut response = Refusal(status, error.to_owned()).into_response();
+        let mut response = ApiError(status, error.to_owned()).into_response();
         if status == StatusCode::UNAUTHORIZED {
             response
                 .headers_mut()

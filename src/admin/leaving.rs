@@ -6,8 +6,8 @@ use axum::extract::State;
 use axum::http::StatusCode;
 
 use super::body::whole;
-use super::refusal::Refusal;
-use super::shared::View;
+use super::refusal::ApiError;
+use super::shared::ApiView;
 use super::view::{LeaveRequest, LeavingView};
 
 /// Longest time of grace, in seconds.
@@ -31,15 +31,15 @@ fn read(body: &[u8]) -> Result<LeaveRequest, String> {
 }
 
 pub(super) async fn leave(
-    State(shared): View,
+    State(shared): ApiView,
     body: Body,
-) -> Result<(StatusCode, Json<LeavingView>), Refusal> {
-    let request = read(&whole(body).await?).map_err(Refusal::bad_request)?;
-    shared.view.leave(&request).map_err(|refused| Refusal(StatusCode::CONFLICT, refused.to_string()))?;
+) -> Result<(StatusCode, Json<LeavingView>), ApiError> {
+    let request = read(&whole(body).await?).map_err(ApiError::bad_request)?;
+    shared.view.leave(&request).map_err(|refused| ApiError(StatusCode::CONFLICT, refused.to_string()))?;
     Ok((StatusCode::ACCEPTED, Json(shared.view.leaving())))
 }
 
-pub(super) async fn leaving(State(shared): View) -> Json<LeavingView> {
+pub(super) async fn leaving(State(shared): ApiView) -> Json<LeavingView> {
     Json(shared.view.leaving())
 }
 

@@ -44,7 +44,8 @@ pub use api::router;
 #[doc(hidden)]
 pub use guard::Guard;
 pub use page::{
-    ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, Part, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery,
+    ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
+    SubscriptionsQuery,
 };
 #[doc(hidden)]
 pub use page::{FirstEntries, next_page};
@@ -109,7 +110,7 @@ pub trait NodeView: Send + Sync + 'static {
     /// there is nothing to end.
     fn kick(&self, id: &str, kick: Kick) -> bool;
     /// Returns a page of the bans of the cluster. A node without this function has none.
-    fn bans(&self, part: &Part) -> BansPage {
+    fn bans(&self, part: &PageRange) -> BansPage {
         let _ = part;
         BansPage::default()
     }
@@ -124,7 +125,7 @@ pub trait NodeView: Send + Sync + 'static {
         false
     }
     /// Returns a page of the users that were added while the nodes run. A node without this function has none.
-    fn users(&self, part: &Part) -> UsersPage {
+    fn users(&self, part: &PageRange) -> UsersPage {
         let _ = part;
         UsersPage::default()
     }

@@ -19,17 +19,17 @@ pub const MAX_LIMIT: usize = 1000;
 
 /// The requested part of a list. Lists are sorted bytewise by the keys of their entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Part {
+pub struct PageRange {
     /// Only entries after this key.
     pub after: Option<String>,
     /// Most entries on the page, at least one.
     pub limit: usize,
 }
 
-impl Default for Part {
+impl Default for PageRange {
     /// Returns the first page.
     fn default() -> Self {
-        Part { after: None, limit: DEFAULT_LIMIT }
+        PageRange { after: None, limit: DEFAULT_LIMIT }
     }
 }
 
@@ -42,13 +42,13 @@ pub fn next_page(last: &str) -> String {
 /// needed.
 #[derive(Debug)]
 pub struct FirstEntries<T> {
-    part: Part,
+    part: PageRange,
     entries: BTreeMap<String, T>,
 }
 
 impl<T> FirstEntries<T> {
     /// Creates a collector without entries.
-    pub fn of(part: &Part) -> FirstEntries<T> {
+    pub fn of(part: &PageRange) -> FirstEntries<T> {
         FirstEntries { part: part.clone(), entries: BTreeMap::new() }
     }
 
@@ -109,7 +109,7 @@ pub struct RoutesQuery {
     /// Whether to list the filters of nodes that are away, for which publishes wait, instead of those of live nodes.
     pub away: bool,
     /// The part of the list.
-    pub part: Part,
+    pub part: PageRange,
 }
 
 impl RoutesQuery {
@@ -139,7 +139,7 @@ pub struct RetainedQuery {
     /// Only topics that this filter matches. Without a filter, all topics.
     pub filter: Option<TopicFilter>,
     /// The part of the list.
-    pub part: Part,
+    pub part: PageRange,
 }
 
 impl From<FirstEntries<RetainedView>> for RetainedPage {
@@ -173,7 +173,7 @@ pub struct ClientsQuery {
     /// Only clients with a connection, or only clients without one.
     pub connected: Option<bool>,
     /// The part of the list.
-    pub part: Part,
+    pub part: PageRange,
 }
 
 impl From<FirstEntries<ClientView>> for ClientsPage {
@@ -189,7 +189,7 @@ pub struct SlowQuery {
     /// Only clients that take at least this many milliseconds. By default the node's setting, or a second.
     pub threshold_ms: Option<u64>,
     /// The part of the list.
-    pub part: Part,
+    pub part: PageRange,
 }
 
 impl From<FirstEntries<SlowSubscriberView>> for SlowSubscribersPage {
@@ -207,7 +207,7 @@ pub struct SubscriptionsQuery {
     /// Only subscriptions to this filter, as it was subscribed to.
     pub filter: Option<String>,
     /// The part of the list.
-    pub part: Part,
+    pub part: PageRange,
 }
 
 impl SubscriptionsQuery {

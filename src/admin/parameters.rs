@@ -7,8 +7,8 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use super::cursor::Cursor;
-use super::page::{DEFAULT_LIMIT, MAX_LIMIT, Part};
-use super::refusal::Refusal;
+use super::page::{DEFAULT_LIMIT, MAX_LIMIT, PageRange};
+use super::refusal::ApiError;
 use crate::broker::Kick;
 
 /// The nodes that answer.
@@ -64,9 +64,9 @@ macro_rules! parameters {
             }
 
             impl<S: Send + Sync> FromRequestParts<S> for $name {
-                type Rejection = Refusal;
+                type Rejection = ApiError;
 
-                async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Refusal> {
+                async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
                     query(parts)
                 }
             }
@@ -74,7 +74,7 @@ macro_rules! parameters {
     };
 }
 
-fn query<T: DeserializeOwned>(parts: &Parts) -> Result<T, Refusal> {
+fn query<T: DeserializeOwned>(parts: &Parts) -> Result<T, ApiError> {
     let Query(parameters) = Query::try_from_uri(&parts.uri)?;
     Ok(parameters)
 }
@@ -215,15 +215,15 @@ parameters! {
 }
 
 /// Returns the requested part of a list.
-pub(super) fn part(limit: Option<usize>, cursor: Option<String>) -> Result<Part, Refusal> {
+pub(super) fn part(limit: Option<usize>, cursor: Option<String>) -> Result<PageRange, ApiError> {
     let limit = match limit {
         None => DEFAULT_LIMIT,
         Some(limit @ 1..=MAX_LIMIT) => limit,
-        Some(_) => return Err(Refusal::bad_request(format!("limit is from 1 to {MAX_LIMIT}"))),
+        Some(_) => return Err(ApiError::bad_request(format!("limit is from 1 to {MAX_LIMIT}"))),
     };
-    let unknown = || Refusal::bad_request("cursor is not one that an earlier answer gave as next");
+    let unknown = || ApiError::bad_request("cursor is not one that an earlier answer gave as next");
     let after = cursor.map(|text| Cursor::decode(&text).map(|cursor| cursor.0).ok_or_else(unknown));
-    Ok(Part { after: after.transpose()?, limit })
+    Ok(PageRange { after: after.transpose()?, limit })
 }
 
 /// Reads the query of a request, as the parameters of each route.

@@ -254,7 +254,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::admin::page::{FirstEntries, Part};
+    use crate::admin::page::{FirstEntries, PageRange};
 
     proptest! {
         /// Each entry is returned once and in order, whatever entries the nodes have and however many fit on a page.
@@ -270,7 +270,7 @@ mod tests {
             let (mut after, mut got) = (None, Vec::new());
             loop {
                 let pages = nodes.iter().enumerate().map(|(node, keys)| {
-                    let mut first = FirstEntries::of(&Part { after: after.clone(), limit: limit.min(cut[node]) });
+                    let mut first = FirstEntries::of(&PageRange { after: after.clone(), limit: limit.min(cut[node]) });
                     keys.iter().for_each(|key| first.insert(key.clone(), (key.clone(), node)));
                     first.into_page()
                 });

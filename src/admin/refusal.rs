@@ -10,40 +10,40 @@ use crate::broker::Unpublished;
 
 /// The reason why a request is not fulfilled.
 #[derive(Debug)]
-pub(super) struct Refusal(pub(super) StatusCode, pub(super) String);
+pub(super) struct ApiError(pub(super) StatusCode, pub(super) String);
 
-impl Refusal {
+impl ApiError {
     /// Creates the answer to an invalid request.
-    pub(super) fn bad_request(why: impl Into<String>) -> Refusal {
-        Refusal(StatusCode::BAD_REQUEST, why.into())
+    pub(super) fn bad_request(why: impl Into<String>) -> ApiError {
+        ApiError(StatusCode::BAD_REQUEST, why.into())
     }
 
     /// Creates the answer to a request for something that does not exist.
-    pub(super) fn not_found(why: impl Into<String>) -> Refusal {
-        Refusal(StatusCode::NOT_FOUND, why.into())
+    pub(super) fn not_found(why: impl Into<String>) -> ApiError {
+        ApiError(StatusCode::NOT_FOUND, why.into())
     }
 }
 
-impl IntoResponse for Refusal {
+impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         (self.0, Json(ErrorView { error: self.1 })).into_response()
     }
 }
 
-impl From<QueryRejection> for Refusal {
-    fn from(rejection: QueryRejection) -> Refusal {
-        Refusal::bad_request(rejection.body_text())
+impl From<QueryRejection> for ApiError {
+    fn from(rejection: QueryRejection) -> ApiError {
+        ApiError::bad_request(rejection.body_text())
     }
 }
 
-impl From<PathRejection> for Refusal {
-    fn from(rejection: PathRejection) -> Refusal {
-        Refusal::bad_request(rejection.body_text())
+impl From<PathRejection> for ApiError {
+    fn from(rejection: PathRejection) -> ApiError {
+        ApiError::bad_request(rejection.body_text())
     }
 }
 
-impl From<Unpublished> for Refusal {
-    fn from(error: Unpublished) -> Refusal {
+impl From<Unpublished> for ApiError {
+    fn from(error: Unpublished) -> ApiError {
         let status = match error {
             Unpublished::QoS(_) | Unpublished::Retain | Unpublished::PayloadFormat | Unpublished::Topic => {
                 StatusCode::BAD_REQUEST
@@ -52,6 +52,6 @@ impl From<Unpublished> for Refusal {
             Unpublished::TooLarge(_) => StatusCode::PAYLOAD_TOO_LARGE,
             Unpublished::DelayedFull | Unpublished::ForwardFull => StatusCode::SERVICE_UNAVAILABLE,
         };
-        Refusal(status, error.to_string())
+        ApiError(status, error.to_string())
     }
 }

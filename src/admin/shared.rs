@@ -20,7 +20,7 @@ pub(super) struct Shared {
 }
 
 /// The argument through which a handler gets this data.
-pub(super) type View = State<Shared>;
+pub(super) type ApiView = State<Shared>;
 
 /// The places for watchers of events.
 #[derive(Clone)]

@@ -20,8 +20,8 @@ use tokio::time::{Instant, sleep_until};
 
 use super::NodeView;
 use super::parameters::EventsParameters;
-use super::refusal::Refusal;
-use super::shared::{MAX_WATCHERS, View};
+use super::refusal::ApiError;
+use super::shared::{ApiView, MAX_WATCHERS};
 use super::view::EventsView;
 use crate::cluster::events::Newest;
 
@@ -37,21 +37,21 @@ const PAUSE: Duration = Duration::from_millis(100);
 const RETRY_MS: u64 = 2000;
 
 pub(super) async fn events(
-    State(shared): View,
+    State(shared): ApiView,
     given: EventsParameters,
-) -> Result<Json<EventsView>, Refusal> {
+) -> Result<Json<EventsView>, ApiError> {
     let events = shared.view.events(given.after.unwrap_or(0));
     Ok(Json(EventsView { node: shared.view.name(), events }))
 }
 
 pub(super) async fn watch(
-    State(shared): View,
+    State(shared): ApiView,
     headers: HeaderMap,
     given: EventsParameters,
-) -> Result<Response, Refusal> {
+) -> Result<Response, ApiError> {
     let full = |_| {
         let why = format!("there are {MAX_WATCHERS} watchers already");
-        Refusal(StatusCode::SERVICE_UNAVAILABLE, why)
+        ApiError(StatusCode::SERVICE_UNAVAILABLE, why)
     };
     let permit = shared.watchers.enter().map_err(full)?;
     // A browser that reconnects by itself sends the last event that it has.

@@ -966,7 +966,7 @@ fn pages(routes: &[RouteView], limit: usize) -> Vec<RoutesPage> {
     let mut pages: Vec<RoutesPage> = Vec::new();
     loop {
         let after = pages.last().map(|page| Cursor::decode(page.next.as_ref().unwrap()).unwrap().0);
-        let query = RoutesQuery { part: Part { after, limit }, ..RoutesQuery::default() };
+        let query = RoutesQuery { part: PageRange { after, limit }, ..RoutesQuery::default() };
         pages.push(query.page(routes.iter().cloned()));
         if pages.last().unwrap().next.is_none() {
             return pages;

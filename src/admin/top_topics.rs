@@ -11,8 +11,8 @@ use tokio::time::sleep;
 use super::page::MAX_LIMIT;
 use super::parameters::TopTopicsParameters;
 use super::question::{Question, Replies, Reply};
-use super::refusal::Refusal;
-use super::shared::View;
+use super::refusal::ApiError;
+use super::shared::ApiView;
 use super::view::{Missing, RankingView, TopTopicView, TopTopicsView};
 
 /// Default and longest duration of a count, in seconds.
@@ -84,22 +84,22 @@ impl Replies {
 }
 
 pub(super) async fn top_topics(
-    State(shared): View,
+    State(shared): ApiView,
     given: TopTopicsParameters,
-) -> Result<Json<TopTopicsView>, Refusal> {
+) -> Result<Json<TopTopicsView>, ApiError> {
     let seconds = given.seconds.unwrap_or(SECONDS);
     if !(1..=SECONDS_MAX).contains(&seconds) {
-        return Err(Refusal::bad_request(format!("seconds is from 1 to {SECONDS_MAX}")));
+        return Err(ApiError::bad_request(format!("seconds is from 1 to {SECONDS_MAX}")));
     }
     let limit = given.limit.unwrap_or(TOPICS);
     if !(1..=MAX_LIMIT).contains(&limit) {
-        return Err(Refusal::bad_request(format!("limit is from 1 to {MAX_LIMIT}")));
+        return Err(ApiError::bad_request(format!("limit is from 1 to {MAX_LIMIT}")));
     }
     let count = format!("{:016x}", getrandom::u64().unwrap_or_default());
     let begin = Question::CountTopics { count: count.clone(), seconds };
     let begun = begin.ask(&shared.view, given.scope).await;
     if let Some((_, Reply::Counting(Some(why)))) = begun.replies.first() {
-        return Err(Refusal(StatusCode::SERVICE_UNAVAILABLE, why.clone()));
+        return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, why.clone()));
     }
     sleep(Duration::from_secs(seconds)).await;
     let counted = Question::TopTopics { count }.ask(&shared.view, given.scope).await;

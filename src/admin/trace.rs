@@ -20,8 +20,8 @@ use tokio::time::{Instant, sleep_until, timeout};
 use super::body::whole;
 use super::parameters::{Scope, ScopeParameter};
 use super::question::{Question, Reply};
-use super::refusal::Refusal;
-use super::shared::View;
+use super::refusal::ApiError;
+use super::shared::ApiView;
 use super::stream::{WATCH_MAX, append, message};
 use super::trace_question::{PAYLOAD_MAX, SECONDS_MAX, TraceQuestion, TraceReply};
 use super::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
@@ -44,20 +44,20 @@ const BEAT: Duration = Duration::from_secs(5);
 const BYTES_MAX: usize = 128 << 10;
 
 impl TraceRequest {
-    fn question(self) -> Result<TraceQuestion, Refusal> {
+    fn question(self) -> Result<TraceQuestion, ApiError> {
         let TraceRequest { client, topic, payload, seconds, trace } = self;
         Selector::new(client.as_deref(), topic.as_deref())
-            .map_err(|error| Refusal::bad_request(error.to_string()))?;
+            .map_err(|error| ApiError::bad_request(error.to_string()))?;
         if payload > PAYLOAD_MAX {
-            return Err(Refusal::bad_request(format!("payload is from 0 to {PAYLOAD_MAX} bytes")));
+            return Err(ApiError::bad_request(format!("payload is from 0 to {PAYLOAD_MAX} bytes")));
         }
         let seconds = seconds.unwrap_or(SECONDS);
         if !(1..=SECONDS_MAX).contains(&seconds) {
-            return Err(Refusal::bad_request(format!("seconds is from 1 to {SECONDS_MAX}")));
+            return Err(ApiError::bad_request(format!("seconds is from 1 to {SECONDS_MAX}")));
         }
         let is_name = |trace: &String| (1..=64).contains(&trace.len());
         if trace.as_ref().is_some_and(|trace| !is_name(trace)) {
-            return Err(Refusal::bad_request("trace is not one that an earlier stream has named"));
+            return Err(ApiError::bad_request("trace is not one that an earlier stream has named"));
         }
         let random = || {
             let half = || getrandom::u64().unwrap_or_default();
@@ -69,18 +69,18 @@ impl TraceRequest {
 }
 
 pub(super) async fn trace(
-    State(shared): View,
+    State(shared): ApiView,
     given: ScopeParameter,
     body: Body,
-) -> Result<Response, Refusal> {
+) -> Result<Response, ApiError> {
     let request: TraceRequest = serde_json::from_slice(&whole(body).await?)
-        .map_err(|error| Refusal::bad_request(error.to_string()))?;
+        .map_err(|error| ApiError::bad_request(error.to_string()))?;
     let question = request.question()?;
     let Reply::Trace(first) = Question::Trace(question.clone()).ask_node(&shared.view).await else {
-        return Err(Refusal(StatusCode::SERVICE_UNAVAILABLE, "the node does not trace now".to_owned()));
+        return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, "the node does not trace now".to_owned()));
     };
     if let Some(why) = first.refused {
-        return Err(Refusal(StatusCode::SERVICE_UNAVAILABLE, why));
+        return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, why));
     }
     let now = Instant::now();
     let mut text = String::new();

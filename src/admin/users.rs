@@ -10,51 +10,51 @@ use zeroize::Zeroizing;
 use super::body::whole;
 use super::confirmation::confirmed;
 use super::parameters::{PageParameters, part};
-use super::refusal::Refusal;
-use super::shared::View;
+use super::refusal::ApiError;
+use super::shared::ApiView;
 use super::view::{Confirmed, RemovedUserView, UserRequest, UserView, UsersPage};
 use crate::access::password::PasswordVerifier;
 use crate::access::scram::ScramVerifier;
 use crate::broker::UserRefused;
 
-pub(super) async fn list(State(shared): View, given: PageParameters) -> Result<Json<UsersPage>, Refusal> {
+pub(super) async fn list(State(shared): ApiView, given: PageParameters) -> Result<Json<UsersPage>, ApiError> {
     Ok(Json(shared.view.users(&part(given.limit, given.cursor)?)))
 }
 
-pub(super) async fn add(State(shared): View, body: Body) -> Result<Json<Confirmed<UserView>>, Refusal> {
+pub(super) async fn add(State(shared): ApiView, body: Body) -> Result<Json<Confirmed<UserView>>, ApiError> {
     let body = whole(body).await?;
     let UserRequest { name, password, verifiers } =
-        serde_json::from_slice(&body).map_err(|error| Refusal::bad_request(format!("body: {error}")))?;
+        serde_json::from_slice(&body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
     let verifiers = match (password.map(Zeroizing::new), verifiers.is_empty()) {
         (Some(password), true) if !password.is_empty() => vec![hash(password).await?],
         (None, false) => verifiers,
-        _ => return Err(Refusal::bad_request("give either password or verifiers, and not an empty one")),
+        _ => return Err(ApiError::bad_request("give either password or verifiers, and not an empty one")),
     };
     let scram = verifiers.iter().any(|verifier| ScramVerifier::is_meant(verifier));
     let password = verifiers.iter().any(|verifier| !ScramVerifier::is_meant(verifier));
     shared.view.add_user(&name, verifiers).map_err(|error| match error {
-        UserRefused::Invalid(fault) => Refusal::bad_request(fault.to_string()),
-        UserRefused::Full(_) | UserRefused::NoPasswords => Refusal(StatusCode::CONFLICT, error.to_string()),
+        UserRefused::Invalid(fault) => ApiError::bad_request(fault.to_string()),
+        UserRefused::Full(_) | UserRefused::NoPasswords => ApiError(StatusCode::CONFLICT, error.to_string()),
     })?;
     Ok(confirmed(&shared.view, UserView { name, password, scram }).await)
 }
 
 /// Hashes a password, which is slow on purpose.
-async fn hash(password: Zeroizing<String>) -> Result<String, Refusal> {
+async fn hash(password: Zeroizing<String>) -> Result<String, ApiError> {
     let hashed = tokio::task::spawn_blocking(move || PasswordVerifier::hash(password.as_bytes())).await;
-    let failed = || Refusal(StatusCode::SERVICE_UNAVAILABLE, "the password cannot be hashed now".to_owned());
+    let failed = || ApiError(StatusCode::SERVICE_UNAVAILABLE, "the password cannot be hashed now".to_owned());
     hashed.map_err(|_| failed())?.map_err(|_| failed())
 }
 
 pub(super) async fn remove(
-    State(shared): View,
+    State(shared): ApiView,
     name: Result<Path<String>, PathRejection>,
-) -> Result<Json<Confirmed<RemovedUserView>>, Refusal> {
+) -> Result<Json<Confirmed<RemovedUserView>>, ApiError> {
     let Path(name) = name?;
     match shared.view.remove_user(&name) {
         true => Ok(confirmed(&shared.view, RemovedUserView { name }).await),
-        false => {
-            Err(Refusal::not_found(format!("no user {name:?} was added; those in password files stay there")))
-        }
+        false => Err(ApiError::not_found(format!(
+            "no user {name:?} was added; those in password files stay there"
+        ))),
     }
 }

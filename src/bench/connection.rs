@@ -64,7 +64,7 @@ trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 
 /// A connection that the broker has accepted.
-pub struct Connection {
+pub struct BenchConnection {
     read: ReadHalf<Box<dyn Stream>>,
     write: WriteHalf<Box<dyn Stream>>,
     input: BytesMut,
@@ -82,7 +82,7 @@ pub struct Connection {
     pub receive_maximum: u16,
 }
 
-impl Connection {
+impl BenchConnection {
     /// Connects a client to the broker at this address.
     ///
     /// # Errors
@@ -92,7 +92,7 @@ impl Connection {
         address: &str,
         client_id: &str,
         idle: bool,
-    ) -> Result<Connection, ClientError> {
+    ) -> Result<BenchConnection, ClientError> {
         let failed = |error| ClientError::Connect(address.to_owned(), error);
         let opening = async {
             let stream = TcpStream::connect(address).await?;
@@ -106,7 +106,7 @@ impl Connection {
         let stream =
             timeout(ANSWER_MAX, opening).await.map_err(|_| ClientError::Silent(address.to_owned()))?;
         let (read, write) = split(stream.map_err(failed)?);
-        let mut connection = Connection {
+        let mut connection = BenchConnection {
             read,
             write,
             input: BytesMut::new(),
@@ -222,7 +222,7 @@ impl Connection {
     /// # Errors
     /// The connection has ended.
     pub async fn progress(&mut self) -> Result<bool, ClientError> {
-        let Connection { read, write, input, output, written, unflushed, pings, .. } = self;
+        let BenchConnection { read, write, input, output, written, unflushed, pings, .. } = self;
         let (writes, flushes) = (!output.is_empty(), *unflushed);
         let writing = async {
             match writes {

@@ -20,4 +20,4 @@ pub mod tally;
 pub use connection::ClientError;
 pub use plan::{Plan, Shape};
 pub use report::Report;
-pub use run::{Progress, run};
+pub use run::{RunProgress, run};

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio_rustls::TlsConnector;
 
-use super::stamp::Stamp;
+use super::stamp::PayloadStamp;
 use crate::codec::packet::{ProtocolVersion, QoS};
 use crate::pki::tls_cryptography;
 use crate::topic::Topic;
@@ -46,7 +46,7 @@ pub struct Plan {
     pub topics: usize,
     /// Number of further filters of each subscriber, which match no message.
     pub other_filters: usize,
-    /// Size of a payload in bytes, at least [`Stamp::LEN`].
+    /// Size of a payload in bytes, at least [`PayloadStamp::LEN`].
     pub size: usize,
     /// Messages a second from all publishers together. With `None`, as many as `window` allows.
     pub rate: Option<f64>,
@@ -83,10 +83,10 @@ impl Plan {
     /// Describes the first mistake for the user.
     pub fn check(&self) -> Result<(), String> {
         let publishes = !matches!(self.shape, Shape::Subscribe | Shape::Idle);
-        if publishes && self.size < Stamp::LEN {
+        if publishes && self.size < PayloadStamp::LEN {
             return Err(format!(
                 "--size: a payload has at least {} bytes, because it begins with its publisher, number and time",
-                Stamp::LEN
+                PayloadStamp::LEN
             ));
         }
         if publishes && let Err(error) = Topic::new(&self.topic_of(0, 0)) {

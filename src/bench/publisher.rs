@@ -8,11 +8,11 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, sleep_until};
 
-use super::connection::{ClientError, Connection};
+use super::connection::{BenchConnection, ClientError};
 use super::histogram::Histogram;
 use super::plan::Plan;
 use super::schedule::Schedule;
-use super::stamp::{Clock, Stamp};
+use super::stamp::{Clock, PayloadStamp};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
@@ -49,8 +49,8 @@ impl Flow {
 }
 
 /// A connected publisher.
-pub struct Publisher {
-    connection: Connection,
+pub struct BenchPublisher {
+    connection: BenchConnection,
     flow: Arc<Flow>,
     messages: Messages,
     unacknowledged: Unacknowledged,
@@ -74,7 +74,7 @@ struct Limits {
     patience: Duration,
 }
 
-impl Publisher {
+impl BenchPublisher {
     /// Creates the publisher with this number.
     ///
     /// # Errors
@@ -82,13 +82,13 @@ impl Publisher {
     pub fn new(
         plan: &Plan,
         number: usize,
-        connection: Connection,
+        connection: BenchConnection,
         flow: Arc<Flow>,
         clock: Clock,
-    ) -> Result<Publisher, ClientError> {
+    ) -> Result<BenchPublisher, ClientError> {
         let ids =
             if plan.qos == QoS::AtMostOnce { 0 } else { plan.window.min(connection.receive_maximum.into()) };
-        Ok(Publisher {
+        Ok(BenchPublisher {
             connection,
             flow,
             messages: Messages::new(plan, number)?,
@@ -300,9 +300,9 @@ impl Messages {
         if let (Some(at), Some(packet_id)) = (packet_id_at, packet_id) {
             out[start + at..][..2].copy_from_slice(&packet_id.get().to_be_bytes());
         }
-        let stamp = Stamp { run: self.run, publisher: self.publisher, number, sent };
+        let stamp = PayloadStamp { run: self.run, publisher: self.publisher, number, sent };
         out.extend_from_slice(&stamp.to_bytes());
-        out.extend_from_slice(&self.payload[Stamp::LEN..]);
+        out.extend_from_slice(&self.payload[PayloadStamp::LEN..]);
     }
 }
 

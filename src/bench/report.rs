@@ -85,7 +85,7 @@ pub struct Report {
 
 /// The numbers from which a report is created.
 #[derive(Debug, Default)]
-pub struct Counts {
+pub struct ReportCounts {
     /// Time for opening the connections.
     pub connecting: Duration,
     /// Number of connections.
@@ -116,7 +116,7 @@ pub struct Counts {
 
 impl Report {
     /// Creates the report.
-    pub fn new(plan: &Plan, counts: &Counts) -> Report {
+    pub fn new(plan: &Plan, counts: &ReportCounts) -> Report {
         let receivers = plan.receivers() as u64;
         let sums = &counts.sums;
         let a_second = |count: u64, time: Duration| count as f64 / time.as_secs_f64().max(1e-9);
@@ -159,7 +159,7 @@ impl Report {
         report
     }
 
-    fn find_broken(&self, plan: &Plan, counts: &Counts) -> Vec<String> {
+    fn find_broken(&self, plan: &Plan, counts: &ReportCounts) -> Vec<String> {
         let mut broken = Vec::new();
         let mut find = |count: u64, what: &str| {
             if count > 0 {

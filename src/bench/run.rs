@@ -11,13 +11,13 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, sleep_until};
 
-use super::connection::{ClientError, Connection};
+use super::connection::{BenchConnection, ClientError};
 use super::histogram::Histogram;
 use super::plan::{Plan, Shape};
-use super::publisher::{Flow, Publisher};
-use super::report::{Counts, Report, Times};
+use super::publisher::{BenchPublisher, Flow};
+use super::report::{Report, ReportCounts, Times};
 use super::stamp::Clock;
-use super::subscriber::Subscriber;
+use super::subscriber::BenchSubscriber;
 use super::tally::{Sums, Tally};
 
 /// How often progress is reported.
@@ -29,7 +29,7 @@ const FILTERS_MAX: usize = 1000;
 
 /// The progress of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Progress {
+pub struct RunProgress {
     /// Time since publishing began.
     pub elapsed: Duration,
     /// Open connections.
@@ -52,7 +52,7 @@ pub struct Progress {
 pub async fn run(
     plan: Plan,
     stop: impl Future<Output = ()>,
-    mut tell: impl FnMut(&Progress),
+    mut tell: impl FnMut(&RunProgress),
 ) -> Result<Report, ClientError> {
     let mut stop = pin!(stop);
     let plan = Arc::new(plan);
@@ -73,14 +73,14 @@ pub async fn run(
 /// The connected clients, by number.
 #[derive(Default)]
 struct Clients {
-    publishers: Vec<Connection>,
-    subscribers: Vec<Connection>,
+    publishers: Vec<BenchConnection>,
+    subscribers: Vec<BenchConnection>,
 }
 
 struct Run {
     flows: Arc<Vec<Arc<Flow>>>,
     tallies: Vec<Arc<Mutex<Tally>>>,
-    counts: Counts,
+    counts: ReportCounts,
     before: (Sums, Histogram, u64),
 }
 
@@ -106,7 +106,7 @@ impl Run {
             tallies: (0..subscribers(plan))
                 .map(|subscriber| Arc::new(Mutex::new(tally(subscriber))))
                 .collect(),
-            counts: Counts::default(),
+            counts: ReportCounts::default(),
             before: (Sums::default(), Histogram::default(), 0),
         }
     }
@@ -117,7 +117,7 @@ impl Run {
     async fn connect(
         &mut self,
         plan: &Arc<Plan>,
-        tell: &mut impl FnMut(&Progress),
+        tell: &mut impl FnMut(&RunProgress),
     ) -> Result<Clients, ClientError> {
         let began = Instant::now();
         let mut clients = Clients::default();
@@ -138,8 +138,8 @@ impl Run {
         plan: &Arc<Plan>,
         role: Role,
         count: usize,
-        tell: &mut impl FnMut(&Progress),
-    ) -> Result<Vec<Connection>, ClientError> {
+        tell: &mut impl FnMut(&RunProgress),
+    ) -> Result<Vec<BenchConnection>, ClientError> {
         let room = Arc::new(Semaphore::new(plan.connecting));
         let mut opening = JoinSet::new();
         for number in 0..count {
@@ -151,7 +151,7 @@ impl Run {
                 (number, began.elapsed(), opened)
             });
         }
-        let mut opened: Vec<(usize, Connection)> = Vec::with_capacity(count);
+        let mut opened: Vec<(usize, BenchConnection)> = Vec::with_capacity(count);
         let mut ticks = interval(PROGRESS_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         ticks.reset();
@@ -159,7 +159,7 @@ impl Run {
             let joined = tokio::select! {
                 joined = opening.join_next() => joined,
                 _ = ticks.tick() => {
-                    tell(&Progress { connections: self.counts.connections, ..Progress::default() });
+                    tell(&RunProgress { connections: self.counts.connections, ..RunProgress::default() });
                     continue;
                 }
             };
@@ -186,21 +186,21 @@ impl Run {
         plan: &Arc<Plan>,
         clients: Clients,
         mut stop: std::pin::Pin<&mut impl Future<Output = ()>>,
-        tell: &mut impl FnMut(&Progress),
+        tell: &mut impl FnMut(&RunProgress),
     ) -> Result<(), ClientError> {
         let clock = Clock::start();
         let (stop_publishing, stopping) = watch::channel(false);
         let (end_all, ending) = watch::channel(false);
         let (mut publishing, mut receiving) = (JoinSet::new(), JoinSet::new());
         for (connection, tally) in clients.subscribers.into_iter().zip(&self.tallies) {
-            let subscriber = Subscriber::new(plan, connection, tally.clone(), self.flows.clone(), clock);
+            let subscriber = BenchSubscriber::new(plan, connection, tally.clone(), self.flows.clone(), clock);
             receiving.spawn(subscriber.run(ending.clone()));
         }
         let start = Instant::now();
         for (number, connection) in clients.publishers.into_iter().enumerate() {
             match self.flows.get(number) {
                 Some(flow) => {
-                    let publisher = Publisher::new(plan, number, connection, flow.clone(), clock)?;
+                    let publisher = BenchPublisher::new(plan, number, connection, flow.clone(), clock)?;
                     publishing.spawn(publisher.run(start, stopping.clone()));
                 }
                 None => {
@@ -295,10 +295,10 @@ impl Run {
         (sums, latency)
     }
 
-    fn tell(&mut self, plan: &Plan, start: Instant, connections: usize, tell: &mut impl FnMut(&Progress)) {
+    fn tell(&mut self, plan: &Plan, start: Instant, connections: usize, tell: &mut impl FnMut(&RunProgress)) {
         let (sums, latency) = self.sums();
         let sent = self.sent();
-        tell(&Progress {
+        tell(&RunProgress {
             elapsed: start.elapsed(),
             connections: connections as u64,
             published: sent - self.before.2,
@@ -332,14 +332,14 @@ fn subscribers(plan: &Plan) -> usize {
     }
 }
 
-async fn open(plan: &Plan, role: Role, number: usize) -> Result<Connection, ClientError> {
+async fn open(plan: &Plan, role: Role, number: usize) -> Result<BenchConnection, ClientError> {
     let (addresses, name) = match role {
         Role::Publisher => (&plan.publish_at, "publisher"),
         Role::Subscriber => (&plan.subscribe_at, "subscriber"),
     };
     let address = &addresses[number % addresses.len()];
     let idle = plan.shape == Shape::Idle;
-    let mut connection = Connection::open(plan, address, &plan.client_id(name, number), idle).await?;
+    let mut connection = BenchConnection::open(plan, address, &plan.client_id(name, number), idle).await?;
     if matches!(role, Role::Subscriber) {
         for filters in plan.filters_of(number).chunks(FILTERS_MAX) {
             connection.subscribe(filters, plan.qos).await?;
@@ -349,7 +349,7 @@ async fn open(plan: &Plan, role: Role, number: usize) -> Result<Connection, Clie
 }
 
 /// Keeps a connection open until `end` changes.
-async fn hold(mut connection: Connection, mut end: watch::Receiver<bool>) -> Result<(), ClientError> {
+async fn hold(mut connection: BenchConnection, mut end: watch::Receiver<bool>) -> Result<(), ClientError> {
     loop {
         tokio::select! {
             did = connection.progress() => if did? {

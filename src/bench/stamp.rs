@@ -4,7 +4,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// Identifies a message, and has the time when it was sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stamp {
+pub struct PayloadStamp {
     /// The number of the run.
     pub run: u32,
     /// The number of the publisher, beginning with 0.
@@ -15,14 +15,14 @@ pub struct Stamp {
     pub sent: u64,
 }
 
-impl Stamp {
+impl PayloadStamp {
     /// Length in bytes. No payload is shorter.
     pub const LEN: usize = 24;
 
     /// Returns the bytes for the payload.
     #[inline]
-    pub fn to_bytes(self) -> [u8; Stamp::LEN] {
-        let mut bytes = [0; Stamp::LEN];
+    pub fn to_bytes(self) -> [u8; PayloadStamp::LEN] {
+        let mut bytes = [0; PayloadStamp::LEN];
         bytes[..4].copy_from_slice(&self.run.to_be_bytes());
         bytes[4..8].copy_from_slice(&self.publisher.to_be_bytes());
         bytes[8..16].copy_from_slice(&self.number.to_be_bytes());
@@ -30,15 +30,15 @@ impl Stamp {
         bytes
     }
 
-    /// Reads the beginning of a payload. Returns `None` if it is too short. Check [`Stamp::run`] to see whether it is a
+    /// Reads the beginning of a payload. Returns `None` if it is too short. Check [`PayloadStamp::run`] to see whether it is a
     /// stamp at all.
     #[inline]
-    pub fn read(payload: &[u8]) -> Option<Stamp> {
+    pub fn read(payload: &[u8]) -> Option<PayloadStamp> {
         let (run, rest) = payload.split_first_chunk()?;
         let (publisher, rest) = rest.split_first_chunk()?;
         let (number, rest) = rest.split_first_chunk()?;
         let (sent, _) = rest.split_first_chunk()?;
-        Some(Stamp {
+        Some(PayloadStamp {
             run: u32::from_be_bytes(*run),
             publisher: u32::from_be_bytes(*publisher),
             number: u64::from_be_bytes(*number),
@@ -76,11 +76,15 @@ mod tests {
 
     #[test]
     fn a_stamp_is_read_as_it_was_written() {
-        let stamp =
-            Stamp { run: 7, publisher: 1 << 20, number: u64::MAX - 1, sent: 1_700_000_000_000_000_001 };
+        let stamp = PayloadStamp {
+            run: 7,
+            publisher: 1 << 20,
+            number: u64::MAX - 1,
+            sent: 1_700_000_000_000_000_001,
+        };
         let mut payload = stamp.to_bytes().to_vec();
         payload.extend_from_slice(b"more");
-        assert_eq!(Stamp::read(&payload), Some(stamp));
-        assert_eq!(Stamp::read(&payload[..Stamp::LEN - 1]), None);
+        assert_eq!(PayloadStamp::read(&payload), Some(stamp));
+        assert_eq!(PayloadStamp::read(&payload[..PayloadStamp::LEN - 1]), None);
     }
 }

@@ -6,7 +6,7 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-use super::connection::{ClientError, Connection};
+use super::connection::{BenchConnection, ClientError};
 use super::plan::Plan;
 use super::publisher::{Flow, answer};
 use super::stamp::Clock;
@@ -15,8 +15,8 @@ use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS};
 
 /// A subscriber that is connected and subscribed.
-pub struct Subscriber {
-    connection: Connection,
+pub struct BenchSubscriber {
+    connection: BenchConnection,
     version: ProtocolVersion,
     /// The lock is held while the messages of one read are counted.
     tally: Arc<Mutex<Tally>>,
@@ -25,16 +25,16 @@ pub struct Subscriber {
     clock: Clock,
 }
 
-impl Subscriber {
+impl BenchSubscriber {
     /// Creates a subscriber that counts the messages on this connection.
     pub fn new(
         plan: &Plan,
-        connection: Connection,
+        connection: BenchConnection,
         tally: Arc<Mutex<Tally>>,
         flows: Arc<Vec<Arc<Flow>>>,
         clock: Clock,
-    ) -> Subscriber {
-        Subscriber { connection, version: plan.version, tally, flows, clock }
+    ) -> BenchSubscriber {
+        BenchSubscriber { connection, version: plan.version, tally, flows, clock }
     }
 
     /// Receives messages until `end` changes.

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::histogram::Histogram;
-use super::stamp::Stamp;
+use super::stamp::PayloadStamp;
 
 /// In this many of the last numbers, a late message is distinguished from a repeated one. Older numbers count as late
 /// while any of them is missing.
@@ -18,7 +18,7 @@ const OTHERS_MAX: u32 = 65_536;
 
 /// The messages from one publisher to one subscriber.
 #[derive(Clone, Debug, Default)]
-pub struct Stream {
+pub struct PairTally {
     next: u64,
     received: u64,
     duplicates: u64,
@@ -29,7 +29,7 @@ pub struct Stream {
     missing: Option<Box<[u64; WORDS]>>,
 }
 
-impl Stream {
+impl PairTally {
     /// Notes that a message has arrived. Returns whether it is new.
     #[inline]
     pub fn note(&mut self, number: u64) -> bool {
@@ -103,7 +103,7 @@ pub struct Tally {
     of_others: bool,
     /// The number of the first publisher for this subscriber.
     first: u32,
-    streams: Vec<Stream>,
+    streams: Vec<PairTally>,
     unexpected: u64,
     bytes: u64,
     latency: Histogram,
@@ -129,7 +129,7 @@ pub struct Sums {
 impl Tally {
     /// Creates a tally for `count` publishers, beginning with number `first`.
     pub fn new(run: u32, first: u32, count: usize) -> Tally {
-        Tally { run: Some(run), first, streams: vec![Stream::default(); count], ..Tally::default() }
+        Tally { run: Some(run), first, streams: vec![PairTally::default(); count], ..Tally::default() }
     }
 
     /// Creates a tally for the messages of another process.
@@ -142,7 +142,7 @@ impl Tally {
     #[inline]
     pub fn note(&mut self, payload: &[u8], now: u64) -> Option<u32> {
         self.bytes += payload.len() as u64;
-        let stamp = Stamp::read(payload).filter(|stamp| self.run.is_none_or(|run| stamp.run == run));
+        let stamp = PayloadStamp::read(payload).filter(|stamp| self.run.is_none_or(|run| stamp.run == run));
         if self.of_others
             && let Some(stamp) = stamp
         {
@@ -164,11 +164,11 @@ impl Tally {
     }
 
     /// Adds the publisher of this message if it is new. Its first message is then the next expected one.
-    fn meet(&mut self, stamp: Stamp) {
+    fn meet(&mut self, stamp: PayloadStamp) {
         self.run = Some(stamp.run);
         let index = stamp.publisher as usize;
         if index >= self.streams.len() && stamp.publisher < OTHERS_MAX {
-            self.streams.resize(index + 1, Stream::default());
+            self.streams.resize(index + 1, PairTally::default());
         }
         if let Some(stream) = self.streams.get_mut(index).filter(|stream| stream.received == 0) {
             stream.next = stamp.number;
@@ -202,8 +202,8 @@ mod tests {
 
     use super::*;
 
-    fn stream(numbers: impl IntoIterator<Item = u64>) -> Stream {
-        let mut stream = Stream::default();
+    fn stream(numbers: impl IntoIterator<Item = u64>) -> PairTally {
+        let mut stream = PairTally::default();
         for number in numbers {
             stream.note(number);
         }
@@ -211,7 +211,7 @@ mod tests {
     }
 
     /// Returns the numbers of received, repeated and reordered messages.
-    fn counts(stream: &Stream) -> (u64, u64, u64) {
+    fn counts(stream: &PairTally) -> (u64, u64, u64) {
         (stream.received, stream.duplicates, stream.out_of_order)
     }
 
@@ -255,7 +255,8 @@ mod tests {
     #[test]
     fn a_tally_counts_only_messages_for_its_subscriber() {
         let mut tally = Tally::new(9, 5, 2);
-        let message = |run, publisher, number| Stamp { run, publisher, number, sent: 1_000_000 }.to_bytes();
+        let message =
+            |run, publisher, number| PayloadStamp { run, publisher, number, sent: 1_000_000 }.to_bytes();
         assert_eq!(tally.note(&message(9, 5, 0), 3_000_000), Some(5));
         assert_eq!(tally.note(&message(9, 6, 0), 3_000_000), Some(6));
         assert_eq!(tally.note(&message(9, 6, 0), 3_000_000), None, "once more");
@@ -264,7 +265,7 @@ mod tests {
         }
         let (mut sums, mut latency) = (Sums::default(), Histogram::default());
         tally.add_to(&mut sums, &mut latency);
-        let bytes = 6 * Stamp::LEN as u64 + 5;
+        let bytes = 6 * PayloadStamp::LEN as u64 + 5;
         assert_eq!(
             sums,
             Sums { received: 2, duplicates: 1, out_of_order: 0, missing: 0, unexpected: 4, bytes }
@@ -277,7 +278,7 @@ mod tests {
     fn messages_of_another_process_count_from_the_first_one() {
         let mut tally = Tally::of_others();
         for (run, publisher, number) in [(3, 1, 100), (3, 1, 103), (3, 0, 7), (3, 1, 102), (4, 1, 104)] {
-            tally.note(&Stamp { run, publisher, number, sent: 0 }.to_bytes(), 0);
+            tally.note(&PayloadStamp { run, publisher, number, sent: 0 }.to_bytes(), 0);
         }
         let (mut sums, mut latency) = (Sums::default(), Histogram::default());
         tally.add_to(&mut sums, &mut latency);
@@ -288,7 +289,7 @@ mod tests {
         /// As long as no message is older than the window, a stream counts like a set.
         #[test]
         fn a_stream_counts_like_a_set(steps in prop::collection::vec((0_u64..40, 0_u64..200), 1..400)) {
-            let (mut stream, mut seen, mut newest) = (Stream::default(), BTreeSet::new(), None);
+            let (mut stream, mut seen, mut newest) = (PairTally::default(), BTreeSet::new(), None);
             let (mut duplicates, mut late) = (0, 0);
             let mut head = 0;
             for (ahead, behind) in steps {

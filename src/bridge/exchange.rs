@@ -10,10 +10,10 @@
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
-use super::gate::{Gate, Outcome, Subject};
-use super::relay::{Relay, RelayError};
-use super::retained::{CatchUp, Fate, Incoming, Ledger, Near, Source, digest};
-use super::subscriptions::{Request, Subscriptions};
+use super::gate::{Gate, GateOutcome, GateSubject};
+use super::relay::{BridgeRelay, RelayError};
+use super::retained::{CatchUp, Fate, IncomingRetained, Ledger, Near, RetainedOrigin, digest};
+use super::subscriptions::{RequestPurpose, Subscriptions};
 use super::suspects::{Cause, Suspects};
 use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
@@ -32,9 +32,9 @@ pub struct Lasting {
 }
 
 /// The traffic of one pair of connections.
-pub struct Exchange {
+pub struct BridgeExchange {
     /// Has the bytes for this node, and the counters.
-    pub relay: Relay,
+    pub relay: BridgeRelay,
     /// Has the bytes for the other broker.
     pub gate: Gate,
     catch_up: CatchUp,
@@ -47,16 +47,16 @@ pub struct Exchange {
     has_asked: bool,
 }
 
-impl Exchange {
+impl BridgeExchange {
     /// Creates the exchange of new connections. `backlog` is the number of messages in the bridge's session.
     pub fn new(
-        relay: Relay,
+        relay: BridgeRelay,
         gate: Gate,
         catch_up: CatchUp,
         identifier: Option<NonZeroU32>,
         backlog: usize,
-    ) -> Exchange {
-        Exchange { relay, gate, catch_up, identifier, has_suback: false, backlog, has_asked: false }
+    ) -> BridgeExchange {
+        BridgeExchange { relay, gate, catch_up, identifier, has_suback: false, backlog, has_asked: false }
     }
 
     /// Handles a whole packet from this node.
@@ -169,14 +169,16 @@ impl Exchange {
         now: Instant,
     ) -> Result<(), RelayError> {
         let source = match self.identifier {
-            _ if publish.dup => Source::Earlier,
-            Some(own) if publish.properties.subscription_identifiers.contains(&own) => Source::Current,
-            None if self.has_suback => Source::Either,
-            _ => Source::Earlier,
+            _ if publish.dup => RetainedOrigin::Earlier,
+            Some(own) if publish.properties.subscription_identifiers.contains(&own) => {
+                RetainedOrigin::Current
+            }
+            None if self.has_suback => RetainedOrigin::Either,
+            _ => RetainedOrigin::Earlier,
         };
         self.catch_up.handle_traffic(now);
         let retained = publish.topic.filter(|_| publish.retain);
-        let message = retained.map(|topic| Incoming {
+        let message = retained.map(|topic| IncomingRetained {
             topic,
             value: digest(publish.payload),
             qos: publish.qos,
@@ -211,16 +213,22 @@ impl Exchange {
         }
     }
 
-    fn handle_message_outcome(&mut self, subject: &Subject, qos: QoS, outcome: Outcome, ledger: &mut Ledger) {
-        let Subject { name: topic, bytes, .. } = subject;
+    fn handle_message_outcome(
+        &mut self,
+        subject: &GateSubject,
+        qos: QoS,
+        outcome: GateOutcome,
+        ledger: &mut Ledger,
+    ) {
+        let GateSubject { name: topic, bytes, .. } = subject;
         match outcome {
-            Outcome::Answered(reason) if reason.is_error() => tracing::warn!(
+            GateOutcome::Answered(reason) if reason.is_error() => tracing::warn!(
                 topic,
                 ?reason,
                 "the other broker refuses a message of the bridge: allow it there, or remove the topic from [[bridge]]"
             ),
-            Outcome::Answered(_) => {}
-            Outcome::Held => {
+            GateOutcome::Answered(_) => {}
+            GateOutcome::Held => {
                 return tracing::warn!(
                     topic,
                     bytes,
@@ -228,7 +236,7 @@ impl Exchange {
                      the limits and permissions there"
                 );
             }
-            Outcome::SetAside => {
+            GateOutcome::SetAside => {
                 tracing::error!(
                     topic,
                     bytes,
@@ -238,28 +246,28 @@ impl Exchange {
                 self.relay.set_aside(qos, subject.packet_id);
             }
         }
-        let is_accepted = matches!(outcome, Outcome::Answered(reason) if !reason.is_error());
+        let is_accepted = matches!(outcome, GateOutcome::Answered(reason) if !reason.is_error());
         self.catch_up.handle_sent(ledger, subject, is_accepted);
     }
 
     fn handle_request_outcome(
         &mut self,
-        subject: &Subject,
-        outcome: Outcome,
+        subject: &GateSubject,
+        outcome: GateOutcome,
         subscriptions: &mut Subscriptions,
         now: Instant,
     ) {
         let (filter, Some(packet_id)) = (&subject.name, subject.packet_id) else { return };
-        let reason = if let Outcome::Answered(reason) = outcome { Some(reason) } else { None };
+        let reason = if let GateOutcome::Answered(reason) = outcome { Some(reason) } else { None };
         let request = subscriptions.handle_outcome(packet_id, filter, reason);
-        if request != Some(Request::Removal) {
+        if request != Some(RequestPurpose::Removal) {
             self.catch_up.handle_delay(now);
         }
         if !reason.is_none_or(ReasonCode::is_error) {
             return;
         }
         match request {
-            Some(Request::Configured) => {
+            Some(RequestPurpose::Configured) => {
                 tracing::warn!(
                     filter,
                     reason = reason.map_or_else(|| "it hangs up".to_owned(), |reason| format!("{reason:?}")),
@@ -267,8 +275,8 @@ impl Exchange {
                 );
                 self.catch_up.handle_refused(None);
             }
-            Some(Request::Probe) => self.catch_up.handle_refused(Some(filter)),
-            Some(Request::Removal) | None => {}
+            Some(RequestPurpose::Probe) => self.catch_up.handle_refused(Some(filter)),
+            Some(RequestPurpose::Removal) | None => {}
         }
     }
 }

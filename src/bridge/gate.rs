@@ -11,7 +11,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
 use super::retained::{Digest, digest};
-use super::suspects::{Break, Plan, Suspects};
+use super::suspects::{Break, RetryPlan, Suspects};
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
 
@@ -28,13 +28,13 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 /// The gate of one connection.
 pub struct Gate {
     version: ProtocolVersion,
-    window: Window,
+    window: GateWindow,
     waiting: VecDeque<Item>,
     waiting_bytes: usize,
     /// Convicted suspects. They wait until other messages show whether the other broker takes any.
     held: Vec<Item>,
     /// Each with the number of PINGREQs that were sent before it.
-    unanswered: VecDeque<(Subject, u64)>,
+    unanswered: VecDeque<(GateSubject, u64)>,
     pings_sent: u64,
     pings_answered: u64,
     /// Whether a packet was sent since the last PINGREQ that only a PINGRESP confirms.
@@ -44,12 +44,12 @@ pub struct Gate {
     /// Bytes for the other broker.
     pub to_remote: Vec<u8>,
     /// The outcomes since they were last taken.
-    pub events: Vec<(Subject, Outcome)>,
+    pub events: Vec<(GateSubject, GateOutcome)>,
 }
 
 /// The limits for unacknowledged messages of the bridge's session. At either limit, no further message comes.
 #[derive(Clone, Copy, Debug)]
-pub struct Window {
+pub struct GateWindow {
     /// The number of messages.
     pub messages: usize,
     /// Their bytes.
@@ -58,7 +58,7 @@ pub struct Window {
 
 /// The description of a message or a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Subject {
+pub struct GateSubject {
     /// The same on every connection on which the packet is sent.
     pub key: u64,
     /// The topic of a message, or the filter of a request.
@@ -79,7 +79,7 @@ pub struct Subject {
 
 /// What has become of a message or a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum GateOutcome {
     /// The other broker has answered with this reason code.
     Answered(ReasonCode),
     /// The other broker hangs up on it. It is tried again later, and packets behind it go on.
@@ -90,7 +90,7 @@ pub enum Outcome {
 
 struct Item {
     frame: Vec<u8>,
-    subject: Subject,
+    subject: GateSubject,
 }
 
 /// The steps of sending a suspect.
@@ -106,7 +106,7 @@ enum Trial {
 
 impl Gate {
     /// Creates the gate of a new connection.
-    pub fn new(version: ProtocolVersion, window: Window, now: Instant) -> Gate {
+    pub fn new(version: ProtocolVersion, window: GateWindow, now: Instant) -> Gate {
         Gate {
             version,
             window,
@@ -125,12 +125,12 @@ impl Gate {
     }
 
     /// Handles whole packets for the other broker. Calls `note` with each message and request.
-    pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&Subject)) {
+    pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&GateSubject)) {
         while let Ok(Some(len)) = codec::frame_len(frames, u32::MAX)
             && let Some((frame, rest)) = frames.split_at_checked(len)
         {
             frames = rest;
-            match codec::decode(frame, self.version).ok().and_then(|packet| Subject::of(&packet, len)) {
+            match codec::decode(frame, self.version).ok().and_then(|packet| GateSubject::of(&packet, len)) {
                 Some(subject) => {
                     note(&subject);
                     self.waiting_bytes += len;
@@ -151,7 +151,7 @@ impl Gate {
             Packet::PingResp => return self.handle_pingresp(suspects, now),
             _ => return,
         };
-        let is_meant = |(sent, _): &(Subject, u64)| {
+        let is_meant = |(sent, _): &(GateSubject, u64)| {
             sent.packet_id == Some(packet_id) && sent.qos.is_some() == is_message
         };
         if let Some((subject, _)) =
@@ -171,7 +171,7 @@ impl Gate {
     /// Sends the packets that may go now.
     pub fn poll(&mut self, suspects: &mut Suspects, now: Instant) {
         if self.trial.is_none() {
-            let due = self.held.extract_if(.., |item| suspects.plan(&item.subject, now) != Plan::Hold);
+            let due = self.held.extract_if(.., |item| suspects.plan(&item.subject, now) != RetryPlan::Hold);
             for item in due.collect::<Vec<_>>().into_iter().rev() {
                 self.waiting_bytes += item.frame.len();
                 self.waiting.push_front(item);
@@ -224,26 +224,26 @@ impl Gate {
         let plan = suspects.plan(&next.subject, now);
         let is_quiet = self.unanswered.is_empty() && self.is_ping_answered();
         match (plan, self.trial) {
-            (Plan::Alone { .. }, None) => {
+            (RetryPlan::Alone { .. }, None) => {
                 self.trial = Some(Trial::Quiet);
                 self.ping();
                 return false;
             }
-            (Plan::Alone { .. }, Some(Trial::LineTest { pings, until })) if pings > 0 => {
+            (RetryPlan::Alone { .. }, Some(Trial::LineTest { pings, until })) if pings > 0 => {
                 let count = pings.min(PINGS_MAX.saturating_sub(self.pings_sent - self.pings_answered));
                 (0..count).for_each(|_| self.ping());
                 self.trial = Some(Trial::LineTest { pings: pings - count, until });
                 return false;
             }
-            (Plan::Alone { .. }, _) if !is_quiet => return false,
-            (Plan::Alone { line_test: Some(time) }, Some(Trial::Quiet)) => {
+            (RetryPlan::Alone { .. }, _) if !is_quiet => return false,
+            (RetryPlan::Alone { line_test: Some(time) }, Some(Trial::Quiet)) => {
                 // A PINGREQ has two bytes, so these are twice the bytes of the suspect.
                 self.trial = Some(Trial::LineTest { pings: next.frame.len() as u64, until: now + time });
                 return true;
             }
-            (Plan::Alone { .. }, Some(Trial::LineTest { until, .. })) if now < until => return false,
+            (RetryPlan::Alone { .. }, Some(Trial::LineTest { until, .. })) if now < until => return false,
             // A line that has broken meanwhile may only show it when it is written to.
-            (Plan::Alone { .. }, Some(Trial::LineTest { until, .. })) if self.answered_at < until => {
+            (RetryPlan::Alone { .. }, Some(Trial::LineTest { until, .. })) if self.answered_at < until => {
                 self.ping();
                 return false;
             }
@@ -252,14 +252,14 @@ impl Gate {
         let Some(item) = self.waiting.pop_front() else { return false };
         self.waiting_bytes -= item.frame.len();
         match plan {
-            Plan::Pass => self.send(item, suspects, now),
-            Plan::Alone { .. } => {
+            RetryPlan::Pass => self.send(item, suspects, now),
+            RetryPlan::Alone { .. } => {
                 self.trial = Some(Trial::Sent { key: item.subject.key, at: now });
                 self.send(item, suspects, now);
                 self.ping();
             }
-            Plan::Hold => self.hold(item, suspects),
-            Plan::SetAside => self.set_aside(item, suspects),
+            RetryPlan::Hold => self.hold(item, suspects),
+            RetryPlan::SetAside => self.set_aside(item, suspects),
         }
         true
     }
@@ -279,7 +279,7 @@ impl Gate {
 
     fn hold(&mut self, mut item: Item, suspects: &mut Suspects) {
         item.subject.was_held = true;
-        self.events.push((item.subject.clone(), Outcome::Held));
+        self.events.push((item.subject.clone(), GateOutcome::Held));
         self.held.push(item);
         let messages = || self.held.iter().filter(|item| item.subject.qos.is_some());
         let bytes: usize = messages().map(|item| item.frame.len()).sum();
@@ -293,7 +293,7 @@ impl Gate {
 
     fn set_aside(&mut self, item: Item, suspects: &mut Suspects) {
         suspects.forget(item.subject.key);
-        self.events.push((item.subject, Outcome::SetAside));
+        self.events.push((item.subject, GateOutcome::SetAside));
     }
 
     /// A broker handles packets in order, so PINGRESP confirms the messages with QoS 0 before its PINGREQ.
@@ -309,16 +309,16 @@ impl Gate {
         }
     }
 
-    fn answer(&mut self, subject: Subject, reason: ReasonCode, suspects: &mut Suspects, now: Instant) {
+    fn answer(&mut self, subject: GateSubject, reason: ReasonCode, suspects: &mut Suspects, now: Instant) {
         self.answered_at = now;
         suspects.handle_answer(&subject, !reason.is_error(), now);
-        self.events.push((subject, Outcome::Answered(reason)));
+        self.events.push((subject, GateOutcome::Answered(reason)));
     }
 }
 
-impl Subject {
+impl GateSubject {
     /// Describes a message or a request. Returns `None` for other packets.
-    fn of(packet: &Packet<'_>, bytes: usize) -> Option<Subject> {
+    fn of(packet: &Packet<'_>, bytes: usize) -> Option<GateSubject> {
         let mut hasher = DefaultHasher::new();
         std::mem::discriminant(packet).hash(&mut hasher);
         let (name, qos, packet_id, retained) = match packet {
@@ -333,7 +333,7 @@ impl Subject {
         };
         name.hash(&mut hasher);
         let (key, name) = (hasher.finish(), name.to_owned());
-        Some(Subject { key, name, qos, packet_id, retained, is_stripped: false, was_held: false, bytes })
+        Some(GateSubject { key, name, qos, packet_id, retained, is_stripped: false, was_held: false, bytes })
     }
 }
 

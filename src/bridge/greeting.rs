@@ -3,7 +3,7 @@
 use std::num::NonZeroU16;
 use std::time::Duration;
 
-use super::relay::Peer;
+use super::relay::RemoteBroker;
 use super::subscriptions::Options;
 use crate::broker::BRIDGE_MARK;
 use crate::codec;
@@ -17,7 +17,7 @@ const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
 /// The limits of the other broker.
 pub struct Accepted {
     /// The data that the relay needs.
-    pub peer: Peer,
+    pub peer: RemoteBroker,
     /// Most unacknowledged messages at a time.
     pub receive_maximum: NonZeroU16,
     /// Whether it has the bridge's session.
@@ -35,7 +35,7 @@ impl Accepted {
         let cluster = mark(connack).filter(|name| !name.is_empty());
         let server_keep_alive = said.server_keep_alive_secs.map(|secs| Duration::from_secs(secs.into()));
         Accepted {
-            peer: Peer {
+            peer: RemoteBroker {
                 version,
                 max_packet_size: said.maximum_packet_size.map_or(u32::MAX, |size| size.get()),
                 maximum_qos: said.maximum_qos.unwrap_or(QoS::ExactlyOnce),

@@ -10,7 +10,7 @@ use tokio::task::{JoinHandle, spawn_blocking};
 
 use super::config::{BridgeConfig, BridgeTopic};
 use super::exchange::Lasting;
-use super::retained::Entry;
+use super::retained::RetainedEntry;
 use crate::store::DataDir;
 
 const PREFIX: &str = "bridge-";
@@ -31,7 +31,7 @@ pub struct Saved {
     /// The bridged topics for which `retained` holds.
     topics: Vec<String>,
     /// The entries of the ledger.
-    pub retained: HashMap<String, Entry>,
+    pub retained: HashMap<String, RetainedEntry>,
 }
 
 /// The writer of one bridge's file.

@@ -185,7 +185,7 @@ impl Metrics {
         metrics
     }
 
-    fn count(&self, bridge: &str, counts: relay::Counts) {
+    fn count(&self, bridge: &str, counts: relay::RelayCounts) {
         let add = |family: &IntCounterVec, label: &str, count: u64| {
             if count > 0 {
                 family.with_label_values(&[bridge, label]).inc_by(count);

@@ -6,7 +6,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::time::Instant;
 
 use super::loop_detector::LoopDetector;
-use super::topics::Topics;
+use super::topics::BridgedTopics;
 use crate::broker::BRIDGE_MARK;
 use crate::codec::packet::{
     Ack, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
@@ -19,7 +19,7 @@ pub const LOCAL_VERSION: ProtocolVersion = ProtocolVersion::V500;
 
 /// The properties of the other broker, once it has accepted the bridge.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Peer {
+pub struct RemoteBroker {
     /// The protocol version.
     pub version: ProtocolVersion,
     /// Largest packet that it accepts.
@@ -35,26 +35,26 @@ pub struct Peer {
 }
 
 /// Passes packets between this side and the other.
-pub struct Relay {
+pub struct BridgeRelay {
     outward: Way,
     inward: Way,
     /// The name of this side's cluster.
     cluster: String,
     /// The mark of messages that have arrived in this cluster.
     arrival: String,
-    peer: Peer,
+    peer: RemoteBroker,
     /// Bytes for the other broker.
     pub to_remote: Vec<u8>,
     /// Bytes for this node.
     pub to_local: Vec<u8>,
     /// The messages since the counters were last read.
-    pub counts: Counts,
+    pub counts: RelayCounts,
     here: Here,
 }
 
 /// The messages in one direction.
 struct Way {
-    topics: Topics,
+    topics: BridgedTopics,
     /// Detects loops; `None` if the marks in messages show where they have been.
     loop_detector: Option<LoopDetector>,
     hasher: RandomState,
@@ -82,7 +82,7 @@ pub struct Here {
 
 /// The counters of a relay.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
+pub struct RelayCounts {
     /// Messages to the other broker.
     pub outward: u64,
     /// Messages from the other broker.
@@ -148,18 +148,24 @@ impl Side {
     }
 }
 
-impl Relay {
+impl BridgeRelay {
     /// Creates a relay between this cluster and a broker that has accepted the bridge.
-    pub fn new(outward: Topics, inward: Topics, cluster: String, peer: Peer, here: Here) -> Relay {
-        let (to_remote, to_local, counts) = (Vec::new(), Vec::new(), Counts::default());
+    pub fn new(
+        outward: BridgedTopics,
+        inward: BridgedTopics,
+        cluster: String,
+        peer: RemoteBroker,
+        here: Here,
+    ) -> BridgeRelay {
+        let (to_remote, to_local, counts) = (Vec::new(), Vec::new(), RelayCounts::default());
         let arrival = arrival(&cluster);
         // Any other broker may pass messages on in 3.1.1, which cannot carry marks.
         let (outward, inward) = (Way::new(outward, peer.is_rumormq), Way::new(inward, peer.is_rumormq));
-        Relay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
+        BridgeRelay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
     }
 
     /// Returns the properties of the other broker.
-    pub fn peer(&self) -> &Peer {
+    pub fn peer(&self) -> &RemoteBroker {
         &self.peer
     }
 
@@ -373,7 +379,7 @@ impl Relay {
 }
 
 impl Way {
-    fn new(topics: Topics, marks_stay: bool) -> Way {
+    fn new(topics: BridgedTopics, marks_stay: bool) -> Way {
         let loop_detector = (!marks_stay).then(LoopDetector::default);
         Way {
             topics,

@@ -15,9 +15,9 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::gate::Subject;
+use super::gate::GateSubject;
 use super::subscriptions::Subscriptions;
-use super::topics::Topics;
+use super::topics::BridgedTopics;
 use crate::codec::packet::QoS;
 use crate::topic::Topic;
 
@@ -66,7 +66,7 @@ pub trait Near {
 #[derive(Default)]
 pub struct Ledger {
     /// By the topic at the other broker.
-    pub entries: HashMap<String, Entry>,
+    pub entries: HashMap<String, RetainedEntry>,
     /// Whether the entries have changed since this was reset.
     pub has_changed: bool,
     /// The pause before probes. Some brokers hang up on a subscription that their policy does not name.
@@ -75,7 +75,7 @@ pub struct Ledger {
 
 /// The values of one topic.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entry {
+pub struct RetainedEntry {
     near: Digest,
     far: Digest,
     state: State,
@@ -95,7 +95,7 @@ enum State {
 
 /// A message with the retain flag from the other broker.
 #[derive(Clone, Copy)]
-pub struct Incoming<'a> {
+pub struct IncomingRetained<'a> {
     /// The topic at the other broker.
     pub topic: Topic<'a>,
     /// The payload.
@@ -103,12 +103,12 @@ pub struct Incoming<'a> {
     /// The QoS.
     pub qos: QoS,
     /// How it relates to the subscriptions of this connection.
-    pub source: Source,
+    pub source: RetainedOrigin,
 }
 
 /// The subscription for which a message comes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Source {
+pub enum RetainedOrigin {
     /// One of an earlier connection: the message has waited in the session.
     Earlier,
     /// One of this connection.
@@ -130,8 +130,8 @@ pub enum Fate {
 
 /// The comparison on one connection.
 pub struct CatchUp {
-    outward: Topics,
-    inward: Topics,
+    outward: BridgedTopics,
+    inward: BridgedTopics,
     /// The topics whose message the other broker has yet to send, with their last known values there.
     awaited: HashMap<String, Digest>,
     /// Topics whose value was passed to this node, which may not have stored it yet: those after the PINGREQ to this
@@ -159,7 +159,7 @@ impl CatchUp {
     /// Begins the comparison. `topics` are those of this side that have a retained message and go out.
     pub fn new(
         ledger: &mut Ledger,
-        (outward, inward): (Topics, Topics),
+        (outward, inward): (BridgedTopics, BridgedTopics),
         topics: Vec<String>,
         session_present: bool,
         now: Instant,
@@ -220,9 +220,10 @@ impl CatchUp {
 
     /// Returns whether a message is only the answer to a subscription, and tells this side nothing new. In doubt it is
     /// not, unless it would replace a newer value.
-    pub fn is_repetition(&self, ledger: &Ledger, message: Incoming<'_>, near: &impl Near) -> bool {
-        let Incoming { topic, value, qos, source } = message;
-        let Some(here) = self.near_value(ledger, topic, near).filter(|_| source != Source::Earlier) else {
+    pub fn is_repetition(&self, ledger: &Ledger, message: IncomingRetained<'_>, near: &impl Near) -> bool {
+        let IncomingRetained { topic, value, qos, source } = message;
+        let Some(here) = self.near_value(ledger, topic, near).filter(|_| source != RetainedOrigin::Earlier)
+        else {
             return false;
         };
         let Some((awaited, entry)) = self.awaited.get(topic.as_str()).zip(ledger.entries.get(topic.as_str()))
@@ -231,7 +232,7 @@ impl CatchUp {
         };
         let was_known = value != NONE && (value == *awaited || value == entry.far);
         if value == here {
-            return was_known && (qos == QoS::AtMostOnce || source == Source::Current);
+            return was_known && (qos == QoS::AtMostOnce || source == RetainedOrigin::Current);
         }
         // The value may be one of several that this side has sent without a confirmation.
         let may_be_own = qos == QoS::AtMostOnce && matches!(entry.state, State::Sending | State::Owed);
@@ -242,12 +243,12 @@ impl CatchUp {
     pub fn handle_incoming(
         &mut self,
         ledger: &mut Ledger,
-        message: Incoming<'_>,
+        message: IncomingRetained<'_>,
         fate: Fate,
         near: &impl Near,
         now: Instant,
     ) {
-        let Incoming { topic, value, source, .. } = message;
+        let IncomingRetained { topic, value, source, .. } = message;
         let Some(here) = self.near_value(ledger, topic, near) else { return };
         let name = topic.as_str();
         let awaited = self.awaited.remove(name);
@@ -277,7 +278,7 @@ impl CatchUp {
         if fate == Fate::Passed {
             self.arrived.insert(name.to_owned());
         }
-        if !self.is_settled && source == Source::Earlier && ledger.entries.contains_key(name) {
+        if !self.is_settled && source == RetainedOrigin::Earlier && ledger.entries.contains_key(name) {
             self.awaited.insert(name.to_owned(), value);
         }
     }
@@ -297,7 +298,7 @@ impl CatchUp {
         for name in std::mem::take(&mut self.storing) {
             let here = Topic::new(&name).ok().and_then(|topic| self.near_value(ledger, topic, near));
             if let Some((entry, here)) = ledger.entries.get(&name).copied().zip(here) {
-                ledger.set(&name, Entry { near: here, ..entry });
+                ledger.set(&name, RetainedEntry { near: here, ..entry });
             }
         }
     }
@@ -307,11 +308,11 @@ impl CatchUp {
         self.arrived.remove(topic);
         self.storing.remove(topic);
         let entry = ledger.entries.get(topic).copied().unwrap_or_default();
-        ledger.set(topic, Entry { near: value, state: State::Sending, ..entry });
+        ledger.set(topic, RetainedEntry { near: value, state: State::Sending, ..entry });
     }
 
     /// Handles the end of a value's way to the other broker.
-    pub fn handle_sent(&mut self, ledger: &mut Ledger, subject: &Subject, is_accepted: bool) {
+    pub fn handle_sent(&mut self, ledger: &mut Ledger, subject: &GateSubject, is_accepted: bool) {
         let (topic, Some(value)) = (subject.name.as_str(), subject.retained) else { return };
         let is_retained = is_accepted && !subject.is_stripped;
         let mut entry = ledger.entries.get(topic).copied().unwrap_or_default();
@@ -424,7 +425,7 @@ impl CatchUp {
                     self.missing.push(name);
                     continue;
                 }
-                ledger.set(&name, Entry::default());
+                ledger.set(&name, RetainedEntry::default());
                 self.cleared.push(name.clone());
             }
             self.awaited.remove(&name);
@@ -441,9 +442,9 @@ impl CatchUp {
             let Some(entry) = ledger.entries.get(&name).copied() else { continue };
             match entry.state {
                 State::Unknown if Topic::new(&name).is_ok_and(|topic| self.goes_back(topic)) => {
-                    ledger.set(&name, Entry { state: State::Owed, ..entry });
+                    ledger.set(&name, RetainedEntry { state: State::Owed, ..entry });
                 }
-                State::Unknown => ledger.set(&name, Entry::default()),
+                State::Unknown => ledger.set(&name, RetainedEntry::default()),
                 State::Settled if far != NONE && entry.far == far => {
                     self.missing.push(name.clone());
                     self.awaited.insert(name, far);
@@ -490,17 +491,17 @@ impl CatchUp {
 
 impl Ledger {
     /// Creates a ledger with the entries of an earlier start.
-    pub fn with(entries: HashMap<String, Entry>) -> Ledger {
+    pub fn with(entries: HashMap<String, RetainedEntry>) -> Ledger {
         Ledger { entries, ..Ledger::default() }
     }
 
-    fn set(&mut self, topic: &str, entry: Entry) {
+    fn set(&mut self, topic: &str, entry: RetainedEntry) {
         let has_room = self.entries.len() < ENTRIES_MAX;
         match self.entries.get_mut(topic) {
             Some(known) if *known == entry => return,
-            Some(_) if entry == Entry::default() => drop(self.entries.remove(topic)),
+            Some(_) if entry == RetainedEntry::default() => drop(self.entries.remove(topic)),
             Some(known) => *known = entry,
-            None if entry == Entry::default() || !has_room => return,
+            None if entry == RetainedEntry::default() || !has_room => return,
             None => drop(self.entries.insert(topic.to_owned(), entry)),
         }
         self.has_changed = true;

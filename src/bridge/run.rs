@@ -11,23 +11,23 @@ use tracing::Instrument;
 
 use super::Node;
 use super::config::{BridgeConfig, BridgeTopic};
-use super::exchange::{Exchange, Lasting};
-use super::gate::{Gate, Window};
+use super::exchange::{BridgeExchange, Lasting};
+use super::gate::{Gate, GateWindow};
 use super::greeting::{Accepted, encode, mark};
 use super::local::{self, LocalError, LocalSession};
 use super::memory::{Memory, Saved};
-use super::relay::{Here, Relay, RelayError};
+use super::relay::{BridgeRelay, Here, RelayError};
 use super::remote::{Remote, RemoteError};
 use super::retained::{CatchUp, Ledger, Near};
 use super::subscriptions::{Options, Subscriptions};
 use super::suspects::{Cause, Suspects};
-use super::topics::Topics;
+use super::topics::BridgedTopics;
 use crate::broker::{BRIDGE_MARK, Capabilities};
 use crate::codec::packet::{
     Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode, RetainHandling,
 };
 use crate::codec::{self, DecodeError};
-use crate::net::packet_stream::{PacketStream, Progress};
+use crate::net::packet_stream::{PacketStream, StreamProgress};
 use crate::store::DataDir;
 use crate::text_file;
 
@@ -186,7 +186,7 @@ impl Bridge {
 
     /// Takes over what an earlier start has left, as far as it agrees with the configuration.
     async fn prepare(&mut self, dir: Option<Arc<DataDir>>) {
-        let (name, outward) = (&self.config.name, Topics::outward(&self.config.topics));
+        let (name, outward) = (&self.config.name, BridgedTopics::outward(&self.config.topics));
         let prepared = self.local.prepare(|topic| outward.qos(topic).is_some()).await;
         let (was_present, dropped) = prepared.unwrap_or_else(|error| {
             tracing::error!(bridge = name, "{error}: raise the limit in this message, and restart the node");
@@ -262,7 +262,7 @@ impl Bridge {
         Err(error)
     }
 
-    async fn begin_exchange(&mut self, accepted: Accepted) -> Exchange {
+    async fn begin_exchange(&mut self, accepted: Accepted) -> BridgeExchange {
         let Accepted { mut peer, receive_maximum, session_present, has_identifiers, .. } = accepted;
         // If this node refuses a message, it closes the local connection, and the message would come again on the next
         // one.
@@ -276,25 +276,33 @@ impl Bridge {
         let options = Options { version: peer.version, maximum_qos, retain_handling, identifier };
         self.lasting.subscriptions.handle_connected(options, session_present);
 
-        let (outward, inward) = (Topics::outward(&self.config.topics), Topics::inward(&self.config.topics));
+        let (outward, inward) =
+            (BridgedTopics::outward(&self.config.topics), BridgedTopics::inward(&self.config.topics));
         let (backlog, local) = (self.local.backlog(), self.local.clone());
         let topics = tokio::task::spawn_blocking(move || local.retained_topics()).await.unwrap_or_default();
-        let if_retained =
-            |topics: &Topics, retains: bool| if retains { topics.clone() } else { Topics::default() };
+        let if_retained = |topics: &BridgedTopics, retains: bool| {
+            if retains { topics.clone() } else { BridgedTopics::default() }
+        };
         let ways = (if_retained(&outward, retain && peer.retain), if_retained(&inward, retain));
         let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, Instant::now());
 
         let messages = receive_maximum.min(limits.session.max_inflight).get().into();
         let gate = Gate::new(
             peer.version,
-            Window { messages, bytes: limits.session.max_queued_bytes },
+            GateWindow { messages, bytes: limits.session.max_queued_bytes },
             Instant::now(),
         );
         let cluster = match peer.cluster.take_if(|name| *name == self.node.cluster) {
             Some(_) => self.own_mark.clone(),
             None => self.node.cluster.clone(),
         };
-        Exchange::new(Relay::new(outward, inward, cluster, peer, here), gate, catch_up, identifier, backlog)
+        BridgeExchange::new(
+            BridgeRelay::new(outward, inward, cluster, peer, here),
+            gate,
+            catch_up,
+            identifier,
+            backlog,
+        )
     }
 
     /// Opens the connection to the other broker, up to CONNACK.
@@ -394,7 +402,7 @@ impl Bridge {
     /// Passes packets on until a connection breaks.
     async fn relay(
         &mut self,
-        exchange: &mut Exchange,
+        exchange: &mut BridgeExchange,
         remote: &mut PacketStream,
         local: &mut PacketStream,
         keep_alive: Duration,
@@ -418,7 +426,7 @@ impl Bridge {
             let read_remote = local.output.len() < BACKLOG_MAX;
             let read_local = remote.output.len() + exchange.gate.waiting_bytes() < BACKLOG_MAX;
             tokio::select! {
-                progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == Progress::Read {
+                progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == StreamProgress::Read {
                     heard = Instant::now();
                     self.read_remote(exchange, remote)?;
                 },
@@ -439,7 +447,11 @@ impl Bridge {
 
     /// Handles the packets that have come from the other broker. A message that cannot be read is skipped, because it
     /// would come again on each connection.
-    fn read_remote(&mut self, exchange: &mut Exchange, remote: &mut PacketStream) -> Result<(), RunError> {
+    fn read_remote(
+        &mut self,
+        exchange: &mut BridgeExchange,
+        remote: &mut PacketStream,
+    ) -> Result<(), RunError> {
         loop {
             match remote.next_frame() {
                 Ok(None) => return Ok(()),

@@ -35,7 +35,7 @@ pub struct Subscriptions {
     guessed: HashSet<String>,
     guessed_since: Option<Instant>,
     options: Options,
-    pending: HashMap<PacketId, Request>,
+    pending: HashMap<PacketId, RequestPurpose>,
     last_id: u16,
     /// Packets for the other broker.
     pub to_remote: Vec<u8>,
@@ -56,7 +56,7 @@ pub struct Options {
 
 /// The purpose of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Request {
+pub enum RequestPurpose {
     /// Subscribes to a configured filter.
     Configured,
     /// Subscribes to one topic for a moment, to get its retained message.
@@ -94,7 +94,7 @@ impl Subscriptions {
         self.pending.clear();
         self.to_remote.clear();
         for (filter, qos) in self.configured.clone() {
-            self.subscribe(&filter, qos, Request::Configured);
+            self.subscribe(&filter, qos, RequestPurpose::Configured);
         }
         let removed: Vec<_> =
             self.known.iter().filter(|filter| !self.is_configured(filter)).cloned().collect();
@@ -120,13 +120,13 @@ impl Subscriptions {
         id: PacketId,
         filter: &str,
         reason: Option<ReasonCode>,
-    ) -> Option<Request> {
+    ) -> Option<RequestPurpose> {
         let request = self.pending.remove(&id)?;
-        if request == Request::Probe {
+        if request == RequestPurpose::Probe {
             // The answer to the removal of an earlier probe may have come after this one was sent.
             self.known.insert(filter.to_owned());
         }
-        if request == Request::Removal && reason.is_some_and(|reason| !reason.is_error()) {
+        if request == RequestPurpose::Removal && reason.is_some_and(|reason| !reason.is_error()) {
             // The UNSUBACK of 3.1.1 does not say whether there was a subscription.
             let has_said =
                 self.options.version == ProtocolVersion::V500 && reason == Some(ReasonCode::Success);
@@ -142,7 +142,7 @@ impl Subscriptions {
     /// Asks for the retained message of a topic.
     pub fn begin_probe(&mut self, topic: &str, qos: QoS) {
         let configured = self.configured.iter().rev().find(|(filter, _)| filter == topic);
-        self.subscribe(topic, configured.map_or(qos, |(_, qos)| *qos), Request::Probe);
+        self.subscribe(topic, configured.map_or(qos, |(_, qos)| *qos), RequestPurpose::Probe);
     }
 
     /// Ends the subscription of a probe.
@@ -183,20 +183,20 @@ impl Subscriptions {
         self.configured.iter().any(|(configured, _)| configured == filter)
     }
 
-    fn subscribe(&mut self, filter: &str, qos: QoS, request: Request) {
+    fn subscribe(&mut self, filter: &str, qos: QoS, request: RequestPurpose) {
         self.known.insert(filter.to_owned());
         let packet_id = self.begin(request);
         self.to_remote.extend(subscribe(packet_id, filter, qos, self.options));
     }
 
     fn unsubscribe(&mut self, filter: &str) {
-        let packet_id = self.begin(Request::Removal);
+        let packet_id = self.begin(RequestPurpose::Removal);
         let packet = Unsubscribe { packet_id, filters: vec![filter], properties: Properties::NONE };
         self.to_remote.extend(encode(&Packet::Unsubscribe(packet), self.options.version));
     }
 
     /// Returns the packet identifier of a new request. They count down, because those of messages count up.
-    fn begin(&mut self, request: Request) -> PacketId {
+    fn begin(&mut self, request: RequestPurpose) -> PacketId {
         let packet_id = PacketId::new(self.last_id.wrapping_sub(1)).unwrap_or(PacketId::MAX);
         self.last_id = packet_id.get();
         self.pending.insert(packet_id, request);

@@ -17,7 +17,7 @@
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
-use super::gate::Subject;
+use super::gate::GateSubject;
 use crate::codec::packet::ReasonCode;
 
 /// One of this many trials begins with a line test.
@@ -61,7 +61,7 @@ enum Stage {
 
 /// The treatment of a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Plan {
+pub enum RetryPlan {
     /// It is sent with others.
     Pass,
     /// It is sent alone.
@@ -80,9 +80,9 @@ pub enum Break<'a> {
     /// The packets with these keys had no answer, oldest first.
     Unanswered(Vec<u64>),
     /// The line was tested for this suspect.
-    InLineTest(&'a Subject),
+    InLineTest(&'a GateSubject),
     /// This suspect had been on its way alone for this time.
-    InTrial(&'a Subject, Duration),
+    InTrial(&'a GateSubject, Duration),
 }
 
 /// The way in which a connection has ended.
@@ -96,27 +96,27 @@ pub enum Cause {
 
 impl Suspects {
     /// Returns the treatment of a packet.
-    pub fn plan(&self, subject: &Subject, now: Instant) -> Plan {
+    pub fn plan(&self, subject: &GateSubject, now: Instant) -> RetryPlan {
         match self.stages.get(&subject.key) {
-            None => Plan::Pass,
-            Some(Stage::Tried { hang_ups, took, .. }) if hang_ups % ROUND == ROUND - 1 => {
-                Plan::Alone { line_test: Some((*took * LINE_TEST_FACTOR).clamp(LINE_TEST.0, LINE_TEST.1)) }
-            }
-            Some(Stage::Held { until, .. }) if now < *until => Plan::Hold,
-            Some(Stage::SetAside) => Plan::SetAside,
-            Some(_) => Plan::Alone { line_test: None },
+            None => RetryPlan::Pass,
+            Some(Stage::Tried { hang_ups, took, .. }) if hang_ups % ROUND == ROUND - 1 => RetryPlan::Alone {
+                line_test: Some((*took * LINE_TEST_FACTOR).clamp(LINE_TEST.0, LINE_TEST.1)),
+            },
+            Some(Stage::Held { until, .. }) if now < *until => RetryPlan::Hold,
+            Some(Stage::SetAside) => RetryPlan::SetAside,
+            Some(_) => RetryPlan::Alone { line_test: None },
         }
     }
 
     /// Returns whether a message is sent without its retain flag.
-    pub fn strips_retain(&self, subject: &Subject, now: Instant) -> bool {
+    pub fn strips_retain(&self, subject: &GateSubject, now: Instant) -> bool {
         subject.retained.is_some()
             && (matches!(self.stages.get(&subject.key), Some(Stage::Stripped))
                 || self.stripped.get(&subject.name).copied().max(self.all_stripped) > Some(now))
     }
 
     /// Handles the answer to a packet.
-    pub fn handle_answer(&mut self, subject: &Subject, is_accepted: bool, now: Instant) {
+    pub fn handle_answer(&mut self, subject: &GateSubject, is_accepted: bool, now: Instant) {
         self.unanswered.remove(&subject.key);
         let stage = self.stages.remove(&subject.key);
         if !is_accepted || subject.qos.is_none() {
@@ -176,7 +176,7 @@ impl Suspects {
 
     fn handle_hang_up(
         &mut self,
-        subject: &Subject,
+        subject: &GateSubject,
         took: Duration,
         reason: Option<ReasonCode>,
         now: Instant,

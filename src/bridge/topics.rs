@@ -6,7 +6,7 @@ use crate::topic::{Topic, TopicFilter};
 
 /// The topics in one direction.
 #[derive(Clone, Default)]
-pub struct Topics(Vec<Rule>);
+pub struct BridgedTopics(Vec<Rule>);
 
 #[derive(Clone)]
 struct Rule {
@@ -16,27 +16,27 @@ struct Rule {
     to_prefix: String,
 }
 
-impl Topics {
+impl BridgedTopics {
     /// Returns the topics that go from this side to the other.
-    pub fn outward(topics: &[BridgeTopic]) -> Topics {
+    pub fn outward(topics: &[BridgeTopic]) -> BridgedTopics {
         let rule = |topic: &BridgeTopic| Rule {
             filter: topic.filter.clone(),
             qos: topic.qos,
             from_prefix: topic.local_prefix.clone(),
             to_prefix: topic.remote_prefix.clone(),
         };
-        Topics(topics.iter().filter(|topic| topic.out).map(rule).collect())
+        BridgedTopics(topics.iter().filter(|topic| topic.out).map(rule).collect())
     }
 
     /// Returns the topics that come from the other side to this one.
-    pub fn inward(topics: &[BridgeTopic]) -> Topics {
+    pub fn inward(topics: &[BridgeTopic]) -> BridgedTopics {
         let rule = |topic: &BridgeTopic| Rule {
             filter: topic.filter.clone(),
             qos: topic.qos,
             from_prefix: topic.remote_prefix.clone(),
             to_prefix: topic.local_prefix.clone(),
         };
-        Topics(topics.iter().filter(|topic| topic.into).map(rule).collect())
+        BridgedTopics(topics.iter().filter(|topic| topic.into).map(rule).collect())
     }
 
     /// Returns the name of the topic on the target side, by the first rule that matches.
@@ -90,8 +90,8 @@ mod tests {
             topic("c/+", false, true, "from/", ""),
             topic("#", true, false, "all/", "x/"),
         ];
-        let (outward, inward) = (Topics::outward(&topics), Topics::inward(&topics));
-        let name = |topics: &Topics, topic: &str| topics.rename(Topic::new(topic).unwrap());
+        let (outward, inward) = (BridgedTopics::outward(&topics), BridgedTopics::inward(&topics));
+        let name = |topics: &BridgedTopics, topic: &str| topics.rename(Topic::new(topic).unwrap());
         for (topic, renamed) in [
             ("t/1", Some("site1/t/1")),
             ("t", Some("site1/t")),

@@ -9,7 +9,7 @@ use super::client::Attachment;
 use super::refused::Refused;
 use crate::access::hashing::Verification;
 use crate::access::jwt::looks_like_token;
-use crate::access::method::{Exchange, Step};
+use crate::access::method::{AuthStep, Exchange};
 use crate::access::{Credentials, Denial, Identity, Verdict};
 use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
 
@@ -32,7 +32,7 @@ pub(super) enum Authentication {
 }
 
 /// The answer of an Authentication Method to a client.
-pub(super) enum Answer {
+pub(super) enum AuthAnswer {
     /// The method needs more. This data goes to the client in an AUTH packet.
     Ask(Vec<u8>),
     /// The client has proved its identity.
@@ -55,8 +55,8 @@ impl Permissions {
             };
             let mut exchange = method.begin(connect.client_id);
             return match answer(&mut *exchange, connect.properties.authentication_data) {
-                Ok(Answer::Ask(data)) => Ok(Authentication::Asking(exchange, data)),
-                Ok(Answer::Proved(proof)) => Ok(Authentication::Proved(proof)),
+                Ok(AuthAnswer::Ask(data)) => Ok(Authentication::Asking(exchange, data)),
+                Ok(AuthAnswer::Proved(proof)) => Ok(Authentication::Proved(proof)),
                 Err(denial) => Err(self.deny(denial, connect, peer)),
             };
         }
@@ -124,11 +124,11 @@ impl Permissions {
 }
 
 /// Lets an Authentication Method answer the client's data.
-pub(super) fn answer(exchange: &mut dyn Exchange, data: Option<&[u8]>) -> Result<Answer, Denial> {
+pub(super) fn answer(exchange: &mut dyn Exchange, data: Option<&[u8]>) -> Result<AuthAnswer, Denial> {
     match exchange.step(data) {
-        Step::Continue(data) => Ok(Answer::Ask(data)),
-        Step::Done(identity, said) => Ok(Answer::Proved(Proof { identity, said: Some(said) })),
-        Step::Refused(denial) => Err(denial),
+        AuthStep::Continue(data) => Ok(AuthAnswer::Ask(data)),
+        AuthStep::Done(identity, said) => Ok(AuthAnswer::Proved(Proof { identity, said: Some(said) })),
+        AuthStep::Refused(denial) => Err(denial),
     }
 }
 

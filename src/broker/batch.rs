@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::client::{Client, ClientState, OutputSource, Withheld, Written};
+use super::client::{Client, ClientState, DurabilityGate, OutputSource, Written};
 use super::delivery_time;
 use super::metrics::Metrics;
-use crate::cluster::grace_period::Reader;
+use crate::cluster::grace_period::GraceGuard;
 use crate::codec::packet::QoS;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::{Delivered, DropReason, Sent};
@@ -18,7 +18,7 @@ pub struct Batch {
     /// When the turn began.
     pub now: Instant,
     /// While it runs, tasks that wait for publishes with the current routes wait for this turn.
-    reader: Option<Reader>,
+    reader: Option<GraceGuard>,
     /// Clients with new output that this task has to flush.
     pub touched: Vec<Arc<Client>>,
     /// Clients to flush when other tasks that are ready have run, see [`Client::flush`].
@@ -42,7 +42,7 @@ pub struct Batch {
     expired: u64,
     /// Set after this turn has changed stored state. The output of clients that reports the change must then wait for
     /// the disk.
-    unsaved: Option<Arc<Withheld>>,
+    unsaved: Option<Arc<DurabilityGate>>,
     /// Whether to measure the delivery time of this turn's messages.
     timed: bool,
     /// The longest delivery time of messages that were written in this turn.
@@ -65,7 +65,7 @@ impl Batch {
     /// Creates the batch of a turn that begins at `now`.
     pub fn new(now: Instant) -> Batch {
         let timed = delivery_time::is_due(now);
-        Batch { reader: Some(Reader::begin()), timed, ..Batch::between_turns(now) }
+        Batch { reader: Some(GraceGuard::begin()), timed, ..Batch::between_turns(now) }
     }
 
     /// Creates an empty batch for a task that uses it for several turns.
@@ -99,7 +99,7 @@ impl Batch {
         self.timed = delivery_time::is_due(now);
         self.unsaved = None;
         self.work = 0;
-        self.reader = Some(Reader::begin());
+        self.reader = Some(GraceGuard::begin());
     }
 
     /// Takes over clients that an earlier turn has not flushed. Their messages cannot be timed any more.
@@ -124,7 +124,7 @@ impl Batch {
     }
 
     /// Notes that the turn changes stored state that belongs to no session. Other nodes have that anyway.
-    pub fn note_change(&mut self, withheld: &Arc<Withheld>) {
+    pub fn note_change(&mut self, withheld: &Arc<DurabilityGate>) {
         if withheld.is_on() && withheld.waits_for_disk() {
             self.unsaved = Some(withheld.clone());
         }

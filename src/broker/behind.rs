@@ -12,9 +12,9 @@ use crate::codec::packet::{Packet, Publish, QoS};
 
 /// Connections whose publish waits for the node to catch up.
 #[derive(Debug, Default)]
-pub(super) struct Behind(Mutex<Vec<Arc<Signal>>>);
+pub(super) struct RouteBarrier(Mutex<Vec<Arc<Signal>>>);
 
-impl Behind {
+impl RouteBarrier {
     fn insert(&self, signal: &Arc<Signal>) {
         if !signal.waiting.swap(true, Ordering::AcqRel) {
             self.0.lock().push(signal.clone());

@@ -8,7 +8,7 @@ use super::open::BRIDGE_CLIENTS;
 use super::retained::value;
 use super::{Broker, Routing};
 use crate::codec::packet::{PropertySet, QoS};
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery};
 use crate::topic::Topic;
@@ -55,7 +55,7 @@ impl Broker {
         if !state.session.is_idle() {
             return false;
         }
-        let mut deliver = |application: &Application<'_>| {
+        let mut deliver = |application: &ApplicationMessage<'_>| {
             let delivery = Delivery { qos, retain: true, identifiers: &[], token: None };
             (state.session.deliver(&mut Frames::new(application, now), delivery), application.qos.min(qos))
         };
@@ -63,7 +63,7 @@ impl Broker {
         // the session gets it after this one.
         let outcome = match self.routing.retained.find(topic, now) {
             Some(found) => value::with_application(&found.entry, found.expires_at, deliver),
-            None => Some(deliver(&Application {
+            None => Some(deliver(&ApplicationMessage {
                 topic,
                 payload: &[],
                 backing: None,

@@ -7,7 +7,7 @@ use super::batch::Batch;
 use super::client::{Client, Close};
 use super::session_record::ConnectionRecord;
 use super::{Broker, Sessions};
-use crate::router::Subscription;
+use crate::router::MatchOptions;
 use crate::topic::SubscriptionFilter;
 
 /// The state of a client's session at one moment.
@@ -106,7 +106,7 @@ impl Client {
 
     /// Calls `visit` with each subscription, in no order. The client's lock is held meanwhile, so `visit` should filter
     /// before it copies.
-    pub fn for_each_subscription(&self, mut visit: impl FnMut(&SubscriptionFilter, &Subscription)) {
+    pub fn for_each_subscription(&self, mut visit: impl FnMut(&SubscriptionFilter, &MatchOptions)) {
         let state = self.lock();
         if state.record.is_here() {
             state.record.subscriptions.iter().for_each(|(filter, subscription)| visit(filter, subscription));

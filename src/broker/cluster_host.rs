@@ -11,12 +11,12 @@ use super::batch::Batch;
 use super::client::{Client, Handled};
 use super::inbound::LinkInbound;
 use crate::cluster::host::{
-    Acquaintance, Arriving, Confirm, Departing, ForwardHost, Host, HybridTime, Inbound, MalformedSession,
+    Arriving, ClientAwareness, Confirm, Departing, ForwardHost, Host, HybridTime, Inbound, MalformedSession,
     Merged, Purpose, Receipt, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
 };
 use crate::cluster::unacknowledged_shares::SharedMessage;
-use crate::message::{Origin, PortableMessage};
-use crate::router::{Members, PeerIndex, PeerMembers};
+use crate::message::{PortableMessage, TokenOrigin};
+use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::session::ack_ring::Slot;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
@@ -52,7 +52,7 @@ impl RouteHost for ClusterHost {
         }
     }
 
-    fn own_members(&self, share: &SubscriptionFilter) -> Members {
+    fn own_members(&self, share: &SubscriptionFilter) -> MemberCount {
         let group = self.0.upgrade().zip(share.share.as_ref());
         let group = group.and_then(|(broker, name)| broker.routing.router.group(name, &share.filter));
         group.map(|group| group.members()).unwrap_or_default()
@@ -96,7 +96,7 @@ impl SharedDataHost for ClusterHost {
 }
 
 impl ForwardHost for ClusterHost {
-    fn open_inbound(&self, origin: Arc<dyn Origin>) -> Box<dyn Inbound> {
+    fn open_inbound(&self, origin: Arc<dyn TokenOrigin>) -> Box<dyn Inbound> {
         Box::new(LinkInbound::new(self.0.clone(), origin))
     }
 
@@ -140,9 +140,9 @@ impl SessionHost for ClusterHost {
         self.0.upgrade().ok_or(MalformedSession)?.admit(id, record)
     }
 
-    fn acquaintance(&self, id: &str) -> Acquaintance {
+    fn acquaintance(&self, id: &str) -> ClientAwareness {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
-        client.map_or(Acquaintance::Known, |client| client.lock().acquaintance())
+        client.map_or(ClientAwareness::Known, |client| client.lock().acquaintance())
     }
 
     fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession> {

@@ -13,7 +13,7 @@ use crate::session::portable::Accept;
 
 /// Messages of sessions that have arrived, by the hash of their content.
 #[derive(Debug, Default)]
-pub(super) struct CommonMessages {
+pub(super) struct MessageInterner {
     hasher: RandomState,
     messages: Mutex<HashMap<u64, Weak<Message>>>,
 }
@@ -21,7 +21,7 @@ pub(super) struct CommonMessages {
 /// With this many messages or more, those that no session has any more are removed before the memory grows.
 const CLEAN_FROM: usize = 1024;
 
-impl CommonMessages {
+impl MessageInterner {
     /// Returns the message, or an earlier one with the same content.
     fn share(&self, message: Message) -> Arc<Message> {
         let hash = self.hasher.hash_one((message.publish, message.topic(), message.payload()));
@@ -60,7 +60,7 @@ mod tests {
 
     #[test]
     fn sessions_share_the_messages_that_they_have_in_common() {
-        let common = CommonMessages::default();
+        let common = MessageInterner::default();
         let message = |payload: &str| Message::new(Topic::new("t").expect("a topic"), payload);
         let first = common.share(message("a"));
         assert!(Arc::ptr_eq(&first, &common.share(message("a"))));

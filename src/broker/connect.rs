@@ -26,7 +26,7 @@ pub struct Request<'a> {
 }
 
 /// The state of a CONNECT.
-pub enum Progress {
+pub enum ConnectProgress {
     /// It is accepted.
     Open(Connected),
     /// It has to wait. Continue with [`Broker::poll_connect`].
@@ -35,7 +35,7 @@ pub enum Progress {
 
 impl Broker {
     /// Handles the CONNECT of a client. If nothing has to be awaited, the client is accepted at once.
-    pub fn connect(&self, request: Request<'_>, batch: &mut Batch) -> Result<Progress, Refused> {
+    pub fn connect(&self, request: Request<'_>, batch: &mut Batch) -> Result<ConnectProgress, Refused> {
         let connect = request.connect;
         if !request.internal {
             self.permissions.check_bans(
@@ -57,7 +57,7 @@ impl Broker {
                 match self.before_open(connect, &proof.identity, &request.attachment)? {
                     None => {
                         let connected = self.open(connect, proof, request.attachment, batch)?;
-                        return Ok(Progress::Open(connected.with_frame(request.frame)));
+                        return Ok(ConnectProgress::Open(connected.with_frame(request.frame)));
                     }
                     Some(wait) => (Stage::Opening(proof, wait), None),
                 }
@@ -70,7 +70,7 @@ impl Broker {
         if let Some(question) = question {
             pending.ask(&question, self)?;
         }
-        Ok(Progress::Pending(pending))
+        Ok(ConnectProgress::Pending(pending))
     }
 }
 

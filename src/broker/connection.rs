@@ -12,12 +12,12 @@ use super::batch::Batch;
 use super::client::Client;
 use super::long_request::LongRequest;
 use super::open::{Connected, Ending};
-use super::opinions::{self, Opinions};
+use super::opinions::{self, AuthzCallout};
 use super::publish::{Publisher, acknowledge};
 use super::publish_rules::{PublishRules, Unrouted};
 use super::reauthentication::ReAuthentication;
 use super::{Limits, system};
-use crate::access::Scope;
+use crate::access::ListenerScope;
 use crate::access::acl::Refusal;
 use crate::access::callout::actions::Action;
 use crate::codec::packet::{Disconnect, Packet, Properties, Publish, QoS, ReasonCode, Subscribe};
@@ -38,7 +38,7 @@ pub struct ClientConnection {
     /// The rules for the client's publishes.
     rules: PublishRules,
     /// The opinions of the operator's service about the client's packets.
-    opinions: Opinions,
+    opinions: AuthzCallout,
     /// The limits that the client was told.
     limits: Arc<Limits>,
     /// The state of re-authentication. `None` if the client used no Authentication Method.
@@ -46,7 +46,7 @@ pub struct ClientConnection {
     /// The rest of the last packet, if that has used up its turn.
     long_request: Option<Box<LongRequest>>,
     /// The client's listener, if it has a mountpoint.
-    mounted: Option<Arc<Scope>>,
+    mounted: Option<Arc<ListenerScope>>,
     /// Whether the client is a bridge of 3.1 or 3.1.1. Its subscriptions get the options that bridges of 5.0 request.
     is_bridge: bool,
 }
@@ -76,7 +76,7 @@ impl ClientConnection {
         let mounted = scope.filter(|scope| !scope.mountpoint.is_empty());
         ClientConnection {
             rules: PublishRules::default(),
-            opinions: Opinions::default(),
+            opinions: AuthzCallout::default(),
             client,
             epoch,
             aliases: TopicAliases::default(),
@@ -104,15 +104,15 @@ impl ClientConnection {
     }
 
     /// Returns whether the packet has to wait until the operator's service has said whether the client may do this.
-    /// Call this before [`ClientConnection::handle_packet`], and again when [`ClientConnection::poll_opinions`] is
+    /// Call this before [`ClientConnection::handle_packet`], and again when [`ClientConnection::poll_authorization`] is
     /// ready.
     #[inline]
-    pub fn awaits_opinions(&mut self, broker: &Broker, packet: &Packet<'_>, now: Instant) -> bool {
-        self.opinions.are_needed(broker, &self.client) && self.request_opinions(broker, packet, now)
+    pub fn awaits_authorization(&mut self, broker: &Broker, packet: &Packet<'_>, now: Instant) -> bool {
+        self.opinions.are_needed(broker, &self.client) && self.request_authorization(broker, packet, now)
     }
 
     #[cold]
-    fn request_opinions(&mut self, broker: &Broker, packet: &Packet<'_>, now: Instant) -> bool {
+    fn request_authorization(&mut self, broker: &Broker, packet: &Packet<'_>, now: Instant) -> bool {
         match packet {
             Packet::Publish(publish) => {
                 let of_alias = || topic_of_alias(&self.aliases, self.mounted.as_deref(), publish);
@@ -135,7 +135,7 @@ impl ClientConnection {
     }
 
     /// Returns whether the opinions that a packet waits for are there. The task is woken when they are.
-    pub fn poll_opinions(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+    pub fn poll_authorization(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         self.opinions.poll(cx)
     }
 
@@ -468,7 +468,7 @@ fn is_watched(broker: &Broker) -> bool {
 /// Returns the topic that a publish names by its alias, as the client writes it.
 fn topic_of_alias<'a>(
     aliases: &'a TopicAliases,
-    mounted: Option<&Scope>,
+    mounted: Option<&ListenerScope>,
     publish: &Publish<'_>,
 ) -> Option<&'a str> {
     let topic = aliases.topic(publish.properties.topic_alias?)?;
@@ -476,12 +476,12 @@ fn topic_of_alias<'a>(
 }
 
 /// Returns whether a client reports its own state as a bridge on this topic. No service is asked about that.
-fn is_own_state(topic: &str, client: &Client, mounted: Option<&Scope>) -> bool {
+fn is_own_state(topic: &str, client: &Client, mounted: Option<&ListenerScope>) -> bool {
     mounted.is_none() && system::is_own_bridge_state(topic, client.own_id())
 }
 
 /// Returns the topic as the client writes it.
-fn without_mountpoint<'a>(topic: &'a str, mounted: Option<&Scope>) -> &'a str {
+fn without_mountpoint<'a>(topic: &'a str, mounted: Option<&ListenerScope>) -> &'a str {
     mounted.and_then(|scope| topic.strip_prefix(&*scope.mountpoint)).unwrap_or(topic)
 }
 

@@ -10,7 +10,7 @@ use super::batch::Batch;
 use super::client::Client;
 use super::subscriber::Subscriber;
 use super::{Broker, Routing};
-use crate::message::{Application, Message, PortableMessage};
+use crate::message::{ApplicationMessage, Message, PortableMessage};
 use crate::topic::{Topic, TopicError};
 
 /// Longest delay, in seconds.
@@ -166,7 +166,7 @@ impl Routing {
     /// Keeps a publish until its delay has passed.
     pub(super) fn delay(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         delay: Duration,
         publisher: &Arc<Client>,
         now: Instant,
@@ -251,7 +251,7 @@ mod tests {
     }
 
     fn message(payload: &[u8]) -> Message {
-        let application = Application {
+        let application = ApplicationMessage {
             topic: Topic::new("a").unwrap(),
             payload,
             backing: None,

@@ -15,13 +15,13 @@ use crate::topic::{Topic, discouraged_character};
 
 /// The topic and time for a publish that is changed.
 #[derive(Debug)]
-pub(super) struct Detour {
+pub(super) struct ResolvedTopic {
     topic: Arc<str>,
     /// How long the message has to wait.
     pub delay: Option<Duration>,
 }
 
-impl Detour {
+impl ResolvedTopic {
     /// Returns the topic to deliver to.
     pub fn topic(&self) -> Option<Topic<'_>> {
         Topic::new(&self.topic).ok()
@@ -31,20 +31,20 @@ impl Detour {
 impl Routing {
     /// Returns whether a publish could be changed or refused although others to its topic were delivered.
     #[inline]
-    pub(super) fn may_detour(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
+    pub(super) fn may_resolve_otherwise(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
         topic.is_system() || self.rewrite.concerns_publishes() || properties.response_topic.is_some()
     }
 
     /// Returns how a publish is changed, or `None` if it is not. An error has the reason code for its acknowledgement,
     /// and is counted.
     #[cold]
-    pub(super) fn detour(
+    pub(super) fn resolve_topic(
         &self,
         client: &Client,
         topic: Topic<'_>,
         properties: &PropertySet<'_>,
         cache: &mut RewriteCache,
-    ) -> Result<Option<Detour>, ReasonCode> {
+    ) -> Result<Option<ResolvedTopic>, ReasonCode> {
         let refuse = |label: &str, reason: ReasonCode| {
             self.context.metrics.messages_dropped.with_label_values(&[label]).inc();
             reason
@@ -64,11 +64,11 @@ impl Routing {
         };
         let detour = match (renamed, delay) {
             (Rewritten::Same, None) => None,
-            (Rewritten::Same, delay) => Some(Detour { topic: named.as_str().into(), delay }),
-            (Rewritten::To(topic), delay) => Some(Detour { topic, delay }),
+            (Rewritten::Same, delay) => Some(ResolvedTopic { topic: named.as_str().into(), delay }),
+            (Rewritten::To(topic), delay) => Some(ResolvedTopic { topic, delay }),
             (Rewritten::Unfit, _) => return Err(invalid()),
         };
-        let destination = detour.as_ref().map_or(Some(topic), Detour::topic).ok_or_else(invalid)?;
+        let destination = detour.as_ref().map_or(Some(topic), ResolvedTopic::topic).ok_or_else(invalid)?;
         let is_own_state = detour.is_none() && system::is_own_bridge_state(topic.as_str(), client.own_id());
         if destination.levels().next() == Some(system::ROOT) && !is_own_state {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));

@@ -15,7 +15,7 @@ use crate::codec::packet::ReasonCode;
 
 /// The nodes that clients are sent to while this node is drained.
 #[derive(Debug, Default)]
-pub struct Drain {
+pub struct DrainTargets {
     /// Whether the node is drained.
     on: AtomicBool,
     /// The lock is held for one access at a time.

@@ -67,7 +67,7 @@ impl Broker {
         state.record.ended = true;
         state.note_record_unsaved();
         state.tell(|_| TraceEvent::of(Happening::SessionEnded, client.id()));
-        state.void();
+        state.detach();
         let for_others = self.routing.take_shared(&mut state);
         // Cached matches may keep the client in memory for some time. Free the memory of its session now.
         state.session = Session::new(self.context.limits().session.clone());

@@ -16,7 +16,7 @@ use super::subscriber::Subscriber;
 use super::timers::TimerKey;
 use super::{Broker, Sessions};
 use crate::cluster::host::{
-    Acquaintance, Arriving, Departing, FinishArrival, MalformedSession, Portion, Purpose,
+    Arriving, ClientAwareness, Departing, FinishArrival, MalformedSession, Portion, Purpose,
 };
 use crate::cluster::wall_clock_ms;
 use crate::message::QueuedMessage;
@@ -31,14 +31,14 @@ const HEARD_MS: u64 = 10_000;
 
 impl ClientState {
     /// Returns whether the client knows of this session.
-    pub(super) fn acquaintance(&self) -> Acquaintance {
+    pub(super) fn acquaintance(&self) -> ClientAwareness {
         let record = &self.record;
         let is_new = record.is_unconfirmed() && record.subscriptions.is_empty();
         match &self.attachment {
-            _ if !is_new => Acquaintance::Known,
-            None => Acquaintance::Unknown,
-            Some(_) if self.has_heard() => Acquaintance::Known,
-            Some(_) => Acquaintance::Recent,
+            _ if !is_new => ClientAwareness::Known,
+            None => ClientAwareness::Unknown,
+            Some(_) if self.has_heard() => ClientAwareness::Known,
+            Some(_) => ClientAwareness::Recent,
         }
     }
 
@@ -85,7 +85,7 @@ impl Broker {
             self.end_session(&client, state, &mut batch);
             None
         } else {
-            state.void();
+            state.detach();
             (state.record.shipped, state.record.departs) = (false, true);
             // As in a takeover on one node, only a delayed will is cancelled [MQTT-3.1.3-9]. If the client has not
             // connected to the other node, a will that waits goes on waiting.
@@ -117,13 +117,13 @@ impl Broker {
         id: &str,
         record: &[u8],
     ) -> Result<Box<dyn Arriving>, MalformedSession> {
-        let (client, routed_by) = self.seat(id, record, Instant::now())?;
+        let (client, routed_by) = self.create_from_record(id, record, Instant::now())?;
         Ok(Box::new(Expected { broker: Arc::downgrade(self), client: Some(client), routed_by }))
     }
 
     /// Creates a client from `record` and subscribes it. Messages that arrive for it from now on wait in an empty
     /// session. Also returns the sequence number that the last of its routes has in the set of routes.
-    pub(super) fn seat(
+    pub(super) fn create_from_record(
         &self,
         id: &str,
         record: &[u8],
@@ -198,7 +198,7 @@ impl Broker {
         locked.session.absorb(held, waited, now);
         locked.session.finish_arrival(missing);
         // The session has had a connection, although not on this node. So it counts as present.
-        locked.void();
+        locked.detach();
         self.sessions.set_expiry_timer(client, &mut locked, now);
         self.storage.keep_stored(client, &mut locked);
         if let Some(will) = will.and_then(|will| will.into_pending(now)) {
@@ -385,7 +385,7 @@ impl Arriving for Expected {
     }
 
     fn is_unknown(&self) -> bool {
-        self.client.as_ref().is_some_and(|client| client.lock().acquaintance() == Acquaintance::Unknown)
+        self.client.as_ref().is_some_and(|client| client.lock().acquaintance() == ClientAwareness::Unknown)
     }
 
     fn finish(

@@ -12,7 +12,7 @@ use super::batch::Batch;
 use super::subscriber::Subscriber;
 use super::{Broker, Routing};
 use crate::codec::packet::QoS;
-use crate::router::{Member, PeerMembers, ShareGroup};
+use crate::router::{PeerMembers, ShareGroup, ShareMember};
 use crate::topic::SubscriptionFilter;
 
 /// Shared subscriptions that have got a connected member, and may have messages that wait with other members.
@@ -74,7 +74,7 @@ impl Broker {
     }
 
     /// Searches the shared subscriptions that are due.
-    pub(super) fn give_noted(&self, batch: &mut Batch) {
+    pub(super) fn reassign_held_shares(&self, batch: &mut Batch) {
         for (share, search) in self.routing.held_shares.take_due(batch.now) {
             self.search_held(share, search.since, batch);
         }
@@ -128,8 +128,9 @@ impl Broker {
 impl Routing {
     /// Returns whether a connected member can take messages now.
     fn takes_held(&self, group: &ShareGroup<Subscriber>) -> bool {
-        let is_ready =
-            |member: &Member<Subscriber>| member.subscriber.lock().session.is_ready_for(QoS::AtLeastOnce);
+        let is_ready = |member: &ShareMember<Subscriber>| {
+            member.subscriber.lock().session.is_ready_for(QoS::AtLeastOnce)
+        };
         match group.connected.is_empty() {
             true => self.is_connected_elsewhere(group),
             false => group.connected.iter().any(is_ready),

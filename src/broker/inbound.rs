@@ -10,7 +10,7 @@ use super::batch::Batch;
 use super::subscriber::Subscriber;
 use crate::cluster::forward::wire::{Addressed, Addressees};
 use crate::cluster::host::Inbound;
-use crate::message::{Application, Origin, PublishId, ShareOutcome};
+use crate::message::{ApplicationMessage, PublishId, ShareOutcome, TokenOrigin};
 use crate::router::MatchCache;
 use crate::session::Session;
 use crate::session::coverage::{MessageSource, NotNeeded};
@@ -18,7 +18,7 @@ use crate::session::coverage::{MessageSource, NotNeeded};
 /// Handles the forwards of one link.
 pub struct LinkInbound {
     broker: Weak<Broker>,
-    origin: Arc<dyn Origin>,
+    origin: Arc<dyn TokenOrigin>,
     matches: MatchCache<Subscriber>,
     batch: Batch,
     /// By client identifier, the records of former owners that sessions do not need any more.
@@ -33,7 +33,7 @@ impl Inbound for LinkInbound {
     fn deliver(
         &mut self,
         publish: PublishId,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
         addressees: Addressees<'_>,
     ) {
@@ -105,7 +105,7 @@ impl Inbound for LinkInbound {
 
 impl LinkInbound {
     /// Creates the handler for a link to `origin`.
-    pub fn new(broker: Weak<Broker>, origin: Arc<dyn Origin>) -> LinkInbound {
+    pub fn new(broker: Weak<Broker>, origin: Arc<dyn TokenOrigin>) -> LinkInbound {
         LinkInbound {
             broker,
             origin,
@@ -120,7 +120,7 @@ impl LinkInbound {
         &mut self,
         broker: &Broker,
         publish: PublishId,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         one: Addressed<'_>,
     ) {
         let (client, publish, source) = match one {

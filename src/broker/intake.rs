@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::budget::Budget;
 use super::contested_ids::ContestedIds;
 use super::context::BrokerContext;
-use super::drain::Drain;
+use super::drain::DrainTargets;
 use super::overload::Overload;
 use super::predecessors::ConnectQueue;
 
@@ -18,7 +18,7 @@ pub struct Intake {
     pub(super) connects: Arc<ConnectQueue>,
     pub(super) contested: ContestedIds,
     pub(super) overload: Overload,
-    pub(super) drain: Drain,
+    pub(super) drain: DrainTargets,
 }
 
 impl Intake {
@@ -28,7 +28,7 @@ impl Intake {
             connects: Arc::default(),
             contested: ContestedIds::default(),
             overload: Overload::default(),
-            drain: Drain::default(),
+            drain: DrainTargets::default(),
             context,
         }
     }

@@ -114,9 +114,9 @@ pub use auto_subscribe::AutoSubscription;
 use batch::Batch;
 pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
 pub use census::Census;
-pub use client::Withheld;
+pub use client::DurabilityGate;
 pub use clients::{ClientSummary, Kick};
-pub use connect::{Progress, Request};
+pub use connect::{ConnectProgress, Request};
 pub use context::BrokerContext;
 pub use disconnects::{DisconnectReason, Disconnected};
 pub use drain::Whereabouts;
@@ -128,7 +128,9 @@ pub use operator::{Published, Unpublished};
 pub use overload::Load;
 pub use pending_connect::PendingConnect;
 pub use permissions::Permissions;
-pub use persistence::{NotRestored, RestoredMessages, Saving, SessionsBackup, Stored, Whole, write_changes};
+pub use persistence::{
+    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Stored, write_changes,
+};
 pub use refused::Refused;
 pub use rewrite::RewriteRule;
 pub use routing::Routing;
@@ -207,7 +209,7 @@ impl Broker {
         self.publish_orphaned_wills(&mut batch);
         self.handle_timers(&mut batch);
         self.end_lost_exclusive(now);
-        self.give_noted(&mut batch);
+        self.reassign_held_shares(&mut batch);
         self.publish_delayed(&mut batch);
         self.publish_system(&mut batch);
         batch.flush();

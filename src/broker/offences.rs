@@ -14,16 +14,16 @@ const WINDOW: Duration = Duration::from_secs(60);
 
 /// Recent failures and connects of clients, which may lead to a ban.
 #[derive(Debug)]
-pub(super) struct Offences {
+pub(super) struct AutoBan {
     /// Failed authentications, by network. A client that fails has not proved who it is.
     failures: RecentCounts,
     /// Accepted connects, by client identifier.
     connects: RecentCounts,
 }
 
-impl Default for Offences {
-    fn default() -> Offences {
-        Offences { failures: RecentCounts::new(WINDOW), connects: RecentCounts::new(WINDOW) }
+impl Default for AutoBan {
+    fn default() -> AutoBan {
+        AutoBan { failures: RecentCounts::new(WINDOW), connects: RecentCounts::new(WINDOW) }
     }
 }
 

@@ -10,7 +10,7 @@ use super::Broker;
 use super::batch::Batch;
 use super::client::{Attachment, Client, Signal};
 use super::delayed::DelayedFull;
-use super::detour::Detour;
+use super::detour::ResolvedTopic;
 use super::publish::Publisher;
 use super::rewrite::RewriteCache;
 use super::session_record::SessionRecord;
@@ -18,7 +18,7 @@ use super::subscriber::Subscriber;
 use crate::access::Identity;
 use crate::codec;
 use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
-use crate::message::{Application, Message};
+use crate::message::{ApplicationMessage, Message};
 use crate::session::Session;
 use crate::topic::discouraged_character;
 
@@ -161,17 +161,17 @@ impl Broker {
         });
         let result = message.with_application(|application| {
             let cache = &mut RewriteCache::default();
-            let detour = self.routing.detour(client, application.topic, application.properties, cache);
+            let detour = self.routing.resolve_topic(client, application.topic, application.properties, cache);
             let detour = detour.map_err(|reason| match reason {
                 ReasonCode::NotAuthorized => Unpublished::SystemTopic,
                 _ => Unpublished::Topic,
             })?;
-            let topic = detour.as_ref().and_then(Detour::topic).unwrap_or(application.topic);
-            let application = &Application { topic, ..*application };
+            let topic = detour.as_ref().and_then(ResolvedTopic::topic).unwrap_or(application.topic);
+            let application = &ApplicationMessage { topic, ..*application };
             let matches = self.routing.router.matches(topic, Some(&Subscriber(client.clone())));
             let matched =
                 !(matches.locals.is_empty() && matches.peers.is_empty() && matches.groups.is_empty());
-            if let Some(Detour { delay: Some(delay), .. }) = detour {
+            if let Some(ResolvedTopic { delay: Some(delay), .. }) = detour {
                 let kept = self.routing.delay(application, delay, client, batch.now);
                 return kept.map(|()| matched).map_err(|DelayedFull| Unpublished::DelayedFull);
             }

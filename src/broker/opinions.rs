@@ -15,7 +15,7 @@ use super::system;
 use super::{Broker, Routing};
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
-use crate::access::callout::actions::{Action, ActionService, Actor, Opinion};
+use crate::access::callout::actions::{Action, ActionService, Actor, ServiceVerdict};
 use crate::access::rules::Rules;
 use crate::access::{Access, Identity};
 use crate::codec::packet::{Connect, ReasonCode};
@@ -25,7 +25,7 @@ const KNOWN_MAX: usize = 256;
 
 /// The known opinions, and the questions that wait for an answer.
 #[derive(Default)]
-pub(super) struct Opinions {
+pub(super) struct AuthzCallout {
     /// `None` if the service is not asked about the client.
     asked: Option<Box<Asked>>,
     /// The generation of the rules, plus one, for which `asked` was set.
@@ -43,7 +43,7 @@ struct Asked {
 }
 
 /// The answers to the questions about a packet.
-type Answers = Pin<Box<dyn Future<Output = Vec<(Box<str>, Action, Option<Opinion>)>> + Send>>;
+type Answers = Pin<Box<dyn Future<Output = Vec<(Box<str>, Action, Option<ServiceVerdict>)>> + Send>>;
 
 /// The opinions about a topic or filter.
 struct Known {
@@ -53,7 +53,7 @@ struct Known {
     until: Instant,
 }
 
-impl Opinions {
+impl AuthzCallout {
     /// Returns whether the service has to be asked about the client.
     #[inline]
     pub fn are_needed(&mut self, broker: &Broker, client: &Client) -> bool {
@@ -83,11 +83,11 @@ impl Opinions {
 
     /// Forgets everything, because the client's identity has changed.
     pub fn forget(&mut self) {
-        *self = Opinions::default();
+        *self = AuthzCallout::default();
     }
 
     /// Returns whether the next packet, which is about these topics or filters, has to wait for opinions. If so, they
-    /// are requested; see [`Opinions::poll`].
+    /// are requested; see [`AuthzCallout::poll`].
     pub fn request<'a>(
         &mut self,
         questions: impl Iterator<Item = (&'a str, Action)> + Clone,
@@ -153,7 +153,7 @@ impl Opinions {
 }
 
 impl Known {
-    fn note(&mut self, actions: Actions, opinion: Opinion, now: Instant) {
+    fn note(&mut self, actions: Actions, opinion: ServiceVerdict, now: Instant) {
         let until = now + opinion.max_age;
         if self.until <= now {
             self.asked = Actions::NONE;

@@ -7,7 +7,7 @@ use std::task::{Context, Poll, ready};
 use std::time::Instant;
 
 use super::Broker;
-use super::authentication::{Answer, Proof, answer, auth};
+use super::authentication::{AuthAnswer, Proof, answer, auth};
 use super::batch::Batch;
 use super::client::Attachment;
 use super::open::Connected;
@@ -187,8 +187,8 @@ impl Broker {
             return Err(Refused(ReasonCode::ProtocolError));
         };
         match answer(&mut **exchange, Some(auth.properties.authentication_data.unwrap_or_default())) {
-            Ok(Answer::Ask(data)) => pending.ask(&data, self),
-            Ok(Answer::Proved(proof)) => {
+            Ok(AuthAnswer::Ask(data)) => pending.ask(&data, self),
+            Ok(AuthAnswer::Proved(proof)) => {
                 pending.stage = Stage::Known(proof);
                 Ok(())
             }

@@ -6,8 +6,8 @@ use std::sync::atomic::AtomicU64;
 use parking_lot::RwLock;
 
 use super::context::BrokerContext;
-use super::offences::Offences;
-use super::shared_access::SharedAccess;
+use super::offences::AutoBan;
+use super::shared_access::ReplicatedAccess;
 use crate::access::{Access, DenialLog, Identity};
 use crate::pki::revocation::Revoked;
 
@@ -22,8 +22,8 @@ pub struct Permissions {
     /// before.
     pub(super) revoked: RwLock<Arc<Revoked>>,
     /// Decisions of operators about clients, made on any node.
-    pub(super) shared_access: SharedAccess,
-    pub(super) offences: Offences,
+    pub(super) shared_access: ReplicatedAccess,
+    pub(super) offences: AutoBan,
     pub(super) denials: DenialLog,
 }
 
@@ -34,8 +34,8 @@ impl Permissions {
             access: RwLock::new(Arc::new(access)),
             rules: AtomicU64::new(0),
             revoked: RwLock::default(),
-            shared_access: SharedAccess::default(),
-            offences: Offences::default(),
+            shared_access: ReplicatedAccess::default(),
+            offences: AutoBan::default(),
             denials: DenialLog::default(),
         }
     }

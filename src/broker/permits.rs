@@ -25,7 +25,7 @@ const LOOKS_MAX: usize = 1000;
 
 /// The rules for the publishes of one connection, and their results for its recent topics. A repeated topic costs one
 /// string comparison. When the rules change, they are replaced.
-pub(super) struct Permits {
+pub(super) struct AclCache {
     acl: Option<Arc<Acl>>,
     identity: Identity,
     /// The topic of the last publish, and the ways in which the client may publish to it.
@@ -35,7 +35,7 @@ pub(super) struct Permits {
 
 impl Remembered for Actions {}
 
-impl Permits {
+impl AclCache {
     /// Returns the reason why the client with this identifier may not publish to the topic in this way, or `None` if it
     /// may.
     pub fn refusal(&self, client_id: &str, topic: Topic<'_>, publish: Actions) -> Option<Refusal> {
@@ -66,11 +66,11 @@ impl Permits {
 
 impl Permissions {
     /// Returns the rules for a connection of this client, or `None` if everything is allowed.
-    pub(super) fn permits(&self, client: &Client) -> Option<Box<Permits>> {
+    pub(super) fn permits(&self, client: &Client) -> Option<Box<AclCache>> {
         let identity = self.identity_for_rules(client);
         let acl = self.access_of(&identity).acl().cloned();
         Rules::of(acl.as_deref(), &identity)?;
-        Some(Box::new(Permits { acl, identity, last: None, decisions: TopicMemo::default() }))
+        Some(Box::new(AclCache { acl, identity, last: None, decisions: TopicMemo::default() }))
     }
 
     /// Returns the client's identity, with the rules that apply to its connection by the current ACL file.
@@ -227,7 +227,7 @@ mod tests {
     fn remembered_decisions_are_right() {
         let acl = Some(Arc::new(Acl::parse("pattern write a/%c/+\npattern deny a/c/7").expect("rules")));
         let identity = Identity::ANONYMOUS;
-        let mut permits = Permits { acl, identity, last: None, decisions: TopicMemo::default() };
+        let mut permits = AclCache { acl, identity, last: None, decisions: TopicMemo::default() };
         for round in 0..2 {
             for number in 0..2000 {
                 let (own, other) = (format!("a/c/{number}"), format!("a/d/{number}"));

@@ -7,12 +7,12 @@ use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
 use super::session_record::{Lineage, PendingWill, SessionRecord};
-use crate::access::{Identity, Scope};
+use crate::access::{Identity, ListenerScope};
 use crate::cluster::host::MalformedSession;
 use crate::message::PortableMessage;
-use crate::router::Subscription;
+use crate::router::MatchOptions;
 use crate::session::Session;
-use crate::session::coverage::{CoverageState, SessionPart, SuccessionState};
+use crate::session::coverage::{PendingReplaysState, SessionPart, SuccessionState};
 use crate::session::portable::SessionState;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
@@ -29,11 +29,11 @@ pub struct PortableRecord {
     pub is_node: bool,
     /// The client's listener. It follows at the end, if there is any.
     #[serde(skip)]
-    pub scope: Option<Scope>,
+    pub scope: Option<ListenerScope>,
 }
 
 /// Subscriptions with their filters as text.
-pub type PortableSubscriptions = Vec<(String, Subscription)>;
+pub type PortableSubscriptions = Vec<(String, MatchOptions)>;
 
 /// The [`Lineage`] of a session. It follows the record, if there is any.
 #[derive(Debug, Serialize, Deserialize)]
@@ -54,7 +54,7 @@ pub struct PortableSession {
     /// The will that is published if the client does not connect in time.
     pub will: Option<PortableWill>,
     /// The publishes that origins still have to send. Since version 4.
-    pub coverage: CoverageState,
+    pub coverage: PendingReplaysState,
 }
 
 /// The part of a stale session that a newer session of the client may lack.
@@ -69,7 +69,7 @@ pub struct PortableStaleSession {
     pub subscriptions: PortableSubscriptions,
     /// The client's listener. It follows at the end of the session, if there is any.
     #[serde(skip)]
-    pub scope: Option<Scope>,
+    pub scope: Option<ListenerScope>,
 }
 
 /// A will that is published if its client does not connect before the delay has passed.
@@ -120,7 +120,7 @@ impl PortableRecord {
             expiry_ms: u64::try_from(record.expiry.as_millis()).unwrap_or(u64::MAX),
             username: record.identity.username().map(str::to_owned),
             is_node: record.identity.is_node(),
-            scope: record.identity.scope().map(|scope| Scope::clone(scope)),
+            scope: record.identity.scope().map(|scope| ListenerScope::clone(scope)),
         };
         let bytes = postcard::to_extend(&lineage, postcard::to_stdvec(&record)?)?;
         match &record.scope {
@@ -155,7 +155,7 @@ impl PortableRecord {
 }
 
 impl PortableSession {
-    /// Returns a session's state for its next owner. See [`Session::bequeath`].
+    /// Returns a session's state for its next owner. See [`Session::export_pending_replays`].
     pub fn of(
         session: &Session,
         own: &mut SessionPart,
@@ -167,7 +167,7 @@ impl PortableSession {
             succession: session.bequeath_unreleased(),
             stale_session: None,
             will: None,
-            coverage: session.bequeath(own, reached),
+            coverage: session.export_pending_replays(own, reached),
         }
     }
 
@@ -195,7 +195,7 @@ impl PortableSession {
             _ => postcard::take_from_bytes(bytes).map_err(malformed)?,
         };
         let (coverage, bytes) = match bytes {
-            [] => (CoverageState::default(), bytes),
+            [] => (PendingReplaysState::default(), bytes),
             _ => postcard::take_from_bytes(bytes).map_err(malformed)?,
         };
         if let Some(stale) = stale_session.as_mut().filter(|_| !bytes.is_empty()) {
@@ -213,7 +213,7 @@ impl PortableStaleSession {
             username: record.identity.username().map(str::to_owned),
             is_node: record.identity.is_node(),
             subscriptions: texts(record),
-            scope: record.identity.scope().map(|scope| Scope::clone(scope)),
+            scope: record.identity.scope().map(|scope| ListenerScope::clone(scope)),
         }
     }
 }
@@ -234,7 +234,7 @@ fn texts(record: &SessionRecord) -> PortableSubscriptions {
 /// Parses the subscriptions.
 pub fn subscriptions(
     texts: PortableSubscriptions,
-) -> Result<Vec<(SubscriptionFilter, Subscription)>, MalformedSession> {
+) -> Result<Vec<(SubscriptionFilter, MatchOptions)>, MalformedSession> {
     let parsed = texts.into_iter().map(|(text, with)| Ok((SubscriptionFilter::parse(&text)?, with)));
     parsed.collect::<Result<_, crate::topic::FilterError>>().map_err(|_| MalformedSession)
 }
@@ -266,7 +266,7 @@ mod tests {
     /// A node that does not know listeners ignores them.
     #[test]
     fn a_session_keeps_the_listener_of_its_client() {
-        let scope = Scope { listener: "l".into(), mountpoint: "t/".into() };
+        let scope = ListenerScope { listener: "l".into(), mountpoint: "t/".into() };
         let identity = Identity::user("u".into()).within(Some(scope.clone().into()));
         let record = SessionRecord { identity, ..SessionRecord::default() };
         let bytes = PortableRecord::write(&record).expect("bytes");
@@ -290,7 +290,7 @@ mod tests {
     fn a_node_without_restrictions_gets_no_restricted_subscriptions() {
         let mut record = SessionRecord::default();
         for (filter, restricted) in [("#", true), ("a/#", false)] {
-            let with = Subscription {
+            let with = MatchOptions {
                 qos: QoS::AtLeastOnce,
                 no_local: false,
                 retain_as_published: false,

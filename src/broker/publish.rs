@@ -6,7 +6,7 @@ use rumormq_gossip::Stamp;
 
 use super::batch::Batch;
 use super::client::{Client, ClientState};
-use super::detour::Detour;
+use super::detour::ResolvedTopic;
 use super::rewrite::RewriteCache;
 use super::session_record::PendingWill;
 use super::subscriber::Subscriber;
@@ -14,7 +14,7 @@ use super::{Broker, BrokerContext};
 use crate::cluster::Retained;
 use crate::cluster::host::{Confirm, Receipt};
 use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
-use crate::message::{Application, Message, PublishId};
+use crate::message::{ApplicationMessage, Message, PublishId};
 use crate::observation::trace::{self, Happening};
 use crate::router::Match;
 use crate::session::ack_ring::{Owed, Slot};
@@ -34,7 +34,7 @@ impl Broker {
     /// nodes have it. `from` is the client that published it.
     pub(super) fn publish(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         retained: Option<Retained>,
@@ -52,7 +52,7 @@ impl Broker {
     #[inline(never)]
     fn publish_watched(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         retained: Option<Retained>,
@@ -77,7 +77,7 @@ impl Broker {
     #[inline(always)]
     fn distribute(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         retained: Option<Retained>,
@@ -167,11 +167,11 @@ impl Broker {
                 trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
             });
             let cache = &mut RewriteCache::default();
-            let detour = self.routing.detour(client, application.topic, application.properties, cache);
+            let detour = self.routing.resolve_topic(client, application.topic, application.properties, cache);
             let Ok(detour) = detour else { return };
-            let topic = detour.as_ref().and_then(Detour::topic).unwrap_or(application.topic);
-            let application = &Application { topic, ..*application };
-            if let Some(Detour { delay: Some(delay), .. }) = detour {
+            let topic = detour.as_ref().and_then(ResolvedTopic::topic).unwrap_or(application.topic);
+            let application = &ApplicationMessage { topic, ..*application };
+            if let Some(ResolvedTopic { delay: Some(delay), .. }) = detour {
                 // If it is refused, there is no client left to tell.
                 let _ = self.routing.delay(application, delay, client, batch.now);
                 return;
@@ -185,7 +185,7 @@ impl Broker {
     /// Delivers a message to the subscribers on this node. Returns the copy of the message, if one was needed.
     pub(super) fn deliver(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         publish: Option<PublishId>,
         matches: &Match<Subscriber>,
         batch: &mut Batch,

@@ -10,8 +10,8 @@ use super::Broker;
 use super::batch::Batch;
 use super::client::Client;
 use super::delayed::DelayedFull;
-use super::detour::Detour;
-use super::permits::Permits;
+use super::detour::ResolvedTopic;
+use super::permits::AclCache;
 use super::publish::Publisher;
 use super::rewrite::RewriteCache;
 use super::subscriber::Subscriber;
@@ -19,7 +19,7 @@ use super::{Permissions, system};
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::codec::packet::{Publish, ReasonCode};
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 use crate::router::MatchCache;
 use crate::topic::Topic;
 
@@ -41,7 +41,7 @@ struct RecentTopics {
 #[derive(Default)]
 struct PublishCheck {
     /// The client's permissions. `None` if everything is allowed.
-    permits: Option<Box<Permits>>,
+    permits: Option<Box<AclCache>>,
     /// The generation of the ACL that the permissions are from.
     generation: u64,
 }
@@ -102,21 +102,22 @@ impl PublishRules {
         let (mut topic, mut cached) = (topic, recent.matches.position(topic));
         let mut detour = None;
         // Only topics that may be delivered to are in the cache.
-        if cached.is_none() || broker.routing.may_detour(topic, properties) {
+        if cached.is_none() || broker.routing.may_resolve_otherwise(topic, properties) {
             std::hint::cold_path();
-            detour =
-                broker.routing.detour(client, topic, properties, &mut recent.rewrites).or_else(|reason| {
+            detour = broker.routing.resolve_topic(client, topic, properties, &mut recent.rewrites).or_else(
+                |reason| {
                     // A client that may not publish to the topic learns no more about it.
                     self.check.run(broker, topic, publish, client)?;
                     Err(Unrouted::Refused(reason))
-                })?;
-            if let Some(renamed) = detour.as_ref().and_then(Detour::topic) {
+                },
+            )?;
+            if let Some(renamed) = detour.as_ref().and_then(ResolvedTopic::topic) {
                 (topic, cached) = (renamed, recent.matches.position(renamed));
             }
         }
         self.check.run(broker, topic, publish, client)?;
         let expiry = properties.message_expiry_interval_secs.map(|secs| Duration::from_secs(secs.into()));
-        let application = Application {
+        let application = ApplicationMessage {
             topic,
             payload: publish.payload,
             backing,

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use super::Broker;
-use super::authentication::{Answer, answer};
+use super::authentication::{AuthAnswer, answer};
 use super::client::Client;
 use crate::access::method::Exchange;
 use crate::access::{Denial, Identity};
@@ -17,7 +17,7 @@ pub(super) struct ReAuthentication {
 }
 
 /// The answer to an AUTH packet.
-pub(super) struct Reply {
+pub(super) struct AuthReply {
     /// The reason code for the AUTH packet that answers it.
     pub reason: ReasonCode,
     /// The data for that packet.
@@ -43,7 +43,7 @@ impl ReAuthentication {
         broker: &Broker,
         client: &Client,
         packet: &Auth<'_>,
-    ) -> Result<Reply, ReasonCode> {
+    ) -> Result<AuthReply, ReasonCode> {
         let violation = Err(ReasonCode::ProtocolError);
         if packet.properties.authentication_method != Some(&*self.method) {
             return violation; // [MQTT-4.12.0-5], [MQTT-4.12.1-1]
@@ -61,10 +61,10 @@ impl ReAuthentication {
             _ => return violation,
         };
         match answer(&mut **exchange, data) {
-            Ok(Answer::Ask(data)) => {
-                Ok(Reply { reason: ReasonCode::ContinueAuthentication, data, proved: None })
+            Ok(AuthAnswer::Ask(data)) => {
+                Ok(AuthReply { reason: ReasonCode::ContinueAuthentication, data, proved: None })
             }
-            Ok(Answer::Proved(proof)) => {
+            Ok(AuthAnswer::Proved(proof)) => {
                 let identity = proof.identity.within(known.scope().cloned());
                 // The user of a connection cannot change. Another user has to connect again.
                 if identity != known {
@@ -73,7 +73,7 @@ impl ReAuthentication {
                 self.exchange = None;
                 broker.context.metrics.authentications.with_label_values(&["accepted_again"]).inc();
                 let data = proof.said.unwrap_or_default();
-                Ok(Reply { reason: ReasonCode::Success, data, proved: Some(identity) })
+                Ok(AuthReply { reason: ReasonCode::Success, data, proved: Some(identity) })
             }
             Err(denial) => Err(refuse(broker, client, denial)),
         }

@@ -60,7 +60,7 @@ pub struct RegistryFull;
 
 /// The client with this identifier cannot be replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Taken;
+pub struct IdInUse;
 
 impl Default for Registry {
     fn default() -> Registry {
@@ -109,10 +109,10 @@ impl Registry {
         &self,
         client: Arc<Client>,
         may_go: impl FnOnce(&Client) -> bool,
-    ) -> Result<Option<Arc<Client>>, Taken> {
+    ) -> Result<Option<Arc<Client>>, IdInUse> {
         let mut clients = self.shard(client.id()).lock();
         if clients.get(client.id()).is_some_and(|Key(former)| !may_go(former)) {
-            return Err(Taken);
+            return Err(IdInUse);
         }
         self.note_id(client.id());
         let former = clients.replace(Key(client));

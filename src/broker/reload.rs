@@ -15,7 +15,7 @@ use super::template::Names;
 use super::{Broker, BrokerContext, Permissions, Routing};
 use crate::access::AccessConfig;
 use crate::pki::revocation::Revoked;
-use crate::router::Subscription;
+use crate::router::MatchOptions;
 use crate::topic::SubscriptionFilter;
 
 impl Broker {
@@ -72,7 +72,7 @@ impl Broker {
             if restricted && refuses {
                 forbidden.push(filter);
             } else if restricted != subscription.restricted {
-                changed.push((filter, Subscription { restricted, ..subscription }));
+                changed.push((filter, MatchOptions { restricted, ..subscription }));
             }
         }
         self.routing.change_restrictions(client, changed, batch.now);
@@ -139,7 +139,7 @@ impl Routing {
     fn change_restrictions(
         &self,
         client: &Arc<Client>,
-        changed: Vec<(SubscriptionFilter, Subscription)>,
+        changed: Vec<(SubscriptionFilter, MatchOptions)>,
         now: Instant,
     ) {
         let mut groups = Vec::new();

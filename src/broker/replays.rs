@@ -14,10 +14,10 @@ use crate::message::{Message, QueuedMessage};
 use crate::session::coverage::{MessageSource, NotNeeded, Wanted};
 
 impl ReplayHost for ClusterHost {
-    fn poll_coverage(&self, id: &str) -> Option<Vec<Wanted>> {
+    fn poll_pending_replays(&self, id: &str) -> Option<Vec<Wanted>> {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
         let Some(client) = client else { return Some(Vec::new()) };
-        with_session_here(&client, |state| state.session.poll_coverage(Instant::now()))
+        with_session_here(&client, |state| state.session.poll_pending_replays(Instant::now()))
     }
 
     fn begin_replay(&self, id: &str, origin: u64, request: u64) {

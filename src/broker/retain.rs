@@ -9,7 +9,7 @@ use super::client::Client;
 use super::retained::value::{self, Summary};
 use crate::cluster::Retained;
 use crate::cluster::host::{HybridTime, RetainedSource};
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 use crate::topic::{Topic, TopicFilter};
 
 impl Routing {
@@ -19,7 +19,7 @@ impl Routing {
     #[inline]
     pub(super) fn retain(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         from: Option<&Client>,
         now: Instant,
     ) -> Option<Retained> {
@@ -29,7 +29,7 @@ impl Routing {
     #[cold]
     fn set_retained(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         from: Option<&Client>,
         now: Instant,
     ) -> Option<Retained> {
@@ -72,7 +72,7 @@ impl Routing {
 
     /// Shows a message that a forward has brought. It was retained on another node with this stamp.
     #[cold]
-    pub(super) fn retain_ahead(&self, application: &Application<'_>, stamp: Stamp, now: Instant) {
+    pub(super) fn retain_ahead(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
         let value = (!application.payload.is_empty()).then(|| value::write(application, now));
         let entry = Entry::new(application.topic.as_str().as_bytes(), value.as_deref(), stamp);
         self.retained.show_ahead(&entry, HybridTime::with_stamp(stamp, now));

@@ -18,7 +18,7 @@ use rumormq_gossip::{Entry, Stamp};
 
 use super::Limits;
 use crate::cluster::host::{HybridTime, RetainedSource};
-use crate::router::{self, Place, Retained};
+use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
 use ahead::Ahead;
 pub use owed::OwedRetained;
@@ -35,9 +35,9 @@ pub struct RetainedMessages {
 
 #[derive(Default)]
 struct Kept {
-    topics: Retained<Box<Held>>,
+    topics: RetainedTrie<Box<Held>>,
     /// When to check the messages that expire.
-    due: BTreeSet<(Instant, Place)>,
+    due: BTreeSet<(Instant, RetainedSlot)>,
     /// Number of changes that subscribers got as live messages.
     live: u64,
     /// Number of messages that have not expired, and the memory that they take.
@@ -60,17 +60,17 @@ struct Held {
 /// A running search for the messages that a filter matches. It holds only their places, so that it does not keep the
 /// messages in memory.
 #[derive(Debug)]
-pub struct Search {
+pub struct RetainedSearch {
     /// Number of live changes before the search began. The subscriber of this search got later ones as live messages.
     live: u64,
     /// Messages that were found and not sent yet. Their number is limited by [`PIECE`].
-    found: VecDeque<Place>,
+    found: VecDeque<RetainedSlot>,
     rest: router::Search,
 }
 
 /// A message that a search has found.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct FoundMessage {
     /// The message.
     pub entry: Entry,
     /// When the message expires.
@@ -109,10 +109,10 @@ impl RetainedMessages {
     }
 
     /// Returns the topic's message, unless it has expired.
-    pub fn find(&self, topic: Topic<'_>, now: Instant) -> Option<Found> {
+    pub fn find(&self, topic: Topic<'_>, now: Instant) -> Option<FoundMessage> {
         let kept = self.kept.read();
         let held = kept.topics.message(topic).filter(|held| held.is_visible(now))?;
-        Some(Found { entry: held.entry.clone(), expires_at: held.due })
+        Some(FoundMessage { entry: held.entry.clone(), expires_at: held.due })
     }
 
     /// Returns the stamp of the topic's message, or of its removal. It is the lowest stamp if none is known.
@@ -174,12 +174,16 @@ impl RetainedMessages {
     }
 
     /// Begins a search for the messages that a filter matches.
-    pub fn search(&self) -> Search {
-        Search { live: self.kept.read().live, found: VecDeque::new(), rest: router::Search::default() }
+    pub fn search(&self) -> RetainedSearch {
+        RetainedSearch {
+            live: self.kept.read().live,
+            found: VecDeque::new(),
+            rest: router::Search::default(),
+        }
     }
 
     /// Continues the search by a limited step, if no found messages are left. `filter` must be the same in all calls.
-    pub fn search_on(&self, filter: &TopicFilter, search: &mut Search) {
+    pub fn search_on(&self, filter: &TopicFilter, search: &mut RetainedSearch) {
         if search.found.is_empty() {
             let kept = self.kept.read();
             kept.topics.search_on(filter, &mut search.rest, &mut search.found, PIECE, STEPS);
@@ -188,12 +192,12 @@ impl RetainedMessages {
 
     /// Takes the next message that was found. Messages that have expired are skipped, and those for which a later one
     /// was published since.
-    pub fn take_found(&self, search: &mut Search, now: Instant) -> Option<Found> {
+    pub fn take_found(&self, search: &mut RetainedSearch, now: Instant) -> Option<FoundMessage> {
         let kept = self.kept.read();
         while let Some(place) = search.found.pop_front() {
             let Some(held) = kept.topics.at(place) else { continue };
             if held.number <= search.live && held.is_visible(now) {
-                return Some(Found { entry: held.entry.clone(), expires_at: held.due });
+                return Some(FoundMessage { entry: held.entry.clone(), expires_at: held.due });
             }
         }
         None
@@ -279,13 +283,13 @@ impl Kept {
         self.due.extend(due.map(|at| (at, place)));
     }
 
-    fn remove(&mut self, place: Place) {
+    fn remove(&mut self, place: RetainedSlot) {
         self.forget(place);
         self.topics.remove_at(place);
     }
 
     /// Subtracts a message that will be removed or replaced from the counts.
-    fn forget(&mut self, place: Place) {
+    fn forget(&mut self, place: RetainedSlot) {
         let Some(held) = self.topics.at(place) else { return };
         if let Some(at) = held.due {
             self.due.remove(&(at, place));
@@ -320,7 +324,7 @@ impl Held {
     }
 }
 
-impl Search {
+impl RetainedSearch {
     /// Returns whether all messages have been found and taken.
     pub fn is_over(&self) -> bool {
         self.found.is_empty() && self.rest.is_over()

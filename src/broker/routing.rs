@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::auto_subscribe::AutoSubscription;
-use super::behind::Behind;
-use super::common_messages::CommonMessages;
+use super::behind::RouteBarrier;
+use super::common_messages::MessageInterner;
 use super::context::BrokerContext;
 use super::delayed::Delayed;
 use super::exclusive::Exclusive;
@@ -24,7 +24,7 @@ pub struct Routing {
     pub(super) router: Router<Subscriber>,
     pub(super) rewrite: Rewrite,
     pub(super) auto_subscribe: Vec<AutoSubscription>,
-    pub(super) common_messages: CommonMessages,
+    pub(super) common_messages: MessageInterner,
     pub(super) exclusive: Exclusive,
     pub(super) shared_strategy: Strategy,
     pub(super) held_shares: HeldShares,
@@ -32,7 +32,7 @@ pub struct Routing {
     pub(super) retained: RetainedMessages,
     pub(super) delayed: Delayed,
     pub(super) system: SystemTopics,
-    pub(super) behind: Behind,
+    pub(super) behind: RouteBarrier,
 }
 
 impl Routing {
@@ -41,7 +41,7 @@ impl Routing {
             router: Router::new(),
             rewrite: Rewrite::new(extras.rewrite),
             auto_subscribe: extras.auto_subscribe,
-            common_messages: CommonMessages::default(),
+            common_messages: MessageInterner::default(),
             exclusive: Exclusive::new(extras.exclusive_subscriptions),
             shared_strategy: context.limits().shared_strategy,
             held_shares: HeldShares::default(),
@@ -49,7 +49,7 @@ impl Routing {
             retained: RetainedMessages::default(),
             delayed: Delayed::new(extras.max_delayed_messages, extras.max_delayed_bytes),
             system: SystemTopics::new(extras.sys_interval),
-            behind: Behind::default(),
+            behind: RouteBarrier::default(),
             context,
         }
     }

@@ -10,7 +10,7 @@ use super::Broker;
 use super::batch::Batch;
 use super::client::{Client, ClientState};
 use super::losses;
-use super::retained::{OwedRetained, Search, value};
+use super::retained::{OwedRetained, RetainedSearch, value};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery};
 use crate::topic::TopicFilter;
@@ -85,7 +85,7 @@ impl Broker {
         client: &Arc<Client>,
         epoch: u64,
         filter: &TopicFilter,
-        search: &mut Search,
+        search: &mut RetainedSearch,
         batch: &mut Batch,
     ) {
         loop {
@@ -143,7 +143,7 @@ impl Broker {
 
 /// Returns an unfinished search to its client. Returns `false` if the client has another connection by now, which
 /// starts the search again.
-fn put_back(client: &Client, epoch: u64, current: Box<(TopicFilter, Search)>) -> bool {
+fn put_back(client: &Client, epoch: u64, current: Box<(TopicFilter, RetainedSearch)>) -> bool {
     let mut state = client.lock();
     let here = state.epoch == epoch;
     let subscribed = state.record.subscriptions.contains_key(&current.0.clone().into());

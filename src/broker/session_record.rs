@@ -10,8 +10,8 @@ use super::retained::OwedRetained;
 use super::timers::TimerKey;
 use crate::access::Identity;
 use crate::codec::packet::{ProtocolVersion, QoS, ReasonCode, Will};
-use crate::message::{Application, Message};
-use crate::router::Subscription;
+use crate::message::{ApplicationMessage, Message};
+use crate::router::MatchOptions;
 use crate::sparse::{Empty, Sparse};
 use crate::topic::SubscriptionFilter;
 
@@ -21,7 +21,7 @@ pub struct SessionRecord {
     /// The identity of the client that opened the current connection, or the last one.
     pub identity: Identity,
     /// By topic filter, with the share name if the subscription is shared.
-    pub subscriptions: HashMap<SubscriptionFilter, Subscription>,
+    pub subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
     /// Retained messages still to be sent to new subscriptions.
     pub owed_retained: OwedRetained,
     /// When the log last reported that the client does not get messages.
@@ -114,7 +114,7 @@ pub struct PendingWill {
 impl PendingWill {
     /// Creates the pending will of a CONNECT.
     pub fn of(will: &Will<'_>) -> PendingWill {
-        let application = Application {
+        let application = ApplicationMessage {
             topic: will.topic,
             payload: will.payload,
             backing: None,

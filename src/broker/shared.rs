@@ -21,8 +21,10 @@ use crate::cluster::unacknowledged_shares::SharedMessage;
 use crate::cluster::waiting_shares::UntilConfirmed;
 use crate::cluster::{Cluster, Peer, wall_clock_ms};
 use crate::codec::packet::QoS;
-use crate::message::{Application, DeliveryToken, Message, Origin, QueuedMessage, ShareOutcome};
-use crate::router::{Choice, Match, Member, Members, ShareGroup, Strategy, Subscription, Target};
+use crate::message::{ApplicationMessage, DeliveryToken, Message, QueuedMessage, ShareOutcome, TokenOrigin};
+use crate::router::{
+    Choice, Match, MatchOptions, MemberCount, ShareGroup, ShareMember, ShareTarget, Strategy,
+};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery, DropReason, Session};
 use crate::topic::{SubscriptionFilter, Topic};
@@ -92,7 +94,7 @@ impl Broker {
     #[inline(never)]
     pub(super) fn share_out(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         message: Option<Arc<Message>>,
@@ -168,10 +170,10 @@ impl Broker {
     /// Chooses a member of this node, as requested by another node.
     pub(super) fn deliver_share(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         matches: &Match<Subscriber>,
         share: &ForwardedShare<'_>,
-        origin: &Arc<dyn Origin>,
+        origin: &Arc<dyn TokenOrigin>,
         batch: &mut Batch,
     ) {
         let is_it = |group: &&Arc<ShareGroup<Subscriber>>| {
@@ -226,15 +228,15 @@ impl Broker {
                 .filter(|(replica, _)| Some(replica) != except)
         };
         let admits = |target| match (target, except) {
-            (Target::Here, _) => true,
-            (Target::Peer(index), None) => cluster.is_some_and(|cluster| cluster.context.reaches(index)),
-            (Target::Peer(index), Some(_)) => reached(index).is_some(),
+            (ShareTarget::Here, _) => true,
+            (ShareTarget::Peer(index), None) => cluster.is_some_and(|cluster| cluster.context.reaches(index)),
+            (ShareTarget::Peer(index), Some(_)) => reached(index).is_some(),
         };
         let mut reason = DropReason::Offline;
-        let connected = |members: &Members| members.connected;
-        let offline = |members: &Members| members.offline;
+        let connected = |members: &MemberCount| members.connected;
+        let offline = |members: &MemberCount| members.offline;
         let at_most_once = offer.frames.application().qos == QoS::AtMostOnce;
-        for (count, durable) in [(connected as fn(&Members) -> u32, false), (offline, true)] {
+        for (count, durable) in [(connected as fn(&MemberCount) -> u32, false), (offline, true)] {
             if durable && at_most_once {
                 break;
             }
@@ -245,16 +247,16 @@ impl Broker {
                 _ => offer.choice,
             };
             let mut chosen = group.choose_node(choice, count, admits);
-            if chosen == Some(Target::Here) {
+            if chosen == Some(ShareTarget::Here) {
                 let delivered = if durable { offer.give_offline(group) } else { offer.give_connected(group) };
                 match delivered {
                     Ok(()) => return Outcome::Delivered,
                     Err(why) => reason = why,
                 }
-                let elsewhere = |target| target != Target::Here && admits(target);
+                let elsewhere = |target| target != ShareTarget::Here && admits(target);
                 chosen = group.choose_node(choice, count, elsewhere);
             }
-            if let Some(Target::Peer(index)) = chosen
+            if let Some(ShareTarget::Peer(index)) = chosen
                 && let Some((replica, peer)) = reached(index)
             {
                 return Outcome::Forward(replica, peer);
@@ -294,7 +296,7 @@ impl Routing {
         &self,
         filter: &SubscriptionFilter,
         subscriber: Subscriber,
-        subscription: Subscription,
+        subscription: MatchOptions,
         connected: bool,
     ) {
         match &filter.share {
@@ -479,7 +481,7 @@ impl<'a, 'f> Offer<'a, 'f> {
     /// Gives the message to this member, if `is_fit` accepts it.
     fn give(
         &mut self,
-        member: &Member<Subscriber>,
+        member: &ShareMember<Subscriber>,
         is_fit: impl FnOnce(&Session, QoS) -> bool,
     ) -> Option<Result<(), DropReason>> {
         let application = self.frames.application();

@@ -34,7 +34,7 @@ const AGAIN_MS: u64 = 60_000;
 
 /// The decisions in force.
 #[derive(Debug, Default)]
-pub(super) struct SharedAccess {
+pub(super) struct ReplicatedAccess {
     /// The bans.
     pub bans: Bans,
     /// Bans whose clients may still be connected.
@@ -114,8 +114,8 @@ pub enum AccessNotRestored {
     User(#[from] UserRefused),
 }
 
-impl SharedAccess {
-    /// Returns whether bans were added since the last call of [`SharedAccess::take_new_bans`].
+impl ReplicatedAccess {
+    /// Returns whether bans were added since the last call of [`ReplicatedAccess::take_new_bans`].
     pub fn has_new_bans(&self) -> bool {
         !self.new_bans.lock().is_empty()
     }
@@ -300,14 +300,14 @@ mod tests {
     }
 
     /// Returns the keys that are over at this time.
-    fn ended(shared: &SharedAccess, begin: Instant, now_ms: u64) -> Vec<String> {
+    fn ended(shared: &ReplicatedAccess, begin: Instant, now_ms: u64) -> Vec<String> {
         let ended = shared.take_ended(begin + Duration::from_millis(now_ms), now_ms);
         ended.into_iter().map(|(key, _)| String::from_utf8_lossy(&key).into_owned()).collect()
     }
 
     #[test]
     fn entries_end_when_they_say_and_are_tried_again() {
-        let (shared, begin) = (SharedAccess::default(), Instant::now());
+        let (shared, begin) = (ReplicatedAccess::default(), Instant::now());
         shared.show(b"ban/client/a", br#"{"until_ms": 5000, "later": true}"#, stamp(1000));
         shared.show(b"ban/client/b", b"{}", stamp(1000));
         shared.show(b"ban/client/c", b"", stamp(1000));
@@ -326,7 +326,7 @@ mod tests {
 
     #[test]
     fn a_repeated_entry_is_no_new_ban() {
-        let shared = SharedAccess::default();
+        let shared = ReplicatedAccess::default();
         for (value, expected) in
             [("{}", 1), ("{}", 0), (r#"{"reason": "x"}"#, 1), ("", 0), ("?", 0), ("{}", 1)]
         {
@@ -337,7 +337,7 @@ mod tests {
 
     #[test]
     fn only_the_latest_withdrawals_are_remembered() {
-        let (shared, begin) = (SharedAccess::default(), Instant::now());
+        let (shared, begin) = (ReplicatedAccess::default(), Instant::now());
         for number in 0..WITHDRAWN_MAX as u64 + 2 {
             shared.show(format!("ban/client/{number}").as_bytes(), b"", stamp(number + 1));
         }

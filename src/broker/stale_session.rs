@@ -13,7 +13,7 @@ use super::client::Client;
 use super::portable::{self, PortableSession, PortableStaleSession};
 use super::subscriber::Subscriber;
 use crate::cluster::host::{MalformedSession, Merged};
-use crate::router::Subscription;
+use crate::router::MatchOptions;
 use crate::session::Session;
 use crate::session::coverage::{MessageSource, SessionPart};
 use crate::topic::SubscriptionFilter;
@@ -129,7 +129,7 @@ impl Broker {
         &self,
         client: &Arc<Client>,
         other: u64,
-        subscriptions: Vec<(SubscriptionFilter, Subscription)>,
+        subscriptions: Vec<(SubscriptionFilter, MatchOptions)>,
         now: Instant,
     ) -> Option<u64> {
         let changing = client.change_subscriptions();
@@ -138,7 +138,7 @@ impl Broker {
         let refuses = self.permissions.access().refuses_wide_subscriptions();
         for (filter, subscription) in subscriptions {
             let restricted = self.restriction(client, &filter, subscription.qos).is_some();
-            let subscription = Subscription { restricted, ..subscription };
+            let subscription = MatchOptions { restricted, ..subscription };
             let mut state = client.lock();
             let record = &mut state.record;
             if record.ended || !record.lineage.goes_on_from(other) {

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::client::Withheld;
+use super::client::DurabilityGate;
 use super::context::BrokerContext;
-use super::persistence::{Copies, Unsaved};
+use super::persistence::{CopiedStates, Unsaved};
 
 /// The changes for the disk and for other nodes, and the copies of other nodes' sessions.
 pub struct Storage {
@@ -12,13 +12,18 @@ pub struct Storage {
     /// Changes that are not stored yet.
     pub(super) unsaved: Unsaved,
     /// Clients whose output waits until a change is stored.
-    pub withheld: Arc<Withheld>,
+    pub withheld: Arc<DurabilityGate>,
     /// Sessions of other nodes.
-    pub(super) copies: Copies,
+    pub(super) copies: CopiedStates,
 }
 
 impl Storage {
     pub(super) fn new(context: Arc<BrokerContext>) -> Storage {
-        Storage { context, unsaved: Unsaved::default(), withheld: Arc::default(), copies: Copies::default() }
+        Storage {
+            context,
+            unsaved: Unsaved::default(),
+            withheld: Arc::default(),
+            copies: CopiedStates::default(),
+        }
     }
 }

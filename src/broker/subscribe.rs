@@ -21,7 +21,7 @@ use crate::codec::packet::{
     Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, Subscribe,
     SubscriptionOptions,
 };
-use crate::router::Subscription;
+use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
 
 /// A filter of a SUBSCRIBE.
@@ -228,7 +228,7 @@ impl Broker {
             let claimed = self.routing.claim_exclusive(&filter.filter, &subscribed.client, now);
             claimed.map_err(|Held| ReasonCode::QuotaExceeded)?;
         }
-        let subscription = Subscription {
+        let subscription = MatchOptions {
             qos,
             no_local: options.no_local,
             retain_as_published: options.retain_as_published,
@@ -395,7 +395,7 @@ mod tests {
         let (broker, now) = (Broker::new(Limits::default()), Instant::now());
         let set = PropertySet::EMPTY;
         let topic = crate::topic::Topic::new("a").expect("a topic name");
-        let application = crate::message::Application {
+        let application = crate::message::ApplicationMessage {
             topic,
             payload: b"x",
             backing: None,

@@ -11,9 +11,9 @@ use super::Broker;
 use super::batch::Batch;
 use super::client::{Attachment, Client, OutputSource, Signal};
 use super::connection::ClientConnection;
-use super::persistence::Whole;
+use super::persistence::FullSync;
 use super::retained::value;
-use super::{Ending, Limits, Progress, Request};
+use super::{ConnectProgress, Ending, Limits, Request};
 use crate::cluster::forward::wire::{Addressees, ForwardedShare};
 use crate::cluster::host::{Departing, HybridTime, Portion, Purpose, RetainedSource};
 use crate::codec;
@@ -21,7 +21,7 @@ use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
     RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
 };
-use crate::message::{Application, OtherNode, PortableMessage, PublishId, ShareOutcome};
+use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId, ShareOutcome};
 use crate::session::coverage::SessionPart;
 use crate::store::Changes;
 use crate::topic::Topic;
@@ -76,7 +76,7 @@ fn connect_by(broker: &Broker, connect: Connect<'_>) -> ClientConnection {
     };
     let request = Request { connect: &connect, frame: &[], attachment, certificate: None, internal: false };
     let progress = broker.connect(request, &mut batch()).expect("accepted");
-    let Progress::Open(connected) = progress else { panic!("nothing to wait for") };
+    let ConnectProgress::Open(connected) = progress else { panic!("nothing to wait for") };
     ClientConnection::new(connected.client, connected.epoch, connected.limits)
 }
 
@@ -449,7 +449,7 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
         inbound.begin(Instant::now());
         let none = PropertySet::EMPTY;
         let topic = Topic::new("t").expect("a topic");
-        let application = Application {
+        let application = ApplicationMessage {
             topic,
             payload: b"x",
             backing: None,
@@ -494,7 +494,7 @@ fn a_session_that_stays_after_all_still_awaits_replays() {
     let arriving = broker.admit("c", &departing.record()).expect("a record");
     drop(arriving.finish(&state, Stamp(7), &[1]).expect("a session"));
     let host = broker.cluster_host();
-    let awaited = || Some(host.poll_coverage("c")?.into_iter().map(|wanted| wanted.origin).collect());
+    let awaited = || Some(host.poll_pending_replays("c")?.into_iter().map(|wanted| wanted.origin).collect());
     assert_eq!(awaited(), Some(vec![1]));
     let leaving = broker.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
     leaving.state(&mut SessionPart::none(), &[], Portion::Whole).expect("it is not over");
@@ -516,7 +516,7 @@ fn topics_that_only_an_older_node_accepts_reach_no_client() {
     handle(&broker, &mut member, subscribe_to("$share/g/+"));
     let mut inbound = host.open_inbound(older.clone());
     let none = PropertySet::EMPTY;
-    let application = |topic: &'static str| Application {
+    let application = |topic: &'static str| ApplicationMessage {
         topic: Topic::new(topic).expect("a topic for the link"),
         payload: b"x",
         backing: None,
@@ -568,7 +568,7 @@ fn output_waits_for_the_disk() {
     broker.note_unsaved();
     broker.storage.withheld.wait_for_disk();
     let save = |succeeds| {
-        let saving = broker.take_unsaved(&mut Whole::default(), &mut Changes::default(), true);
+        let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default(), true);
         broker.storage.note_disk(succeeds);
         match succeeds {
             true => broker.storage.release_waiting(saving.waiting),

@@ -11,7 +11,7 @@ use super::subscriber::Subscriber;
 use super::{BrokerContext, Sessions};
 use crate::cluster::wall_clock_ms;
 use crate::codec::packet::{Connect, Packet, ReasonCode};
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 use crate::observation::trace::{
     Happening, Order, Part, Selector, Tap, Trace, TraceEvent, TracerFull, cut, message, packet,
 };
@@ -143,7 +143,7 @@ impl BrokerContext {
     #[cold]
     pub(super) fn trace_published(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         from: Option<&Client>,
         batch: &Batch,
     ) -> TracedPublish {
@@ -156,7 +156,7 @@ impl BrokerContext {
     #[cold]
     pub(super) fn trace_forwarded(
         &self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         node: &str,
         batch: &Batch,
     ) -> TracedPublish {

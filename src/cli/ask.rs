@@ -5,9 +5,9 @@ use std::io::{self, Write};
 
 use clap::Args;
 
-use super::client::{Client, parse};
+use super::client::{ApiClient, parse};
 use super::failure::Failure;
-use super::table::{Table, terminal_width};
+use super::table::{TextTable, terminal_width};
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView};
 
 const CLUSTER: &str = "/api/v1/cluster";
@@ -16,7 +16,7 @@ const CLUSTER: &str = "/api/v1/cluster";
 #[derive(Debug, Args)]
 pub(super) struct Status {
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 impl Status {
@@ -33,7 +33,7 @@ impl Status {
 #[derive(Debug, Args)]
 pub(super) struct Nodes {
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 impl Nodes {
@@ -81,7 +81,7 @@ fn summary(cluster: &ClusterView, width: Option<usize>) -> String {
         (false, true) => "no".to_owned(),
         (false, false) => format!("no, behind {}", behind.join(", ")),
     };
-    let mut table = Table::new(&["node", &cluster.node]);
+    let mut table = TextTable::new(&["node", &cluster.node]);
     table.push(vec!["members".to_owned(), states.join(", ")]);
     table.push(vec!["converged".to_owned(), converged]);
     format!("{}\n{}\n{LEGEND}", table.within(width), members(&cluster.members).within(width))
@@ -95,8 +95,8 @@ APPLIED  the last change of its routes that this node has; HEAD is the newest
          one that it has made, LAG how many are missing and for how long
 ";
 
-fn members(members: &[MemberView]) -> Table {
-    let mut table = Table::new(&["NAME", "STATE", "LINK", "RTT MS", "ROUTES", "APPLIED", "HEAD", "LAG"]);
+fn members(members: &[MemberView]) -> TextTable {
+    let mut table = TextTable::new(&["NAME", "STATE", "LINK", "RTT MS", "ROUTES", "APPLIED", "HEAD", "LAG"]);
     for member in members {
         let link = match (&member.via, member.link) {
             (Some(via), _) => format!("via {via}"),

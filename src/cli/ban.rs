@@ -5,10 +5,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use clap::Args;
 
 use super::ask::print;
-use super::client::{Client, unparse};
+use super::client::{ApiClient, unparse};
 use super::confirmed::report;
 use super::failure::Failure;
-use super::table::{Table, terminal_width};
+use super::table::{TextTable, terminal_width};
 use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
 use crate::config::duration;
 
@@ -29,7 +29,7 @@ struct Banned {
 
 /// Arguments of `rumormq ban`.
 #[derive(Debug, Args)]
-pub(super) struct Ban {
+pub(super) struct BanArgs {
     #[command(flatten)]
     banned: Banned,
     /// How long, such as 10m or 7d; by default until `rumormq unban`
@@ -39,7 +39,7 @@ pub(super) struct Ban {
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 /// Arguments of `rumormq unban`.
@@ -48,14 +48,14 @@ pub(super) struct Unban {
     #[command(flatten)]
     banned: Banned,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 /// Arguments of `rumormq bans`.
 #[derive(Debug, Args)]
-pub(super) struct Bans {
+pub(super) struct BansArgs {
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 const BANS: &str = "/api/v1/bans";
@@ -65,7 +65,7 @@ fn some_time(text: &str) -> Result<Duration, String> {
     time.ok_or_else(|| "write a time of a second or more, such as 10m or 7d".to_owned())
 }
 
-impl Ban {
+impl BanArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let Banned { of, user, address } = self.banned;
         let seconds = self.lasts.map(|lasts| lasts.as_secs());
@@ -97,7 +97,7 @@ impl Unban {
     }
 }
 
-impl Bans {
+impl BansArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let page: BansPage = self.client.all(BANS, &[])?;
         if self.client.json {
@@ -115,8 +115,8 @@ fn named(ban: &BanView) -> (&'static str, &str) {
     given.next().unwrap_or(("client", ""))
 }
 
-fn bans(bans: &[BanView], now_ms: u64) -> Table {
-    let mut table = Table::new(&["KIND", "BANNED", "ENDS", "REASON"]);
+fn bans(bans: &[BanView], now_ms: u64) -> TextTable {
+    let mut table = TextTable::new(&["KIND", "BANNED", "ENDS", "REASON"]);
     for ban in bans {
         let (kind, name) = named(ban);
         let ends = ban.until_ms.map_or_else(|| "-".to_owned(), |until| rest(until.saturating_sub(now_ms)));

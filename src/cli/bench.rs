@@ -6,10 +6,10 @@ use clap::{Args, ValueEnum};
 
 use super::ask::{print, tell as tell_line};
 use super::failure::Failure;
-use super::run::Stop;
-use super::table::Table;
+use super::run::StopSignals;
+use super::table::TextTable;
 use crate::bench::report::Times;
-use crate::bench::{self, Plan, Progress, Report, Shape};
+use crate::bench::{self, Plan, Report, RunProgress, Shape};
 use crate::codec::packet::{ProtocolVersion, QoS};
 use crate::config::duration;
 use crate::pki;
@@ -137,8 +137,8 @@ impl Bench {
             .build()
             .map_err(|error| Failure::System("cannot start the runtime", error))?;
         let report = runtime.block_on(async {
-            let mut stop = Stop::new(false)?;
-            let tell = |progress: &Progress| {
+            let mut stop = StopSignals::new(false)?;
+            let tell = |progress: &RunProgress| {
                 if !self.json {
                     tell_line(&line(progress));
                 }
@@ -229,8 +229,8 @@ impl Bench {
 }
 
 /// Returns the line that is printed every second.
-fn line(progress: &Progress) -> String {
-    let Progress { elapsed, connections, published, received, latency, outstanding } = progress;
+fn line(progress: &RunProgress) -> String {
+    let RunProgress { elapsed, connections, published, received, latency, outstanding } = progress;
     let mut line = format!("{:4} s  {connections} connections", elapsed.as_secs());
     if elapsed.is_zero() {
         return format!("connecting: {connections} so far");
@@ -249,7 +249,7 @@ fn line(progress: &Progress) -> String {
 }
 
 fn table(plan: &Plan, report: &Report) -> String {
-    let mut table = Table::new(&["", "COUNT", "A SECOND", "P50", "P99", "P99.9", "LONGEST"]);
+    let mut table = TextTable::new(&["", "COUNT", "A SECOND", "P50", "P99", "P99.9", "LONGEST"]);
     let mut row = |what: &str, count: u64, rate: f64, times: Option<&Times>| {
         let rate = if rate > 0.0 { short(rate) } else { String::new() };
         let times = times.cloned().unwrap_or_default();

@@ -7,8 +7,8 @@ use tracing::level_filters::LevelFilter;
 use super::ask::print;
 use super::failure::Failure;
 use super::given::Given;
-use super::permissions::Question;
-use super::table::Table;
+use super::permissions::PermissionQuestion;
+use super::table::TextTable;
 use super::{logging, permissions};
 use crate::config::{LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
 use crate::node::unusable_files;
@@ -23,7 +23,7 @@ pub(super) struct Check {
     #[arg(long)]
     print_default: bool,
     #[command(flatten)]
-    question: Question,
+    question: PermissionQuestion,
     #[command(flatten)]
     given: Given,
 }
@@ -78,7 +78,7 @@ impl Check {
             // The report has only texts, so it can always be written.
             print(&serde_json::to_string(&report).unwrap_or_default())?;
         } else if report.valid {
-            let mut table = Table::new(&["SETTING", "VALUE", "FROM"]);
+            let mut table = TextTable::new(&["SETTING", "VALUE", "FROM"]);
             for row in report.settings {
                 table.push(vec![row.setting, row.value.unwrap_or_else(|| "-".to_owned()), row.from]);
             }

@@ -19,9 +19,9 @@ use crate::text_file::{self, Kind};
 
 /// The node that is asked, and the format of the output.
 #[derive(Debug, Args)]
-pub(super) struct Client {
+pub(super) struct ApiClient {
     #[command(flatten)]
-    pub(super) target: Target,
+    pub(super) target: AskedNode,
     /// Print the answer unchanged, in JSON
     #[arg(long)]
     pub(super) json: bool,
@@ -29,7 +29,7 @@ pub(super) struct Client {
 
 /// The node that is asked.
 #[derive(Clone, Debug, Args)]
-pub(super) struct Target {
+pub(super) struct AskedNode {
     /// HTTP address of the node to ask
     #[arg(long, value_name = "URL", default_value = "http://127.0.0.1:18083")]
     pub(super) http: String,
@@ -40,18 +40,18 @@ pub(super) struct Target {
 
 /// The nodes that a request is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum Scope {
+pub(super) enum AskedNodes {
     /// Only the node that is asked
     Node,
     /// All nodes of the cluster
     Cluster,
 }
 
-impl Scope {
+impl AskedNodes {
     pub(super) fn name(self) -> &'static str {
         match self {
-            Scope::Node => "node",
-            Scope::Cluster => "cluster",
+            AskedNodes::Node => "node",
+            AskedNodes::Cluster => "cluster",
         }
     }
 }
@@ -63,7 +63,7 @@ const MAX_BODY: u64 = 512 << 20;
 /// Longest parameters of a request, in bytes. A URL has less than 64 KiB.
 const MAX_PARAMETERS: usize = 64_000;
 
-impl Client {
+impl ApiClient {
     /// Requests a path with parameters. Returns the answer unchanged.
     pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
         self.target.ask(path, parameters)
@@ -88,7 +88,7 @@ impl Client {
     }
 }
 
-impl Target {
+impl AskedNode {
     /// Requests a path with parameters. Returns the answer unchanged.
     pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
         let request = with_parameters(agent().get(self.url(path)), parameters)?;

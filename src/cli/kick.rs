@@ -3,14 +3,14 @@
 use clap::Args;
 
 use super::ask::print;
-use super::client::{Client, Scope, parse, percent_encoded};
+use super::client::{ApiClient, AskedNodes, parse, percent_encoded};
 use super::failure::Failure;
 use super::lists::name_missing;
 use crate::admin::view::KickedView;
 
 /// Arguments of `rumormq kick`.
 #[derive(Debug, Args)]
-pub(super) struct Kick {
+pub(super) struct KickArgs {
     /// The client identifier
     #[arg(value_name = "ID")]
     id: String,
@@ -19,12 +19,12 @@ pub(super) struct Kick {
     keep_session: bool,
     /// Where to look for the client
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: Scope,
+    scope: AskedNodes,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
-impl Kick {
+impl KickArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let path = format!("/api/v1/clients/{}", percent_encoded(&self.id));
         let session = if self.keep_session { "keep" } else { "end" };

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 
 use super::ask::{print, tell};
-use super::client::{Client, parse};
+use super::client::{ApiClient, parse};
 use super::failure::Failure;
 use crate::admin::view::LeavingView;
 use crate::admin::{DrainStage, DrainView, LeaveRequest};
@@ -24,7 +24,7 @@ pub(super) struct Leave {
     #[arg(long, value_name = "SECONDS", requires = "drain")]
     grace: Option<f64>,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 /// Longest time for a node to end. It waits for its clients and its peers.

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use clap::Args;
 
 use super::ask::{print, tell};
-use super::client::{Client, Scope, parse, unparse};
+use super::client::{ApiClient, AskedNodes, parse, unparse};
 use super::failure::Failure;
-use super::table::{Table, terminal_width};
+use super::table::{TextTable, terminal_width};
 use crate::admin::view::{
     ClientView, ClientsPage, MatchView, Missing, RouteView, RoutesPage, SubscriptionView, SubscriptionsPage,
 };
@@ -22,7 +22,7 @@ pub(super) struct Routes {
     #[arg(long, value_name = "NAME@HOST")]
     node: Option<String>,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 impl Routes {
@@ -48,14 +48,14 @@ impl Routes {
 
 /// Arguments of `rumormq match`.
 #[derive(Debug, Args)]
-pub(super) struct Match {
+pub(super) struct MatchArgs {
     /// The topic of a publish
     topic: String,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
-impl Match {
+impl MatchArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let body = self.client.ask("/api/v1/match", &[("topic", &self.topic)])?;
         if self.client.json {
@@ -68,7 +68,7 @@ impl Match {
 
 /// Arguments of `rumormq clients`.
 #[derive(Debug, Args)]
-pub(super) struct Clients {
+pub(super) struct ClientsArgs {
     /// Only client identifiers that begin with this text
     #[arg(long)]
     prefix: Option<String>,
@@ -80,12 +80,12 @@ pub(super) struct Clients {
     connected: Option<bool>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: Scope,
+    scope: AskedNodes,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
-impl Clients {
+impl ClientsArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let connected = self.connected.map(|connected| connected.to_string());
         let parameters = [
@@ -106,7 +106,7 @@ impl Clients {
 
 /// Arguments of `rumormq subscriptions`.
 #[derive(Debug, Args)]
-pub(super) struct Subscriptions {
+pub(super) struct SubscriptionsArgs {
     /// Only subscriptions of the client with this identifier
     #[arg(long = "client", value_name = "ID")]
     of: Option<String>,
@@ -115,12 +115,12 @@ pub(super) struct Subscriptions {
     filter: Option<String>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: Scope,
+    scope: AskedNodes,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
-impl Subscriptions {
+impl SubscriptionsArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let parameters = [
             ("client", self.of.as_deref()),
@@ -146,7 +146,7 @@ pub(super) fn name_missing(missing: &[Missing]) {
 
 /// Returns a table of the routes of live nodes, and of nodes that are away. The latter get the publishes when they
 /// return.
-fn routes(live: Vec<RouteView>, away: Vec<RouteView>) -> Table {
+fn routes(live: Vec<RouteView>, away: Vec<RouteView>) -> TextTable {
     let mut nodes: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for route in live {
         let node = |name: &String| match route.members.get(name) {
@@ -160,15 +160,15 @@ fn routes(live: Vec<RouteView>, away: Vec<RouteView>) -> Table {
         let node = |name: &String| format!("{name} (away, messages wait)");
         nodes.entry(route.filter).or_default().extend(route.nodes.iter().map(node));
     }
-    let mut table = Table::new(&["FILTER", "NODES"]);
+    let mut table = TextTable::new(&["FILTER", "NODES"]);
     for (filter, nodes) in nodes {
         table.push(vec![filter, nodes.join(", ")]);
     }
     table
 }
 
-fn clients(clients: &[ClientView]) -> Table {
-    let mut table = Table::new(&[
+fn clients(clients: &[ClientView]) -> TextTable {
+    let mut table = TextTable::new(&[
         "CLIENT", "NODE", "USER", "STATE", "ADDRESS", "MQTT", "SUBS", "INFLIGHT", "QUEUED", "COPY",
     ]);
     for client in clients {
@@ -189,8 +189,8 @@ fn clients(clients: &[ClientView]) -> Table {
     table
 }
 
-fn subscriptions(subscriptions: &[SubscriptionView]) -> Table {
-    let mut table = Table::new(&["CLIENT", "FILTER", "NODE", "QOS", "OPTIONS"]);
+fn subscriptions(subscriptions: &[SubscriptionView]) -> TextTable {
+    let mut table = TextTable::new(&["CLIENT", "FILTER", "NODE", "QOS", "OPTIONS"]);
     for it in subscriptions {
         let options = [
             it.no_local.then(|| "no-local".to_owned()),
@@ -209,18 +209,18 @@ mod tests {
     use std::net::Ipv4Addr;
     use std::sync::Arc;
 
-    use super::super::client::Target;
+    use super::super::client::AskedNode;
     use super::*;
     use crate::admin::fake::FakeNode;
     use crate::admin::{Guard, HttpServer};
 
-    fn serve(node: Arc<FakeNode>) -> (tokio::runtime::Runtime, Client) {
+    fn serve(node: Arc<FakeNode>) -> (tokio::runtime::Runtime, ApiClient) {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
         let server = runtime.block_on(HttpServer::bind((Ipv4Addr::LOCALHOST, 0).into())).unwrap();
         let http = server.local_addr().unwrap().to_string();
         runtime.spawn(server.run(node, Guard::default()));
-        (runtime, Client { target: Target { http, http_token_file: None }, json: false })
+        (runtime, ApiClient { target: AskedNode { http, http_token_file: None }, json: false })
     }
 
     #[test]

@@ -111,25 +111,25 @@ enum Command {
     /// List the topic filters of the cluster, each with the nodes that want it
     Routes(lists::Routes),
     /// Show the filters that match a topic, and the nodes that would get a publish to it
-    Match(lists::Match),
+    Match(lists::MatchArgs),
     /// List the clients with a session
-    Clients(lists::Clients),
+    Clients(lists::ClientsArgs),
     /// List the clients' subscriptions
-    Subscriptions(lists::Subscriptions),
+    Subscriptions(lists::SubscriptionsArgs),
     /// List the clients that are slow to acknowledge messages
     Slow(slow::Slow),
     /// Count publishes by topic
-    Topics(topics::Topics),
+    Topics(topics::TopicsArgs),
     /// Disconnect a client and end its session
-    Kick(kick::Kick),
+    Kick(kick::KickArgs),
     /// Keep a client, a user or an address out of the cluster
-    Ban(ban::Ban),
+    Ban(ban::BanArgs),
     /// Lift a ban
     Unban(ban::Unban),
     /// List the bans
-    Bans(ban::Bans),
+    Bans(ban::BansArgs),
     /// Show what happens to a client, or to publishes to a topic, as it happens
-    Trace(trace::Trace),
+    Trace(trace::TraceArgs),
     /// Make a node leave its cluster for good, and end it
     Leave(leave::Leave),
     /// Create a cookie, the secret that the nodes of a cluster share

@@ -8,11 +8,11 @@ use clap::{Args, ValueEnum};
 use serde::Serialize;
 
 use super::failure::Failure;
-use super::table::Table;
+use super::table::TextTable;
 use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
-use crate::access::origin::Origin;
+use crate::access::origin::ClientOrigin;
 use crate::access::rules::Rules;
 use crate::config::Resolution;
 use crate::text_file::{self, Kind};
@@ -20,7 +20,7 @@ use crate::topic::{Topic, TopicFilter};
 
 /// The client, the topic and the action to explain.
 #[derive(Debug, Args)]
-pub(super) struct Question {
+pub(super) struct PermissionQuestion {
     /// Explain what the ACL file allows for this topic name or filter, instead of the configuration
     #[arg(long, value_name = "TOPIC")]
     topic: Option<String>,
@@ -63,7 +63,7 @@ enum Action {
 
 /// Whether the client may do something.
 #[derive(Debug, Serialize)]
-pub(super) struct Permission {
+pub(super) struct ExplainedPermission {
     action: Action,
     allowed: bool,
     reason: String,
@@ -87,9 +87,12 @@ struct RulePlace {
     text: String,
 }
 
-impl Question {
+impl PermissionQuestion {
     /// Returns the answers, or `None` if there is no question.
-    pub(super) fn answer(&self, resolution: &Resolution) -> Result<Option<Vec<Permission>>, Failure> {
+    pub(super) fn answer(
+        &self,
+        resolution: &Resolution,
+    ) -> Result<Option<Vec<ExplainedPermission>>, Failure> {
         let Some(topic) = &self.topic else { return Ok(None) };
         let filter =
             TopicFilter::parse(topic).map_err(|error| Failure::Usage(format!("--topic: {error}")))?;
@@ -98,7 +101,7 @@ impl Question {
         let Some(acl) = &acl else {
             let (action, reason) =
                 (self.action.unwrap_or(Action::Everything), format!("there is no ACL file{but}"));
-            return Ok(Some(vec![Permission { action, allowed: true, reason, rule: None }]));
+            return Ok(Some(vec![ExplainedPermission { action, allowed: true, reason, rule: None }]));
         };
         let content = text_file::read(Path::new(&path), Kind::ACL)
             .map_err(|error| Failure::File { path: path.clone().into(), error })?;
@@ -149,7 +152,7 @@ impl Question {
                 line,
                 text: content.lines().nth(line - 1).unwrap_or_default().trim().to_owned(),
             });
-            Permission { action: *action, allowed, reason, rule }
+            ExplainedPermission { action: *action, allowed, reason, rule }
         };
         Ok(Some(actions.iter().map(explain).collect()))
     }
@@ -186,7 +189,7 @@ impl Question {
         let user = self.username.as_deref();
         let mut identity = user.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
         let certificate = self.certificate.as_deref().map(Into::into);
-        let origin = Origin { address: self.address, certificate };
+        let origin = ClientOrigin { address: self.address, certificate };
         identity.meet_conditions(Some(acl), &self.client_id, || Some(origin));
         let Some(rules) = Rules::of(Some(acl), &identity) else { return Ok(()) };
         match (action, topic) {
@@ -199,16 +202,16 @@ impl Question {
     }
 
     /// Returns the error for scripts that ask about one action, if it is denied.
-    pub(super) fn verdict(&self, permissions: &[Permission]) -> Result<(), Failure> {
+    pub(super) fn verdict(&self, permissions: &[ExplainedPermission]) -> Result<(), Failure> {
         let is_denied = self.action.is_some() && permissions.iter().any(|permission| !permission.allowed);
         if is_denied { Err(Failure::Denied) } else { Ok(()) }
     }
 }
 
 /// Returns the answers for people.
-pub(super) fn table(permissions: Vec<Permission>) -> String {
-    let mut table = Table::new(&["ACTION", "ALLOWED", "WHY", "RULE"]);
-    for Permission { action, allowed, reason, rule } in permissions {
+pub(super) fn table(permissions: Vec<ExplainedPermission>) -> String {
+    let mut table = TextTable::new(&["ACTION", "ALLOWED", "WHY", "RULE"]);
+    for ExplainedPermission { action, allowed, reason, rule } in permissions {
         let action =
             action.to_possible_value().map_or("everything".to_owned(), |value| value.get_name().to_owned());
         let rule =

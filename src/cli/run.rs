@@ -81,7 +81,7 @@ impl Run {
     }
 
     async fn serve(&self, config: Config, log: &Log) -> Result<(), Failure> {
-        let mut stop = Stop::new(self.until_stdin_ends)?;
+        let mut stop = StopSignals::new(self.until_stdin_ends)?;
         let mut hang_up = listen(SignalKind::hangup())?;
         let mut manager = ServiceManager::of_this_process();
         let more_time = manager.extend_timeout();
@@ -148,16 +148,16 @@ pub(super) fn runtime() -> Result<tokio::runtime::Runtime, Failure> {
 }
 
 /// The signals that stop a node.
-pub(super) struct Stop {
+pub(super) struct StopSignals {
     terminate: Signal,
     interrupt: Signal,
     stdin_ended: Option<oneshot::Receiver<()>>,
 }
 
-impl Stop {
+impl StopSignals {
     /// Starts to watch for signals, and for the end of standard input if requested.
-    pub(super) fn new(with_stdin: bool) -> Result<Stop, Failure> {
-        Ok(Stop {
+    pub(super) fn new(with_stdin: bool) -> Result<StopSignals, Failure> {
+        Ok(StopSignals {
             terminate: listen(SignalKind::terminate())?,
             interrupt: listen(SignalKind::interrupt())?,
             stdin_ended: with_stdin.then(end_of_stdin),

@@ -5,10 +5,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use clap::Args;
 
 use super::ask::print;
-use super::client::{Client, Scope, unparse};
+use super::client::{ApiClient, AskedNodes, unparse};
 use super::failure::Failure;
 use super::lists::name_missing;
-use super::table::{Table, terminal_width};
+use super::table::{TextTable, terminal_width};
 use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
 use crate::config::duration;
 
@@ -21,9 +21,9 @@ pub(super) struct Slow {
     threshold: Option<Duration>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: Scope,
+    scope: AskedNodes,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 fn some_time(text: &str) -> Result<Duration, String> {
@@ -45,9 +45,10 @@ impl Slow {
     }
 }
 
-fn table(all: &[SlowSubscriberView], now: Duration) -> Table {
-    let mut table =
-        Table::new(&["CLIENT", "NODE", "WORST", "WAITING", "SINCE", "QUEUED", "INFLIGHT", "UNSENT", "TOPIC"]);
+fn table(all: &[SlowSubscriberView], now: Duration) -> TextTable {
+    let mut table = TextTable::new(&[
+        "CLIENT", "NODE", "WORST", "WAITING", "SINCE", "QUEUED", "INFLIGHT", "UNSENT", "TOPIC",
+    ]);
     for it in all {
         let or_dash = |text: Option<String>| text.unwrap_or_else(|| "-".to_owned());
         let since = now.saturating_sub(Duration::from_millis(it.since_ms));

@@ -3,7 +3,7 @@
 use std::fmt;
 
 /// Rows under headings. Columns are as wide as their content, or narrower if the terminal has less room.
-pub(super) struct Table {
+pub(super) struct TextTable {
     rows: Vec<Vec<String>>,
     /// Longest line, in characters.
     width: Option<usize>,
@@ -14,11 +14,11 @@ const GAP: usize = 2;
 /// Columns are not made narrower than this.
 const NARROWEST: usize = 8;
 
-impl Table {
+impl TextTable {
     /// Creates a table without rows.
-    pub(super) fn new(headings: &[&str]) -> Table {
+    pub(super) fn new(headings: &[&str]) -> TextTable {
         let headings = headings.iter().map(|heading| (*heading).to_owned()).collect();
-        Table { rows: vec![headings], width: None }
+        TextTable { rows: vec![headings], width: None }
     }
 
     /// Adds a row with a cell for each heading.
@@ -28,8 +28,8 @@ impl Table {
 
     /// Limits the table to this width. Cells that do not fit are cut and marked. Without a width, for programs,
     /// everything is shown.
-    pub(super) fn within(self, width: Option<usize>) -> Table {
-        Table { width, ..self }
+    pub(super) fn within(self, width: Option<usize>) -> TextTable {
+        TextTable { width, ..self }
     }
 
     fn widths(&self) -> Vec<usize> {
@@ -68,7 +68,7 @@ fn cut(cell: &str, width: usize) -> String {
     cell.chars().take(width.saturating_sub(1)).chain(['…']).collect()
 }
 
-impl fmt::Display for Table {
+impl fmt::Display for TextTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let widths = self.widths();
         for row in &self.rows {
@@ -87,11 +87,11 @@ impl fmt::Display for Table {
 
 #[cfg(test)]
 mod tests {
-    use super::Table;
+    use super::TextTable;
 
     #[test]
     fn columns_are_as_wide_as_their_widest_cell() {
-        let mut table = Table::new(&["FILTER", "NODES"]);
+        let mut table = TextTable::new(&["FILTER", "NODES"]);
         table.push(vec!["t/#".to_owned(), "node2@host".to_owned()]);
         table.push(vec!["größer/als/überschrift".to_owned(), "a@b, c@d".to_owned()]);
         assert_eq!(
@@ -104,7 +104,7 @@ mod tests {
 
     #[test]
     fn on_a_terminal_the_widest_columns_give_way() {
-        let mut table = Table::new(&["CLIENT", "NODE", "N"]);
+        let mut table = TextTable::new(&["CLIENT", "NODE", "N"]);
         table.push(vec![
             "a-very-long-client-identifier".to_owned(),
             "node1@host".to_owned(),
@@ -127,19 +127,19 @@ mod tests {
 
     #[test]
     fn a_cell_may_be_of_any_length() {
-        let mut table = Table::new(&["FILTER", "N"]);
+        let mut table = TextTable::new(&["FILTER", "N"]);
         table.push(vec!["a".repeat(70_000), "1".to_owned()]);
         assert_eq!(table.to_string().lines().map(str::len).max(), Some(70_003));
     }
 
     #[test]
     fn an_empty_table_is_its_headings() {
-        assert_eq!(Table::new(&["NAME", "STATE"]).to_string(), "NAME  STATE\n");
+        assert_eq!(TextTable::new(&["NAME", "STATE"]).to_string(), "NAME  STATE\n");
     }
 
     #[test]
     fn control_characters_are_not_printed() {
-        let mut table = Table::new(&["FILTER"]);
+        let mut table = TextTable::new(&["FILTER"]);
         table.push(vec!["a\x1b[2Jb\n".to_owned()]);
         assert_eq!(table.to_string(), "FILTER\na\u{fffd}[2Jb\u{fffd}\n");
     }

@@ -5,16 +5,16 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 
 use super::ask::print;
-use super::client::{Client, Scope, parse};
+use super::client::{ApiClient, AskedNodes, parse};
 use super::failure::Failure;
 use super::lists::name_missing;
-use super::table::{Table, terminal_width};
+use super::table::{TextTable, terminal_width};
 use crate::admin::view::{RankingView, TopTopicsView};
 use crate::config::duration;
 
 /// Arguments of `rumormq topics`.
 #[derive(Debug, Args)]
-pub(super) struct Topics {
+pub(super) struct TopicsArgs {
     /// How long to count, from 1s to 60s
     #[arg(long = "for", value_name = "DURATION", default_value = "5s", value_parser = some_seconds)]
     time: Duration,
@@ -26,9 +26,9 @@ pub(super) struct Topics {
     limit: u32,
     /// The nodes whose messages count
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: Scope,
+    scope: AskedNodes,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 /// The order of the topics.
@@ -45,7 +45,7 @@ fn some_seconds(text: &str) -> Result<Duration, String> {
     time.ok_or_else(|| "write whole seconds, from 1s to 60s".to_owned())
 }
 
-impl Topics {
+impl TopicsArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let (seconds, limit) = (self.time.as_secs().to_string(), self.limit.to_string());
         let parameters = [("seconds", &*seconds), ("limit", &*limit), ("scope", self.scope.name())];
@@ -61,9 +61,9 @@ impl Topics {
     }
 }
 
-fn table(ranking: &RankingView, seconds: f64, by: By) -> Table {
+fn table(ranking: &RankingView, seconds: f64, by: By) -> TextTable {
     let heading = if by == By::Messages { "MESSAGES" } else { "BYTES" };
-    let mut table = Table::new(&["TOPIC", heading, "A SECOND", "SHARE", "TOO MANY BY"]);
+    let mut table = TextTable::new(&["TOPIC", heading, "A SECOND", "SHARE", "TOO MANY BY"]);
     for topic in &ranking.topics {
         let share = 100.0 * topic.count as f64 / ranking.total.max(1) as f64;
         let error = if topic.error == 0 { "-".to_owned() } else { format!("{} at most", topic.error) };

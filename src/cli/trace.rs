@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 
 use super::ask::tell;
-use super::client::{Client, Scope, parse};
+use super::client::{ApiClient, AskedNodes, parse};
 use super::failure::Failure;
 use super::lists::name_missing;
 use super::table::printable;
@@ -19,7 +19,7 @@ use crate::config::duration;
 /// Arguments of `rumormq trace`.
 #[derive(Debug, Args)]
 #[command(group = clap::ArgGroup::new("traced").args(["of", "topic"]).required(true))]
-pub(super) struct Trace {
+pub(super) struct TraceArgs {
     /// Trace the client with this identifier; * stands for any number of characters
     #[arg(long = "client", value_name = "ID")]
     of: Option<String>,
@@ -37,9 +37,9 @@ pub(super) struct Trace {
     payload: usize,
     /// Where the client or topic may be
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: Scope,
+    scope: AskedNodes,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 /// How long a node is asked again if it does not answer when its stream continues. Nodes keep events for longer than
@@ -48,7 +48,7 @@ const RETURN_MAX: Duration = Duration::from_secs(10);
 /// Time between two attempts.
 const RETURN_AGAIN: Duration = Duration::from_millis(500);
 
-impl Trace {
+impl TraceArgs {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let out: Box<dyn Write> = match &self.output {
             None => Box::new(io::stdout().lock()),
@@ -60,7 +60,7 @@ impl Trace {
         let mut reader = Reader {
             out,
             json: self.client.json,
-            shows_node: self.scope == Scope::Cluster,
+            shows_node: self.scope == AskedNodes::Cluster,
             last: HashMap::new(),
             missing: Vec::new(),
             trace: None,

@@ -3,11 +3,11 @@
 use clap::{Args, Subcommand};
 
 use super::ask::print;
-use super::client::{Client, percent_encoded, unparse};
+use super::client::{ApiClient, percent_encoded, unparse};
 use super::confirmed::report;
 use super::failure::Failure;
 use super::passwd::verifiers;
-use super::table::{Table, terminal_width};
+use super::table::{TextTable, terminal_width};
 use crate::access::password_file::check_name;
 use crate::admin::view::{RemovedUserView, UserRequest, UserView, UsersPage};
 
@@ -38,7 +38,7 @@ struct Add {
     #[arg(long)]
     scram: bool,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 #[derive(Debug, Args)]
@@ -46,13 +46,13 @@ struct Remove {
     /// The name of the user
     name: String,
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 #[derive(Debug, Args)]
 struct List {
     #[command(flatten)]
-    client: Client,
+    client: ApiClient,
 }
 
 impl Users {
@@ -94,7 +94,7 @@ impl List {
         if self.client.json {
             return print(&unparse(&page)?);
         }
-        let mut table = Table::new(&["USER", "PASSWORD", "SCRAM"]);
+        let mut table = TextTable::new(&["USER", "PASSWORD", "SCRAM"]);
         for UserView { name, password, scram } in page.users {
             let word = |is: bool| if is { "yes".to_owned() } else { "-".to_owned() };
             table.push(vec![name, word(password), word(scram)]);

@@ -14,7 +14,7 @@ const MAX: usize = 256;
 
 /// The latest warnings, the oldest first. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
-pub(super) struct Complaints(Mutex<VecDeque<Complaint>>);
+pub(super) struct RefusalLog(Mutex<VecDeque<Complaint>>);
 
 #[derive(Debug)]
 struct Complaint {
@@ -23,7 +23,7 @@ struct Complaint {
     told: Instant,
 }
 
-impl Complaints {
+impl RefusalLog {
     /// Returns whether to log that the peer at `address` was refused for `reason`.
     pub(super) fn is_news(
         &self,
@@ -76,7 +76,7 @@ mod tests {
 
     #[test]
     fn the_same_complaint_is_logged_once_a_minute() {
-        let complaints = Complaints::default();
+        let complaints = RefusalLog::default();
         let start = Instant::now();
         let at = |port| SocketAddr::from(([10, 0, 0, 1], port));
         assert!(complaints.is_news(at(7), true, "a", start));

@@ -31,7 +31,7 @@ use super::announced::{KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
 use super::handover::drain::preferred_node;
 use super::handover::pieces::pieces_of;
 use super::handover::wire::HandoverMessage;
-use super::{Cluster, ClusterContext, Linking};
+use super::{Cluster, ClusterContext, ClusterTransport};
 
 /// The first protocol version that knows [`HandoverMessage::Copy`].
 const COPIES_SINCE: u16 = 4;
@@ -198,7 +198,7 @@ impl Cluster {
         let chosen =
             preferred_node(&able, self.context.name_of_node().as_str()).map(|target| target.replica.clone());
         if had.is_some() || chosen.is_some() {
-            self.linking.publish_keeper(scope, None);
+            self.transport.publish_keeper(scope, None);
         }
         let replica = chosen?;
         *own = Own {
@@ -218,7 +218,7 @@ impl Cluster {
             own.has_sessions = own.keeper.is_some() && scope == CopyScope::Sessions;
             own.keeper.clone()
         };
-        self.linking.publish_keeper(scope, keeper.as_ref());
+        self.transport.publish_keeper(scope, keeper.as_ref());
     }
 
     /// Returns the name of the node that has a copy of all sessions of `replica`, as far as is known here.
@@ -248,7 +248,7 @@ impl Cluster {
     }
 }
 
-impl Linking {
+impl ClusterTransport {
     fn publish_keeper(&self, scope: CopyScope, keeper: Option<&ReplicaId>) {
         let name = keeper.map(|keeper| keeper.name.as_str().to_owned()).unwrap_or_default();
         self.announce(scope.key(), name);

@@ -15,8 +15,8 @@ use rumormq_gossip::{MemberState, NodeName, ReplicaId};
 
 use self::attempts::{Attempts, TargetStatus, Urgency};
 use self::connect::CONNECT_MAX;
-use self::host::{Outcome, dial_address, dial_host};
-use super::{Cluster, ClusterContext, Linking, wakeups};
+use self::host::{DialOutcome, dial_address, dial_host};
+use super::{Cluster, ClusterContext, ClusterTransport, wakeups};
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const COURTESY: Duration = Duration::from_millis(500);
@@ -36,7 +36,7 @@ const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
 pub struct Dialer {
     targets: Mutex<BTreeMap<Target, Attempts>>,
     /// The result of the last attempt at each seed. It has its own lock, and no other lock is taken while that is held.
-    outcomes: Mutex<BTreeMap<String, Outcome>>,
+    outcomes: Mutex<BTreeMap<String, DialOutcome>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -66,9 +66,9 @@ impl Dialer {
     /// Returns the reason why there is no link to a seed, as text.
     pub fn reason(&self, seed: &str) -> String {
         match self.outcomes.lock().get(seed) {
-            Some(Outcome::Itself) => "this is the node itself".to_owned(),
-            Some(Outcome::Failed(reason)) => reason.clone(),
-            Some(Outcome::Linked) => "the link was closed again".to_owned(),
+            Some(DialOutcome::Itself) => "this is the node itself".to_owned(),
+            Some(DialOutcome::Failed(reason)) => reason.clone(),
+            Some(DialOutcome::Linked) => "the link was closed again".to_owned(),
             None => "no answer yet".to_owned(),
         }
     }
@@ -107,19 +107,19 @@ impl Dialer {
 
 /// Dials until the task is dropped.
 pub async fn run(cluster: Arc<Cluster>) {
-    while !cluster.linking.life.has_ended() {
+    while !cluster.transport.life.has_ended() {
         let now = Instant::now();
         cluster.review_links(now);
         let members = cluster.members_to_dial(now);
-        cluster.linking.dialer.forget(|name| members.contains_key(name));
+        cluster.transport.dialer.forget(|name| members.contains_key(name));
         for (name, (address, status)) in members {
             dial_member(&cluster, name, address, status, now);
         }
         // A node with any link hears of the other members by gossip. A node without links keeps trying its seeds and
         // the members that it knew.
         if !cluster.context.has_links() {
-            let seeds = cluster.linking.seeds();
-            cluster.linking.dialer.retain_seeds(&seeds);
+            let seeds = cluster.transport.seeds();
+            cluster.transport.dialer.retain_seeds(&seeds);
             for seed in seeds {
                 dial_seed(&cluster, seed, now);
             }
@@ -130,13 +130,13 @@ pub async fn run(cluster: Arc<Cluster>) {
 
 fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
     let target = Target::Seed(seed.clone());
-    let Some(turn) = cluster.linking.dialer.begin(&target, SEED, now) else { return };
+    let Some(turn) = cluster.transport.dialer.begin(&target, SEED, now) else { return };
     let cluster = cluster.clone();
     tokio::spawn(async move {
         let outcome = dial_host(&cluster, &seed, turn).await;
-        let itself = outcome == Outcome::Itself;
-        cluster.linking.dialer.outcomes.lock().insert(seed, outcome);
-        cluster.linking.dialer.end(&target, now.elapsed(), itself);
+        let itself = outcome == DialOutcome::Itself;
+        cluster.transport.dialer.outcomes.lock().insert(seed, outcome);
+        cluster.transport.dialer.end(&target, now.elapsed(), itself);
     });
 }
 
@@ -148,13 +148,13 @@ fn dial_member(
     now: Instant,
 ) {
     let target = Target::Member(name.clone());
-    if cluster.linking.dialer.begin(&target, status, now).is_none() {
+    if cluster.transport.dialer.begin(&target, status, now).is_none() {
         return;
     }
     let cluster = cluster.clone();
     tokio::spawn(async move {
         let outcome = dial_address(&cluster, address, || !cluster.context.is_answered(&name, now)).await;
-        cluster.linking.dialer.end(&target, now.elapsed(), outcome == Outcome::Itself);
+        cluster.transport.dialer.end(&target, now.elapsed(), outcome == DialOutcome::Itself);
     });
 }
 
@@ -172,11 +172,11 @@ impl Cluster {
                 Some(MemberState::Stopped | MemberState::Left) => None,
                 // Dead members have no place in the link grid. Any node that reaches them again brings them back.
                 Some(MemberState::Alive | MemberState::Suspect)
-                    if !self.linking.wants_link(&replication.node, &replica.name) =>
+                    if !self.transport.wants_link(&replication.node, &replica.name) =>
                 {
                     None
                 }
-                _ => self.linking.target_status(&replica, address, beats, vouched, now),
+                _ => self.transport.target_status(&replica, address, beats, vouched, now),
             };
             // The newest incarnation comes last.
             match status {
@@ -188,7 +188,7 @@ impl Cluster {
     }
 }
 
-impl Linking {
+impl ClusterTransport {
     fn target_status(
         &self,
         replica: &ReplicaId,

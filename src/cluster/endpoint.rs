@@ -50,7 +50,7 @@ pub(super) async fn accept(cluster: Arc<Cluster>, listener: TcpListener) {
                 let cluster = cluster.clone();
                 tokio::spawn(async move {
                     let result = driver::run(cluster.clone(), stream, false).await;
-                    cluster.linking.handle_link_end(address, false, result);
+                    cluster.transport.handle_link_end(address, false, result);
                 });
                 tokio::task::yield_now().await; // A flood of connections must not hold up clients.
             }

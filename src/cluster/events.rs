@@ -22,7 +22,7 @@ const CLIENT_SHOWN: usize = 64;
 
 /// The subject of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Subject {
+pub enum EventSubject {
     /// This node starts, is ready, or stops.
     Node,
     /// A member is alive, suspected, or gone.
@@ -47,7 +47,7 @@ pub struct Occurrence {
     /// The time by this node's clock, in milliseconds since 1970.
     pub at_ms: u64,
     /// The subject.
-    pub subject: Subject,
+    pub subject: EventSubject,
     /// The other node that the event is about.
     pub node: Option<NodeName>,
     /// The event as text.
@@ -58,7 +58,7 @@ pub struct Occurrence {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct News {
     /// The subject.
-    pub subject: Subject,
+    pub subject: EventSubject,
     /// The other node that the event is about.
     pub node: Option<NodeName>,
     /// The event as text.
@@ -168,7 +168,7 @@ impl Events {
                 1 => format!("session {client:?} {}", how.words()),
                 _ => format!("session {client:?} and {} others {}", count - 1, how.words()),
             };
-            News { subject: Subject::Session, node: Some(node), text }
+            News { subject: EventSubject::Session, node: Some(node), text }
         }));
     }
 
@@ -219,7 +219,7 @@ mod tests {
     use super::*;
 
     fn news(text: &str) -> News {
-        News { subject: Subject::Node, node: None, text: text.to_owned() }
+        News { subject: EventSubject::Node, node: None, text: text.to_owned() }
     }
 
     fn node(name: &str) -> NodeName {

@@ -1,6 +1,6 @@
 //! Grace periods, as in RCU: they end when every publish that was being routed has been delivered or queued.
 //!
-//! A publish looks up its routes and then enters the forward buffers of other nodes while its task is a [`Reader`],
+//! A publish looks up its routes and then enters the forward buffers of other nodes while its task is a [`GraceGuard`],
 //! which no `await` interrupts. Each thread counts its readers. When every reader that was running at some moment is
 //! over, each publish that is not queued yet was matched with the routes of that moment or later ones.
 
@@ -44,20 +44,20 @@ thread_local! {
 
 /// A task that routes publishes. It must not be held across an `await`.
 #[derive(Debug)]
-pub struct Reader(&'static Thread);
+pub struct GraceGuard(&'static Thread);
 
-impl Reader {
+impl GraceGuard {
     /// Begins to read routes on this thread.
-    pub fn begin() -> Reader {
+    pub fn begin() -> GraceGuard {
         let thread = ENTRY.with(|entry| entry.0);
         thread.depth.fetch_add(1, Ordering::SeqCst);
         // Routes that are looked up after this are at least as new as those that `running` sees.
         fence(Ordering::SeqCst);
-        Reader(thread)
+        GraceGuard(thread)
     }
 }
 
-impl Drop for Reader {
+impl Drop for GraceGuard {
     fn drop(&mut self) {
         // The count is increased before the reader ends. So a thread that sees the depth become zero need not check the
         // count.
@@ -99,12 +99,12 @@ mod tests {
         let (begun, is_begun) = std::sync::mpsc::channel();
         let (end, ended) = std::sync::mpsc::channel::<()>();
         let thread = std::thread::spawn(move || {
-            let outer = Reader::begin();
-            drop(Reader::begin());
+            let outer = GraceGuard::begin();
+            drop(GraceGuard::begin());
             begun.send(()).expect("awaited");
             ended.recv().expect("told to end");
             drop(outer);
-            let _next = Reader::begin();
+            let _next = GraceGuard::begin();
             begun.send(()).expect("awaited");
             ended.recv().expect("told to end");
         });

@@ -10,8 +10,8 @@ use tokio::sync::oneshot;
 use super::forward::replayable::Replayed;
 use super::forward::wire::Addressees;
 use super::unacknowledged_shares::SharedMessage;
-use crate::message::{Application, Origin, PortableMessage, PublishId};
-use crate::router::{Members, PeerIndex, PeerMembers};
+use crate::message::{ApplicationMessage, PortableMessage, PublishId, TokenOrigin};
+use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::session::coverage::{NotNeeded, SessionPart, Wanted};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
@@ -92,7 +92,7 @@ pub trait RouteHost {
     fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex);
 
     /// Returns the members that the group has on this node.
-    fn own_members(&self, share: &SubscriptionFilter) -> Members;
+    fn own_members(&self, share: &SubscriptionFilter) -> MemberCount;
 }
 
 /// The contents of the other replicated sets.
@@ -118,7 +118,7 @@ pub trait SharedDataHost {
 /// Publishes from other nodes, and those that wait for other nodes.
 pub trait ForwardHost {
     /// Creates the handler for the forwards of one link. `origin` is told what happens to messages for groups.
-    fn open_inbound(&self, origin: Arc<dyn Origin>) -> Box<dyn Inbound>;
+    fn open_inbound(&self, origin: Arc<dyn TokenOrigin>) -> Box<dyn Inbound>;
 
     /// Chooses new members for messages of shared subscriptions. Their members were lost or could not be reached.
     /// `except` was tried just before.
@@ -150,7 +150,7 @@ pub trait SessionHost {
     fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn Arriving>, MalformedSession>;
 
     /// Returns whether the client knows of its session on this node.
-    fn acquaintance(&self, id: &str) -> Acquaintance;
+    fn acquaintance(&self, id: &str) -> ClientAwareness;
 
     /// Adds the messages of a stale session that the client may not have to the session here. If the stale session has
     /// further subscriptions, these are added first.
@@ -170,7 +170,7 @@ pub type WhenStored = Box<dyn FnOnce() + Send>;
 pub trait ReplayHost {
     /// Returns what origins have to replay for a session. It is empty if the session is not here, and `None` if the
     /// session is on its way to another node. Then it may still stay here.
-    fn poll_coverage(&self, id: &str) -> Option<Vec<Wanted>>;
+    fn poll_pending_replays(&self, id: &str) -> Option<Vec<Wanted>>;
 
     /// Notes that an origin is asked for a replay. See
     /// [`Session::begin_replay`](crate::session::Session::begin_replay).
@@ -220,7 +220,7 @@ pub enum Merged {
 
 /// Whether a client knows of its session on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Acquaintance {
+pub enum ClientAwareness {
     /// It does, because it has used the session or has been connected for some time.
     Known,
     /// It is connected, and may not have received its CONNACK yet.
@@ -264,7 +264,7 @@ pub trait Departing: Send + Sync {
     fn claim(&self) -> u64;
 
     /// Returns a snapshot of its state. Returns `None` if the session has ended or is in use again. See
-    /// [`Session::bequeath`](crate::session::Session::bequeath).
+    /// [`Session::export_pending_replays`](crate::session::Session::export_pending_replays).
     fn state(&self, own: &mut SessionPart, reached: &[(u64, u64)], portion: Portion) -> Option<Vec<u8>>;
 
     /// Keeps the session here, because the new owner does not have it. New messages are for this copy again.
@@ -312,7 +312,7 @@ pub trait Inbound: Send {
     fn deliver(
         &mut self,
         publish: PublishId,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
         addressees: Addressees<'_>,
     );

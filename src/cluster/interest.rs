@@ -10,11 +10,11 @@ use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
 use rumormq_gossip::{Node, Orphans, SetId, SetSpec};
 
-use crate::router::Members;
+use crate::router::MemberCount;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The replicated set of routes. Its keys are filters as text, with the prefix `$share/NAME/` for shared subscriptions.
-/// Their values are [`Members`]; other routes have none.
+/// Their values are [`MemberCount`]; other routes have none.
 pub const ROUTES: SetId = SetId(0);
 
 /// The owners of sessions. Keys are client identifiers, and the claim with the highest stamp wins. If a node is gone,
@@ -51,7 +51,7 @@ pub struct Interest {
     subscribers: HashTable<Subscribers>,
     hasher: RandomState,
     /// The published members of each shared subscription.
-    groups: HashMap<SubscriptionFilter, Members>,
+    groups: HashMap<SubscriptionFilter, MemberCount>,
 }
 
 /// The number of local subscribers of a filter. The hash is kept so that growing the table touches no filter.
@@ -95,7 +95,7 @@ impl Interest {
         &mut self,
         node: &mut Node,
         share: &SubscriptionFilter,
-        members: Members,
+        members: MemberCount,
         now: Instant,
     ) {
         let key = share.to_string();
@@ -131,14 +131,16 @@ pub fn member_count(key: &str, value: &[u8]) -> Option<u32> {
 }
 
 /// Returns the members in a route for a shared subscription. An invalid value from a peer counts as no members.
-pub fn members_of(value: &[u8]) -> Members {
-    let Ok((members, rest)) = postcard::take_from_bytes::<Members>(value) else { return Members::default() };
-    Members { restricted: postcard::from_bytes(rest).unwrap_or_default(), ..members }
+pub fn members_of(value: &[u8]) -> MemberCount {
+    let Ok((members, rest)) = postcard::take_from_bytes::<MemberCount>(value) else {
+        return MemberCount::default();
+    };
+    MemberCount { restricted: postcard::from_bytes(rest).unwrap_or_default(), ..members }
 }
 
 /// Encodes the members of a shared subscription. The number of restricted members follows the fields that earlier
 /// versions read, and only if there are any.
-fn value_of(members: Members) -> Vec<u8> {
+fn value_of(members: MemberCount) -> Vec<u8> {
     // Writing to memory does not fail.
     let value = postcard::to_stdvec(&members).unwrap_or_default();
     match members.restricted {
@@ -153,13 +155,13 @@ mod tests {
 
     #[test]
     fn earlier_versions_understand_what_is_said_of_members() {
-        let members = Members { connected: 300, offline: 2, since_ms: 1 << 40, restricted: (0, 0) };
-        let restricted = Members { restricted: (299, 1), ..members };
+        let members = MemberCount { connected: 300, offline: 2, since_ms: 1 << 40, restricted: (0, 0) };
+        let restricted = MemberCount { restricted: (299, 1), ..members };
         assert_eq!(value_of(members), postcard::to_stdvec(&members).expect("bytes"), "as ever");
         for told in [members, restricted] {
             let value = value_of(told);
             assert_eq!(members_of(&value), told);
-            assert_eq!(postcard::from_bytes::<Members>(&value).expect("members"), members);
+            assert_eq!(postcard::from_bytes::<MemberCount>(&value).expect("members"), members);
         }
     }
 }

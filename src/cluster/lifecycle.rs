@@ -18,7 +18,7 @@ use super::link::{frame, kind};
 use super::members::Observations;
 use super::peer::Peer;
 use super::replication::Replication;
-use super::{Cluster, Linking, Sets};
+use super::{Cluster, ClusterTransport, Sets};
 use super::{ClusterStatus, access, dialer, handover, members, rounds};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
@@ -104,7 +104,7 @@ impl Cluster {
     pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
         let socket = Arc::new(endpoint.udp);
         let observations = self.start_membership(socket.clone()).await?;
-        self.linking.life.tasks.lock().extend([
+        self.transport.life.tasks.lock().extend([
             tokio::spawn(members::run(self.clone(), socket, observations)).abort_handle(),
             tokio::spawn(endpoint::accept(self.clone(), endpoint.tcp)).abort_handle(),
             tokio::spawn(rounds::run(self.clone())).abort_handle(),
@@ -117,13 +117,13 @@ impl Cluster {
     /// Joins the membership as the current incarnation.
     pub(super) async fn start_membership(&self, socket: Arc<UdpSocket>) -> Result<Observations, StartError> {
         let settings = MembershipConfig {
-            seeds: self.linking.seeds(),
+            seeds: self.transport.seeds(),
             gossip_interval: self.context.config.gossip_interval,
             phi: self.context.config.phi,
             initial_interval: self.context.config.gossip_interval,
             forget_after: self.context.config.gossip.forget_after,
             silent: true,
-            keys: self.linking.secrets.keys(),
+            keys: self.transport.secrets.keys(),
             ..MembershipConfig::new(
                 self.context.config.cluster.clone(),
                 self.sets.me(),
@@ -138,12 +138,12 @@ impl Cluster {
             // There are few of these values, and they are short.
             let _ = membership.publish(&key, value);
         }
-        *self.linking.membership.write() = Some(membership);
-        self.linking.use_present_keys();
-        if self.linking.life.speaks.load(Ordering::Acquire) {
-            self.linking.speak();
-        } else if self.linking.life.is_ready() {
-            self.linking.listen();
+        *self.transport.membership.write() = Some(membership);
+        self.transport.use_present_keys();
+        if self.transport.life.speaks.load(Ordering::Acquire) {
+            self.transport.speak();
+        } else if self.transport.life.is_ready() {
+            self.transport.listen();
         }
         Ok(observations)
     }
@@ -158,14 +158,14 @@ impl Cluster {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
         // Peers close their links when they hear of it. These must not be dialled again.
-        self.linking.life.has_ended.store(true, Ordering::Release);
+        self.transport.life.has_ended.store(true, Ordering::Release);
         self.with_replication(Instant::now(), |replication| replication.node.announce_left());
-        self.linking.announce("status", "left".to_owned());
-        self.linking.end().await;
+        self.transport.announce("status", "left".to_owned());
+        self.transport.end().await;
     }
 }
 
-impl Linking {
+impl ClusterTransport {
     /// Returns whether the node is ready for clients. A node without seeds, or whose only seed is itself, is a cluster
     /// of one and ready at once. Other nodes first take over the state of a peer, and meet the members that it knows:
     /// their clients' subscriptions would not wait for members that they do not know to be alive.

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 
 use super::peer::Peer;
-use super::{Cluster, Linking};
+use super::{Cluster, ClusterTransport};
 
 /// A link that is only needed for publishes is kept for this long after the last one.
 const KEPT: Duration = Duration::from_secs(60);
@@ -77,11 +77,11 @@ impl Cluster {
                 .filter(|peer| !replication.node.wants_link(peer.name()))
                 .collect()
         };
-        self.linking.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
+        self.transport.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
         let mut replication = self.sets.replication.lock();
         for peer in others {
             let Some(link) = peer.link() else { continue };
-            let in_use = self.linking.demand.is_for(peer.name());
+            let in_use = self.transport.demand.is_for(peer.name());
             replication.node.use_link(&link.replica, in_use);
             if !in_use && peer.is_drained() && replication.node.is_spare(&link.replica, now) {
                 tracing::debug!(peer = %link.replica, "link closed because it is not needed");
@@ -91,7 +91,7 @@ impl Cluster {
     }
 }
 
-impl Linking {
+impl ClusterTransport {
     /// Returns whether this node should have a link to the one with this name.
     pub(super) fn wants_link(&self, node: &rumormq_gossip::Node, name: &NodeName) -> bool {
         node.wants_link(name) || self.demand.is_for(name)

@@ -9,7 +9,7 @@ use parking_lot::{Mutex, RwLock};
 use rumormq_gossip::NodeName;
 use rumormq_gossip::chitchat::{GossipCounters, Membership};
 
-use super::complaints::Complaints;
+use super::complaints::RefusalLog;
 use super::context::ClusterContext;
 use super::dialer::Dialer;
 use super::handshakes::Handshakes;
@@ -24,7 +24,7 @@ use crate::store::KnownPeer;
 const HANDSHAKES_MAX: usize = 256;
 
 /// The links to other nodes, and the means to find these.
-pub struct Linking {
+pub struct ClusterTransport {
     pub(super) context: Arc<ClusterContext>,
     pub(super) life: Life,
     pub(super) membership: RwLock<Option<Membership>>,
@@ -36,17 +36,17 @@ pub struct Linking {
     pub(super) handshakes: Handshakes,
     /// The number of links so far.
     pub(super) links: AtomicU64,
-    pub(super) complaints: Complaints,
+    pub(super) complaints: RefusalLog,
 }
 
-impl Linking {
+impl ClusterTransport {
     pub(super) fn new(
         context: Arc<ClusterContext>,
         known: KnownPeers,
         seeds: &[String],
         secrets: Secrets,
-    ) -> Linking {
-        Linking {
+    ) -> ClusterTransport {
+        ClusterTransport {
             context,
             life: Life::default(),
             membership: RwLock::default(),
@@ -56,7 +56,7 @@ impl Linking {
             secrets,
             handshakes: Handshakes::new(HANDSHAKES_MAX),
             links: AtomicU64::new(0),
-            complaints: Complaints::default(),
+            complaints: RefusalLog::default(),
         }
     }
 

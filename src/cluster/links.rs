@@ -14,25 +14,25 @@ use super::forward::inbound::Received;
 use super::handshakes::Handshakes;
 use super::host::{Host, confirm_all};
 use super::link::error::LinkError;
-use super::link::handshake::Credentials;
+use super::link::handshake::LinkCredentials;
 use super::link::hello::{self, Hello};
 use super::link::kind;
 use super::peer::{Carried, Link, Peer};
 use super::relay::way::LinkProof;
-use super::{Cluster, ClusterContext, Linking};
+use super::{Cluster, ClusterContext, ClusterTransport};
 use super::{NameTaken, origin_of, wall_clock_ms};
 use crate::pki::revocation::CertificateId;
 
 /// If clocks differ by more than this, the operator is warned.
 const CLOCKS_MAY_DIFFER_MS: u64 = 60_000;
 
-impl Linking {
+impl ClusterTransport {
     pub(crate) fn handshakes(&self) -> &Handshakes {
         &self.handshakes
     }
 
     /// Returns the credentials for the next handshake.
-    pub(crate) fn credentials(&self) -> Arc<Credentials> {
+    pub(crate) fn credentials(&self) -> Arc<LinkCredentials> {
         self.secrets.credentials()
     }
 
@@ -124,13 +124,13 @@ impl Cluster {
         }
         let gossip: Digest =
             postcard::from_bytes(&hello.gossip).map_err(|_| LinkError::MalformedFrame(kind::HELLO))?;
-        if !self.linking.life.is_ready() {
-            self.linking.check_name(&gossip, me, now)?;
+        if !self.transport.life.is_ready() {
+            self.transport.check_name(&gossip, me, now)?;
             self.outdo_earlier_starts(&gossip, me, now)?;
         }
         let dialled_by = if dialled { &me.name } else { &theirs.name };
         let link = Arc::new(Link {
-            id: self.linking.links.fetch_add(1, Ordering::Relaxed),
+            id: self.transport.links.fetch_add(1, Ordering::Relaxed),
             replica: theirs.clone(),
             origin: origin_of(theirs),
             protocol,
@@ -148,7 +148,7 @@ impl Cluster {
         let lower = (&me.name).min(&theirs.name);
         let (peer, done) = self.with_replication(now, |replication| {
             // The incarnation that greeted the peer may have ended meanwhile.
-            if self.linking.life.has_ended() || replication.node.me() != me {
+            if self.transport.life.has_ended() || replication.node.me() != me {
                 return Err(LinkError::Superseded);
             }
             let present = self.context.peers.find(&theirs.name).and_then(|peer| peer.link());
@@ -179,12 +179,12 @@ impl Cluster {
             Ok((peer, done))
         })?;
         confirm_all(done, now);
-        self.linking.speak();
-        self.linking.note_present(now);
+        self.transport.speak();
+        self.transport.note_present(now);
         // A node that was alone has pauses that are too long for a cluster.
         self.sets.due_earlier.notify_one();
         tracing::info!(peer = %theirs, dialled, protocol, "link up");
-        self.linking.end_if_revoked(&link); // The handshake may have begun with a former revocation list.
+        self.transport.end_if_revoked(&link); // The handshake may have begun with a former revocation list.
         let ahead_ms = hello.wall_clock_ms.wrapping_sub(wall_clock_ms()) as i64;
         if ahead_ms.unsigned_abs() > CLOCKS_MAY_DIFFER_MS {
             tracing::warn!(

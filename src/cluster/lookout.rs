@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Counters, LinkState, MemberStatus, NodeName};
 
 use super::ClusterStatus;
-use super::events::{News, Subject};
+use super::events::{EventSubject, News};
 
 /// Time between two checks.
 pub const CHECK_EVERY: Duration = Duration::from_millis(250);
@@ -15,14 +15,14 @@ const BEHIND_NEWS: Duration = Duration::from_secs(1);
 
 /// The last observed state.
 #[derive(Debug, Default)]
-pub struct Lookout {
+pub struct HealthWatch {
     ways: BTreeMap<NodeName, LinkState>,
     counters: Counters,
     /// Since when the node lacks writes that it knows of, and whether that was reported.
     behind: Option<(Instant, bool)>,
 }
 
-impl Lookout {
+impl HealthWatch {
     /// Returns the changes since the last call.
     pub fn look(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<News> {
         let mut news = Vec::new();
@@ -56,7 +56,7 @@ impl Lookout {
                 (LinkState::Direct, LinkState::None) => "link lost".to_owned(),
                 (_, LinkState::None) => "no longer reached".to_owned(),
             };
-            news.push(News { subject: Subject::Link, node: Some(name.clone()), text });
+            news.push(News { subject: EventSubject::Link, node: Some(name.clone()), text });
         }
         self.ways = ways;
     }
@@ -78,7 +78,7 @@ impl Lookout {
                 1 => words.to_owned(),
                 times => format!("{words}, {times} times"),
             };
-            news.push(News { subject: Subject::Repair, node: None, text });
+            news.push(News { subject: EventSubject::Repair, node: None, text });
         }
     }
 
@@ -102,7 +102,7 @@ impl Lookout {
                 return;
             }
         };
-        news.push(News { subject: Subject::Convergence, node: None, text });
+        news.push(News { subject: EventSubject::Convergence, node: None, text });
     }
 }
 
@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn a_changed_way_is_reported_once() {
-        let mut lookout = Lookout::default();
+        let mut lookout = HealthWatch::default();
         let now = Instant::now();
         let mut look = |links: &[(&str, LinkState)]| texts(lookout.look(&snapshot(links), now));
         let direct = || LinkState::Direct;
@@ -168,7 +168,7 @@ mod tests {
 
     #[test]
     fn lasting_lag_is_reported() {
-        let mut lookout = Lookout::default();
+        let mut lookout = HealthWatch::default();
         let begin = Instant::now();
         let mut look = |converged, at: u64| {
             let snapshot = ClusterStatus { converged, ..snapshot(&[]) };
@@ -186,7 +186,7 @@ mod tests {
 
     #[test]
     fn repairs_are_counted() {
-        let mut lookout = Lookout::default();
+        let mut lookout = HealthWatch::default();
         let counters = Counters { repair_range_peer: 3, repair_snapshot_origin: 1, ..Counters::default() };
         let snapshot = ClusterStatus { counters, ..snapshot(&[]) };
         let expected =

@@ -205,7 +205,7 @@ pub async fn run(cluster: Arc<Cluster>, socket: Arc<UdpSocket>, mut observations
             () = observe(&cluster, &mut observations) => return,
             () = cluster.sets.restarted.notified() => {}
         }
-        let former = cluster.linking.membership.write().take();
+        let former = cluster.transport.membership.write().take();
         if let Some(former) = former {
             former.stop().await;
         }

@@ -4,11 +4,11 @@
 //! |---|---|---|
 //! | [`ClusterContext`] | has the settings, the broker and the other nodes, which all parts use | [`config`], [`host`], `members`, `peers`, [`counters`], [`events`] |
 //! | [`Sets`] | have the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie | [`interest`], `replication`, `retained`, `exclusive`, `access`, `presence` |
-//! | [`Linking`] | finds the other nodes, and carries frames to them: over a connection, or through a third node | `lifecycle`, `known`, `introductions`, `dialer`, `links`, [`link`], `relay` |
+//! | [`ClusterTransport`] | finds the other nodes, and carries frames to them: over a connection, or through a third node | `lifecycle`, `known`, `introductions`, `dialer`, `links`, [`link`], `relay` |
 //! | [`Streams`] | send publishes to other nodes, and keep them until these have them | [`forward`], `forwarding`, `shares`, `positions` |
 //! | [`Handovers`] | move sessions between nodes | [`handover`] |
 //! | [`Copies`] | survive the loss of a session's machine | [`copies`] |
-//! | `Questions` | of operators go to all nodes | `questions`, `status` |
+//! | `AdminRpc` | of operators go to all nodes | `questions`, `status` |
 
 mod access;
 mod announced;
@@ -80,11 +80,11 @@ use host::Host;
 use interest::ROUTES;
 use known::KnownPeers;
 pub use lifecycle::NameTaken;
-pub use linking::Linking;
+pub use linking::ClusterTransport;
 use linking::seeds;
 pub use peer::{ForwardDrop, Peer};
 pub use publications::origin_of;
-use questions::Questions;
+use questions::AdminRpc;
 pub use questions::{Answered, Answerer, Unanswered};
 pub use replication::state_label;
 use replication::{Replication, WhenSettled};
@@ -106,7 +106,7 @@ pub struct Cluster {
     /// The data that all nodes have.
     pub sets: Sets,
     /// The links to other nodes, and the means to find these.
-    pub linking: Linking,
+    pub transport: ClusterTransport,
     /// Publishes on their way from and to other nodes.
     pub streams: Streams,
     /// Sessions that move.
@@ -114,7 +114,7 @@ pub struct Cluster {
     /// Copies of sessions.
     pub copies: Copies,
     /// Questions of operators.
-    questions: Questions,
+    questions: AdminRpc,
 }
 
 impl Cluster {
@@ -126,11 +126,11 @@ impl Cluster {
         let context = Arc::new(ClusterContext::new(config, host));
         Cluster {
             sets: Sets::new(context.clone()),
-            linking: Linking::new(context.clone(), known, &seeds, secrets),
+            transport: ClusterTransport::new(context.clone(), known, &seeds, secrets),
             streams: Streams::new(context.clone()),
             handovers: Handovers::new(context.clone()),
             copies: Copies::new(context.clone()),
-            questions: Questions::default(),
+            questions: AdminRpc::default(),
             context,
         }
     }

@@ -28,7 +28,7 @@ use super::forward::wire::{self, ForwardAck, Publication, Shares};
 use super::host::{Receipt, confirm_all};
 use super::link::{frame, kind};
 use super::relay::way::WayChooser;
-use crate::message::{Application, Message, Origin, ShareOutcome};
+use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
 use crate::topic::Topic;
 pub use link::{Carried, Link};
 use relayed::Relay;
@@ -163,7 +163,7 @@ impl Peer {
     pub fn forward_at_most_once(
         &self,
         publication: Publication,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         shares: Option<&Shares>,
         now: Instant,
     ) -> Result<(), ForwardDrop> {
@@ -176,7 +176,7 @@ impl Peer {
         if queue.len() > QUEUE_MAX {
             return Err(ForwardDrop::LinkFull);
         }
-        let place = wire::Place { sequence: 0, publication };
+        let place = wire::StreamPosition { sequence: 0, publication };
         if wire::append(queue, place, application, shares, now).is_err() {
             return Err(ForwardDrop::LinkFull);
         }
@@ -536,7 +536,7 @@ pub struct PeerOrigin {
     pub replica: ReplicaId,
 }
 
-impl Origin for PeerOrigin {
+impl TokenOrigin for PeerOrigin {
     fn report(&self, copy: u64, outcome: ShareOutcome) {
         self.peer.report(&self.replica, copy, outcome);
     }

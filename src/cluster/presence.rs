@@ -53,9 +53,9 @@ impl Cluster {
     /// Returns the nodes that are present.
     pub(super) fn presence(&self, now: Instant) -> Presence {
         let replicas = self.sets.present_replicas();
-        let is_complete = self.linking.life.is_ready() && {
+        let is_complete = self.transport.life.is_ready() && {
             let names: HashSet<&NodeName> = replicas.values().map(|replica| &replica.name).collect();
-            let known = self.linking.known.lock();
+            let known = self.transport.known.lock();
             known.met_within(self.context.config.gossip.forget_after, now).all(|name| names.contains(name))
         };
         Presence { replicas, is_complete }

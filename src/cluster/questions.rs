@@ -62,7 +62,7 @@ pub enum Unanswered {
 
 /// The message with a question.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Question {
+pub(super) struct RpcQuestion {
     id: u64,
     #[serde(with = "serde_bytes")]
     body: Vec<u8>,
@@ -70,14 +70,14 @@ pub(super) struct Question {
 
 /// The message with an answer.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Answer {
+pub(super) struct RpcAnswer {
     id: u64,
     /// `None` if the node cannot answer now.
     body: Option<serde_bytes::ByteBuf>,
 }
 
 /// The open questions in both directions.
-pub(super) struct Questions {
+pub(super) struct AdminRpc {
     answerer: OnceLock<Weak<dyn Answerer>>,
     next: AtomicU64,
     asking: Semaphore,
@@ -93,9 +93,9 @@ struct Round {
     answers: mpsc::UnboundedSender<(ReplicaId, Option<Vec<u8>>)>,
 }
 
-impl Default for Questions {
+impl Default for AdminRpc {
     fn default() -> Self {
-        Questions {
+        AdminRpc {
             answerer: OnceLock::new(),
             next: AtomicU64::new(0),
             asking: Semaphore::new(ASKING_MAX),
@@ -107,7 +107,7 @@ impl Default for Questions {
 
 /// An open round. When it is dropped, no answers are awaited any more.
 struct Open<'a> {
-    questions: &'a Questions,
+    questions: &'a AdminRpc,
     id: u64,
 }
 
@@ -130,7 +130,7 @@ impl Cluster {
         let deadline = tokio::time::Instant::now() + PATIENCE;
         let mut results: BTreeMap<NodeName, Result<Vec<u8>, Unanswered>> = BTreeMap::new();
         let mut asked: BTreeMap<ReplicaId, Arc<Peer>> = BTreeMap::new();
-        for (name, replica) in self.sets.askable(self.linking.recent_members(Instant::now())) {
+        for (name, replica) in self.sets.askable(self.transport.recent_members(Instant::now())) {
             let peer = self.context.peers.find(&name);
             match (replica, peer) {
                 (None, _) => drop(results.insert(name, Err(Unanswered::Dead))),
@@ -147,7 +147,7 @@ impl Cluster {
             let awaited = asked.keys().cloned().collect();
             self.questions.rounds.lock().insert(id, Round { awaited, answers });
             let _open = Open { questions: &self.questions, id };
-            let question = Question { id, body: question.to_vec() };
+            let question = RpcQuestion { id, body: question.to_vec() };
             for (replica, peer) in &asked {
                 peer.send(replica, |out| wire::append_skippable(out, kind::QUESTION, &question));
             }
@@ -162,10 +162,15 @@ impl Cluster {
     }
 
     /// Answers a question of another node.
-    pub(super) fn handle_question(self: &Arc<Self>, peer: &Arc<Peer>, from: &ReplicaId, question: Question) {
+    pub(super) fn handle_question(
+        self: &Arc<Self>,
+        peer: &Arc<Peer>,
+        from: &ReplicaId,
+        question: RpcQuestion,
+    ) {
         let answer = |peer: &Peer, from: &ReplicaId, id: u64, body: Option<Vec<u8>>| {
             let body = body.filter(|body| body.len() <= ANSWER_MAX).map(Into::into);
-            peer.send(from, |out| wire::append_skippable(out, kind::ANSWER, &Answer { id, body }));
+            peer.send(from, |out| wire::append_skippable(out, kind::ANSWER, &RpcAnswer { id, body }));
         };
         let answerer = self.questions.answerer.get().and_then(Weak::upgrade);
         let turn = self.questions.answering.clone().try_acquire_owned();
@@ -180,7 +185,7 @@ impl Cluster {
     }
 
     /// Handles the answer of another node. Unexpected and repeated answers are ignored.
-    pub(super) fn handle_answer(&self, from: &ReplicaId, answer: Answer) {
+    pub(super) fn handle_answer(&self, from: &ReplicaId, answer: RpcAnswer) {
         if let Some(round) = self.questions.rounds.lock().get_mut(&answer.id)
             && round.awaited.remove(from)
         {

@@ -15,7 +15,7 @@ use super::Cluster;
 use super::announced::head_key;
 use super::config::ClusterConfig;
 use super::counters::ClusterCounters;
-use super::events::{News, Subject};
+use super::events::{EventSubject, News};
 use super::handover::Handovers;
 use super::host::{Host, Receipt, RetainedSource, confirm_all};
 use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
@@ -297,7 +297,7 @@ impl Replication {
                 };
                 tracing::info!(member = %replica, "the member {text}");
                 let node = Some(replica.name.clone());
-                effects.news.push(News { subject: Subject::Member, node, text });
+                effects.news.push(News { subject: EventSubject::Member, node, text });
                 match to {
                     Some(MemberState::Left) | None => {
                         if to.is_some() {
@@ -397,7 +397,7 @@ impl Effects {
             cluster.context.members.forget(&replica);
         }
         for name in self.left {
-            cluster.linking.known.lock().remove(&name);
+            cluster.transport.known.lock().remove(&name);
         }
         if self.restarted {
             cluster.streams.publications.begin_incarnation(&cluster.sets.me());

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::Cluster;
 use super::introductions::Introduced;
-use super::lookout::{CHECK_EVERY, Lookout};
+use super::lookout::{CHECK_EVERY, HealthWatch};
 use super::{copies, handover, wakeups, wall_clock_ms};
 
 /// Time between two rounds.
@@ -23,7 +23,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
     let mut next_introductions = next_round;
     let mut introduced = Introduced::default();
     let mut next_look = next_round;
-    let mut lookout = Lookout::default();
+    let mut lookout = HealthWatch::default();
     loop {
         let now = Instant::now();
         let due = cluster.sets.replication.lock().plan(next_round);
@@ -54,7 +54,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         }
         if now >= next_note {
             next_note = wakeups::next(now, NOTE_EVERY);
-            cluster.linking.note_present(now);
+            cluster.transport.note_present(now);
         }
     }
 }
@@ -62,9 +62,9 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
 impl Cluster {
     /// Returns the time until the next round of periodic work.
     pub(super) fn round(&self) -> Duration {
-        let is_alone = self.linking.life.is_ready()
+        let is_alone = self.transport.life.is_ready()
             && self.context.peers.all().is_empty()
-            && self.linking.dialer.is_alone();
+            && self.transport.dialer.is_alone();
         if is_alone { ROUND_ALONE } else { ROUND }
     }
 
@@ -82,14 +82,14 @@ impl Cluster {
         let (heads, synced) = {
             let mut replication = self.sets.replication.lock();
             replication.note_convergence(now);
-            let synced = !self.linking.life.is_ready() && self.linking.has_synced(&replication, now);
+            let synced = !self.transport.life.is_ready() && self.transport.has_synced(&replication, now);
             (replication.published_heads(), synced)
         };
         for (key, head) in heads {
-            self.linking.announce(&key, head);
+            self.transport.announce(&key, head);
         }
         if synced {
-            self.linking.life.begin_serving();
+            self.transport.life.begin_serving();
         }
     }
 }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use parking_lot::RwLock;
 use rumormq_gossip::seal::ClusterKeys;
 
-use super::Linking;
-use super::link::handshake::Credentials;
+use super::ClusterTransport;
+use super::link::handshake::LinkCredentials;
 use super::link::tls::LinkTls;
 use super::peer::Link;
 
@@ -30,7 +30,7 @@ pub(super) struct Secrets {
 
 struct Present {
     keys: Option<ClusterKeys>,
-    credentials: Arc<Credentials>,
+    credentials: Arc<LinkCredentials>,
 }
 
 impl Secrets {
@@ -40,7 +40,7 @@ impl Secrets {
     }
 
     /// Returns the credentials for the next handshake.
-    pub(super) fn credentials(&self) -> Arc<Credentials> {
+    pub(super) fn credentials(&self) -> Arc<LinkCredentials> {
         self.present.read().credentials.clone()
     }
 
@@ -65,11 +65,11 @@ impl Secrets {
 impl Present {
     fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Present {
         let psks = keys.as_ref().map(ClusterKeys::link_psks).unwrap_or_default();
-        Present { keys, credentials: Arc::new(Credentials { cluster: cluster.to_owned(), psks, tls }) }
+        Present { keys, credentials: Arc::new(LinkCredentials { cluster: cluster.to_owned(), psks, tls }) }
     }
 }
 
-impl Linking {
+impl ClusterTransport {
     /// Replaces cookies and certificates. Existing links stay up, except those of nodes whose certificates are revoked.
     pub fn replace_secrets(
         &self,

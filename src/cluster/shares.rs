@@ -12,7 +12,7 @@ use super::forward::wire::{Share, Shares};
 use super::peer::{Peer, PeerOrigin};
 use super::unacknowledged_shares::SharedMessage;
 use super::{Cluster, ClusterContext, Sets, Streams};
-use crate::message::{DeliveryToken, Origin, PortableToken, ShareOutcome};
+use crate::message::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
 use crate::router::{Choice, PeerIndex, PeerSet};
 use crate::topic::SubscriptionFilter;
 

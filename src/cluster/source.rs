@@ -6,7 +6,7 @@ use std::time::Instant;
 use rumormq_gossip::ReplicaId;
 
 use super::Cluster;
-use super::forward::inbound::{Admission, Received, Way};
+use super::forward::inbound::{ForwardVerdict, Received, Way};
 use super::forward::share_reports::{ShareReport, ShareReportAck};
 use super::forward::wire::{self, ForwardAck, ForwardSkip};
 use super::handover::wire::HandoverMessage;
@@ -22,7 +22,7 @@ use crate::message::PublishId;
 
 /// One incarnation of a node as the sender of frames on one way. For each batch of frames, call `begin`, then
 /// `handle_frame` for each, then `finish`.
-pub struct Source {
+pub struct FrameHandler {
     peer: Arc<Peer>,
     replica: ReplicaId,
     /// The number that stands for the replica in the names of publishes.
@@ -48,7 +48,7 @@ struct Turn {
     answers: Vec<u8>,
 }
 
-impl Source {
+impl FrameHandler {
     /// Creates the handler for the frames of this incarnation of the peer.
     pub fn new(
         cluster: &Cluster,
@@ -56,9 +56,9 @@ impl Source {
         replica: ReplicaId,
         received: Received,
         relayed: bool,
-    ) -> Source {
+    ) -> FrameHandler {
         let origin = PeerOrigin { peer: peer.clone(), replica: replica.clone() };
-        Source {
+        FrameHandler {
             origin: origin_of(&replica),
             inbound: cluster.context.host().open_inbound(Arc::new(origin)),
             peer,
@@ -167,7 +167,7 @@ impl Source {
     }
 
     fn handle_forward(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
-        let Source { received, inbound, origin, turn, relayed, way, .. } = self;
+        let FrameHandler { received, inbound, origin, turn, relayed, way, .. } = self;
         if frame.late {
             inbound.expect_late();
         }
@@ -185,20 +185,20 @@ impl Source {
                 return Ok(());
             }
             match received.admit(place.sequence, publish.number) {
-                Admission::Next => {
+                ForwardVerdict::Next => {
                     turn.acknowledge = true;
                     turn.received += 1;
                     inbound.deliver(publish, application, place.publication.retained, addressees);
                     Ok(())
                 }
-                Admission::Duplicate => {
+                ForwardVerdict::Duplicate => {
                     turn.acknowledge = true;
                     turn.duplicate += 1;
                     Ok(())
                 }
                 // A relay may drop frames. The origin notices and sends them again.
-                Admission::Gap if *relayed => Ok(()),
-                Admission::Gap => Err(LinkError::ForwardGap(place.sequence)),
+                ForwardVerdict::Gap if *relayed => Ok(()),
+                ForwardVerdict::Gap => Err(LinkError::ForwardGap(place.sequence)),
             }
         })?
     }

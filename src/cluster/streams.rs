@@ -14,7 +14,7 @@ use super::retained::Retained;
 use super::saved_forwards::SavedForwards;
 use super::shares::Destinations;
 use super::unacknowledged_shares::UnacknowledgedShares;
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 
 /// Publishes on their way from and to other nodes.
 pub struct Streams {
@@ -45,7 +45,7 @@ impl Streams {
     pub fn forward_at_most_once(
         &self,
         destinations: &Destinations,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         retained: Option<Retained>,
         now: Instant,
     ) {

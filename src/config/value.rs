@@ -25,18 +25,18 @@ use crate::text_file::{self, Kind};
 use ipnet::IpNet;
 
 /// A value that can be compared with another value of its type and be replaced by it.
-pub(super) trait Field: Any {
-    fn is_same(&self, other: &dyn Field) -> bool;
+pub(super) trait FieldValue: Any {
+    fn is_same(&self, other: &dyn FieldValue) -> bool;
     /// Copies `other`. Does nothing if it has another type.
-    fn copy(&mut self, other: &dyn Field);
+    fn copy(&mut self, other: &dyn FieldValue);
 }
 
-impl<T: Any + Clone + PartialEq> Field for T {
-    fn is_same(&self, other: &dyn Field) -> bool {
+impl<T: Any + Clone + PartialEq> FieldValue for T {
+    fn is_same(&self, other: &dyn FieldValue) -> bool {
         (other as &dyn Any).downcast_ref::<T>() == Some(self)
     }
 
-    fn copy(&mut self, other: &dyn Field) {
+    fn copy(&mut self, other: &dyn FieldValue) {
         if let Some(other) = (other as &dyn Any).downcast_ref::<T>() {
             self.clone_from(other);
         }
@@ -44,7 +44,7 @@ impl<T: Any + Clone + PartialEq> Field for T {
 }
 
 /// A value that is given by a text as a whole.
-pub(super) trait Text: Field {
+pub(super) trait Text: FieldValue {
     /// Parses the text. The error says what is wrong with it.
     fn read(&mut self, text: &str) -> Result<(), String>;
     /// Returns the text that gives this value; empty if there is none.
@@ -52,7 +52,7 @@ pub(super) trait Text: Field {
 }
 
 /// A number with a unit and a range.
-pub(super) trait Number: Field {
+pub(super) trait Number: FieldValue {
     fn value(&self) -> u64;
     /// Sets the value. If it is out of the range of the type, the nearest value is used.
     fn set(&mut self, value: u64);

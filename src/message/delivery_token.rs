@@ -12,7 +12,7 @@ use crate::topic::SubscriptionFilter;
 
 /// A node that keeps copies of messages which it has sent to members of groups on other nodes. It is told what happens
 /// to them.
-pub trait Origin: Send + Sync {
+pub trait TokenOrigin: Send + Sync {
     /// Handles what has become of a message, given the number of its copy. Called once for each copy, possibly under a
     /// client's lock.
     fn report(&self, copy: u64, outcome: ShareOutcome);
@@ -41,7 +41,7 @@ pub struct DeliveryToken {
 }
 
 struct KeptCopy {
-    origin: Arc<dyn Origin>,
+    origin: Arc<dyn TokenOrigin>,
     number: u64,
     state: AtomicU8,
 }
@@ -67,7 +67,11 @@ impl DeliveryToken {
     }
 
     /// Creates a token for a message of which `origin` keeps a copy with this number.
-    pub fn of_copy(share: Arc<SubscriptionFilter>, origin: Arc<dyn Origin>, number: u64) -> DeliveryToken {
+    pub fn of_copy(
+        share: Arc<SubscriptionFilter>,
+        origin: Arc<dyn TokenOrigin>,
+        number: u64,
+    ) -> DeliveryToken {
         DeliveryToken { share, copy: Some(KeptCopy { origin, number, state: AtomicU8::new(OPEN) }) }
     }
 
@@ -143,7 +147,7 @@ pub(crate) mod tests {
         }
     }
 
-    impl Origin for OtherNode {
+    impl TokenOrigin for OtherNode {
         fn report(&self, copy: u64, outcome: ShareOutcome) {
             self.heard.lock().push((copy, outcome));
         }

@@ -15,7 +15,7 @@ use crate::broker::RateLimits;
 
 /// The addresses with connections.
 #[derive(Debug, Default)]
-pub(super) struct Addresses(Mutex<Known>);
+pub(super) struct ConnectionsByAddress(Mutex<Known>);
 
 #[derive(Debug, Default)]
 struct Known {
@@ -37,11 +37,11 @@ const TIDY_EVERY: Duration = Duration::from_secs(1);
 /// A connection that counts for its address.
 #[derive(Debug)]
 pub(super) struct AddressPermit {
-    addresses: Arc<Addresses>,
+    addresses: Arc<ConnectionsByAddress>,
     network: IpNet,
 }
 
-impl Addresses {
+impl ConnectionsByAddress {
     /// Counts a new connection. Returns `None` if the address is not limited.
     ///
     /// # Errors
@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     fn enter(
-        addresses: &Arc<Addresses>,
+        addresses: &Arc<ConnectionsByAddress>,
         address: &str,
         limits: &RateLimits,
         now: Instant,
@@ -118,7 +118,7 @@ mod tests {
     #[test]
     fn connections_count_for_their_network() {
         let limits = RateLimits { max_connections_per_address: 2, ..RateLimits::default() };
-        let (addresses, now) = (Arc::new(Addresses::default()), Instant::now());
+        let (addresses, now) = (Arc::new(ConnectionsByAddress::default()), Instant::now());
         let enter = |address| enter(&addresses, address, &limits, now);
         let first = enter("2001:db8::1").expect("the first");
         let _second = enter("2001:db8::ffff:2").expect("the second");
@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn connects_are_limited_for_each_address() {
         let limits = RateLimits { max_connect_rate_per_address: 3, ..RateLimits::default() };
-        let (addresses, begin) = (Arc::new(Addresses::default()), Instant::now());
+        let (addresses, begin) = (Arc::new(ConnectionsByAddress::default()), Instant::now());
         let enter = |address, secs| enter(&addresses, address, &limits, begin + Duration::from_secs(secs));
         for secs in [0, 2] {
             let accepted = (0..10).filter(|_| enter("10.0.0.1", secs).is_ok()).count();
@@ -146,7 +146,7 @@ mod tests {
 
     #[test]
     fn nothing_is_remembered_without_limits() {
-        let addresses = Arc::new(Addresses::default());
+        let addresses = Arc::new(ConnectionsByAddress::default());
         let entered = addresses.enter([10, 0, 0, 1].into(), &RateLimits::default(), Instant::now());
         assert!(matches!(entered, Ok(None)) && addresses.0.lock().addresses.is_empty());
     }

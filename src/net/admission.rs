@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::addresses::{AddressPermit, Addresses};
+use super::addresses::{AddressPermit, ConnectionsByAddress};
 use super::opening_error::OpeningError;
 use super::proxy::TrustedProxies;
 use super::token_bucket::TokenBucket;
@@ -42,7 +42,7 @@ pub struct Admission {
     in_use: Arc<AtomicUsize>,
     /// The connections that were accepted in the last second.
     accepted: Mutex<TokenBucket>,
-    addresses: Arc<Addresses>,
+    addresses: Arc<ConnectionsByAddress>,
     /// For clients that are told that the node is full.
     refusals: Arc<Semaphore>,
     /// The turns for closing sockets.

@@ -29,7 +29,7 @@ pub struct PacketStream {
 
 /// The result of [`PacketStream::progress`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Progress {
+pub enum StreamProgress {
     /// Bytes were read.
     Read,
     /// Bytes were written.
@@ -46,7 +46,7 @@ impl PacketStream {
 
     /// Reads or writes, whichever is possible first. If `may_read` is `false`, it only writes. No data is lost if the
     /// future is dropped.
-    pub async fn progress(&mut self, may_read: bool) -> io::Result<Progress> {
+    pub async fn progress(&mut self, may_read: bool) -> io::Result<StreamProgress> {
         let PacketStream { read, write, input, output, unflushed, .. } = self;
         let writes = !output.is_empty();
         let flushes = *unflushed;
@@ -59,12 +59,12 @@ impl PacketStream {
         tokio::select! {
             count = read.read_buf(input), if may_read => match count? {
                 0 => Err(io::ErrorKind::UnexpectedEof.into()),
-                _ => Ok(Progress::Read),
+                _ => Ok(StreamProgress::Read),
             },
             count = writing, if writes || flushes => {
                 let count = count?;
                 *unflushed = writes;
-                if writes && count == 0 { Err(io::ErrorKind::WriteZero.into()) } else { Ok(Progress::Written) }
+                if writes && count == 0 { Err(io::ErrorKind::WriteZero.into()) } else { Ok(StreamProgress::Written) }
             }
             else => std::future::pending().await,
         }

@@ -15,13 +15,13 @@ pub(super) enum Stop {
     /// The stream has ended, the socket is broken, or the peer sent something that gets no answer.
     Lost,
     Undecodable(DecodeError),
-    Refused(Refusal),
+    Refused(ConnectRefusal),
     End(End),
 }
 
 /// The contents of a CONNACK that refuses a client.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Refusal {
+pub(super) struct ConnectRefusal {
     pub reason: ReasonCode,
     pub version: ProtocolVersion,
     pub max_packet_size: u32,
@@ -30,7 +30,7 @@ pub(super) struct Refusal {
 impl Stop {
     /// Creates a refusal for a client of which only the version is known.
     pub fn refused(reason: ReasonCode, version: ProtocolVersion) -> Stop {
-        Stop::Refused(Refusal { reason, version, max_packet_size: u32::MAX })
+        Stop::Refused(ConnectRefusal { reason, version, max_packet_size: u32::MAX })
     }
 
     /// Returns the cause, for programs that watch clients connect and disconnect.
@@ -58,7 +58,7 @@ impl Stop {
     }
 
     /// Returns the contents of the CONNACK, if one is sent.
-    pub fn refusal(&self) -> Option<Refusal> {
+    pub fn refusal(&self) -> Option<ConnectRefusal> {
         match self {
             Stop::Refused(refusal) => Some(*refusal),
             Stop::Wait | Stop::Lost | Stop::Undecodable(_) | Stop::End(_) => None,

@@ -9,7 +9,7 @@ use crate::access::callout::Callout;
 use crate::access::callout::actions::ActionService;
 use crate::access::jwt::JwtConfig;
 use crate::config::{ClientListener, Config};
-use crate::http_client::{Endpoint, ServiceHeaders, ServiceUrl};
+use crate::http_client::{ServiceEndpoint, ServiceHeaders, ServiceUrl};
 
 /// The connections to the services in the current configuration.
 pub(super) struct AuthenticationServices {
@@ -97,18 +97,18 @@ fn actions(config: &Config) -> Option<Arc<ActionService>> {
     Some(Arc::new(ActionService::new(decider(config)?, config.auth_timeout, config.deny_ignored_actions)))
 }
 
-fn issuer(config: &Config) -> Option<Endpoint> {
+fn issuer(config: &Config) -> Option<ServiceEndpoint> {
     endpoint(&config.jwt_key_url, &config.jwt_key_header_file)
 }
 
-fn authenticator(config: &Config) -> Option<Endpoint> {
+fn authenticator(config: &Config) -> Option<ServiceEndpoint> {
     endpoint(&config.auth_url, &config.auth_header_file)
 }
 
-fn decider(config: &Config) -> Option<Endpoint> {
+fn decider(config: &Config) -> Option<ServiceEndpoint> {
     endpoint(&config.acl_url, &config.acl_header_file)
 }
 
-fn endpoint(url: &Option<ServiceUrl>, headers: &Option<ServiceHeaders>) -> Option<Endpoint> {
-    Some(Endpoint { url: url.clone()?, headers: headers.clone().unwrap_or_default() })
+fn endpoint(url: &Option<ServiceUrl>, headers: &Option<ServiceHeaders>) -> Option<ServiceEndpoint> {
+    Some(ServiceEndpoint { url: url.clone()?, headers: headers.clone().unwrap_or_default() })
 }

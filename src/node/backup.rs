@@ -5,9 +5,9 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::clients::ClientRoll;
+use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
-use crate::admin::{ClientsQuery, FirstEntries, Part, next_page};
+use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
 use crate::broker::{Broker, NotRestored, RestoredMessages, SessionsBackup};
 
 /// Bytes after which a page ends. It has more if the last session is large.
@@ -16,7 +16,7 @@ const PAGE: usize = 4 << 20;
 const ENTRIES_MAX: usize = 50_000;
 
 /// Returns the sessions of the clients that follow `after`.
-pub(super) fn sessions(broker: &Broker, roll: &ClientRoll, after: Option<String>) -> BackupPage {
+pub(super) fn sessions(broker: &Broker, roll: &ClientPages, after: Option<String>) -> BackupPage {
     let mut backup = SessionsBackup::default();
     let mut next = None;
     roll.walk(
@@ -46,7 +46,7 @@ pub(super) fn sessions(broker: &Broker, roll: &ClientRoll, after: Option<String>
 
 /// Returns the retained messages of the topics that follow `after`.
 pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
-    let mut first = FirstEntries::of(&Part { after, limit: ENTRIES_MAX });
+    let mut first = FirstEntries::of(&PageRange { after, limit: ENTRIES_MAX });
     broker.routing.for_each_retained(None, Instant::now(), |message, _| {
         let topic = message.topic.as_str();
         if first.admits(topic) {
@@ -71,7 +71,7 @@ pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
 
 /// Returns the users and bans whose keys follow `after`.
 pub(super) fn access(broker: &Broker, after: Option<String>) -> BackupPage {
-    let mut first = FirstEntries::of(&Part { after, limit: ENTRIES_MAX });
+    let mut first = FirstEntries::of(&PageRange { after, limit: ENTRIES_MAX });
     for key in broker.permissions.access_keys() {
         if first.admits(&key) {
             first.insert(key.clone(), key);

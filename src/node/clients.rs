@@ -3,15 +3,15 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use super::roll::{Named, Roll};
+use super::roll::{Named, SortedPages};
 use crate::admin::view::{ClientView, ClientsPage, SubscriptionView, SubscriptionsPage};
-use crate::admin::{ClientsQuery, FirstEntries, Part, SubscriptionsQuery};
+use crate::admin::{ClientsQuery, FirstEntries, PageRange, SubscriptionsQuery};
 use crate::broker::client::Client;
 use crate::broker::{Broker, ClientSummary};
 use crate::codec::packet::ProtocolVersion;
 
 /// The ordered list of clients, which is read page by page.
-pub(super) type ClientRoll = Roll<ClientsQuery, Arc<Client>>;
+pub(super) type ClientPages = SortedPages<ClientsQuery, Arc<Client>>;
 
 impl Named for Arc<Client> {
     fn name(&self) -> &str {
@@ -20,9 +20,9 @@ impl Named for Arc<Client> {
 }
 
 /// Returns a page of the clients of `node`.
-pub(super) fn list(broker: &Broker, roll: &ClientRoll, node: &str, query: &ClientsQuery) -> ClientsPage {
+pub(super) fn list(broker: &Broker, roll: &ClientPages, node: &str, query: &ClientsQuery) -> ClientsPage {
     let mut first = FirstEntries::of(&query.part);
-    let whole = ClientsQuery { part: Part::default(), ..query.clone() };
+    let whole = ClientsQuery { part: PageRange::default(), ..query.clone() };
     let (after, wanted) = (query.part.after.as_deref(), |client: &Arc<Client>| is_about(query, client, node));
     roll.walk(
         &whole,
@@ -61,7 +61,7 @@ pub(super) fn find(broker: &Broker, node: &str, id: &str) -> Option<ClientView> 
 /// Returns a page of the subscriptions of these clients.
 pub(super) fn subscriptions(
     broker: &Broker,
-    roll: &ClientRoll,
+    roll: &ClientPages,
     node: &str,
     query: &SubscriptionsQuery,
 ) -> SubscriptionsPage {

@@ -19,7 +19,7 @@ pub struct DrainPlan {
 
 /// The state of a node's end.
 #[derive(Debug)]
-pub struct Departure {
+pub struct NodeExit {
     default: DrainPlan,
     /// Whether the node stops or leaves now.
     ending: AtomicBool,
@@ -34,12 +34,12 @@ pub struct Departure {
 struct Drain {
     plan: DrainPlan,
     since: Instant,
-    progress: Progress,
+    progress: DrainProgress,
 }
 
 /// The progress of a drain.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Progress {
+pub struct DrainProgress {
     /// The current stage.
     pub stage: DrainStage,
     /// Clients that are still connected.
@@ -52,10 +52,10 @@ pub struct Progress {
     pub sessions_moved: u64,
 }
 
-impl Departure {
+impl NodeExit {
     /// Creates the state of a node that stays. `default` is the timing of a drain unless its request has another one.
-    pub fn new(default: DrainPlan) -> Departure {
-        Departure {
+    pub fn new(default: DrainPlan) -> NodeExit {
+        NodeExit {
             default,
             ending: AtomicBool::new(false),
             is_last: AtomicBool::new(false),
@@ -79,7 +79,7 @@ impl Departure {
         *drain = Some(Drain {
             plan,
             since: Instant::now(),
-            progress: Progress { clients, ..Progress::default() },
+            progress: DrainProgress { clients, ..DrainProgress::default() },
         });
         self.drain_asked.notify_one();
     }
@@ -105,7 +105,7 @@ impl Departure {
     }
 
     /// Notes the progress of the drain. After the last stage the node must leave.
-    pub fn note(&self, progress: Progress) {
+    pub fn note(&self, progress: DrainProgress) {
         if let Some(drain) = &mut *self.drain.lock() {
             drain.progress = progress;
         }

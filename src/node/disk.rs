@@ -18,7 +18,7 @@ const WRITE_EVERY: Duration = Duration::from_millis(40);
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// The task that writes. If it is dropped, the task ends without writing, like a crash.
-pub(super) struct Disk {
+pub(super) struct DiskWriter {
     jobs: mpsc::UnboundedSender<Job>,
     task: JoinHandle<()>,
 }
@@ -31,8 +31,8 @@ enum Job {
     },
 }
 
-impl Disk {
-    pub fn start(state: StateFile, broker: Arc<Broker>, errors: IntCounter) -> Disk {
+impl DiskWriter {
+    pub fn start(state: StateFile, broker: Arc<Broker>, errors: IntCounter) -> DiskWriter {
         let (jobs, waiting) = mpsc::unbounded_channel();
         let writer = Writer {
             state: Arc::new(state),
@@ -44,7 +44,7 @@ impl Disk {
             began: None,
             failing: None,
         };
-        Disk { jobs, task: tokio::spawn(writer.run(waiting)) }
+        DiskWriter { jobs, task: tokio::spawn(writer.run(waiting)) }
     }
 
     /// Writes these changes with the next batch.

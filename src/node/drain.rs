@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::departure::{Departure, DrainPlan, Progress};
+use super::departure::{DrainPlan, DrainProgress, NodeExit};
 use crate::admin::DrainStage;
 use crate::broker::client::Client;
 use crate::broker::{Broker, Whereabouts};
@@ -32,10 +32,10 @@ const SHUT_DOWN: Duration = Duration::from_secs(10);
 const OFFER_AGAIN: Duration = Duration::from_secs(3);
 
 /// The drain of a node. It does nothing until it is requested.
-pub struct Drain {
+pub struct DrainDriver {
     pub broker: Arc<Broker>,
     pub cluster: Arc<Cluster>,
-    pub departure: Arc<Departure>,
+    pub departure: Arc<NodeExit>,
     /// Whether clients may be told the addresses of other nodes.
     pub names_nodes: bool,
 }
@@ -51,14 +51,17 @@ struct RemainingClients {
     offered: Vec<(Instant, Arc<Client>)>,
 }
 
-impl Drain {
+impl DrainDriver {
     /// Waits until a drain is requested, and runs it.
     pub async fn run(self) {
         let plan = self.departure.drain_asked().await;
         tracing::info!(rate = plan.rate, grace = ?plan.grace, "the node is drained, and then leaves");
         super::note(&self.cluster, "is drained, and then leaves");
-        self.cluster.linking.announce_drain();
-        self.note(Progress { clients: self.broker.context.metrics.connected(), ..Progress::default() });
+        self.cluster.transport.announce_drain();
+        self.note(DrainProgress {
+            clients: self.broker.context.metrics.connected(),
+            ..DrainProgress::default()
+        });
         let mut progress = tokio::select! {
             progress = self.empty(plan) => progress,
             () = self.cluster_shut_down() => {
@@ -80,12 +83,12 @@ impl Drain {
         tokio::time::sleep(FAREWELL).await;
     }
 
-    fn note(&self, progress: Progress) {
+    fn note(&self, progress: DrainProgress) {
         self.departure.note(progress);
     }
 
     /// Waits for load balancers, and then moves all clients.
-    async fn empty(&self, plan: DrainPlan) -> Progress {
+    async fn empty(&self, plan: DrainPlan) -> DrainProgress {
         tokio::time::sleep(plan.grace).await;
         self.move_all(plan).await
     }
@@ -104,8 +107,8 @@ impl Drain {
     }
 
     /// Moves all clients. Returns when none is left.
-    async fn move_all(&self, plan: DrainPlan) -> Progress {
-        let (mut remaining, mut progress) = (RemainingClients::default(), Progress::default());
+    async fn move_all(&self, plan: DrainPlan) -> DrainProgress {
+        let (mut remaining, mut progress) = (RemainingClients::default(), DrainProgress::default());
         let (mut last, mut may_go) = (Instant::now(), 0.0);
         let mut ticks = tokio::time::interval(TICK);
         loop {
@@ -154,7 +157,7 @@ impl Drain {
         &self,
         remaining: &mut RemainingClients,
         may_go: &mut f64,
-        progress: &mut Progress,
+        progress: &mut DrainProgress,
         now: Instant,
     ) {
         while *may_go >= 1.0 {
@@ -185,7 +188,7 @@ impl Drain {
     }
 
     /// Checks what has happened to the offered sessions.
-    fn review_offers(&self, remaining: &mut RemainingClients, progress: &mut Progress, now: Instant) {
+    fn review_offers(&self, remaining: &mut RemainingClients, progress: &mut DrainProgress, now: Instant) {
         let away = &mut remaining.away;
         remaining.offered.retain(|(since, client)| match self.broker.intake.whereabouts(client) {
             Whereabouts::Moved => {

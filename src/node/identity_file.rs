@@ -11,7 +11,7 @@ use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use crate::cluster::{Cluster, wall_clock_ms};
-use crate::store::{DataDir, Found, Identity, StoreError};
+use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
 
 /// Time between two checks for changes. A node that crashes must find the members again that it has just met.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
@@ -22,7 +22,7 @@ const CLOCK_TOLERANCE_MS: u64 = 60_000;
 /// The data that a node starts with.
 pub(super) struct Start {
     /// The node's name, a new incarnation, and the members that it knew.
-    pub(super) identity: Identity,
+    pub(super) identity: StoredIdentity,
     /// The data directory, if there is one.
     pub(super) dir: Option<Arc<DataDir>>,
 }
@@ -40,13 +40,13 @@ impl Start {
     fn from(path: PathBuf, node: NodeName) -> Result<Start, StoreError> {
         let dir = DataDir::open(&path)?;
         let former = match dir.load_identity()? {
-            Found::Nothing => None,
-            Found::Identity(former) if former.node != node => {
+            FoundIdentity::Nothing => None,
+            FoundIdentity::Identity(former) if former.node != node => {
                 let (owner, node) = (former.node.to_string(), node.to_string());
                 return Err(StoreError::OtherNode { path, owner, node });
             }
-            Found::Identity(former) => Some(former),
-            Found::Damaged { kept_as } => {
+            FoundIdentity::Identity(former) => Some(former),
+            FoundIdentity::Damaged { kept_as } => {
                 tracing::error!(
                     kept_as = %kept_as.display(),
                     "the data directory's file identity was damaged and is set aside; the node starts without it, and needs \
@@ -60,7 +60,7 @@ impl Start {
         Ok(Start { identity, dir: Some(Arc::new(dir)) })
     }
 
-    fn identity(node: NodeName, former: Option<Identity>) -> Identity {
+    fn identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
         let (last, peers) = former.map_or((0, Vec::new()), |former| (former.incarnation.0, former.peers));
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = wall_clock_ms();
@@ -71,7 +71,7 @@ impl Start {
                 "the clock is behind this node's last start, and the node goes on as if it were later: check the clock (NTP)"
             );
         }
-        Identity { node, incarnation, peers }
+        StoredIdentity { node, incarnation, peers }
     }
 }
 
@@ -95,7 +95,7 @@ impl IdentityWriter {
     /// Starts to follow the cluster. `written` is the current content of the directory.
     pub(super) fn start(
         dir: Arc<DataDir>,
-        written: Identity,
+        written: StoredIdentity,
         cluster: Arc<Cluster>,
         errors: IntCounter,
     ) -> IdentityWriter {
@@ -131,7 +131,7 @@ pub(super) fn count_errors(registry: &Registry) -> IntCounter {
 struct Book {
     dir: Arc<DataDir>,
     cluster: Arc<Cluster>,
-    written: Identity,
+    written: StoredIdentity,
     failing: bool,
     errors: IntCounter,
 }
@@ -162,13 +162,17 @@ impl Book {
         }
     }
 
-    fn present(&self) -> Identity {
+    fn present(&self) -> StoredIdentity {
         let me = self.cluster.sets.me();
-        Identity { node: me.name, incarnation: me.incarnation, peers: self.cluster.linking.known_peers() }
+        StoredIdentity {
+            node: me.name,
+            incarnation: me.incarnation,
+            peers: self.cluster.transport.known_peers(),
+        }
     }
 
     /// Writes the data. If that fails, the node goes on, and the write is tried again.
-    async fn write(&mut self, present: Identity) {
+    async fn write(&mut self, present: StoredIdentity) {
         let (dir, identity) = (self.dir.clone(), present.clone());
         match blocking(move || dir.save_identity(&identity)).await {
             Ok(()) => {
@@ -188,8 +192,8 @@ impl Book {
 }
 
 /// Returns whether a member came, left or moved. The time at which a member was last seen does not matter.
-fn has_news(written: &Identity, present: &Identity) -> bool {
-    let places = |identity: &Identity| -> Vec<(NodeName, String)> {
+fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
+    let places = |identity: &StoredIdentity| -> Vec<(NodeName, String)> {
         identity.peers.iter().map(|peer| (peer.name.clone(), peer.address.clone())).collect()
     };
     places(written) != places(present)

@@ -7,7 +7,7 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 use crate::access::jwt::{JwtKeys, RemoteKeys};
-use crate::http_client::{Endpoint, HttpClient, RequestLimits};
+use crate::http_client::{HttpClient, RequestLimits, ServiceEndpoint};
 
 const LIMITS: RequestLimits = RequestLimits { time: Duration::from_secs(10), length: 1 << 20 };
 
@@ -32,14 +32,14 @@ pub(super) struct KeyFetcher {
 
 impl KeyFetcher {
     /// Starts to fetch keys from this service.
-    pub fn start(issuer: Endpoint) -> KeyFetcher {
+    pub fn start(issuer: ServiceEndpoint) -> KeyFetcher {
         let keys = Arc::new(RemoteKeys::default());
         let task = tokio::spawn(run(issuer, keys.clone()));
         KeyFetcher { keys, task }
     }
 
     /// Fetches the keys with other headers. The former keys stay in use until then.
-    pub fn restart(&mut self, issuer: Endpoint) {
+    pub fn restart(&mut self, issuer: ServiceEndpoint) {
         self.task.abort();
         self.task = tokio::spawn(run(issuer, self.keys.clone()));
     }
@@ -56,7 +56,7 @@ impl Drop for KeyFetcher {
     }
 }
 
-async fn run(issuer: Endpoint, keys: Arc<RemoteKeys>) {
+async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteKeys>) {
     let (client, url) = (HttpClient::new(), &issuer.url);
     let mut retry = RETRY_MIN;
     loop {
@@ -89,7 +89,7 @@ async fn run(issuer: Endpoint, keys: Arc<RemoteKeys>) {
 }
 
 /// Returns the keys, and how long they may be kept.
-async fn fetch(client: &HttpClient, issuer: &Endpoint) -> Result<(JwtKeys, Duration), String> {
+async fn fetch(client: &HttpClient, issuer: &ServiceEndpoint) -> Result<(JwtKeys, Duration), String> {
     let answer = client.get(issuer, LIMITS).await.map_err(|error| error.to_string())?;
     let keys = JwtKeys::parse_set(&answer.body).map_err(|error| error.to_string())?;
     Ok((keys, answer.max_age.unwrap_or(AGE).clamp(AGE_MIN, AGE_MAX)))

@@ -40,7 +40,7 @@ use crate::broker::client::Close;
 use crate::broker::{Broker, Limits, Load};
 pub use crate::broker::{Published, Unpublished};
 use crate::cluster::copies::CopyScope;
-use crate::cluster::events::{News, Subject};
+use crate::cluster::events::{EventSubject, News};
 use crate::cluster::forward::limits::ForwardLimits;
 use crate::cluster::link::hello::Addresses;
 use crate::cluster::link::tls::{LinkTls, LinkTlsError};
@@ -49,11 +49,11 @@ use crate::config::{Config, ConfigError, HostPort, SETTINGS, advertised};
 pub use crate::message::Message;
 use crate::net::tls::TlsError;
 use crate::net::{Admission, TrustedProxies};
-use crate::store::{Identity, StoreError};
+use crate::store::{StoreError, StoredIdentity};
 use crate::topic::Topic;
 use authentication::AuthenticationServices;
-use departure::{Departure, DrainPlan};
-use drain::Drain;
+use departure::{DrainPlan, NodeExit};
+use drain::DrainDriver;
 use identity_file::{IdentityWriter, Start};
 use listeners::ListenerTls;
 use pause::pause;
@@ -195,7 +195,7 @@ pub struct Node {
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
     view: Arc<View>,
-    departure: Arc<Departure>,
+    departure: Arc<NodeExit>,
     drain: JoinHandle<()>,
     listening: Vec<JoinHandle<()>>,
     bridges: Bridges,
@@ -255,9 +255,9 @@ impl Node {
         let mut bridges = Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?
             .with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
-        let departure = Arc::new(Departure::new(plan));
+        let departure = Arc::new(NodeExit::new(plan));
         let view = Arc::new(View::new(broker.clone(), cluster.clone(), departure.clone(), tls_files));
-        let drain = Drain {
+        let drain = DrainDriver {
             broker: broker.clone(),
             cluster: cluster.clone(),
             departure: departure.clone(),
@@ -280,7 +280,7 @@ impl Node {
         cluster.start(endpoint).await?;
         let identity_writer =
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
-        cluster.linking.ready().await?;
+        cluster.transport.ready().await?;
         broker.permissions.apply_users();
         preflight::warn_of_doubts(&config, &broker);
         view.set_ready();
@@ -410,7 +410,7 @@ impl Node {
         if let Some(saver) = &self.saver {
             saver.flush().await;
         }
-        self.cluster.linking.stop(Instant::now() + GOODBYE_MAX).await;
+        self.cluster.transport.stop(Instant::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {
             saver.stop().await;
         }
@@ -458,7 +458,7 @@ impl Node {
         self.cluster.context.events.end();
         std::mem::take(&mut self.bridges).stop().await;
         self.listening.iter().for_each(JoinHandle::abort);
-        self.cluster.linking.announce_stop();
+        self.cluster.transport.announce_stop();
         self.broker.sessions.close_all(why);
         let deadline = Instant::now() + GOODBYE_MAX;
         while self.broker.context.metrics.connections.get() > 0 && Instant::now() < deadline {
@@ -471,7 +471,7 @@ impl Drop for Node {
     fn drop(&mut self) {
         self.listening.iter().for_each(JoinHandle::abort);
         self.tasks.iter().chain([&self.drain]).for_each(JoinHandle::abort);
-        self.cluster.linking.abort();
+        self.cluster.transport.abort();
     }
 }
 
@@ -493,7 +493,7 @@ fn own_hosts(name: &NodeName, advertised: Option<&HostPort>) -> Vec<String> {
 
 /// Adds an action of the node itself to its events.
 fn note(cluster: &Cluster, text: &str) {
-    cluster.context.events.note(News { subject: Subject::Node, node: None, text: text.to_owned() });
+    cluster.context.events.note(News { subject: EventSubject::Node, node: None, text: text.to_owned() });
 }
 
 async fn tick(broker: Arc<Broker>) {
@@ -537,7 +537,7 @@ fn keys(cluster: &str, cookies: &[Cookie]) -> Result<Option<ClusterKeys>, KeyErr
 
 fn cluster_config(
     config: &Config,
-    start: &Identity,
+    start: &StoredIdentity,
     advertise: Addresses,
     advertise_socket: SocketAddr,
 ) -> Result<ClusterConfig, StartError> {

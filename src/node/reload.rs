@@ -35,7 +35,7 @@ impl Node {
         let (keys, links, clients, files) = read.await.map_err(|_| ReloadError::Panicked)??;
 
         // This is the last step that can fail. After it, everything is replaced.
-        self.cluster.linking.replace_secrets(keys, links)?;
+        self.cluster.transport.replace_secrets(keys, links)?;
         self.tls.replace(clients);
         changes.extend(self.view.tls_files.lock().changes(&files));
         self.view.tls_files.lock().adopt(files);

@@ -16,7 +16,7 @@ const WINDOW: usize = 1 << 16;
 
 /// The window of the last search. `C` is an entry, and `Q` is the query, by which lists differ in more than order.
 #[derive(Debug)]
-pub(super) struct Roll<Q, C> {
+pub(super) struct SortedPages<Q, C> {
     /// The lock guards only the reference, and is not held during a search.
     window: Mutex<Option<Arc<Window<Q, C>>>>,
     size: usize,
@@ -39,13 +39,13 @@ pub(super) trait Named {
     fn name(&self) -> &str;
 }
 
-impl<Q, C> Default for Roll<Q, C> {
+impl<Q, C> Default for SortedPages<Q, C> {
     fn default() -> Self {
-        Roll { window: Mutex::default(), size: WINDOW }
+        SortedPages { window: Mutex::default(), size: WINDOW }
     }
 }
 
-impl<Q: Clone + PartialEq, C: Named> Roll<Q, C> {
+impl<Q: Clone + PartialEq, C: Named> SortedPages<Q, C> {
     /// Calls `take` for the entries after `after`, in order, until it says that this is enough. `all` returns all
     /// entries in any order, and `wanted` says which of them belong to `query`. An entry that exists from before the
     /// first page, which follows `None`, until after the last one is on one of the pages.
@@ -140,7 +140,7 @@ mod tests {
 
     /// Returns all pages, one after the other. `meanwhile` runs before each of them.
     fn pages(
-        roll: &Roll<u8, String>,
+        roll: &SortedPages<u8, String>,
         query: u8,
         limit: usize,
         all: impl Fn() -> Vec<String>,
@@ -176,7 +176,7 @@ mod tests {
             limit in 1..6_usize,
             size in 1..20_usize,
         ) {
-            let roll = Roll { window: Mutex::default(), size };
+            let roll = SortedPages { window: Mutex::default(), size };
             let here = Cell::new(0);
             let all = || -> Vec<String> { stay.iter().chain(&come[..here.get()]).rev().cloned().collect() };
             let mut others = 0;
@@ -196,7 +196,7 @@ mod tests {
 
     #[test]
     fn a_window_is_looked_for_once() {
-        let roll = Roll { window: Mutex::default(), size: 100 };
+        let roll = SortedPages { window: Mutex::default(), size: 100 };
         let looks = Cell::new(0);
         let names: Vec<String> = (0..1000).map(|number| format!("{number:04}")).collect();
         let all = || {

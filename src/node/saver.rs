@@ -9,8 +9,8 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
-use super::disk::Disk;
-use crate::broker::{Broker, Saving, Stored, Whole, write_changes};
+use super::disk::DiskWriter;
+use crate::broker::{Broker, FullSync, Saving, Stored, write_changes};
 use crate::cluster::copies::{CopyScope, Keeper};
 use crate::cluster::{Cluster, wakeups};
 use crate::store::{Changes, DataDir, Fsync, StateFile, StoreError, Sync};
@@ -109,7 +109,7 @@ impl Saver {
     }
 }
 
-async fn load(directory: Directory, broker: Arc<Broker>) -> Result<Disk, StoreError> {
+async fn load(directory: Directory, broker: Arc<Broker>) -> Result<DiskWriter, StoreError> {
     let Directory { dir, fsync, errors } = directory;
     let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
     let to = broker.clone();
@@ -131,11 +131,11 @@ async fn load(directory: Directory, broker: Arc<Broker>) -> Result<Disk, StoreEr
         );
         Ok::<_, StoreError>(state)
     });
-    Ok(Disk::start(state.await?, broker, errors))
+    Ok(DiskWriter::start(state.await?, broker, errors))
 }
 
 struct Collector {
-    disk: Option<Disk>,
+    disk: Option<DiskWriter>,
     /// Whether clients learn of a change only when it is on disk.
     waits_for_disk: bool,
     /// The part of the changes that another node gets.
@@ -154,7 +154,7 @@ struct Collector {
 /// The copy on another node, the keeper.
 struct Copying {
     /// The sessions that the keeper has still to get.
-    whole: Whole,
+    whole: FullSync,
     /// Changes that the keeper has still to get, encoded.
     behind: Vec<u8>,
     /// Whether clients learn of a change only when the keeper has it. This begins shortly before the keeper has
@@ -235,7 +235,7 @@ impl Collector {
     /// the keeper, they learn of these changes with the next batch.
     fn collect(&mut self, fills: bool) -> (Changes, Saving) {
         let covers = fills || !self.awaits_keeper();
-        let (mut nothing, mut changes) = (Whole::default(), Changes::default());
+        let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
         let whole =
             self.copying.as_mut().filter(|_| fills).map_or(&mut nothing, |copying| &mut copying.whole);
         let Saving { waiting, stored } = self.broker.take_unsaved(whole, &mut changes, covers);
@@ -287,7 +287,7 @@ impl Collector {
             Some(_) => {
                 self.end_copying();
                 self.copying = Some(Copying {
-                    whole: self.broker.begin_whole(self.scope),
+                    whole: self.broker.begin_full_sync(self.scope),
                     behind: Vec::new(),
                     is_awaited: false,
                     is_named: false,

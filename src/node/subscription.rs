@@ -13,7 +13,7 @@ use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
     RetainHandling, Subscribe, SubscriptionOptions,
 };
-use crate::message::{Application, Message};
+use crate::message::{ApplicationMessage, Message};
 use crate::net::packet_stream::PacketStream;
 use crate::net::pipe;
 
@@ -113,7 +113,7 @@ impl Subscription {
                 Packet::Publish(publish) => {
                     self.taken = publish.packet_id;
                     let expiry = publish.properties.message_expiry_interval_secs;
-                    let application = Application {
+                    let application = ApplicationMessage {
                         topic: publish.topic?,
                         payload: publish.payload,
                         backing: Some(&frame),

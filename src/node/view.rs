@@ -9,8 +9,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Head, LaneStatus, MemberState as State, MemberStatus, NodeName, ReplicaId};
 use tokio::sync::watch;
 
-use super::clients::ClientRoll;
-use super::departure::Departure;
+use super::clients::ClientPages;
+use super::departure::NodeExit;
 use super::members::{link_of, state_of};
 use super::stats::Stats;
 use super::tls_files::TlsFilesInUse;
@@ -23,17 +23,17 @@ use crate::admin::view::{
     TargetGroup, UserView, UsersPage,
 };
 use crate::admin::{
-    Answers, ClientsQuery, FirstEntries, Later, LeaveRefused, LeaveRequest, NodeView, Part, Readiness,
+    Answers, ClientsQuery, FirstEntries, Later, LeaveRefused, LeaveRequest, NodeView, PageRange, Readiness,
     RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, answer,
 };
 use crate::broker::{BansFull, Broker, Kick, Published, Unpublished, UserRefused};
-use crate::cluster::events::{Newest, Occurrence, Subject};
+use crate::cluster::events::{EventSubject, Newest, Occurrence};
 use crate::cluster::interest::SETS;
 use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
 use crate::observation::trace::{Order, Part as TracePart, TracerFull};
-use crate::router::{MatchingFilter, Members, PeerIndex};
+use crate::router::{MatchingFilter, MemberCount, PeerIndex};
 use crate::topic::Topic;
 
 /// If the node is further behind than this, clients should not be sent to it.
@@ -44,9 +44,9 @@ pub struct View {
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
     ready: AtomicBool,
-    departure: Arc<Departure>,
+    departure: Arc<NodeExit>,
     stats: Stats,
-    roll: ClientRoll,
+    roll: ClientPages,
     /// The files for TLS. The node replaces them when it reads them again.
     pub(super) tls_files: Mutex<TlsFilesInUse>,
 }
@@ -56,10 +56,10 @@ impl View {
     pub(super) fn new(
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
-        departure: Arc<Departure>,
+        departure: Arc<NodeExit>,
         tls_files: TlsFilesInUse,
     ) -> View {
-        let (ready, stats, roll) = (AtomicBool::new(false), Stats::new(), ClientRoll::default());
+        let (ready, stats, roll) = (AtomicBool::new(false), Stats::new(), ClientPages::default());
         View { broker, cluster, ready, departure, stats, roll, tls_files: Mutex::new(tls_files) }
     }
 
@@ -202,7 +202,7 @@ impl NodeView for View {
         self.broker.kick(id, kick)
     }
 
-    fn bans(&self, part: &Part) -> BansPage {
+    fn bans(&self, part: &PageRange) -> BansPage {
         let mut first = FirstEntries::of(part);
         self.broker
             .permissions
@@ -218,7 +218,7 @@ impl NodeView for View {
         self.broker.permissions.unban(target)
     }
 
-    fn users(&self, part: &Part) -> UsersPage {
+    fn users(&self, part: &PageRange) -> UsersPage {
         let mut first = FirstEntries::of(part);
         self.broker.permissions.for_each_added_user(|name, user| {
             let (password, scram) = (user.password.is_some(), user.scram.is_some());
@@ -351,7 +351,7 @@ impl View {
                 Some((replica.name.to_string(), peer.members.total()))
             });
             let mut members: BTreeMap<String, u32> = visible.collect();
-            if share.members != Members::default() {
+            if share.members != MemberCount::default() {
                 members.insert(me.to_string(), share.members.total());
             }
             let nodes: Vec<String> = members.keys().cloned().collect();
@@ -454,13 +454,13 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
 
 fn event(occurrence: Occurrence) -> EventView {
     let kind = match occurrence.subject {
-        Subject::Node => EventKind::Node,
-        Subject::Member => EventKind::Member,
-        Subject::Link => EventKind::Link,
-        Subject::Convergence => EventKind::Convergence,
-        Subject::Repair => EventKind::Repair,
-        Subject::Session => EventKind::Session,
-        Subject::Alarm => EventKind::Alarm,
+        EventSubject::Node => EventKind::Node,
+        EventSubject::Member => EventKind::Member,
+        EventSubject::Link => EventKind::Link,
+        EventSubject::Convergence => EventKind::Convergence,
+        EventSubject::Repair => EventKind::Repair,
+        EventSubject::Session => EventKind::Session,
+        EventSubject::Alarm => EventKind::Alarm,
     };
     let Occurrence { number, at_ms, node, text, .. } = occurrence;
     EventView { number, at_ms, kind, node: node.map(|node| node.to_string()), text }
@@ -484,7 +484,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::admin::Part;
+    use crate::admin::PageRange;
 
     proptest! {
         /// A page of a limited number of routes equals the page of all routes.
@@ -496,7 +496,7 @@ mod tests {
             after in prop::option::of("[a-d]{1,2}"),
             limit in 0..8_usize,
         ) {
-            let query = RoutesQuery { filter, node, away: false, part: Part { after, limit } };
+            let query = RoutesQuery { filter, node, away: false, part: PageRange { after, limit } };
             let mut first = FirstRoutes::of(&query);
             let mut all: BTreeMap<String, Nodes> = BTreeMap::new();
             let members = |filter: &str| filter.starts_with('a').then_some(2);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hashbrown::{DefaultHashBuilder, HashTable};
 
 use super::matched::Match;
-use super::{Router, Subscriber};
+use super::{Router, SubscriberKey};
 use crate::topic::Topic;
 
 /// The matches of one publisher's topics with one router. Its size is limited in bytes; the least recently used matches
@@ -37,7 +37,7 @@ struct Slot<S> {
     matched: Arc<Match<S>>,
 }
 
-impl<S: Subscriber> MatchCache<S> {
+impl<S: SubscriberKey> MatchCache<S> {
     /// Enough for about 2,500 topics with one subscriber each, in bytes.
     pub const DEFAULT_CAPACITY_BYTES: usize = 1024 * 1024;
 

@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 use super::peer::PeerIndex;
 use super::share::ShareGroup;
 use super::subscribers::SubscriberMap;
-use super::{Subscriber, Subscription};
+use super::{MatchOptions, SubscriberKey};
 use crate::topic::level_hash::LevelHasher;
 use crate::topic::level_tree::{LevelTree, NodeId, ROOT};
 use crate::topic::{Level, ShareName, SubscriptionFilter, Topic, TopicFilter};
@@ -41,7 +41,7 @@ enum Receivers {
 
 /// The subscribers and peers of one filter. An entry in the trie is never empty.
 pub(super) struct Entry<S> {
-    pub(super) locals: SubscriberMap<S, Subscription>,
+    pub(super) locals: SubscriberMap<S, MatchOptions>,
     /// Ascending. Eight fit without an allocation. No cluster has so many peers that inserting in the middle is
     /// expensive.
     pub(super) peers: SmallVec<[PeerIndex; 8]>,
@@ -86,7 +86,7 @@ impl<S> Default for Entry<S> {
     }
 }
 
-impl<S: Subscriber> Entry<S> {
+impl<S: SubscriberKey> Entry<S> {
     fn of_peer(peer: PeerIndex) -> Self {
         Entry { peers: SmallVec::from_slice(&[peer]), ..Entry::default() }
     }
@@ -107,7 +107,7 @@ impl<S: Subscriber> Entry<S> {
     }
 }
 
-impl<S: Subscriber> FilterTrie<S> {
+impl<S: SubscriberKey> FilterTrie<S> {
     pub(super) fn filter_count(&self) -> usize {
         self.filters
     }
@@ -127,8 +127,8 @@ impl<S: Subscriber> FilterTrie<S> {
         hasher: &LevelHasher,
         filter: &TopicFilter,
         subscriber: S,
-        subscription: Subscription,
-    ) -> Option<Subscription> {
+        subscription: MatchOptions,
+    ) -> Option<MatchOptions> {
         let id = self.node_or_new(hasher, filter);
         self.change_entry(hasher, id, |entry| entry.locals.insert(subscriber, subscription))
     }

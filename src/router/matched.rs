@@ -7,10 +7,10 @@ use smallvec::SmallVec;
 
 use super::filter_trie::Entry;
 use super::peer::PeerSet;
-use super::share::{Members, PeerMembers, ShareGroup};
-use super::stamp::Stamp;
+use super::share::{MemberCount, PeerMembers, ShareGroup};
+use super::stamp::CacheStamp;
 use super::subscribers::SubscriberMap;
-use super::{Subscriber, Subscription};
+use super::{MatchOptions, SubscriberKey};
 use crate::codec::packet::QoS;
 
 /// All receivers of a publish to a topic.
@@ -22,7 +22,7 @@ pub struct Match<S> {
     pub peers: PeerSet,
     /// The groups of matching shared subscriptions, in no order. Each group gets one copy.
     pub groups: Box<[Arc<ShareGroup<S>>]>,
-    pub(super) stamp: Stamp,
+    pub(super) stamp: CacheStamp,
 }
 
 /// A local subscriber with the combined options of its matching subscriptions. It gets one copy (3.3.4).
@@ -58,7 +58,7 @@ pub struct MatchingShare {
     /// The filter with its `$share/` prefix, as in a SUBSCRIBE.
     pub share: String,
     /// The members of this node.
-    pub members: Members,
+    pub members: MemberCount,
     /// The members of other nodes.
     pub peers: Vec<PeerMembers>,
 }
@@ -74,7 +74,7 @@ impl MatchingShare {
 }
 
 impl MatchingFilter {
-    pub(super) fn new<S: Subscriber>(filter: String, entry: &Entry<S>) -> Self {
+    pub(super) fn new<S: SubscriberKey>(filter: String, entry: &Entry<S>) -> Self {
         MatchingFilter {
             filter,
             locals: entry.locals.iter().len(),
@@ -109,7 +109,7 @@ struct CombinedOptions {
     identifiers: SmallVec<[NonZeroU32; 4]>,
 }
 
-impl<'a, S: Subscriber> Collector<'a, S> {
+impl<'a, S: SubscriberKey> Collector<'a, S> {
     pub(super) fn new(publisher: Option<&'a S>) -> Self {
         Collector { publisher, locals: SubscriberMap::default(), peers: PeerSet::EMPTY, groups: Vec::new() }
     }
@@ -132,7 +132,7 @@ impl<'a, S: Subscriber> Collector<'a, S> {
         }
     }
 
-    pub(super) fn finish(self, stamp: Stamp) -> Match<S> {
+    pub(super) fn finish(self, stamp: CacheStamp) -> Match<S> {
         let locals = self.locals.into_list().into_iter().map(|(subscriber, options)| Local {
             subscriber,
             qos: options.qos,
@@ -145,7 +145,7 @@ impl<'a, S: Subscriber> Collector<'a, S> {
 }
 
 impl CombinedOptions {
-    fn of(subscription: &Subscription) -> Self {
+    fn of(subscription: &MatchOptions) -> Self {
         CombinedOptions {
             qos: subscription.qos,
             retain_as_published: subscription.retain_as_published,
@@ -154,7 +154,7 @@ impl CombinedOptions {
         }
     }
 
-    fn add(&mut self, subscription: &Subscription) {
+    fn add(&mut self, subscription: &MatchOptions) {
         self.qos = self.qos.max(subscription.qos);
         self.retain_as_published |= subscription.retain_as_published;
         self.restricted &= subscription.restricted;

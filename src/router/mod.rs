@@ -27,8 +27,8 @@ use prefetch_index::prefetch_index;
 pub use cache::MatchCache;
 pub use matched::{Local, Match, MatchingFilter, MatchingShare};
 pub use peer::{PeerIndex, PeerSet};
-pub use retained::{Place, Retained, Search};
-pub use share::{Choice, Member, Members, PeerMembers, ShareGroup, Strategy, Target};
+pub use retained::{RetainedSlot, RetainedTrie, Search};
+pub use share::{Choice, MemberCount, PeerMembers, ShareGroup, ShareMember, ShareTarget, Strategy};
 
 use crate::codec::packet::QoS;
 use crate::topic::level_hash::{LevelHasher, Prefixes};
@@ -40,13 +40,13 @@ use stamp::Stamps;
 
 /// A handle on a local subscriber that is cheap to clone and compare: a pointer, not a session. It is cloned, compared
 /// and hashed under a shard's lock, so these operations must not call the router.
-pub trait Subscriber: Clone + Eq + Hash + Send + Sync {}
+pub trait SubscriberKey: Clone + Eq + Hash + Send + Sync {}
 
-impl<S: Clone + Eq + Hash + Send + Sync> Subscriber for S {}
+impl<S: Clone + Eq + Hash + Send + Sync> SubscriberKey for S {}
 
 /// The options of a subscription that matter for matching.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Subscription {
+pub struct MatchOptions {
     /// Maximum QoS.
     pub qos: QoS,
     /// Whether the subscriber does not get its own publishes [MQTT-3.8.3-3].
@@ -113,7 +113,7 @@ impl<S> Default for Shard<S> {
     }
 }
 
-impl<S: Subscriber> Router<S> {
+impl<S: SubscriberKey> Router<S> {
     /// Creates an empty router.
     pub fn new() -> Self {
         Self::default()
@@ -122,7 +122,7 @@ impl<S: Subscriber> Router<S> {
     /// Adds a subscription, or replaces the subscriber's subscription to an equal filter [MQTT-3.8.4-3]. Returns
     /// whether it is new. Each level that no other filter shares takes about 50 bytes, so the caller must limit the
     /// number of levels.
-    pub fn subscribe(&self, filter: &TopicFilter, subscriber: S, subscription: Subscription) -> bool {
+    pub fn subscribe(&self, filter: &TopicFilter, subscriber: S, subscription: MatchOptions) -> bool {
         self.change(filter, |trie, hasher| {
             let old = trie.subscribe(hasher, filter, subscriber, subscription);
             (old != Some(subscription), old.is_none())
@@ -178,7 +178,7 @@ impl<S: Subscriber> Router<S> {
         name: &ShareName,
         filter: &TopicFilter,
         subscriber: S,
-        subscription: Subscription,
+        subscription: MatchOptions,
         connected: bool,
         now_ms: u64,
     ) -> bool {

@@ -16,7 +16,7 @@ use crate::topic::level_tree::{LevelTree, NodeId, ROOT};
 pub use search::Search;
 
 /// The retained messages, at most one for each topic.
-pub struct Retained<M> {
+pub struct RetainedTrie<M> {
     hasher: LevelHasher,
     tree: LevelTree<TopicNode<M>>,
     /// (parent, child): the list that `+` and `#` go through.
@@ -43,14 +43,14 @@ impl<M> Default for TopicNode<M> {
 
 /// The position of a topic's message. It is valid for as long as the topic has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
+pub struct RetainedSlot {
     node: NodeId,
     born: u64,
 }
 
-impl<M> Default for Retained<M> {
+impl<M> Default for RetainedTrie<M> {
     fn default() -> Self {
-        Retained {
+        RetainedTrie {
             hasher: LevelHasher::default(),
             tree: LevelTree::default(),
             children: BTreeSet::new(),
@@ -61,9 +61,9 @@ impl<M> Default for Retained<M> {
     }
 }
 
-impl<M> Retained<M> {
+impl<M> RetainedTrie<M> {
     /// Sets the topic's message. Returns its position, and the previous message.
-    pub fn insert(&mut self, topic: Topic<'_>, message: M) -> (Place, Option<M>) {
+    pub fn insert(&mut self, topic: Topic<'_>, message: M) -> (RetainedSlot, Option<M>) {
         let mut node = ROOT;
         for level in topic.levels() {
             let hash = self.hasher.level(level);
@@ -83,7 +83,7 @@ impl<M> Retained<M> {
     }
 
     /// Removes the message at this position and returns it.
-    pub fn remove_at(&mut self, place: Place) -> Option<M> {
+    pub fn remove_at(&mut self, place: RetainedSlot) -> Option<M> {
         if !self.is_there(place) {
             return None;
         }
@@ -94,19 +94,19 @@ impl<M> Retained<M> {
     }
 
     /// Returns the position of the topic's message, if it has one.
-    pub fn place(&self, topic: Topic<'_>) -> Option<Place> {
+    pub fn place(&self, topic: Topic<'_>) -> Option<RetainedSlot> {
         let child = |node, level: &str| self.tree.child(node, level, self.hasher.level(level));
         let node = topic.levels().try_fold(ROOT, child)?;
         self.tree[node].message.as_ref().map(|_| self.place_of(node))
     }
 
     /// Returns the message at this position, if it is still there.
-    pub fn at(&self, place: Place) -> Option<&M> {
+    pub fn at(&self, place: RetainedSlot) -> Option<&M> {
         self.tree[place.node].message.as_ref().filter(|_| self.is_there(place))
     }
 
     /// Like [`at`](Retained::at), for changing the message.
-    pub fn at_mut(&mut self, place: Place) -> Option<&mut M> {
+    pub fn at_mut(&mut self, place: RetainedSlot) -> Option<&mut M> {
         if self.is_there(place) { self.tree[place.node].message.as_mut() } else { None }
     }
 
@@ -125,11 +125,11 @@ impl<M> Retained<M> {
         self.len == 0
     }
 
-    fn place_of(&self, node: NodeId) -> Place {
-        Place { node, born: self.tree[node].born }
+    fn place_of(&self, node: NodeId) -> RetainedSlot {
+        RetainedSlot { node, born: self.tree[node].born }
     }
 
-    fn is_there(&self, place: Place) -> bool {
+    fn is_there(&self, place: RetainedSlot) -> bool {
         self.tree[place.node].born == place.born
     }
 

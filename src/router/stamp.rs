@@ -37,7 +37,7 @@ pub(super) struct Stamps(Box<[AtomicU64; COUNTERS]>);
 
 /// The state of a topic's counters at one time.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stamp {
+pub(super) struct CacheStamp {
     sum: u64,
     counters: [u16; Prefixes::MAX],
     used: u8,
@@ -51,8 +51,8 @@ impl Default for Stamps {
 
 impl Stamps {
     /// Returns the current stamp of a topic. Take it before the topic is matched.
-    pub(super) fn stamp(&self, topic: &Prefixes) -> Stamp {
-        let mut stamp = Stamp { sum: 0, counters: [0; Prefixes::MAX], used: topic.hashes().len() as u8 };
+    pub(super) fn stamp(&self, topic: &Prefixes) -> CacheStamp {
+        let mut stamp = CacheStamp { sum: 0, counters: [0; Prefixes::MAX], used: topic.hashes().len() as u8 };
         for (counter, &hash) in stamp.counters.iter_mut().zip(topic.hashes()) {
             *counter = counter_of(hash);
         }
@@ -60,7 +60,7 @@ impl Stamps {
         stamp
     }
 
-    pub(super) fn is_current(&self, stamp: &Stamp) -> bool {
+    pub(super) fn is_current(&self, stamp: &CacheStamp) -> bool {
         self.sum(stamp) == stamp.sum
     }
 
@@ -70,7 +70,7 @@ impl Stamps {
         self.0[usize::from(counter_of(prefix))].fetch_add(1, Ordering::Release);
     }
 
-    fn sum(&self, stamp: &Stamp) -> u64 {
+    fn sum(&self, stamp: &CacheStamp) -> u64 {
         let counters = &stamp.counters[..usize::from(stamp.used)];
         counters.iter().map(|&i| self.0[usize::from(i) % COUNTERS].load(Ordering::Acquire)).sum()
     }

@@ -6,7 +6,7 @@ use std::hash::BuildHasher;
 use hashbrown::{DefaultHashBuilder, HashTable};
 use smallvec::SmallVec;
 
-use super::Subscriber;
+use super::SubscriberKey;
 
 /// The map. Most filters have one subscriber, so one fits without an allocation.
 pub(super) struct SubscriberMap<S, V> {
@@ -30,7 +30,7 @@ impl<S, V> Default for SubscriberMap<S, V> {
     }
 }
 
-impl<S: Subscriber, V> SubscriberMap<S, V> {
+impl<S: SubscriberKey, V> SubscriberMap<S, V> {
     pub(super) fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
@@ -94,19 +94,19 @@ impl<S: Subscriber, V> SubscriberMap<S, V> {
 }
 
 impl SubscriberIndex {
-    fn add<S: Subscriber, V>(&mut self, list: &[(S, V)], position: usize) {
+    fn add<S: SubscriberKey, V>(&mut self, list: &[(S, V)], position: usize) {
         let hash = self.hasher.hash_one(&list[position].0);
         let rehash = |&position: &u32| self.hasher.hash_one(&list[position as usize].0);
         self.positions.insert_unique(hash, position as u32, rehash);
     }
 
-    fn position<S: Subscriber, V>(&self, list: &[(S, V)], subscriber: &S) -> Option<usize> {
+    fn position<S: SubscriberKey, V>(&self, list: &[(S, V)], subscriber: &S) -> Option<usize> {
         let hash = self.hasher.hash_one(subscriber);
         self.positions.find(hash, |&position| list[position as usize].0 == *subscriber).map(|&p| p as usize)
     }
 
     /// Updates the index before `swap_remove` changes the list: the last entry takes the position of the removed one.
-    fn swap_remove<S: Subscriber, V>(&mut self, list: &[(S, V)], position: usize) {
+    fn swap_remove<S: SubscriberKey, V>(&mut self, list: &[(S, V)], position: usize) {
         let last = list.len() - 1;
         let hash = self.hasher.hash_one(&list[position].0);
         if let Ok(entry) = self.positions.find_entry(hash, |&other| other as usize == position) {

@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::noted::Noted;
+use super::noted::SeenPublishes;
 use super::portable::{Accept, PortableQueued};
 use super::{Delivered, Delivery, Frames, Session, SessionLimits};
 use crate::codec::packet::{PacketId, QoS, ReasonCode};
@@ -57,12 +57,12 @@ pub struct StreamPosition {
 
 /// The publishes that are still to come, and how they arrive.
 #[derive(Debug, Default)]
-pub(super) struct Coverage {
+pub(super) struct PendingReplays {
     parts: Vec<SessionPart>,
     /// The origins that do not cover the session.
     uncovered: BTreeMap<u64, Uncovered>,
     /// The publishes that the session has had. They are noted while a stale session may turn up.
-    rest: Option<Noted<PublishId>>,
+    rest: Option<SeenPublishes<PublishId>>,
     /// The identifiers under which a stale session has sent QoS 2 publishes. PUBREL is sent, and PUBCOMP is awaited.
     unreleased: BTreeSet<PacketId>,
 }
@@ -81,12 +81,12 @@ struct Uncovered {
     /// replay.
     from: u64,
     /// The numbers of the origin's publishes that the session has had.
-    noted: Noted<u64>,
+    noted: SeenPublishes<u64>,
 }
 
 /// The part of the coverage that moves with a session.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CoverageState {
+pub struct PendingReplaysState {
     parts: Vec<SessionPart>,
     /// See [`Uncovered::from`].
     from: Vec<(u64, u64)>,
@@ -184,7 +184,7 @@ impl Uncovered {
     }
 }
 
-impl Coverage {
+impl PendingReplays {
     fn is_over(&self) -> bool {
         self.rest.is_none()
             && self.parts.is_empty()
@@ -215,7 +215,7 @@ impl Session {
         if let Some(coverage) = &mut self.coverage {
             coverage.rest = None;
         }
-        self.end_coverage();
+        self.end_pending_replays();
     }
 
     /// Notes publishes that the client has got from a stale session. They are not sent again.
@@ -234,14 +234,14 @@ impl Session {
     }
 
     /// Returns the noted names if a stale session may turn up.
-    pub(super) fn noted(&self) -> Option<&Noted<PublishId>> {
+    pub(super) fn noted(&self) -> Option<&SeenPublishes<PublishId>> {
         self.coverage.as_ref()?.rest.as_ref()
     }
 
     /// Notes the names that came with the session.
     pub(super) fn set_noted(&mut self, names: Vec<PublishId>) {
         let max = noted_max(&self.limits);
-        self.coverage.get_or_insert_default().rest.insert(Noted::default()).extend(names, max);
+        self.coverage.get_or_insert_default().rest.insert(SeenPublishes::default()).extend(names, max);
     }
 
     /// Releases identifiers under which a stale session has sent QoS 2 publishes, because the client may hold them.
@@ -277,7 +277,7 @@ impl Session {
         if let Some(coverage) = &mut self.coverage
             && coverage.unreleased.remove(&id)
         {
-            self.end_coverage();
+            self.end_pending_replays();
         }
     }
 
@@ -438,11 +438,11 @@ impl Session {
             numbers.for_each(|publish| uncovered.note(publish.number));
         }
         if let Some(coverage) = &mut self.coverage {
-            let Coverage { parts, uncovered, .. } = &mut **coverage;
+            let PendingReplays { parts, uncovered, .. } = &mut **coverage;
             let is_waited_for = |origin: &u64| parts.iter().any(|part| part.after.contains_key(origin));
             uncovered.retain(|origin, _| missing.contains(origin) || is_waited_for(origin));
         }
-        self.end_coverage();
+        self.end_pending_replays();
     }
 
     /// Returns whether the session still needs the publishes that the origin has for this former owner.
@@ -452,7 +452,7 @@ impl Session {
     }
 
     /// Returns the publishes that origins have to replay. Messages that have waited for too long stop waiting.
-    pub fn poll_coverage(&mut self, now: Instant) -> Vec<Wanted> {
+    pub fn poll_pending_replays(&mut self, now: Instant) -> Vec<Wanted> {
         let Some(coverage) = &self.coverage else { return Vec::new() };
         let has_waited_long = |uncovered: &Uncovered| {
             uncovered.waits_since.is_some_and(|since| now.saturating_duration_since(since) >= WAIT_MAX)
@@ -510,7 +510,7 @@ impl Session {
                 self.queue.allocate().push(queued);
             }
         }
-        self.end_coverage();
+        self.end_pending_replays();
         self.pump(now);
         Some(not_needed)
     }
@@ -534,7 +534,7 @@ impl Session {
         }
     }
 
-    fn end_coverage(&mut self) {
+    fn end_pending_replays(&mut self) {
         if self.coverage.as_ref().is_some_and(|coverage| coverage.is_over()) {
             self.coverage = None;
         }
@@ -545,8 +545,12 @@ impl Session {
     /// Returns the coverage for the next owner. `own` is the part of this owner: the origins that it cannot reach, with
     /// its positions in their streams. Origins that the session waits for already are removed from it. The other
     /// origins are in `reached`, each with the number below which this owner has received everything.
-    pub fn bequeath(&self, own: &mut SessionPart, reached: &[(u64, u64)]) -> CoverageState {
-        let nothing = Coverage::default();
+    pub fn export_pending_replays(
+        &self,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+    ) -> PendingReplaysState {
+        let nothing = PendingReplays::default();
         let coverage = self.coverage.as_deref().unwrap_or(&nothing);
         own.after.retain(|origin, _| !coverage.is_waited_for(*origin));
         let mut from: BTreeMap<u64, u64> =
@@ -563,18 +567,25 @@ impl Session {
         let noted = coverage.uncovered.iter();
         let noted = noted.map(|(origin, uncovered)| (*origin, uncovered.noted.iter().collect()));
         let (from, noted) = (from.into_iter().collect(), noted.collect());
-        CoverageState { parts, from, noted, avoids_ids: self.window.leaps() }
+        PendingReplaysState { parts, from, noted, avoids_ids: self.window.leaps() }
     }
 
     /// Returns the coverage that this owner needs after a restart. Returns `None` if it needs nothing.
-    pub(super) fn saved_coverage(&self) -> Option<CoverageState> {
-        let is_needed = |coverage: &&Coverage| !coverage.uncovered.is_empty();
-        self.coverage.as_deref().filter(is_needed).map(|_| self.bequeath(&mut SessionPart::none(), &[]))
+    pub(super) fn saved_pending_replays(&self) -> Option<PendingReplaysState> {
+        let is_needed = |coverage: &&PendingReplays| !coverage.uncovered.is_empty();
+        self.coverage
+            .as_deref()
+            .filter(is_needed)
+            .map(|_| self.export_pending_replays(&mut SessionPart::none(), &[]))
     }
 
     /// Restores the coverage after a restart. The messages in `held` had waited for replays of their origins. They do
     /// not wait any more.
-    pub(super) fn restore_coverage(&mut self, coverage: Option<CoverageState>, held: Vec<QueuedMessage>) {
+    pub(super) fn restore_pending_replays(
+        &mut self,
+        coverage: Option<PendingReplaysState>,
+        held: Vec<QueuedMessage>,
+    ) {
         self.inherit(coverage.unwrap_or_default(), false);
         for queued in held {
             self.note(queued.message.publish);
@@ -589,8 +600,8 @@ impl Session {
 
     /// Adds the coverage that came with the session, or with a stale session if `is_rest` is set. Then
     /// direct messages need not wait, because there is no order between the two sessions.
-    pub fn inherit(&mut self, state: CoverageState, is_rest: bool) {
-        let CoverageState { parts, from, noted, avoids_ids } = state;
+    pub fn inherit(&mut self, state: PendingReplaysState, is_rest: bool) {
+        let PendingReplaysState { parts, from, noted, avoids_ids } = state;
         if avoids_ids && !is_rest {
             self.avoid_ids();
         }
@@ -607,7 +618,7 @@ impl Session {
             uncovered.entry(*origin).or_default().waits |= !is_rest;
         }
         parts.into_iter().for_each(|part| self.add_part(part));
-        self.end_coverage();
+        self.end_pending_replays();
     }
 
     /// Adds a part. If two copies have a part of the same former owner, the higher position counts.

@@ -14,7 +14,8 @@ use super::outbox::{Outbox, recycle_buffer, spare_buffer};
 use crate::codec::packet::{PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS};
 use crate::codec::{PublishHead, encode_publish_head};
 use crate::message::{
-    Application, Message, PublishId, QueuedMessage, SHARED_PAYLOAD_MIN, forwarded, remaining_expiry_secs,
+    ApplicationMessage, Message, PublishId, QueuedMessage, SHARED_PAYLOAD_MIN, forwarded,
+    remaining_expiry_secs,
 };
 use crate::topic::Topic;
 
@@ -55,7 +56,7 @@ pub struct TooLarge;
 /// processor, and on the way of a message such stalls cost more than the work.
 #[derive(Debug)]
 pub struct Frames<'a> {
-    application: &'a Application<'a>,
+    application: &'a ApplicationMessage<'a>,
     now: Instant,
     /// Whether a subscriber has got a copy.
     has_copy: bool,
@@ -97,7 +98,7 @@ struct Encoded {
 impl<'a> Frames<'a> {
     /// Creates the frames of `application`.
     #[inline]
-    pub fn new(application: &'a Application<'a>, now: Instant) -> Frames<'a> {
+    pub fn new(application: &'a ApplicationMessage<'a>, now: Instant) -> Frames<'a> {
         Frames {
             application,
             now,
@@ -121,7 +122,7 @@ impl<'a> Frames<'a> {
     }
 
     /// Returns the message.
-    pub fn application(&self) -> &Application<'a> {
+    pub fn application(&self) -> &ApplicationMessage<'a> {
         self.application
     }
 
@@ -200,7 +201,7 @@ impl Encodings {
     #[inline]
     fn append(
         &mut self,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         copy: &Copy<'_>,
         now: Instant,
         out: &mut Vec<u8>,
@@ -239,7 +240,7 @@ impl Encodings {
     fn encode(
         &mut self,
         variant: Variant,
-        application: &Application<'_>,
+        application: &ApplicationMessage<'_>,
         copy: &Copy<'_>,
         now: Instant,
     ) -> Result<usize, TooLarge> {
@@ -281,7 +282,7 @@ pub fn append_queued(
     now: Instant,
     outbox: &mut Outbox,
 ) -> Result<(), TooLarge> {
-    let append = |application: &Application<'_>| {
+    let append = |application: &ApplicationMessage<'_>| {
         append_inline_part(application, copy, now, outbox.buffer())?;
         if is_shared(application) {
             outbox.push_shared(queued.message.payload().clone());
@@ -292,13 +293,13 @@ pub fn append_queued(
 }
 
 /// Returns whether outboxes share the payload instead of copying it.
-fn is_shared(application: &Application<'_>) -> bool {
+fn is_shared(application: &ApplicationMessage<'_>) -> bool {
     application.payload.len() >= SHARED_PAYLOAD_MIN
 }
 
 /// Appends a subscriber's packet, without a payload that [is shared](is_shared).
 fn append_inline_part(
-    application: &Application<'_>,
+    application: &ApplicationMessage<'_>,
     copy: &Copy<'_>,
     now: Instant,
     out: &mut Vec<u8>,
@@ -321,13 +322,13 @@ fn append_inline_part(
 
 /// Returns whether the subscriber's packet has the whole topic and no properties.
 #[inline]
-fn is_plain(application: &Application<'_>, copy: &Copy<'_>) -> bool {
+fn is_plain(application: &ApplicationMessage<'_>, copy: &Copy<'_>) -> bool {
     copy.hidden == 0 && !has_properties(application, copy)
 }
 
 /// Returns whether the subscriber's packet has properties if its version carries them.
 #[inline]
-fn has_properties(application: &Application<'_>, copy: &Copy<'_>) -> bool {
+fn has_properties(application: &ApplicationMessage<'_>, copy: &Copy<'_>) -> bool {
     application.expires_at.is_some()
         || !copy.identifiers.is_empty()
         || !matches!(copy.naming, Naming::Name)
@@ -336,7 +337,7 @@ fn has_properties(application: &Application<'_>, copy: &Copy<'_>) -> bool {
 
 #[inline(never)]
 fn encode_head(
-    application: &Application<'_>,
+    application: &ApplicationMessage<'_>,
     copy: &Copy<'_>,
     now: Instant,
     out: &mut Vec<u8>,
@@ -375,7 +376,7 @@ fn encode_head(
 
 #[inline(always)]
 fn encode_publish(
-    application: &Application<'_>,
+    application: &ApplicationMessage<'_>,
     copy: &Copy<'_>,
     topic: Option<Topic<'_>>,
     properties: Properties<'_>,

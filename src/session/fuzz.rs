@@ -9,7 +9,7 @@ use super::frames::Frames;
 use super::saved::SavedMessages;
 use super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use crate::codec::packet::{Ack, PacketId, PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::message::{Application, DeliveryToken, PortableToken, PublishId};
+use crate::message::{ApplicationMessage, DeliveryToken, PortableToken, PublishId};
 use crate::topic::Topic;
 
 const QUEUED_MAX: usize = 8;
@@ -61,7 +61,7 @@ pub(crate) fn fuzz(data: &[u8]) {
             8..=11 => {
                 published += 1;
                 let payload = vec![0; usize::from(value)];
-                let application = Application {
+                let application = ApplicationMessage {
                     topic: Topic::new(if value & 1 == 0 { "t" } else { "other" }).expect("a topic"),
                     payload: &payload,
                     backing: None,

@@ -39,7 +39,7 @@ use hashbrown::HashSet;
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::sparse::Sparse;
 use ack_ring::{AckRing, Owed, Slot};
-use coverage::{Coverage, MessageSource};
+use coverage::{MessageSource, PendingReplays};
 use frames::{Copy, Frames, TooLarge, append_queued};
 pub use limits::SessionLimits;
 use outbound_alias::{Naming, OutboundAliases};
@@ -134,7 +134,7 @@ pub struct Session {
     /// written, and then the client may use the identifier for another publish.
     in_doubt: Sparse<Vec<PacketId>>,
     /// Set if messages may arrive from other sources than the session's routes.
-    coverage: Option<Box<Coverage>>,
+    coverage: Option<Box<PendingReplays>>,
     window: Window,
     /// Messages of the window that were not sent on the current connection yet.
     resend: Sparse<VecDeque<PacketId>>,

@@ -12,17 +12,17 @@ static ALL: AtomicUsize = AtomicUsize::new(0);
 
 /// A set of names. When it is full, new names are not added.
 #[derive(Debug)]
-pub struct Noted<T> {
+pub struct SeenPublishes<T> {
     names: HashSet<T>,
 }
 
-impl<T> Default for Noted<T> {
-    fn default() -> Noted<T> {
-        Noted { names: HashSet::new() }
+impl<T> Default for SeenPublishes<T> {
+    fn default() -> SeenPublishes<T> {
+        SeenPublishes { names: HashSet::new() }
     }
 }
 
-impl<T: Copy + Eq + Hash> Noted<T> {
+impl<T: Copy + Eq + Hash> SeenPublishes<T> {
     /// Adds a name, unless there are `max` already.
     pub fn insert(&mut self, name: T, max: usize) {
         if self.names.len() < max && ALL.load(Ordering::Relaxed) < ALL_MAX && self.names.insert(name) {
@@ -47,7 +47,7 @@ impl<T: Copy + Eq + Hash> Noted<T> {
     }
 }
 
-impl<T> Drop for Noted<T> {
+impl<T> Drop for SeenPublishes<T> {
     fn drop(&mut self) {
         ALL.fetch_sub(self.names.len(), Ordering::Relaxed);
     }
@@ -59,7 +59,7 @@ mod tests {
 
     #[test]
     fn names_are_noted_as_long_as_there_is_room() {
-        let mut noted = Noted::default();
+        let mut noted = SeenPublishes::default();
         (0..5).for_each(|name| noted.insert(name, 3));
         assert_eq!([0, 2, 3].map(|name| noted.contains(name)), [true, true, false]);
         assert_eq!(noted.iter().count(), 3);

@@ -1,6 +1,6 @@
 //! A session's messages and packet identifiers, in the form in which they are on disk.
 //!
-//! Each stored message has a number, which it keeps while it waits and while it is in flight. [`Progress`] tells which
+//! Each stored message has a number, which it keeps while it waits and while it is in flight. [`MessageProgress`] tells which
 //! messages wait and which are in flight. A message that arrives and is acknowledged between two saves never gets a
 //! number. So the cost of a save depends only on the number of changes and of messages in flight.
 
@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::coverage::CoverageState;
+use super::coverage::PendingReplaysState;
 use super::portable::{InvalidState, PortableQueued};
 use super::queue::Queue;
 use super::window::{InFlight, Window};
@@ -22,7 +22,7 @@ use crate::topic::SubscriptionFilter;
 
 /// The progress of a session with its messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Progress {
+pub struct MessageProgress {
     /// The packet identifier of the first entry of `window`. If `window` is empty, that of the next message.
     first: PacketId,
     /// The numbers of the messages in flight.
@@ -36,7 +36,7 @@ pub struct Progress {
     unreleased_elsewhere: Vec<PacketId>,
     /// The publishes that origins still owe the session. `held` has the messages that wait for that. Both exist only
     /// after the session has moved, so they are stored here.
-    coverage: Option<CoverageState>,
+    coverage: Option<PendingReplaysState>,
     held: Vec<PortableQueued>,
 }
 
@@ -53,7 +53,7 @@ pub struct SavedQueued {
 /// The state of a session's copy on disk.
 #[derive(Debug, Default)]
 pub struct SavedMessages {
-    progress: Option<Progress>,
+    progress: Option<MessageProgress>,
     /// The highest number given.
     last: u64,
 }
@@ -62,14 +62,14 @@ pub struct SavedMessages {
 #[derive(Debug, Default)]
 pub struct Difference {
     /// The new progress. `None` if it has not changed.
-    pub progress: Option<Progress>,
+    pub progress: Option<MessageProgress>,
     /// Messages that are not on disk yet, by number.
     pub added: Vec<(u64, QueuedMessage)>,
     /// Numbers of messages that are no longer needed on disk. Some of these were never there.
     pub removed: Vec<u64>,
 }
 
-impl Progress {
+impl MessageProgress {
     /// Returns the numbers of the messages in flight.
     fn in_flight(&self) -> impl Iterator<Item = u64> {
         self.window.iter().filter_map(|entry| entry.published().copied())
@@ -120,7 +120,7 @@ impl Session {
     }
 
     /// Returns the session as a disk would have it, with its messages and their numbers. The session does not change.
-    pub fn snapshot(&self, now: Instant) -> (Progress, Vec<(u64, QueuedMessage)>) {
+    pub fn snapshot(&self, now: Instant) -> (MessageProgress, Vec<(u64, QueuedMessage)>) {
         let messages: Vec<_> = (1..).zip(self.kept().cloned()).collect();
         let mut numbers = 1..;
         let queue_from = (messages.len() - self.queue.len() + 1) as u64;
@@ -133,20 +133,20 @@ impl Session {
         mut number: impl FnMut(&QueuedMessage) -> u64,
         queue_from: u64,
         now: Instant,
-    ) -> Progress {
+    ) -> MessageProgress {
         let mut unreleased = self.received();
         if !self.acks.is_empty() {
             let unconfirmed: HashSet<PacketId> = self.acks.unconfirmed().collect();
             unreleased.retain(|packet_id| !unconfirmed.contains(packet_id));
         }
         let (first, entries) = self.window.ring();
-        Progress {
+        MessageProgress {
             first,
             window: entries.map(|entry| entry.as_ref().map(|queued| Some(number(queued)))).collect(),
             queue_from,
             unreleased,
             unreleased_elsewhere: self.unreleased_elsewhere().collect(),
-            coverage: self.saved_coverage(),
+            coverage: self.saved_pending_replays(),
             held: self.held_directly().map(|queued| PortableQueued::of(queued, now)).collect(),
         }
     }
@@ -187,7 +187,7 @@ impl Session {
     /// # Errors
     /// The state is not one that a session can have.
     pub fn restore(
-        progress: Progress,
+        progress: MessageProgress,
         mut messages: BTreeMap<u64, QueuedMessage>,
         limits: Arc<SessionLimits>,
         now: Instant,
@@ -205,7 +205,7 @@ impl Session {
         let accept = |token: PortableToken| DeliveryToken::local(Arc::new(token.share));
         // Messages that have expired are left out.
         let held = progress.held.iter().filter_map(|held| held.clone().into_queued(&accept, now));
-        session.restore_coverage(progress.coverage.clone(), held.collect());
+        session.restore_pending_replays(progress.coverage.clone(), held.collect());
         Ok((session, SavedMessages { progress: Some(progress), last }))
     }
 }

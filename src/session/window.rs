@@ -242,11 +242,11 @@ mod tests {
 
     use super::*;
     use crate::codec::packet::{PropertySet, QoS};
-    use crate::message::Application;
+    use crate::message::ApplicationMessage;
     use crate::topic::Topic;
 
     fn message() -> QueuedMessage {
-        let application = Application {
+        let application = ApplicationMessage {
             topic: Topic::new("t").expect("a topic"),
             payload: &[],
             backing: None,

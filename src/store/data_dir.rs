@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use parking_lot::Mutex;
 
 use super::StoreError;
-use super::identity::{FORMAT, Identity, Unreadable};
+use super::identity::{FORMAT, StoredIdentity, Unreadable};
 
 const IDENTITY: &str = "identity";
 const LOCK: &str = "lock";
@@ -23,11 +23,11 @@ pub struct DataDir {
 
 /// The identity that an earlier start has left.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Found {
+pub enum FoundIdentity {
     /// Nothing: the directory is new.
     Nothing,
     /// The identity of the node.
-    Identity(Identity),
+    Identity(StoredIdentity),
     /// The file was damaged. It is kept under a new name.
     Damaged {
         /// The new name.
@@ -80,20 +80,20 @@ impl DataDir {
     }
 
     /// Reads the identity of the node. A damaged file is set aside, so that the node can start without it.
-    pub fn load_identity(&self) -> Result<Found, StoreError> {
+    pub fn load_identity(&self) -> Result<FoundIdentity, StoreError> {
         let path = self.path.join(IDENTITY);
         let bytes = match fs::read(&path) {
             Ok(bytes) => bytes,
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Found::Nothing),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(FoundIdentity::Nothing),
             Err(error) => return Err(StoreError::Io { action: "read", path, error }),
         };
-        match Identity::decode(&bytes) {
-            Ok(identity) => Ok(Found::Identity(identity)),
+        match StoredIdentity::decode(&bytes) {
+            Ok(identity) => Ok(FoundIdentity::Identity(identity)),
             Err(Unreadable::TooNew(found)) => Err(StoreError::TooNew { path, found, known: FORMAT }),
             Err(Unreadable::Damaged) => {
                 let kept_as = self.free_name(&format!("{IDENTITY}.damaged"));
                 match fs::rename(&path, &kept_as) {
-                    Ok(()) => Ok(Found::Damaged { kept_as }),
+                    Ok(()) => Ok(FoundIdentity::Damaged { kept_as }),
                     Err(error) => Err(StoreError::Io { action: "set aside the damaged file", path, error }),
                 }
             }
@@ -101,7 +101,7 @@ impl DataDir {
     }
 
     /// Writes the identity of the node. When this returns, it is on disk.
-    pub fn save_identity(&self, identity: &Identity) -> Result<(), StoreError> {
+    pub fn save_identity(&self, identity: &StoredIdentity) -> Result<(), StoreError> {
         self.replace(IDENTITY, &identity.encode())
     }
 

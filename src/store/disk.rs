@@ -17,19 +17,19 @@ pub enum Sync {
 
 /// A file whose writes reach the disk according to [`Sync`].
 #[derive(Debug)]
-pub struct Disk {
+pub struct SyncedFile {
     file: File,
     sync: Sync,
 }
 
-impl Disk {
+impl SyncedFile {
     /// Takes a file that is open for reading and writing.
-    pub fn new(file: File, sync: Sync) -> Disk {
-        Disk { file, sync }
+    pub fn new(file: File, sync: Sync) -> SyncedFile {
+        SyncedFile { file, sync }
     }
 }
 
-impl StorageBackend for Disk {
+impl StorageBackend for SyncedFile {
     fn len(&self) -> Result<u64, BackendError> {
         Ok(self.file.metadata()?.len())
     }

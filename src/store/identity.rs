@@ -13,7 +13,7 @@ const MAX_PEERS: usize = 500;
 
 /// The identity of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Identity {
+pub struct StoredIdentity {
     /// Its name.
     pub node: NodeName,
     /// The highest incarnation that it has had.
@@ -42,7 +42,7 @@ pub(super) enum Unreadable {
     Damaged,
 }
 
-impl Identity {
+impl StoredIdentity {
     pub(super) fn encode(&self) -> Vec<u8> {
         // Names and numbers can always be written.
         let body = serde_json::to_string_pretty(self).unwrap_or_default() + "\n";
@@ -50,7 +50,7 @@ impl Identity {
         format!("rumormq identity, format {FORMAT}, sha256 {checksum}\n{body}").into_bytes()
     }
 
-    pub(super) fn decode(bytes: &[u8]) -> Result<Identity, Unreadable> {
+    pub(super) fn decode(bytes: &[u8]) -> Result<StoredIdentity, Unreadable> {
         let text = std::str::from_utf8(bytes).map_err(|_| Unreadable::Damaged)?;
         let (head, body) = text.split_once('\n').ok_or(Unreadable::Damaged)?;
         let head = head.strip_prefix("rumormq identity, format ").ok_or(Unreadable::Damaged)?;
@@ -63,7 +63,7 @@ impl Identity {
         if rest.strip_prefix("sha256 ") != Some(checksum(body.as_bytes()).as_str()) {
             return Err(Unreadable::Damaged);
         }
-        let mut identity: Identity = serde_json::from_str(body).map_err(|_| Unreadable::Damaged)?;
+        let mut identity: StoredIdentity = serde_json::from_str(body).map_err(|_| Unreadable::Damaged)?;
         identity.peers.truncate(MAX_PEERS);
         Ok(identity)
     }

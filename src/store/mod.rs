@@ -20,10 +20,10 @@ use std::io;
 use std::path::PathBuf;
 
 pub use changes::{Changes, Table};
-pub use data_dir::{DataDir, Found};
+pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::Sync;
 pub use fsync::Fsync;
-pub use identity::{Identity, KnownPeer};
+pub use identity::{KnownPeer, StoredIdentity};
 pub use state_file::StateFile;
 
 /// The reason why a data directory cannot be used.

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use redb::{Builder, Database, ReadableDatabase, ReadableTable, TableDefinition, TableError};
 
-use super::disk::{Disk, Sync};
+use super::disk::{Sync, SyncedFile};
 use super::{Changes, DataDir, StoreError, Table};
 
 const NAME: &str = "state";
@@ -152,7 +152,7 @@ fn on_disk(path: &Path, sync: Sync) -> Open {
     Box::new(move |builder| {
         let mut options = OpenOptions::new();
         let file = options.read(true).write(true).create(true).truncate(false).mode(0o600).open(&path)?;
-        Ok(builder.create_with_backend(Disk::new(file, sync))?)
+        Ok(builder.create_with_backend(SyncedFile::new(file, sync))?)
     })
 }
 

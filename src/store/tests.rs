@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use rumormq_gossip::{Incarnation, NodeName};
 
-use super::{DataDir, Found, Identity, KnownPeer, StoreError};
+use super::{DataDir, FoundIdentity, KnownPeer, StoreError, StoredIdentity};
 
 /// A directory that is deleted after the test.
 pub(super) struct Place(PathBuf);
@@ -36,22 +36,26 @@ fn name(text: &str) -> NodeName {
     NodeName::parse(text).unwrap()
 }
 
-fn identity(incarnation: u64) -> Identity {
+fn identity(incarnation: u64) -> StoredIdentity {
     let peer = |number: u64| KnownPeer {
         name: name(&format!("peer{number}@h")),
         address: format!("h:{number}"),
         last_seen_ms: number,
     };
-    Identity { node: name("n@h"), incarnation: Incarnation(incarnation), peers: (1..4).map(peer).collect() }
+    StoredIdentity {
+        node: name("n@h"),
+        incarnation: Incarnation(incarnation),
+        peers: (1..4).map(peer).collect(),
+    }
 }
 
 #[test]
 fn what_was_saved_last_is_found() {
     let place = Place::new();
-    assert_eq!(place.open().load_identity().unwrap(), Found::Nothing);
+    assert_eq!(place.open().load_identity().unwrap(), FoundIdentity::Nothing);
     for incarnation in [7, 8] {
         place.open().save_identity(&identity(incarnation)).unwrap();
-        assert_eq!(place.open().load_identity().unwrap(), Found::Identity(identity(incarnation)));
+        assert_eq!(place.open().load_identity().unwrap(), FoundIdentity::Identity(identity(incarnation)));
     }
     assert!(!place.file("identity.new").exists());
 }
@@ -98,7 +102,7 @@ fn a_damaged_file_is_set_aside() {
     for bytes in cut.chain(changed).chain(zeroed) {
         fs::write(place.file("identity"), &bytes).unwrap();
         match dir.load_identity() {
-            Ok(Found::Damaged { kept_as }) => {
+            Ok(FoundIdentity::Damaged { kept_as }) => {
                 assert_eq!(fs::read(&kept_as).unwrap(), bytes);
                 fs::remove_file(kept_as).unwrap();
             }
@@ -110,9 +114,9 @@ fn a_damaged_file_is_set_aside() {
     // A file that was set aside before is not overwritten.
     for kept in ["identity.damaged", "identity.damaged.1"] {
         fs::write(place.file("identity"), "nonsense").unwrap();
-        assert_eq!(dir.load_identity().unwrap(), Found::Damaged { kept_as: place.file(kept) });
+        assert_eq!(dir.load_identity().unwrap(), FoundIdentity::Damaged { kept_as: place.file(kept) });
     }
-    assert_eq!(dir.load_identity().unwrap(), Found::Nothing);
+    assert_eq!(dir.load_identity().unwrap(), FoundIdentity::Nothing);
 }
 
 #[test]
@@ -135,7 +139,7 @@ fn a_write_that_fails_leaves_the_file_that_was_there() {
     fs::create_dir(place.file("identity.new")).unwrap();
     let error = dir.save_identity(&identity(8)).unwrap_err().to_string();
     assert!(error.starts_with(&format!("cannot write {}: ", place.file("identity").display())), "{error}");
-    assert_eq!(dir.load_identity().unwrap(), Found::Identity(identity(7)));
+    assert_eq!(dir.load_identity().unwrap(), FoundIdentity::Identity(identity(7)));
 }
 
 #[test]

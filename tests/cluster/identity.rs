@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use rumormq::admin::view::MemberState;
-use rumormq::store::{DataDir, Found, Identity};
+use rumormq::store::{DataDir, FoundIdentity, StoredIdentity};
 use rumormq_gossip::Incarnation;
 
 use crate::clients::{connect, message, subscriber, time_of_puback};
@@ -54,9 +54,9 @@ impl Drop for Disk {
 }
 
 /// Reads the data directory of a stopped node.
-pub fn identity(dir: &Path) -> Identity {
+pub fn identity(dir: &Path) -> StoredIdentity {
     match DataDir::open(dir).expect("the node does not run").load_identity() {
-        Ok(Found::Identity(identity)) => identity,
+        Ok(FoundIdentity::Identity(identity)) => identity,
         other => panic!("{other:?}"),
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::link::handshake::{Credentials, Established, shake_hands};
+use rumormq::cluster::link::handshake::{Established, LinkCredentials, shake_hands};
 use rumormq::cluster::link::hello::{Addresses, Hello, ProtocolRange};
 use rumormq_gossip::{Digest, Incarnation, NodeName, ReplicaId};
 use tokio::net::{TcpListener, TcpStream};
@@ -32,7 +32,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) ->
     };
     runtime.block_on(async {
         let (stream, _) = listener.accept().await.expect("a connection");
-        let credentials = Credentials { cluster: "rumormq".to_owned(), psks: Vec::new(), tls: None };
+        let credentials = LinkCredentials { cluster: "rumormq".to_owned(), psks: Vec::new(), tls: None };
         shake_hands(stream, false, &credentials, || hello).await.expect("a greeting")
     })
 }

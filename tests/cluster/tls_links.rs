@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use rumormq::cluster::link::handshake::{Credentials, Established, HandshakeError, shake_hands};
+use rumormq::cluster::link::handshake::{Established, HandshakeError, LinkCredentials, shake_hands};
 use rumormq::cluster::link::hello::{Addresses, Hello, SPOKEN};
 use rumormq::cluster::link::tls::{LinkTls, LinkTlsFiles};
 use rumormq::codec::packet::QoS::{AtMostOnce, ExactlyOnce};
@@ -57,13 +57,16 @@ fn hello(node: &str) -> Hello {
 /// The files of one end of a handshake.
 struct End {
     node: &'static str,
-    credentials: Credentials,
+    credentials: LinkCredentials,
 }
 
 impl End {
     fn new(node: &'static str, tls: Option<LinkTls>, psks: &[u8]) -> End {
         let psks = psks.iter().map(|byte| LinkPsk::from([*byte; 32])).collect();
-        End { node, credentials: Credentials { cluster: "rumormq".to_owned(), psks, tls: tls.map(Arc::new) } }
+        End {
+            node,
+            credentials: LinkCredentials { cluster: "rumormq".to_owned(), psks, tls: tls.map(Arc::new) },
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 use super::file::{About, Effect, Rule};
 use crate::access::actions::Actions;
 use crate::access::network::networks_around;
-use crate::access::origin::{Connections, Origin};
+use crate::access::origin::{ClientOrigin, Connections};
 use crate::access::pattern::Subject;
 use crate::access::rule_set::{Roots, RuleSet};
 
@@ -57,7 +57,7 @@ impl ConditionalRules {
     }
 
     /// Returns the rules that apply to a client with this connection. `None` stands for a client that is away.
-    pub fn find(&self, subject: Subject<'_>, origin: Option<&Origin>) -> Box<[RuleSet]> {
+    pub fn find(&self, subject: Subject<'_>, origin: Option<&ClientOrigin>) -> Box<[RuleSet]> {
         let user = subject.username.map_or(About::Anonymous, About::User);
         let connections = self.connections(origin);
         let keys = [About::All, user, About::Client(subject.client_id)].into_iter().flat_map(|about| {
@@ -67,8 +67,8 @@ impl ConditionalRules {
     }
 
     /// Returns the conditions that a connection meets.
-    fn connections(&self, origin: Option<&Origin>) -> Vec<Connections> {
-        let Some(Origin { address, certificate }) = origin else {
+    fn connections(&self, origin: Option<&ClientOrigin>) -> Vec<Connections> {
+        let Some(ClientOrigin { address, certificate }) = origin else {
             return vec![Connections::ALL, Connections::Next];
         };
         let networks = address.iter().flat_map(|address| networks_around(*address, &self.prefixes));

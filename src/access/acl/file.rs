@@ -18,12 +18,12 @@ pub struct AclError {
     /// The line, counted from 1.
     pub line: usize,
     /// The error in that line.
-    pub fault: Fault,
+    pub fault: AclFault,
 }
 
 /// An error in a line.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Fault {
+pub enum AclFault {
     /// The first word of the line is unknown.
     #[error("{0:?} is none of user, superuser, client, topic, pattern and order, which a line begins with")]
     Word(String),
@@ -76,7 +76,7 @@ pub enum Fault {
 
 /// The rule that decides if several match.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Order {
+pub(super) enum RuleOrder {
     /// One that denies, wherever it stands.
     #[default]
     DenialWins,
@@ -172,8 +172,8 @@ impl<Name> About<Name> {
 }
 
 /// Calls `add` for each rule of a file. Returns the order of the rules.
-pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Result<Order, AclError> {
-    let (mut about, mut order, mut has_rules) = (About::Anonymous, Order::default(), false);
+pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Result<RuleOrder, AclError> {
+    let (mut about, mut order, mut has_rules) = (About::Anonymous, RuleOrder::default(), false);
     let mut size = 0;
     for (line, text) in (1..).zip(content.lines()) {
         let text = text.trim();
@@ -196,27 +196,27 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
                 continue;
             }
             "order" if !has_rules && rest.eq_ignore_ascii_case("first-match") => {
-                order = Order::FirstMatch;
+                order = RuleOrder::FirstMatch;
                 continue;
             }
-            "order" => return Err(fault(Fault::Order)),
+            "order" => return Err(fault(AclFault::Order)),
             "topic" => (about, permission("topic", rest).map_err(fault)?),
             "pattern" => (About::All, permission("pattern", rest).map_err(fault)?),
-            _ => return Err(fault(Fault::Word(word.to_owned()))),
+            _ => return Err(fault(AclFault::Word(word.to_owned()))),
         };
         let Permission { connections, effect, actions, filter, is_exact } = permission;
         if effect != Effect::Allow && has_emqx_names(filter) {
             let remedy = "write a `pattern` line with %c and %u";
-            return Err(fault(Fault::Misworded { filter: filter.to_owned(), remedy }));
+            return Err(fault(AclFault::Misworded { filter: filter.to_owned(), remedy }));
         }
         let filter = TopicFilter::parse(filter)
-            .map_err(|error| fault(Fault::Filter { filter: filter.to_owned(), error }))?;
+            .map_err(|error| fault(AclFault::Filter { filter: filter.to_owned(), error }))?;
         has_rules |= effect != Effect::AllowAll;
         let is_pattern = about == About::All;
         let rule = Rule { line, about, connections, effect, actions, filter, is_pattern, is_exact };
         size += rule.size();
         if size > SIZE_MAX {
-            return Err(fault(Fault::TooLarge));
+            return Err(fault(AclFault::TooLarge));
         }
         add(rule);
     }
@@ -226,12 +226,12 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
 /// Returns the name after `user`, `superuser` or `client`. It may contain blanks, and a `#` as in `Team #1`. A separate
 /// `#` begins a comment, which is an error: if it were part of the name, the intended client would be left without its
 /// rules.
-fn name<'a>(word: &'static str, rest: &'a str) -> Result<&'a str, Fault> {
+fn name<'a>(word: &'static str, rest: &'a str) -> Result<&'a str, AclFault> {
     if rest.is_empty() {
-        return Err(Fault::NoName(word));
+        return Err(AclFault::NoName(word));
     }
     match rest.split_whitespace().any(|part| part == "#") {
-        true => Err(Fault::Comment(rest.to_owned())),
+        true => Err(AclFault::Comment(rest.to_owned())),
         false => Ok(rest),
     }
 }
@@ -252,7 +252,7 @@ impl Permission<'_> {
 pub(in crate::access) fn permission<'a>(
     line: &'static str,
     mut rest: &'a str,
-) -> Result<Permission<'a>, Fault> {
+) -> Result<Permission<'a>, AclFault> {
     let (mut from, mut certificate, mut is_exact) = (None, None, false);
     // The actions that meet the conditions.
     let mut meeting = Actions::ALL;
@@ -267,7 +267,7 @@ pub(in crate::access) fn permission<'a>(
                 let (text, behind) = split_word(behind);
                 let network = parse_network(text).ok_or_else(|| {
                     let expected = "from wants an address or a network, such as 10.0.0.0/8";
-                    Fault::Condition(format!("{expected}, and not {text:?}"))
+                    AclFault::Condition(format!("{expected}, and not {text:?}"))
                 })?;
                 (from.replace(network).is_some(), behind)
             }
@@ -292,17 +292,17 @@ pub(in crate::access) fn permission<'a>(
             _ => break,
         };
         if is_repeated {
-            return Err(Fault::Condition(format!("a rule can have {word} once: write a rule for each")));
+            return Err(AclFault::Condition(format!("a rule can have {word} once: write a rule for each")));
         }
         if meeting == Actions::NONE {
-            return Err(Fault::Condition("no publish meets all conditions of this rule".to_owned()));
+            return Err(AclFault::Condition("no publish meets all conditions of this rule".to_owned()));
         }
     }
     let (effect, mut actions, filter) = access(line, rest)?;
     if is_exact && (actions != Actions::READ || !filter.contains(['+', '#']) || has_names(filter)) {
         let why = "eq is about subscriptions: write `read` or `denyread` behind it, and a filter with a wildcard and \
                    without %c and %u";
-        return Err(Fault::Condition(why.to_owned()));
+        return Err(AclFault::Condition(why.to_owned()));
     }
     if meeting != Actions::ALL {
         // With a word that denies both reading and writing, the conditions are about publishes.
@@ -310,7 +310,7 @@ pub(in crate::access) fn permission<'a>(
         if effect == Effect::Allow && actions == Actions::ALL || !meeting.overlaps(kind) {
             let why = "qos is about either publishes or subscriptions, retained and unretained are about publishes: \
                        write `write`, `read` or a word for denying behind them";
-            return Err(Fault::Condition(why.to_owned()));
+            return Err(AclFault::Condition(why.to_owned()));
         }
         actions = meeting.and(kind);
     }
@@ -318,24 +318,24 @@ pub(in crate::access) fn permission<'a>(
 }
 
 /// Returns the actions with one of these QoS, such as `0` or `0,1`.
-fn actions_with(text: &str) -> Result<Actions, Fault> {
+fn actions_with(text: &str) -> Result<Actions, AclFault> {
     text.split(',').try_fold(Actions::NONE, |actions, qos| match qos {
         "0" | "1" | "2" => Ok(actions.or(Actions::with_qos(qos.as_bytes()[0] - b'0'))),
-        _ => Err(Fault::Condition(format!("qos wants 0, 1 or 2, or several as in 0,1, and not {text:?}"))),
+        _ => Err(AclFault::Condition(format!("qos wants 0, 1 or 2, or several as in 0,1, and not {text:?}"))),
     })
 }
 
 /// Splits a name from the rest. A name with blanks has quotation marks around it.
-fn quoted(rest: &str) -> Result<(&str, &str), Fault> {
+fn quoted(rest: &str) -> Result<(&str, &str), AclFault> {
     let Some(name) = rest.strip_prefix('"') else { return Ok(split_word(rest)) };
-    let end = || Fault::Condition(format!("{rest:?}: the name has no quotation mark at its end"));
+    let end = || AclFault::Condition(format!("{rest:?}: the name has no quotation mark at its end"));
     name.split_once('"').map(|(name, behind)| (name, behind.trim_start())).ok_or_else(end)
 }
 
 /// Splits the rest of a rule into access and filter. The access is optional, and filters may contain blanks. So a first
 /// word that contains a `/` belongs to the filter. Any other first word must be an access word: otherwise a misspelt
 /// `deny` would leave open what it is meant to close.
-fn access<'a>(line: &'static str, rest: &'a str) -> Result<(Effect, Actions, &'a str), Fault> {
+fn access<'a>(line: &'static str, rest: &'a str) -> Result<(Effect, Actions, &'a str), AclFault> {
     let (word, behind) = split_word(rest);
     let (effect, actions, filter) = match word.to_ascii_lowercase().as_str() {
         "read" => (Effect::Allow, Actions::READ, behind),
@@ -347,17 +347,17 @@ fn access<'a>(line: &'static str, rest: &'a str) -> Result<(Effect, Actions, &'a
         "denyread" => (Effect::Deny, Actions::READ, behind),
         "denywrite" => (Effect::Deny, Actions::PUBLISH, behind),
         "disconnect" => (Effect::Disconnect, Actions::ALL, behind),
-        _ => return Err(Fault::Access(word.to_owned())),
+        _ => return Err(AclFault::Access(word.to_owned())),
     };
     if filter.is_empty() {
-        return Err(Fault::NoFilter(line));
+        return Err(AclFault::NoFilter(line));
     }
     if let Some(remedy) = miswording(effect != Effect::Allow, filter) {
-        return Err(Fault::Misworded { filter: filter.to_owned(), remedy });
+        return Err(AclFault::Misworded { filter: filter.to_owned(), remedy });
     }
     // No filter has a # after a blank.
     match filter.split_whitespace().skip(1).any(|part| part.starts_with('#')) {
-        true => Err(Fault::Comment(filter.to_owned())),
+        true => Err(AclFault::Comment(filter.to_owned())),
         false => Ok((effect, actions, filter)),
     }
 }

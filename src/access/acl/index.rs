@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::file::{Effect, Order, Rule};
+use super::file::{Effect, Rule, RuleOrder};
 use crate::access::actions::Actions;
 use crate::access::pattern::{Subject, has_names};
 use crate::access::rule_filter::RuleFilter;
@@ -12,7 +12,7 @@ use crate::topic::{FilterIndex, Level, NodeId, TopicFilter};
 /// The rules by topic filter. Each search is given the roots of the rules that apply to the client and its action.
 #[derive(Default)]
 pub(super) struct Index {
-    pub order: Order,
+    pub order: RuleOrder,
     allows: FilterIndex<Allowed>,
     denies: FilterIndex<Line>,
     /// The rules with `eq`, by root and filter.
@@ -164,7 +164,7 @@ impl Index {
     /// Returns the levels to search the denials for. If the first match decides, a denial that begins with a wildcard
     /// also matches topics that begin with `$`. A second search finds it, with a first level that only wildcards match.
     fn searches<'a>(&self, wanted: &'a str) -> impl Iterator<Item = impl Iterator<Item = Level<'a>>> {
-        let is_hidden = self.order == Order::FirstMatch && wanted.starts_with('$');
+        let is_hidden = self.order == RuleOrder::FirstMatch && wanted.starts_with('$');
         let firsts = [Some(None), is_hidden.then_some(Some(Level::Literal("\0")))].into_iter().flatten();
         firsts.map(move |mut first| levels(wanted).map(move |level| first.take().unwrap_or(level)))
     }
@@ -178,7 +178,7 @@ impl Index {
         let roots = if !self.named_denies.is_empty() && subject.has_unusual_name() { roots } else { &[] };
         let patterns = roots.iter().filter_map(|root| self.named_denies.get(root)).flatten();
         patterns.filter_map(move |(pattern, line)| {
-            let includes_system = self.order == Order::FirstMatch || !pattern.as_str().starts_with('+');
+            let includes_system = self.order == RuleOrder::FirstMatch || !pattern.as_str().starts_with('+');
             Some((RuleFilter { filter: subject.fill_denial(pattern)?, includes_system }, *line))
         })
     }

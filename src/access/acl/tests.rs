@@ -49,7 +49,7 @@ fn ask(acl: &Acl, subject: Subject<'_>, what: &str, text: &str) -> Result<(), Re
 fn rules_with_conditions_count_more_towards_the_limit() {
     let rules = |access| format!("topic {access} a{}\n", "/".repeat(49_995)).repeat(101);
     assert!(file::read(&rules("deny"), drop).is_ok());
-    assert_eq!(file::read(&rules("denyread"), drop), Err(AclError { line: 101, fault: Fault::TooLarge }));
+    assert_eq!(file::read(&rules("denyread"), drop), Err(AclError { line: 101, fault: AclFault::TooLarge }));
 }
 
 #[test]
@@ -168,7 +168,7 @@ fn rules_decide_by_connection_and_publish() {
         ("2001:db8::1", None, Actions::READ, "home/x", denied(11)),
     ] {
         let subject = Subject { username: Some("alice"), client_id: "c", conditional: &[] };
-        let origin = Origin { address: address.parse().ok(), certificate: certificate.map(Into::into) };
+        let origin = ClientOrigin { address: address.parse().ok(), certificate: certificate.map(Into::into) };
         let conditional = acl.conditional(subject, Some(&origin));
         let subject = Subject { conditional: &conditional, ..subject };
         let checked = match action {
@@ -261,7 +261,7 @@ fn the_first_match_decides_if_the_file_says_so() {
         ("bob", "subscribe", "$SYS/#", denied(11)),
     ] {
         let subject = Subject { username: Some(user), client_id: "c", conditional: &[] };
-        let conditional = acl.conditional(subject, Some(&Origin::default()));
+        let conditional = acl.conditional(subject, Some(&ClientOrigin::default()));
         let subject = Subject { conditional: &conditional, ..subject };
         assert_eq!(ask(&acl, subject, what, text), expected, "{user} {what} {text}");
         let slow = acl.check_subscribe(subject, &filter("slow/x"), 2, usize::MAX);
@@ -396,7 +396,7 @@ struct ModelRule {
 
 impl ModelRule {
     /// Returns the filter with the client's names filled in. `None` if the rule does not apply to the client.
-    fn filter(&self, subject: Subject<'_>, origin: Option<&Origin>) -> Option<RuleFilter> {
+    fn filter(&self, subject: Subject<'_>, origin: Option<&ClientOrigin>) -> Option<RuleFilter> {
         let is_meant = match self.about {
             About::All => true,
             About::Anonymous => subject.username.is_none(),
@@ -442,7 +442,7 @@ impl Model {
     fn decides(
         &self,
         subject: Subject<'_>,
-        origin: Option<&Origin>,
+        origin: Option<&ClientOrigin>,
         action: Actions,
         overlaps: impl Fn(&RuleFilter) -> bool,
         covers: impl Fn(&RuleFilter) -> bool,
@@ -516,10 +516,10 @@ fn model() -> impl Strategy<Value = Model> {
     prop::collection::vec(rule, 0..12).prop_map(Model)
 }
 
-fn origin() -> impl Strategy<Value = Option<Origin>> {
+fn origin() -> impl Strategy<Value = Option<ClientOrigin>> {
     let address = prop::sample::select(vec!["10.1.0.1", "::ffff:10.2.0.1", "192.0.2.1"]);
     let certificate = prop::option::of(prop::sample::select(vec!["x", "y"]));
-    let origin = (address, certificate).prop_map(|(address, certificate)| Origin {
+    let origin = (address, certificate).prop_map(|(address, certificate)| ClientOrigin {
         address: address.parse::<IpAddr>().ok().map(|address| address.to_canonical()),
         certificate: certificate.map(Into::into),
     });

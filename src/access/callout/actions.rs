@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use super::reply::{Outcome, Reply};
+use super::reply::{ServiceDecision, ServiceReply};
 use super::service::Service;
 use crate::access::actions::Actions;
-use crate::access::origin::Origin;
-use crate::http_client::Endpoint;
+use crate::access::origin::ClientOrigin;
+use crate::http_client::ServiceEndpoint;
 
 /// How long an answer counts if the service does not say it.
 const AGE: Duration = Duration::from_secs(60);
@@ -32,7 +32,7 @@ pub struct Actor {
     /// Its proved user name.
     pub username: Option<Box<str>>,
     /// Its address and the name in its certificate.
-    pub origin: Origin,
+    pub origin: ClientOrigin,
     /// Whether an ACL file or rules of its own apply to it. They decide what the service leaves open.
     pub has_rules: bool,
 }
@@ -53,7 +53,7 @@ pub enum Action {
 
 /// The service's answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Opinion {
+pub struct ServiceVerdict {
     /// Whether the service does not forbid the action.
     pub allows: bool,
     /// How long the answer counts.
@@ -73,7 +73,7 @@ impl Action {
 impl ActionService {
     /// Creates the way to the service. An answer must arrive within `timeout`. With `denies_ignored`, the answer
     /// `ignore` denies the action of a client that has no rules.
-    pub fn new(endpoint: Endpoint, timeout: Duration, denies_ignored: bool) -> ActionService {
+    pub fn new(endpoint: ServiceEndpoint, timeout: Duration, denies_ignored: bool) -> ActionService {
         ActionService {
             service: Service::new(endpoint, "acl_url", timeout),
             denies_ignored,
@@ -83,7 +83,7 @@ impl ActionService {
 
     /// Asks whether the client may publish to this topic, or subscribe to this filter. Returns `None` if the service
     /// gives no usable answer.
-    pub async fn ask(&self, actor: &Actor, action: Action, topic: &str) -> Option<Opinion> {
+    pub async fn ask(&self, actor: &Actor, action: Action, topic: &str) -> Option<ServiceVerdict> {
         let Actor { client_id, username, origin, has_rules } = actor;
         // Each connection waits at most once.
         let place = self.service.enter(origin.address, usize::MAX)?;
@@ -106,8 +106,8 @@ impl ActionService {
         }
         let answer = self.service.ask(question.to_string().into_bytes()).await.ok()?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age).unwrap_or(AGE);
-        match Reply::parse(answer) {
-            Ok(reply) => Some(Opinion { allows: self.allows(reply.outcome, *has_rules), max_age }),
+        match ServiceReply::parse(answer) {
+            Ok(reply) => Some(ServiceVerdict { allows: self.allows(reply.outcome, *has_rules), max_age }),
             Err(error) => {
                 self.service.complain(client_id, &error);
                 None
@@ -116,11 +116,11 @@ impl ActionService {
     }
 
     /// Returns whether the action goes on to the client's rules. Without rules, that allows it.
-    fn allows(&self, outcome: Outcome, has_rules: bool) -> bool {
+    fn allows(&self, outcome: ServiceDecision, has_rules: bool) -> bool {
         match outcome {
-            Outcome::Allow => true,
-            Outcome::Deny => false,
-            Outcome::Ignore if !has_rules && !self.denies_ignored => {
+            ServiceDecision::Allow => true,
+            ServiceDecision::Deny => false,
+            ServiceDecision::Ignore if !has_rules && !self.denies_ignored => {
                 self.first_ignored.call_once(|| {
                     tracing::warn!(
                         "the service at acl_url answers ignore, which allows the action, because the client has no rules: \
@@ -130,7 +130,7 @@ impl ActionService {
                 true
             }
             // A wrong address must not allow everything.
-            Outcome::Ignore | Outcome::Missing => has_rules,
+            ServiceDecision::Ignore | ServiceDecision::Missing => has_rules,
         }
     }
 }

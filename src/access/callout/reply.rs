@@ -8,19 +8,19 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
-use crate::http_client::{Answer, HttpError};
+use crate::http_client::{HttpAnswer, HttpError};
 
 const FORM: &str = "application/x-www-form-urlencoded";
 
 /// The answer of a service.
-pub(super) struct Reply {
-    pub outcome: Outcome,
+pub(super) struct ServiceReply {
+    pub outcome: ServiceDecision,
     pub fields: Fields,
 }
 
 /// The service's decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum ServiceDecision {
     Allow,
     Deny,
     /// The service says that others decide.
@@ -42,18 +42,18 @@ pub(super) struct Fields {
     others: BTreeMap<String, IgnoredAny>,
 }
 
-impl Reply {
+impl ServiceReply {
     /// Reads an answer. The error says why it cannot be used.
-    pub fn parse(answer: Result<Answer, HttpError>) -> Result<Reply, String> {
-        let of = |outcome| Ok(Reply { outcome, fields: Fields::default() });
+    pub fn parse(answer: Result<HttpAnswer, HttpError>) -> Result<ServiceReply, String> {
+        let of = |outcome| Ok(ServiceReply { outcome, fields: Fields::default() });
         let answer = match answer {
-            Err(HttpError::Status(401 | 403)) => return of(Outcome::Deny),
+            Err(HttpError::Status(401 | 403)) => return of(ServiceDecision::Deny),
             // 408 and 429 say that the service is overloaded.
             Err(HttpError::Status(status @ 400..500)) if !matches!(status, 408 | 429) => {
-                return of(Outcome::Missing);
+                return of(ServiceDecision::Missing);
             }
             Err(error) => return Err(error.to_string()),
-            Ok(answer) if answer.status == 204 => return of(Outcome::Allow),
+            Ok(answer) if answer.status == 204 => return of(ServiceDecision::Allow),
             Ok(answer) => answer,
         };
         let body = answer.body.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(&answer.body).trim_ascii();
@@ -76,13 +76,13 @@ impl Reply {
             Value::Null if !fields.others.is_empty() => {
                 return Err("it has fields, but none is called result".to_owned());
             }
-            Value::Null => Outcome::Missing,
-            result if result == "allow" => Outcome::Allow,
-            result if result == "deny" => Outcome::Deny,
-            result if result == "ignore" => Outcome::Ignore,
+            Value::Null => ServiceDecision::Missing,
+            result if result == "allow" => ServiceDecision::Allow,
+            result if result == "deny" => ServiceDecision::Deny,
+            result if result == "ignore" => ServiceDecision::Ignore,
             _ => return Err("its result is none of allow, deny and ignore".to_owned()),
         };
-        Ok(Reply { outcome, fields })
+        Ok(ServiceReply { outcome, fields })
     }
 }
 

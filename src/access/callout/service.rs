@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 
 use super::breaker::Breaker;
 use crate::access::fair_queue::{FairQueue, QueuePlace};
-use crate::http_client::{Answer, Endpoint, HttpClient, HttpError, RequestLimits};
+use crate::http_client::{HttpAnswer, HttpClient, HttpError, RequestLimits, ServiceEndpoint};
 
 /// Most requests at a time. More clients wait for their turn.
 const PARALLEL_MAX: usize = 64;
@@ -22,7 +22,7 @@ const COMPLAINT_INTERVAL: Duration = Duration::from_secs(1);
 /// The way to a service.
 pub(super) struct Service {
     /// Its address, and the headers for it.
-    pub endpoint: Endpoint,
+    pub endpoint: ServiceEndpoint,
     /// The setting with the address.
     setting: &'static str,
     /// Longest time for an answer.
@@ -43,7 +43,7 @@ pub(super) struct Away;
 
 impl Service {
     /// Creates the way to the service whose address is in this setting.
-    pub fn new(endpoint: Endpoint, setting: &'static str, timeout: Duration) -> Service {
+    pub fn new(endpoint: ServiceEndpoint, setting: &'static str, timeout: Duration) -> Service {
         Service {
             endpoint,
             setting,
@@ -72,7 +72,7 @@ impl Service {
     }
 
     /// Sends a question. Call this when it is the client's turn.
-    pub async fn ask(&self, question: Vec<u8>) -> Result<Result<Answer, HttpError>, Away> {
+    pub async fn ask(&self, question: Vec<u8>) -> Result<Result<HttpAnswer, HttpError>, Away> {
         let limits = RequestLimits { time: self.timeout, length: LENGTH_MAX };
         let answer = self.client.post(&self.endpoint, question, limits).await;
         if let Err(HttpError::Status(status @ (400 | 404 | 405 | 415 | 422))) = &answer {

@@ -66,7 +66,7 @@ fn status(status: u16) -> String {
 }
 
 fn access(url: ServiceUrl, timeout: Duration, config: AccessConfig) -> Arc<Access> {
-    let callout = Callout::new(Endpoint { url, headers: ServiceHeaders::default() }, timeout);
+    let callout = Callout::new(ServiceEndpoint { url, headers: ServiceHeaders::default() }, timeout);
     Arc::new(Access::new(AccessConfig { callout: Some(Arc::new(callout)), ..config }))
 }
 

@@ -34,7 +34,7 @@ impl World {
 
     /// Runs one connection. A broker that hangs up loses the answers that it has not sent yet.
     fn connect(&mut self, (mut bytes, time): Lifetime, cause: Cause, refuses: impl Fn(&Publish<'_>) -> bool) {
-        let mut gate = Gate::new(VERSION, Window { messages: 20, bytes: 1 << 20 }, self.now);
+        let mut gate = Gate::new(VERSION, GateWindow { messages: 20, bytes: 1 << 20 }, self.now);
         for (id, (payload, retain)) in &self.session {
             let publish = Publish {
                 dup: false,
@@ -77,9 +77,9 @@ impl World {
     }
 
     fn take_events(&mut self, gate: &mut Gate) {
-        for (subject, outcome) in gate.events.drain(..).filter(|(_, outcome)| *outcome != Outcome::Held) {
+        for (subject, outcome) in gate.events.drain(..).filter(|(_, outcome)| *outcome != GateOutcome::Held) {
             let (payload, _) = self.session.remove(&subject.packet_id.unwrap().get()).unwrap();
-            self.set_aside.extend((outcome == Outcome::SetAside).then_some(payload));
+            self.set_aside.extend((outcome == GateOutcome::SetAside).then_some(payload));
         }
     }
 

@@ -9,7 +9,7 @@ const V500: ProtocolVersion = ProtocolVersion::V500;
 
 const HERE: Here = Here { max_packet_size: 300, retain: true, maximum_qos: QoS::ExactlyOnce };
 
-impl Relay {
+impl BridgeRelay {
     fn local(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
         self.handle_local(&self.decode_local(frame)?, now)
     }
@@ -19,11 +19,11 @@ impl Relay {
     }
 }
 
-fn relay(version: ProtocolVersion, cluster: Option<&str>) -> Relay {
+fn relay(version: ProtocolVersion, cluster: Option<&str>) -> BridgeRelay {
     relay_to(HERE, version, cluster)
 }
 
-fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> Relay {
+fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> BridgeRelay {
     let topics = [BridgeTopic {
         filter: TopicFilter::parse("t/#").unwrap(),
         out: true,
@@ -33,7 +33,7 @@ fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> Rela
         remote_prefix: "r/".to_owned(),
     }];
     let (is_rumormq, cluster) = (cluster.is_some(), cluster.map(ToOwned::to_owned));
-    let peer = Peer {
+    let peer = RemoteBroker {
         version,
         max_packet_size: 200,
         maximum_qos: QoS::ExactlyOnce,
@@ -41,7 +41,13 @@ fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> Rela
         is_rumormq,
         cluster,
     };
-    Relay::new(Topics::outward(&topics), Topics::inward(&topics), "here".to_owned(), peer, here)
+    BridgeRelay::new(
+        BridgedTopics::outward(&topics),
+        BridgedTopics::inward(&topics),
+        "here".to_owned(),
+        peer,
+        here,
+    )
 }
 
 fn bytes(packet: &Packet<'_>, version: ProtocolVersion) -> Vec<u8> {
@@ -74,7 +80,7 @@ fn a_message_is_renamed_and_keeps_its_identifier() {
     relay.local(&bytes(&Packet::Publish(message.clone()), V500), Instant::now()).unwrap();
     let renamed = publish(QoS::ExactlyOnce, "r/t/1", &[("k", "v"), (BRIDGE_MARK, "here")]);
     assert_eq!(relay.to_remote, bytes(&Packet::Publish(renamed), V500));
-    assert_eq!(relay.counts, Counts { outward: 1, ..Counts::default() });
+    assert_eq!(relay.counts, RelayCounts { outward: 1, ..RelayCounts::default() });
     relay.remote(&bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500));
 }
@@ -106,7 +112,7 @@ fn a_message_does_not_return_to_a_cluster() {
         let users: Vec<_> = marks.iter().map(|mark| (BRIDGE_MARK, *mark)).collect();
         let frame = bytes(&Packet::Publish(publish(QoS::AtLeastOnce, topic, &users)), V500);
         relay.handle(from, &decode(from, &frame, V500).unwrap(), Instant::now()).unwrap();
-        assert_eq!(relay.counts, Counts { loops: 1, ..Counts::default() });
+        assert_eq!(relay.counts, RelayCounts { loops: 1, ..RelayCounts::default() });
         let (answered, other) = match from {
             Side::Local => (&relay.to_local, &relay.to_remote),
             Side::Remote => (&relay.to_remote, &relay.to_local),
@@ -144,7 +150,7 @@ fn a_message_that_cannot_be_passed_on_is_acknowledged() {
     relay.local(&bytes(&Packet::Publish(large.clone()), V500), Instant::now()).unwrap();
     let refusal = bytes(&Packet::PubRec(ack(ReasonCode::ImplementationSpecificError)), V500);
     assert_eq!((&relay.to_local, relay.to_remote.len()), (&refusal, 0));
-    assert_eq!(relay.counts, Counts { too_large: 1, ..Counts::default() });
+    assert_eq!(relay.counts, RelayCounts { too_large: 1, ..RelayCounts::default() });
     relay
         .remote(&bytes(&Packet::Publish(publish(QoS::AtLeastOnce, "s", &[])), V500), Instant::now())
         .unwrap();
@@ -157,7 +163,7 @@ fn refusals_are_counted_and_passed_on() {
     let mut relay = relay(V500, None);
     relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500));
-    assert_eq!(relay.counts, Counts { refused: 1, ..Counts::default() });
+    assert_eq!(relay.counts, RelayCounts { refused: 1, ..RelayCounts::default() });
 }
 
 #[test]
@@ -233,5 +239,5 @@ fn an_unreadable_message_is_acknowledged_by_its_beginning() {
     assert!((0..10).all(|len| !relay.skip_unreadable(&frame[..len], frame.len())));
     assert!(relay.skip_unreadable(&frame[..10], frame.len()));
     assert_eq!(relay.to_remote, bytes(&Packet::PubAck(ack(ReasonCode::Success)), V311));
-    assert_eq!(relay.counts, Counts { too_large: 1, ..Counts::default() });
+    assert_eq!(relay.counts, RelayCounts { too_large: 1, ..RelayCounts::default() });
 }

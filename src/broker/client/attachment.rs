@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use smol_str::SmolStr;
 use tokio::sync::oneshot;
 
-use crate::access::origin::Origin;
+use crate::access::origin::ClientOrigin;
 use crate::pki::revocation::{Revoked, ShownCertificate};
 
 /// Writes to a connection's socket from any task, without waiting. Only plain TCP supports this. With other transports,
@@ -144,9 +144,9 @@ pub struct Attachment {
 
 impl Attachment {
     /// Returns the connection, as far as access rules depend on it.
-    pub(in crate::broker) fn origin(&self) -> Origin {
+    pub(in crate::broker) fn origin(&self) -> ClientOrigin {
         let name = self.certificate.as_ref().and_then(|shown| shown.name.as_deref());
-        Origin { address: self.peer.map(|peer| peer.ip()), certificate: name.map(SmolStr::new) }
+        ClientOrigin { address: self.peer.map(|peer| peer.ip()), certificate: name.map(SmolStr::new) }
     }
 
     /// Ends the connection if the client's certificate is revoked. Returns whether it is.

@@ -12,8 +12,8 @@ use rumormq_gossip::Stamp;
 
 pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
 pub use stored_copy::StoredCopy;
-pub use withheld::Withheld;
-use withheld::WithheldOutput;
+pub use withheld::DurabilityGate;
+use withheld::GatedOutput;
 use writing::Former;
 pub use writing::{OutputSource, Written, write_out};
 
@@ -80,7 +80,7 @@ pub struct ClientState {
     /// The copy on disk, if the session has one.
     pub(super) stored_copy: Option<Box<StoredCopy>>,
     /// The output while part of it waits for the disk.
-    pub(super) withheld: Option<Box<WithheldOutput>>,
+    pub(super) withheld: Option<Box<GatedOutput>>,
 }
 
 impl Client {
@@ -190,7 +190,7 @@ impl ClientState {
     }
 
     /// Detaches the current connection, and starts a new epoch without a connection.
-    pub fn void(&mut self) {
+    pub fn detach(&mut self) {
         self.epoch += 1;
         self.withheld = None;
         self.attachment = None;

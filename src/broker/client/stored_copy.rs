@@ -4,7 +4,7 @@ use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 
-use super::{Client, ClientState, Withheld};
+use super::{Client, ClientState, DurabilityGate};
 use crate::session::saved::SavedMessages;
 
 /// The link between a session and its stored copy.
@@ -13,7 +13,7 @@ pub struct StoredCopy {
     pub client: Weak<Client>,
     /// The broker's list of changed sessions.
     pub changed: Weak<Mutex<Vec<Arc<Client>>>>,
-    pub withheld: Arc<Withheld>,
+    pub withheld: Arc<DurabilityGate>,
     /// Whether the session is in `changed`.
     pub is_noted: bool,
     /// Whether something other than the session's messages has changed, too.
@@ -43,7 +43,7 @@ impl ClientState {
     /// Notes that messages or packet identifiers of the session change, and holds back the client's output until the
     /// change is stored. Returns the list of waiting clients if the output of other clients that learn of the change
     /// has to wait, too.
-    pub fn note_unsaved(&mut self) -> Option<Arc<Withheld>> {
+    pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
         let copy = self.stored_copy.as_mut().filter(|copy| !copy.is_will_only)?;
         copy.note();
         if !copy.withheld.is_on() {

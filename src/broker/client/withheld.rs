@@ -12,7 +12,7 @@ use crate::session::outbox::Outbox;
 
 /// Clients whose output waits until a change is stored.
 #[derive(Debug, Default)]
-pub struct Withheld {
+pub struct DurabilityGate {
     clients: Mutex<Vec<Arc<Client>>>,
     /// Whether output waits for the disk.
     for_disk: AtomicBool,
@@ -26,18 +26,18 @@ pub struct Withheld {
 
 /// The output of a client while part of it waits. Newer output is in its session's outbox.
 #[derive(Default)]
-pub struct WithheldOutput {
+pub struct GatedOutput {
     /// Output that may be written to the socket.
     open: Outbox,
     /// Output that is sent when the current batch is stored.
     covered: Outbox,
-    /// Whether the session's outbox waits for the next batch. Then the client is in [`Withheld`]'s list.
+    /// Whether the session's outbox waits for the next batch. Then the client is in [`DurabilityGate`]'s list.
     is_listed: bool,
     /// Whether CONNACK is part of it. Nothing else may be sent before CONNACK [MQTT-3.2.0-1].
     has_connack: bool,
 }
 
-impl Withheld {
+impl DurabilityGate {
     /// Holds output back until the changes behind it are on disk.
     pub fn wait_for_disk(&self) {
         self.for_disk.store(true, Ordering::Relaxed);
@@ -66,7 +66,7 @@ impl Withheld {
         self.is_on.store(is_on, Ordering::Release);
     }
 
-    /// Holds nothing back until [`Withheld::resume`].
+    /// Holds nothing back until [`DurabilityGate::resume`].
     pub fn pause(&self) {
         self.is_on.store(false, Ordering::Release);
     }
@@ -89,7 +89,7 @@ impl Withheld {
 
 impl ClientState {
     /// Holds back the output of `client`, whose lock this is, until the next batch is stored.
-    pub fn withhold(&mut self, client: &Arc<Client>, withheld: &Withheld) {
+    pub fn withhold(&mut self, client: &Arc<Client>, withheld: &DurabilityGate) {
         if !withheld.is_on() {
             return;
         }
@@ -111,7 +111,7 @@ impl ClientState {
     /// Adds CONNACK in front of all other output. It waits for the disk, but not for a copy on another node: if this
     /// node is lost, the claim on the session tells what has become of earlier ones, and a session that has just moved
     /// here is still on its former node.
-    pub fn send_connack(&mut self, connack: Outbox, how: &Withheld) {
+    pub fn send_connack(&mut self, connack: Outbox, how: &DurabilityGate) {
         match &mut self.withheld {
             Some(withheld) if !how.waits_for_disk() => withheld.open = connack,
             withheld => {

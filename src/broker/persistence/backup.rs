@@ -17,13 +17,13 @@ use crate::broker::{Broker, Routing};
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
 use crate::session::Session;
-use crate::session::coverage::{CoverageState, SessionPart};
-use crate::session::saved::{Progress, SavedQueued};
+use crate::session::coverage::{PendingReplaysState, SessionPart};
+use crate::session::saved::{MessageProgress, SavedQueued};
 use crate::topic::discouraged_character;
 
 /// A session's record, its progress, and its messages. Each message has its number in the session, its index in the
 /// backup, and how the session has it.
-type SavedSession = (Vec<u8>, Progress, Vec<(u64, usize, SavedQueued)>);
+type SavedSession = (Vec<u8>, MessageProgress, Vec<(u64, usize, SavedQueued)>);
 
 /// Some sessions, with the messages that they have.
 #[derive(Default)]
@@ -150,7 +150,7 @@ impl Broker {
         let (session, _) = Session::restore(progress, queued, limits.session.clone(), now)
             .map_err(|_| NotRestored::Malformed)?;
         // The origins of the earlier cluster owe this session nothing any more.
-        let coverage = CoverageState::default();
+        let coverage = PendingReplaysState::default();
         let session = PortableSession::of(&session, &mut SessionPart::none(), &[], now);
         let state = PortableSession { coverage, ..session }.write().map_err(|_| NotRestored::Malformed)?;
         let cluster = self.context.cluster.get().ok_or(NotRestored::Malformed)?;

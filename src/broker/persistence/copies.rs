@@ -25,7 +25,7 @@ use crate::cluster::host::{Copied, CopyHost, MalformedSession};
 use crate::message::{PortableMessage, QueuedMessage};
 use crate::session::Session;
 use crate::session::coverage::{SessionPart, StreamPosition};
-use crate::session::saved::{Progress, SavedQueued};
+use crate::session::saved::{MessageProgress, SavedQueued};
 use crate::store::{Changes, Table};
 
 /// The tables that are copied to another node. A change names its table by the index here. Retained messages are not
@@ -42,7 +42,7 @@ type Values = BTreeMap<(u8, Box<[u8]>), Box<[u8]>>;
 
 /// The copies, by the node that the state belongs to.
 #[derive(Debug, Default)]
-pub(in crate::broker) struct Copies(Mutex<BTreeMap<ReplicaId, Copy>>);
+pub(in crate::broker) struct CopiedStates(Mutex<BTreeMap<ReplicaId, Copy>>);
 
 /// The copied state of one node.
 #[derive(Debug, Default)]
@@ -141,7 +141,7 @@ impl Copy {
         &mut self,
         client: &str,
         clocks: Clocks,
-    ) -> Option<(SavedSession, Progress, BTreeMap<u64, QueuedMessage>)> {
+    ) -> Option<(SavedSession, MessageProgress, BTreeMap<u64, QueuedMessage>)> {
         let (number, _) = self.clients.remove(client)?;
         let key = number.to_be_bytes();
         let saved = self.value(SESSIONS, &key).and_then(read_session);

@@ -33,11 +33,11 @@ use crate::message::{Message, PortableMessage};
 use crate::router::{Match, ShareGroup};
 use crate::session::coverage::StreamPosition;
 use crate::store::{Changes, Table};
-pub(super) use copies::Copies;
+pub(super) use copies::CopiedStates;
 use entries::write;
 use positions::SavedPositions;
 use sessions::UnsavedSessions;
-pub use whole::Whole;
+pub use whole::FullSync;
 pub(super) use wills::OrphanedWills;
 
 /// Retained messages. The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in
@@ -230,7 +230,7 @@ impl Broker {
 
     /// Adds to `changes` what has changed since the last call, and the next part of `whole`. Unless `covers` is set,
     /// everything that waits for the changes goes on waiting for a later batch.
-    pub fn take_unsaved(&self, whole: &mut Whole, changes: &mut Changes, covers: bool) -> Saving {
+    pub fn take_unsaved(&self, whole: &mut FullSync, changes: &mut Changes, covers: bool) -> Saving {
         let (awaited, waiting) = match covers {
             true => {
                 (std::mem::take(&mut *self.storage.unsaved.awaited.lock()), self.storage.cover_withheld())

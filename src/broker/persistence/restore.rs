@@ -14,7 +14,7 @@ use crate::cluster::forward::stream::SavedForward;
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
 use crate::session::Session;
-use crate::session::saved::{Progress, SavedQueued};
+use crate::session::saved::{MessageProgress, SavedQueued};
 use crate::store::{StateFile, StoreError, Table};
 
 /// The number of restored entries.
@@ -105,7 +105,7 @@ impl Broker {
         self.storage.restore_buffered(state, &messages, unreadable, clocks)?;
         self.storage.restore_shares(state, &messages, unreadable, clocks)?;
         drop(messages);
-        let mut progress: HashMap<u64, Progress> = HashMap::new();
+        let mut progress: HashMap<u64, MessageProgress> = HashMap::new();
         for_each(state, PROGRESS, unreadable, |number, saved| {
             progress.insert(read_number(number)?, saved);
             Some(())
@@ -132,7 +132,7 @@ impl Broker {
         &self,
         number: u64,
         saved: SavedSession,
-        progress: Option<Progress>,
+        progress: Option<MessageProgress>,
         messages: Messages,
         clocks: Clocks,
     ) -> Result<(), MalformedSession> {
@@ -144,12 +144,12 @@ impl Broker {
         if self.sessions.registry.contains(&saved.client) {
             return Err(MalformedSession);
         }
-        let (client, _) = self.seat(&saved.client, &saved.record, now)?;
+        let (client, _) = self.create_from_record(&saved.client, &saved.record, now)?;
         client.set_claim(Stamp(saved.claim));
         let mut state = client.lock();
         state.session = session;
         // The session has had a connection, although not since the node was started. So it counts as present.
-        state.void();
+        state.detach();
         state.stored_copy =
             Some(self.storage.unsaved.sessions.tie(&client, &self.storage.withheld, Some((number, on_disk))));
         // A client that was connected has lost its connection together with the node.

@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 
 use super::entries::write;
 use super::wills::{SavedWill, put_will};
-use super::{Clocks, SavedMessage, Whole};
-use crate::broker::client::{Client, ClientState, StoredCopy, Withheld};
+use super::{Clocks, FullSync, SavedMessage};
+use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy};
 use crate::broker::portable::{PortableRecord, PortableWill};
 use crate::broker::session_record::PendingWill;
 use crate::broker::timers::TimerKey;
@@ -76,7 +76,7 @@ impl UnsavedSessions {
     pub(super) fn tie(
         &self,
         client: &Arc<Client>,
-        withheld: &Arc<Withheld>,
+        withheld: &Arc<DurabilityGate>,
         known: Option<(u64, SavedMessages)>,
     ) -> Box<StoredCopy> {
         let (number, messages) = match known {
@@ -207,7 +207,7 @@ impl Broker {
     /// is released when both are known.
     pub(super) fn take_unsaved_sessions(
         &self,
-        whole: &mut Whole,
+        whole: &mut FullSync,
         changes: &mut Changes,
         clocks: Clocks,
         atomic: RwLockWriteGuard<'_, ()>,

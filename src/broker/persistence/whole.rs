@@ -13,11 +13,11 @@ const SESSIONS_MAX: usize = 1000;
 
 /// The sessions that another node has still to get. Until it has them, it also gets their changes, which do no harm.
 #[derive(Default)]
-pub struct Whole {
+pub struct FullSync {
     left: Vec<Arc<Client>>,
 }
 
-impl Whole {
+impl FullSync {
     /// Returns whether the batches so far have everything.
     pub fn is_complete(&self) -> bool {
         self.left.is_empty()
@@ -32,7 +32,7 @@ impl Whole {
 impl Broker {
     /// Begins to collect this part of the state with the next batches. From now on its changes are noted, if they were
     /// not before.
-    pub fn begin_whole(&self, scope: CopyScope) -> Whole {
+    pub fn begin_full_sync(&self, scope: CopyScope) -> FullSync {
         if scope == CopyScope::Wills {
             self.storage.unsaved.notes_wills.store(true, Ordering::Relaxed);
         } else if !self.storage.unsaved.is_on() {
@@ -50,6 +50,6 @@ impl Broker {
             self.routing.delayed.note_all_unsaved();
             self.storage.unsaved.positions.note_all_unsaved();
         }
-        Whole { left }
+        FullSync { left }
     }
 }

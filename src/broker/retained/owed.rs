@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::Search;
+use super::RetainedSearch;
 use crate::topic::TopicFilter;
 
 /// The retained messages that a client still has to get. If it subscribes to a filter again before its messages are
@@ -12,7 +12,7 @@ pub struct OwedRetained {
     /// There are never more filters than the client has subscriptions.
     pub waiting: BTreeSet<TopicFilter>,
     /// The filter whose messages are being sent.
-    pub current: Option<Box<(TopicFilter, Search)>>,
+    pub current: Option<Box<(TopicFilter, RetainedSearch)>>,
 }
 
 impl OwedRetained {

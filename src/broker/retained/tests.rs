@@ -4,12 +4,12 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::codec::packet::{PropertySet, QoS};
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 
 /// Returns the entry that a publish with this payload creates. An empty payload clears the topic.
 fn entry(topic: &str, payload: &[u8], lifetime_secs: Option<u64>, stamp: u64) -> Entry {
     let now = Instant::now();
-    let application = Application {
+    let application = ApplicationMessage {
         topic: Topic::new(topic).expect("a topic name"),
         payload,
         backing: None,

@@ -10,7 +10,7 @@ use rumormq_gossip::Entry;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::packet::QoS;
-use crate::message::{Application, CarriedProperties, SHARED_PAYLOAD_MIN, remaining_expiry_secs};
+use crate::message::{ApplicationMessage, CarriedProperties, SHARED_PAYLOAD_MIN, remaining_expiry_secs};
 use crate::topic::Topic;
 
 /// The fields before the payload, which is the rest of the value.
@@ -24,7 +24,7 @@ struct Head<'a> {
 }
 
 /// Encodes a message.
-pub fn write(application: &Application<'_>, now: Instant) -> Vec<u8> {
+pub fn write(application: &ApplicationMessage<'_>, now: Instant) -> Vec<u8> {
     let head = Head {
         qos: application.qos as u8,
         lifetime_secs: remaining_expiry_secs(application.expires_at, now),
@@ -69,7 +69,7 @@ pub fn summary(entry: &Entry) -> Option<Summary<'_>> {
 pub fn with_application<R>(
     entry: &Entry,
     expires_at: Option<Instant>,
-    deliver: impl FnOnce(&Application<'_>) -> R,
+    deliver: impl FnOnce(&ApplicationMessage<'_>) -> R,
 ) -> Option<R> {
     let (head, payload) = split(entry)?;
     let properties = CarriedProperties::read(head.properties).ok()?;
@@ -77,7 +77,7 @@ pub fn with_application<R>(
         let value = Bytes::from_owner(Value(entry.clone()));
         value.slice(value.len() - payload.len()..)
     });
-    let application = Application {
+    let application = ApplicationMessage {
         topic: topic(entry)?,
         payload: shared.as_deref().unwrap_or(payload),
         backing: shared.as_ref(),
@@ -137,7 +137,7 @@ mod tests {
                 ..PropertySet::EMPTY
             };
             let lifetime = lifetime.map(|secs| Duration::from_secs(secs.into()));
-            let application = Application {
+            let application = ApplicationMessage {
                 topic: Topic::new(&name).unwrap(),
                 payload: &payload,
                 backing: None,

@@ -4,7 +4,7 @@ use crate::broker::Sessions;
 
 /// Counters since the start of the node, and current numbers that are available without looking at sessions.
 #[derive(Debug, Default)]
-pub struct Counts {
+pub struct SystemCounts {
     pub packets_received: u64,
     pub publishes_received: u64,
     pub publishes_sent: u64,
@@ -25,10 +25,10 @@ pub struct Counts {
 
 impl Sessions {
     /// Returns the numbers. It does not look at sessions.
-    pub(super) fn counts(&self) -> Counts {
+    pub(super) fn counts(&self) -> SystemCounts {
         let metrics = &self.context.metrics;
         let all = |counters: &[prometheus::IntCounter]| counters.iter().map(|counter| counter.get()).sum();
-        Counts {
+        SystemCounts {
             packets_received: metrics.packets_received(),
             publishes_received: all(&metrics.messages_received),
             publishes_sent: all(&metrics.messages_delivered),

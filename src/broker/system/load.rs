@@ -2,9 +2,9 @@
 
 use std::time::Instant;
 
-use super::counts::Counts;
+use super::counts::SystemCounts;
 
-type Count = fn(&Counts) -> u64;
+type Count = fn(&SystemCounts) -> u64;
 
 /// The averaged counters, by their name below `$SYS/broker/load/`.
 const AVERAGED: [(&str, Count); 9] = [
@@ -31,7 +31,7 @@ pub struct Loads {
 
 impl Loads {
     /// Updates the averages with the current counters.
-    pub fn handle_counts(&mut self, counts: &Counts, now: Instant) {
+    pub fn handle_counts(&mut self, counts: &SystemCounts, now: Instant) {
         let current = AVERAGED.map(|(_, count)| count(counts));
         let Some((at, last)) = self.last.replace((now, current)) else { return };
         let secs = now.saturating_duration_since(at).as_secs_f64();
@@ -67,7 +67,7 @@ mod tests {
             loads.averages().find(|(known, _)| known == name).map(|(_, average)| average).expect("a name")
         };
         for step in 0..=60 {
-            let counts = Counts { bytes_received: 1000 * step, ..Counts::default() };
+            let counts = SystemCounts { bytes_received: 1000 * step, ..SystemCounts::default() };
             loads.handle_counts(&counts, start + Duration::from_secs(10 * step));
         }
         // Ten minutes with 6000 a minute.

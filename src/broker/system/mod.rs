@@ -21,7 +21,7 @@ use super::batch::Batch;
 use super::client::Client;
 use crate::broker::{Broker, Routing};
 use crate::codec::packet::{PropertySet, QoS};
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
@@ -156,7 +156,7 @@ impl Broker {
         }
     }
 
-    fn look_up_values(&self, state: &mut State, counts: counts::Counts, now: Instant) -> Arc<Values> {
+    fn look_up_values(&self, state: &mut State, counts: counts::SystemCounts, now: Instant) -> Arc<Values> {
         state.clients_maximum = state.clients_maximum.max(counts.clients);
         let uptime = now.saturating_duration_since(self.routing.system.started);
         let values = Arc::new(self.values(&counts, state.clients_maximum, &state.loads, uptime));
@@ -172,10 +172,10 @@ impl Routing {
         topic: &str,
         payload: &str,
         batch: &mut Batch,
-        deliver: impl FnOnce(&Application<'_>, &mut Batch),
+        deliver: impl FnOnce(&ApplicationMessage<'_>, &mut Batch),
     ) {
         let Ok(topic) = Topic::new(topic) else { return };
-        let application = Application {
+        let application = ApplicationMessage {
             topic,
             payload: payload.as_bytes(),
             backing: None,

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use super::counts::Counts;
+use super::counts::SystemCounts;
 use super::load::Loads;
 use crate::broker::Broker;
 
@@ -26,7 +26,13 @@ impl Values {
 
 impl Broker {
     /// Returns all values. It looks at every session.
-    pub(super) fn values(&self, counts: &Counts, maximum: usize, loads: &Loads, uptime: Duration) -> Values {
+    pub(super) fn values(
+        &self,
+        counts: &SystemCounts,
+        maximum: usize,
+        loads: &Loads,
+        uptime: Duration,
+    ) -> Values {
         let census = self.census();
         let disconnected = counts.clients.saturating_sub(counts.connected);
         let stored = census.retained_messages + census.queued + census.inflight;

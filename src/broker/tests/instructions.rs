@@ -145,7 +145,7 @@ fn receive_forward() -> Round {
     Box::new(move || {
         let _alive = &broker;
         number += 1;
-        let application = Application {
+        let application = ApplicationMessage {
             topic: Topic::new("t").expect("a topic"),
             payload: b"x",
             backing: None,

@@ -8,12 +8,12 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::PAGE_TIME;
-use super::file::{Coverage, Entries, Writer};
+use super::file::{BackupCoverage, Entries, Writer};
 use crate::admin::view::{
     BackupList, BackupPage, BackupRequest, ClusterView, MemberState, StatsView, TargetGroup,
 };
 use crate::cli::ask::{print, tell};
-use crate::cli::client::{Scope, Target, parse, unparse};
+use crate::cli::client::{AskedNode, AskedNodes, parse, unparse};
 use crate::cli::failure::Failure;
 use crate::cluster::wall_clock_ms;
 
@@ -25,22 +25,22 @@ pub(in crate::cli) struct Export {
     file: PathBuf,
     /// The nodes whose sessions are saved. Other nodes are asked at the HTTP addresses that they advertise
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: Scope,
+    scope: AskedNodes,
     #[command(flatten)]
-    target: Target,
+    target: AskedNode,
 }
 
 /// A node whose sessions are saved.
 struct Source {
     name: String,
-    target: Target,
+    target: AskedNode,
 }
 
 impl Export {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
         let before = cluster(&self.target)?;
         let mut sources = vec![Source { name: before.node.clone(), target: self.target.clone() }];
-        if self.scope == Scope::Cluster {
+        if self.scope == AskedNodes::Cluster {
             sources.extend(peers(&self.target, &before)?);
         }
         let file = fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&self.file);
@@ -54,7 +54,8 @@ impl Export {
         let (Entries { sessions, retained, access }, note) =
             self.save(&sources, &before, &file).inspect_err(|_| drop(fs::remove_file(&self.file)))?;
         if let Some(note) = note {
-            let why = if self.scope == Scope::Node { "--scope node asks one node" } else { "a node is away" };
+            let why =
+                if self.scope == AskedNodes::Node { "--scope node asks one node" } else { "a node is away" };
             tell(&format!("rumormq: {why}: {note}"));
         }
         print(&format!(
@@ -103,12 +104,12 @@ impl Export {
     }
 }
 
-fn cluster(target: &Target) -> Result<ClusterView, Failure> {
+fn cluster(target: &AskedNode) -> Result<ClusterView, Failure> {
     parse(&target.ask("/api/v1/cluster", &[])?)
 }
 
 /// Returns the other nodes of the cluster that are not away.
-fn peers(target: &Target, view: &ClusterView) -> Result<Vec<Source>, Failure> {
+fn peers(target: &AskedNode, view: &ClusterView) -> Result<Vec<Source>, Failure> {
     const REMEDY: &str = "(advertise_http): save the sessions of each node with --scope node";
     let groups: Vec<TargetGroup> = parse(&target.ask("/api/v1/prometheus/targets", &[])?)?;
     let present =
@@ -118,7 +119,7 @@ fn peers(target: &Target, view: &ClusterView) -> Result<Vec<Source>, Failure> {
         let Some(address) = group.and_then(|group| group.targets.first()) else {
             return Err(Failure::Answer(format!("{name} has no HTTP address that others reach {REMEDY}")));
         };
-        let target = Target { http: format!("http://{address}"), ..target.clone() };
+        let target = AskedNode { http: format!("http://{address}"), ..target.clone() };
         // The end mark must not name a node that was never asked.
         match cluster(&target)?.node {
             other if other != *name => Err(Failure::Answer(format!(
@@ -131,8 +132,12 @@ fn peers(target: &Target, view: &ClusterView) -> Result<Vec<Source>, Failure> {
 }
 
 /// Returns which members were asked and which were not. A node that has left has no sessions.
-fn coverage(sources: &[Source], views: [&ClusterView; 2], silent: impl Iterator<Item = String>) -> Coverage {
-    let mut coverage = Coverage::default();
+fn coverage(
+    sources: &[Source],
+    views: [&ClusterView; 2],
+    silent: impl Iterator<Item = String>,
+) -> BackupCoverage {
+    let mut coverage = BackupCoverage::default();
     coverage.nodes.extend(sources.iter().map(|source| source.name.clone()));
     let members = views.iter().flat_map(|view| &view.members).filter(|it| it.state != MemberState::Left);
     coverage.missing.extend(

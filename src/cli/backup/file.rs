@@ -36,19 +36,19 @@ struct EndMark {
     pages: u64,
     sha256: String,
     #[serde(flatten)]
-    coverage: Coverage,
+    coverage: BackupCoverage,
 }
 
 /// The nodes of the cluster that a backup was made of.
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Coverage {
+pub(super) struct BackupCoverage {
     /// The nodes whose sessions are in the backup.
     pub nodes: BTreeSet<String>,
     /// The nodes whose sessions are not.
     pub missing: BTreeSet<String>,
 }
 
-impl Coverage {
+impl BackupCoverage {
     /// Returns a note for the operator if nodes are missing.
     pub fn note(&self) -> Option<String> {
         let missing: Vec<_> =
@@ -141,7 +141,7 @@ impl<W: Write> Writer<W> {
     }
 
     /// Writes the end mark. Returns the number of entries.
-    pub fn finish(mut self, coverage: Coverage) -> io::Result<Entries> {
+    pub fn finish(mut self, coverage: BackupCoverage) -> io::Result<Entries> {
         let mark = EndMark { pages: self.checksum.pages, sha256: self.checksum.hex(), coverage };
         writeln!(self.to, "{}", json!({ "rumormq_backup_end": mark }))?;
         self.to.flush()?;
@@ -180,20 +180,20 @@ pub(super) enum ReadError {
 
 /// What is known of the lines that were read.
 #[derive(Debug, Default)]
-pub(super) struct Summary {
+pub(super) struct BackupSummary {
     pub entries: Entries,
-    pub coverage: Coverage,
+    pub coverage: BackupCoverage,
     /// Whether the file has a backup of format 1.
     pub is_unchecked: bool,
 }
 
 /// Reads and checks a backup, page by page.
-pub(super) struct Reader<R> {
+pub(super) struct BackupReader<R> {
     lines: Lines<R>,
     state: State,
     /// The last line that is not empty.
     line: usize,
-    summary: Summary,
+    summary: BackupSummary,
 }
 
 enum State {
@@ -206,9 +206,14 @@ enum State {
     Ended,
 }
 
-impl<R: Read> Reader<R> {
-    pub fn new(source: R) -> Reader<R> {
-        Reader { lines: Lines::new(source), state: State::Start, line: 0, summary: Summary::default() }
+impl<R: Read> BackupReader<R> {
+    pub fn new(source: R) -> BackupReader<R> {
+        BackupReader {
+            lines: Lines::new(source),
+            state: State::Start,
+            line: 0,
+            summary: BackupSummary::default(),
+        }
     }
 
     /// Returns the line of the page that was returned last.
@@ -217,7 +222,7 @@ impl<R: Read> Reader<R> {
     }
 
     /// Reads all remaining lines, and returns what is known of the file.
-    pub fn finish(mut self) -> Result<Summary, ReadError> {
+    pub fn finish(mut self) -> Result<BackupSummary, ReadError> {
         while self.next_page()?.is_some() {}
         Ok(self.summary)
     }
@@ -314,5 +319,5 @@ impl<R: Read> Reader<R> {
 /// Checks a backup.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let _ = Reader::new(data).finish();
+    let _ = BackupReader::new(data).finish();
 }

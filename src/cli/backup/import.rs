@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::PAGE_TIME;
-use super::file::{Entries, Reader, Summary};
+use super::file::{BackupReader, BackupSummary, Entries};
 use crate::admin::view::RestoredView;
 use crate::cli::ask::{print, tell};
-use crate::cli::client::{Target, parse};
+use crate::cli::client::{AskedNode, parse};
 use crate::cli::failure::Failure;
 
 /// Arguments of `rumormq import backup`.
@@ -26,7 +26,7 @@ pub(in crate::cli) struct ImportBackup {
     #[arg(long)]
     partial: bool,
     #[command(flatten)]
-    target: Target,
+    target: AskedNode,
 }
 
 impl ImportBackup {
@@ -35,21 +35,22 @@ impl ImportBackup {
         let failed = |error| Failure::File { path: self.file.clone(), error };
         let mut file = File::open(&self.file).map_err(failed)?;
         if self.check {
-            let summary =
-                Reader::new(&file).finish().map_err(|error| Failure::Usage(format!("{path}: {error}")))?;
+            let summary = BackupReader::new(&file)
+                .finish()
+                .map_err(|error| Failure::Usage(format!("{path}: {error}")))?;
             self.tell_notes(&summary);
             return print(&format!("{path} has {}", summary.entries));
         }
         // A pipe can be read only once, so it is checked while it is imported.
         if !self.partial && file.metadata().map_err(failed)?.is_file() {
-            self.check_first(Reader::new(&file))?;
+            self.check_first(BackupReader::new(&file))?;
             file.rewind().map_err(failed)?;
         }
-        self.import(Reader::new(&file))
+        self.import(BackupReader::new(&file))
     }
 
     /// Reads the whole file before anything is changed.
-    fn check_first(&self, mut reader: Reader<&File>) -> Result<(), Failure> {
+    fn check_first(&self, mut reader: BackupReader<&File>) -> Result<(), Failure> {
         let mut hint = "";
         loop {
             match reader.next_page() {
@@ -63,7 +64,7 @@ impl ImportBackup {
         }
     }
 
-    fn import(&self, mut reader: Reader<&File>) -> Result<(), Failure> {
+    fn import(&self, mut reader: BackupReader<&File>) -> Result<(), Failure> {
         let path = self.file.display();
         // `None` until the node has taken a page.
         let mut all: Option<RestoredView> = None;
@@ -89,7 +90,7 @@ impl ImportBackup {
         print(&report(all.unwrap_or_default()))
     }
 
-    fn tell_notes(&self, summary: &Summary) {
+    fn tell_notes(&self, summary: &BackupSummary) {
         let path = self.file.display();
         if summary.is_unchecked {
             tell(&format!(

@@ -1,6 +1,6 @@
 use std::io::{self, Read};
 
-use super::file::{Coverage, Entries, Reader, Summary, Writer};
+use super::file::{BackupCoverage, BackupReader, BackupSummary, Entries, Writer};
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RetainedBackup, SessionBackup};
 
 /// A backup with the pages of [`written`], as it is stored. Later versions must accept its checksum.
@@ -30,13 +30,13 @@ fn written(node: &str, missing: &str) -> String {
     let mut writer = Writer::begin(&mut file, 7).expect("written");
     pages.iter().for_each(|page| writer.add(page).expect("written"));
     writer
-        .finish(Coverage { nodes: [node.into()].into(), missing: [missing.into()].into() })
+        .finish(BackupCoverage { nodes: [node.into()].into(), missing: [missing.into()].into() })
         .expect("written");
     String::from_utf8(file).expect("text")
 }
 
-fn read(source: impl Read) -> Result<Summary, String> {
-    Reader::new(source).finish().map_err(|error| error.to_string())
+fn read(source: impl Read) -> Result<BackupSummary, String> {
+    BackupReader::new(source).finish().map_err(|error| error.to_string())
 }
 
 fn format_1() -> String {

@@ -12,7 +12,7 @@ pub(super) const HELP: &str = "cut N cuts node N off from all others, cut N M th
 
 /// A command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Order {
+pub(super) enum ConsoleCommand {
     /// Cuts a node, given by its index, off from all others.
     CutOff(u16),
     /// Cuts the cable between two nodes.
@@ -25,9 +25,9 @@ pub(super) enum Order {
     Start(u16),
 }
 
-impl Order {
+impl ConsoleCommand {
     /// Parses a line. `nodes` is the number of nodes. Returns `None` for an empty line.
-    pub(super) fn parse(line: &str, nodes: u16) -> Option<Result<Order, String>> {
+    pub(super) fn parse(line: &str, nodes: u16) -> Option<Result<ConsoleCommand, String>> {
         let words: Vec<&str> = line.split_whitespace().collect();
         let index = |word: &str| match word.trim_start_matches("node").parse::<u16>() {
             Ok(number) if (1..=nodes).contains(&number) => Ok(number - 1),
@@ -35,14 +35,14 @@ impl Order {
         };
         match words[..] {
             [] => None,
-            ["cut", node] => Some(index(node).map(Order::CutOff)),
+            ["cut", node] => Some(index(node).map(ConsoleCommand::CutOff)),
             ["cut", one, other] if one == other => Some(Err("a node has no cable to itself".to_owned())),
             ["cut", one, other] => {
-                Some(index(one).and_then(|one| index(other).map(|other| Order::Cut(one, other))))
+                Some(index(one).and_then(|one| index(other).map(|other| ConsoleCommand::Cut(one, other))))
             }
-            ["heal"] => Some(Ok(Order::Heal)),
-            ["kill", node] => Some(index(node).map(Order::Kill)),
-            ["start", node] => Some(index(node).map(Order::Start)),
+            ["heal"] => Some(Ok(ConsoleCommand::Heal)),
+            ["kill", node] => Some(index(node).map(ConsoleCommand::Kill)),
+            ["start", node] => Some(index(node).map(ConsoleCommand::Start)),
             _ => Some(Err(HELP.to_owned())),
         }
     }
@@ -73,12 +73,12 @@ mod tests {
 
     #[test]
     fn commands_are_parsed_and_mistakes_are_explained() {
-        assert_eq!(Order::parse("cut 3", 3), Some(Ok(Order::CutOff(2))));
-        assert_eq!(Order::parse(" cut  node1 2 ", 3), Some(Ok(Order::Cut(0, 1))));
-        assert_eq!(Order::parse("heal", 3), Some(Ok(Order::Heal)));
-        assert_eq!(Order::parse("kill 2", 3), Some(Ok(Order::Kill(1))));
-        assert_eq!(Order::parse("start 2", 3), Some(Ok(Order::Start(1))));
-        assert_eq!(Order::parse("  ", 3), None);
+        assert_eq!(ConsoleCommand::parse("cut 3", 3), Some(Ok(ConsoleCommand::CutOff(2))));
+        assert_eq!(ConsoleCommand::parse(" cut  node1 2 ", 3), Some(Ok(ConsoleCommand::Cut(0, 1))));
+        assert_eq!(ConsoleCommand::parse("heal", 3), Some(Ok(ConsoleCommand::Heal)));
+        assert_eq!(ConsoleCommand::parse("kill 2", 3), Some(Ok(ConsoleCommand::Kill(1))));
+        assert_eq!(ConsoleCommand::parse("start 2", 3), Some(Ok(ConsoleCommand::Start(1))));
+        assert_eq!(ConsoleCommand::parse("  ", 3), None);
         for (line, words) in [
             ("cut 4", "1 to 3"),
             ("cut 0", "1 to 3"),
@@ -88,7 +88,7 @@ mod tests {
             ("cut", "heal mends all"),
             ("help", "heal mends all"),
         ] {
-            let Some(Err(said)) = Order::parse(line, 3) else { panic!("{line} is no order") };
+            let Some(Err(said)) = ConsoleCommand::parse(line, 3) else { panic!("{line} is no order") };
             assert!(said.contains(words), "{line}: {said}");
         }
     }

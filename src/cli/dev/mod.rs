@@ -19,11 +19,11 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
 use self::cables::Cables;
-use self::console::Order;
+use self::console::ConsoleCommand;
 use self::data::DataDirs;
 use self::ports::Ports;
 use super::failure::Failure;
-use super::run::{Stop, runtime};
+use super::run::{StopSignals, runtime};
 
 /// Arguments of `rumormq dev`.
 #[derive(Debug, Args)]
@@ -54,7 +54,7 @@ impl Dev {
     }
 
     async fn serve(&self, ports: Ports) -> Result<(), Failure> {
-        let mut stop = Stop::new(false)?;
+        let mut stop = StopSignals::new(false)?;
         let data = DataDirs::create()
             .map_err(|error| Failure::System("cannot make a directory for the nodes' data", error))?;
         let mut nodes = Nodes { ports, data, running: BTreeMap::new(), processes: JoinSet::new() };
@@ -89,29 +89,29 @@ impl Dev {
     }
 
     async fn obey(&self, line: &str, nodes: &mut Nodes, cables: &Cables) {
-        let done = match Order::parse(line, self.nodes) {
+        let done = match ConsoleCommand::parse(line, self.nodes) {
             None => return,
             Some(Err(mistake)) => mistake,
-            Some(Ok(Order::CutOff(node))) => {
+            Some(Ok(ConsoleCommand::CutOff(node))) => {
                 cables.cut_off(node);
                 format!("node{} is cut off from all others; its clients still reach it", node + 1)
             }
-            Some(Ok(Order::Cut(one, other))) => {
+            Some(Ok(ConsoleCommand::Cut(one, other))) => {
                 cables.cut(one, other);
                 format!("node{} and node{} do not reach each other any more", one + 1, other + 1)
             }
-            Some(Ok(Order::Heal)) => {
+            Some(Ok(ConsoleCommand::Heal)) => {
                 cables.mend();
                 "all cables are whole".to_owned()
             }
-            Some(Ok(Order::Kill(node))) => match nodes.kill(node) {
+            Some(Ok(ConsoleCommand::Kill(node))) => match nodes.kill(node) {
                 true => format!("node{} is killed; start {0} brings it back with its data", node + 1),
                 false => format!("node{} does not run", node + 1),
             },
-            Some(Ok(Order::Start(node))) if nodes.running.contains_key(&node) => {
+            Some(Ok(ConsoleCommand::Start(node))) if nodes.running.contains_key(&node) => {
                 format!("node{} runs", node + 1)
             }
-            Some(Ok(Order::Start(node))) => match nodes.start(node, cables).await {
+            Some(Ok(ConsoleCommand::Start(node))) => match nodes.start(node, cables).await {
                 Ok(()) => format!("node{} is back", node + 1),
                 Err(error) => error.to_string(),
             },

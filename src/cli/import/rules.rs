@@ -17,8 +17,8 @@ use crate::access::emqx_topic::EmqxTopic;
 use crate::access::pattern::has_names;
 use crate::access::rule_filter::RuleFilter;
 use crate::topic::TopicFilter;
-use emqx::{Access, Clients, Rule, Who};
-use notes::{Loss, Notes};
+use emqx::{EmqxAccess, EmqxClients, EmqxRule, Who};
+use notes::{ImportLoss, Notes};
 
 pub(super) use emqx::SecurityProfile;
 
@@ -53,7 +53,7 @@ pub(super) fn translate(text: &str, profile: Option<SecurityProfile>) -> Result<
         writer.write(&rule)?;
     }
     if !is_complete {
-        writer.result.notes.add(text.lines().count(), Loss::NoMatch);
+        writer.result.notes.add(text.lines().count(), ImportLoss::NoMatch);
     }
     writer.note_withheld();
     Ok(writer.result)
@@ -80,11 +80,11 @@ struct Reading<'a> {
 }
 
 impl<'a> Writer<'a> {
-    fn write(&mut self, rule: &Rule<'a>) -> Result<(), TermError> {
+    fn write(&mut self, rule: &EmqxRule<'a>) -> Result<(), TermError> {
         let mut lines = String::new();
         for &topic in &rule.topics {
             let Some(reach) = reach(topic) else {
-                self.result.notes.add(rule.line, Loss::Invalid(topic.text.to_owned()));
+                self.result.notes.add(rule.line, ImportLoss::Invalid(topic.text.to_owned()));
                 continue;
             };
             let before = lines.len();
@@ -112,8 +112,8 @@ impl<'a> Writer<'a> {
     fn write_one(
         &mut self,
         lines: &mut String,
-        rule: &Rule<'_>,
-        clients: &Clients<'_>,
+        rule: &EmqxRule<'_>,
+        clients: &EmqxClients<'_>,
         topic: EmqxTopic<'_>,
     ) {
         let is_eq = topic.is_exact && topic.text.contains(['+', '#']);
@@ -121,9 +121,9 @@ impl<'a> Writer<'a> {
         if !clients.is_exact || filter.is_none() {
             let (topic, for_clients) = (topic.text.to_owned(), !clients.is_exact);
             let loss = if rule.allows {
-                Loss::LeftOut { topic, for_clients }
+                ImportLoss::LeftOut { topic, for_clients }
             } else {
-                Loss::Widened { topic, for_clients }
+                ImportLoss::Widened { topic, for_clients }
             };
             self.result.notes.add(rule.line, loss);
             if rule.allows {
@@ -152,18 +152,18 @@ impl<'a> Writer<'a> {
     }
 
     /// Notes where a rule that is written as it stands still allows less than in EMQX.
-    fn note_differences(&mut self, rule: &Rule<'a>, topic: EmqxTopic<'_>, reach: TopicFilter) {
+    fn note_differences(&mut self, rule: &EmqxRule<'a>, topic: EmqxTopic<'_>, reach: TopicFilter) {
         let (line, allows, notes) = (rule.line, rule.allows, &mut self.result.notes);
         let has_placeholders = topic.has_placeholders();
         if has_placeholders && rule.clients.iter().any(|clients| clients.who == Who::Everybody) {
-            notes.add(line, Loss::Names);
+            notes.add(line, ImportLoss::Names);
         }
         if allows && !topic.is_exact {
             if topic.text.starts_with(['+', '#']) {
-                notes.add(line, Loss::System);
+                notes.add(line, ImportLoss::System);
             }
             if rule.access.reads && topic.text.trim_end_matches("/#").ends_with('+') {
-                notes.add(line, Loss::SingleLevel);
+                notes.add(line, ImportLoss::SingleLevel);
             }
         }
         let has_wildcards = topic.text.contains(['+', '#']);
@@ -188,13 +188,13 @@ impl<'a> Writer<'a> {
                 !rule.who.excludes(allow.who) && denied.overlaps(&allow.reach) && !is_within
             };
             if later.len() > COMPARED_MAX || later.iter().any(is_wider) {
-                self.result.notes.add(rule.line, Loss::Withheld);
+                self.result.notes.add(rule.line, ImportLoss::Withheld);
             }
         }
     }
 }
 
-impl Access {
+impl EmqxAccess {
     /// Returns the conditions and the access word of each line. `may_write` is `false` for a rule that no publish
     /// matches.
     fn words(&self, allows: bool, may_write: bool) -> Vec<String> {

@@ -15,9 +15,9 @@ use clap::Args;
 use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
-use super::client::{Target, parse};
+use super::client::{AskedNode, parse};
 use super::failure::Failure;
-use super::run::Stop;
+use super::run::StopSignals;
 use crate::admin::view::StatsView;
 use model::{Key, Model};
 
@@ -28,7 +28,7 @@ pub(super) struct Top {
     #[arg(long, value_name = "SECONDS", default_value_t = 1.0)]
     interval: f64,
     #[command(flatten)]
-    target: Target,
+    target: AskedNode,
 }
 
 /// Time between two checks for keys.
@@ -63,7 +63,7 @@ impl Top {
 
 /// Sends requests regularly until the receiver is dropped. It runs on its own thread, because an answer may take some
 /// time.
-fn ask(target: Target, interval: Duration) -> Receiver<Answer> {
+fn ask(target: AskedNode, interval: Duration) -> Receiver<Answer> {
     let (answers, coming) = mpsc::sync_channel(1);
     thread::spawn(move || {
         loop {
@@ -82,7 +82,7 @@ fn ask(target: Target, interval: Duration) -> Receiver<Answer> {
 fn signals() -> Result<Receiver<()>, Failure> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(|error| Failure::System("cannot wait for signals", error))?;
-    let mut stop = runtime.block_on(async { Stop::new(false) })?;
+    let mut stop = runtime.block_on(async { StopSignals::new(false) })?;
     let (came, end) = mpsc::channel();
     thread::spawn(move || {
         runtime.block_on(stop.wait());

@@ -22,7 +22,7 @@ const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
 
 /// The result of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum DialOutcome {
     /// It led to a link, which has ended or was not needed any more.
     Linked,
     /// It led back to this node.
@@ -32,18 +32,18 @@ pub enum Outcome {
 }
 
 /// Resolves a host name and dials its addresses one after the other, with a short wait in between, until a link is up.
-/// Returns when all of these attempts have ended. The result is [`Outcome::Itself`] if every address leads to this
+/// Returns when all of these attempts have ended. The result is [`DialOutcome::Itself`] if every address leads to this
 /// node. Each `turn` with the same name begins with another address.
-pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> Outcome {
+pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialOutcome {
     let mut addresses: Vec<SocketAddr> = match timeout(RESOLVE_MAX, lookup_host(host)).await {
         Ok(Ok(found)) => found.collect(),
         Ok(Err(error)) => {
             tracing::debug!(%host, %error, "cannot resolve");
-            return Outcome::Failed(format!("the name cannot be resolved: {error}"));
+            return DialOutcome::Failed(format!("the name cannot be resolved: {error}"));
         }
         Err(_) => {
             tracing::debug!(%host, "no answer from the resolver");
-            return Outcome::Failed("the name cannot be resolved: no answer in time".to_owned());
+            return DialOutcome::Failed("the name cannot be resolved: no answer in time".to_owned());
         }
     };
     let own = cluster.context.config.advertise_socket;
@@ -54,9 +54,9 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> Outco
     addresses.rotate_left(first);
     let mut attempts = JoinSet::new();
     let mut others = None;
-    let mut note = |ended: Result<Outcome, _>| match ended {
-        Ok(Outcome::Itself) => itself = true,
-        Ok(Outcome::Linked) => others = Some(Outcome::Linked),
+    let mut note = |ended: Result<DialOutcome, _>| match ended {
+        Ok(DialOutcome::Itself) => itself = true,
+        Ok(DialOutcome::Linked) => others = Some(DialOutcome::Linked),
         Ok(failed) => {
             others.get_or_insert(failed);
         }
@@ -77,29 +77,33 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> Outco
     }
     match others {
         Some(outcome) => outcome,
-        None if itself => Outcome::Itself,
-        None => Outcome::Failed("the name stands for no address".to_owned()),
+        None if itself => DialOutcome::Itself,
+        None => DialOutcome::Failed("the name stands for no address".to_owned()),
     }
 }
 
 /// Dials an address, and runs the link if one comes up. Returns when it has ended. If the connection is not needed any
 /// more when it opens, it is closed.
-pub async fn dial_address(cluster: &Arc<Cluster>, address: SocketAddr, wanted: impl Fn() -> bool) -> Outcome {
+pub async fn dial_address(
+    cluster: &Arc<Cluster>,
+    address: SocketAddr,
+    wanted: impl Fn() -> bool,
+) -> DialOutcome {
     match connect(address).await {
         Ok(stream) if wanted() => {
             let result = driver::run(cluster.clone(), stream, true).await;
             let outcome = match &result {
-                Ok(()) | Err(LinkError::Superseded) => Outcome::Linked,
-                Err(LinkError::Itself) => Outcome::Itself,
-                Err(error) => Outcome::Failed(error.to_string()),
+                Ok(()) | Err(LinkError::Superseded) => DialOutcome::Linked,
+                Err(LinkError::Itself) => DialOutcome::Itself,
+                Err(error) => DialOutcome::Failed(error.to_string()),
             };
-            cluster.linking.handle_link_end(address, true, result);
+            cluster.transport.handle_link_end(address, true, result);
             outcome
         }
-        Ok(_) => Outcome::Linked,
+        Ok(_) => DialOutcome::Linked,
         Err(error) => {
             tracing::debug!(%address, %error, "cannot reach");
-            Outcome::Failed(error.to_string())
+            DialOutcome::Failed(error.to_string())
         }
     }
 }

@@ -46,7 +46,7 @@ impl Way {
 
 /// The decision about a forward.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Admission {
+pub enum ForwardVerdict {
     /// It is the next forward. Deliver it.
     Next,
     /// It was delivered before.
@@ -57,15 +57,15 @@ pub enum Admission {
 
 impl HighWater {
     /// Notes a forward, which carries the publish `number`. Returns what to do with it.
-    pub fn admit(&mut self, sequence: u64, number: u64) -> Admission {
+    pub fn admit(&mut self, sequence: u64, number: u64) -> ForwardVerdict {
         match sequence {
-            _ if sequence <= self.sequence => Admission::Duplicate,
+            _ if sequence <= self.sequence => ForwardVerdict::Duplicate,
             _ if sequence == self.sequence + 1 => {
                 self.sequence = sequence;
                 self.next_number = self.next_number.max(number.saturating_add(1));
-                Admission::Next
+                ForwardVerdict::Next
             }
-            _ => Admission::Gap,
+            _ => ForwardVerdict::Gap,
         }
     }
 

@@ -11,7 +11,7 @@ use super::budget::{Charge, ForwardBudget};
 use super::limits::{ForwardLimits, ForwardOverflow};
 use super::replayable::{ReplayableForwards, Replayed};
 use super::send_window::SendWindow;
-use super::wire::{Place, Publication, Shares};
+use super::wire::{Publication, Shares, StreamPosition};
 use crate::cluster::host::Receipt;
 use crate::message::Message;
 use crate::topic::Topic;
@@ -97,7 +97,7 @@ pub enum Outgoing<'a> {
 #[derive(Debug)]
 pub struct Forwarding<'a> {
     /// Its position in the stream.
-    pub place: Place,
+    pub place: StreamPosition,
     /// The message.
     pub message: &'a Message,
     /// The receivers other than plain subscribers.
@@ -349,7 +349,7 @@ impl ForwardStream {
         let message = entry.message.as_ref()?;
         self.under_way += message.size();
         self.pace.handle_sent(next, now);
-        let place = Place { sequence: next, publication: entry.publication };
+        let place = StreamPosition { sequence: next, publication: entry.publication };
         let (shares, late) = (entry.shares.as_deref(), entry.is_late());
         Some(Outgoing::Forward(Forwarding { place, message, shares, again, late }))
     }

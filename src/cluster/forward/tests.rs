@@ -8,13 +8,13 @@ use parking_lot::Mutex;
 use proptest::prelude::*;
 
 use super::budget::ForwardBudget;
-use super::inbound::{Admission, HighWater};
+use super::inbound::{ForwardVerdict, HighWater};
 use super::limits::{ForwardLimits, ForwardOverflow};
 use super::stream::{Backlog, ForwardStream, Outgoing};
 use super::wire::{ForwardAck, Publication};
 use crate::cluster::host::{Confirm, Receipt, confirm_all};
 use crate::codec::packet::{PropertySet, QoS};
-use crate::message::{Application, Message};
+use crate::message::{ApplicationMessage, Message};
 use crate::topic::Topic;
 
 /// Records which publishes were confirmed.
@@ -32,7 +32,7 @@ fn message(number: u64) -> Arc<Message> {
 }
 
 fn expiring(number: u64, expires_at: Option<Instant>) -> Arc<Message> {
-    let application = Application {
+    let application = ApplicationMessage {
         topic: Topic::new("t").expect("a valid topic"),
         payload: &number.to_be_bytes(),
         backing: None,
@@ -175,9 +175,9 @@ impl World {
                         Frame::Skip(to) => self.high_water.skip(to),
                         Frame::Forward { sequence, number } => {
                             match self.high_water.admit(sequence, number) {
-                                Admission::Next => self.delivered.push(number),
-                                Admission::Duplicate => {}
-                                Admission::Gap => panic!("a gap before {sequence}"),
+                                ForwardVerdict::Next => self.delivered.push(number),
+                                ForwardVerdict::Duplicate => {}
+                                ForwardVerdict::Gap => panic!("a gap before {sequence}"),
                             }
                         }
                     }

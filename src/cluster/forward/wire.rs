@@ -13,7 +13,7 @@ use smallvec::SmallVec;
 use crate::cluster::link::frame::{self, FrameError};
 use crate::cluster::link::kind;
 use crate::codec::packet::QoS;
-use crate::message::{Application, CarriedProperties, Message, remaining_expiry_secs};
+use crate::message::{ApplicationMessage, CarriedProperties, Message, remaining_expiry_secs};
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// The part of a forward before the payload. The payload is the rest of the frame.
@@ -169,7 +169,7 @@ pub struct Publication {
 
 /// The position of a publish in a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct StreamPosition {
     /// The position in the stream. It is 0 for QoS 0.
     pub sequence: u64,
     /// The publish.
@@ -213,8 +213,8 @@ impl Share {
 /// Appends a forward.
 pub fn append(
     out: &mut Vec<u8>,
-    place: Place,
-    application: &Application<'_>,
+    place: StreamPosition,
+    application: &ApplicationMessage<'_>,
     shares: Option<&Shares>,
     now: Instant,
 ) -> Result<(), FrameError> {
@@ -238,7 +238,7 @@ pub fn append(
 /// Appends a message that is kept in a stream.
 pub fn append_message(
     out: &mut Vec<u8>,
-    place: Place,
+    place: StreamPosition,
     message: &Message,
     shares: Option<&Shares>,
     now: Instant,
@@ -275,7 +275,7 @@ impl Extend<u8> for Tail<'_> {
 pub fn read<R>(
     body: &[u8],
     now: Instant,
-    deliver: impl FnOnce(Place, &Application<'_>, Addressees<'_>) -> R,
+    deliver: impl FnOnce(StreamPosition, &ApplicationMessage<'_>, Addressees<'_>) -> R,
 ) -> Result<R, MalformedForward> {
     let (head, payload) = postcard::take_from_bytes::<Head<'_>>(body).map_err(|_| MalformedForward)?;
     let qos = match head.qos {
@@ -288,7 +288,7 @@ pub fn read<R>(
         return Err(MalformedForward);
     }
     let properties = CarriedProperties::read(head.properties).map_err(|_| MalformedForward)?;
-    let application = Application {
+    let application = ApplicationMessage {
         topic: Topic::new(head.topic).map_err(|_| MalformedForward)?,
         payload,
         backing: None,
@@ -303,7 +303,11 @@ pub fn read<R>(
         _ => &head.shares,
     };
     let addressees = Addressees { plain: !head.only_shares, shares, one };
-    Ok(deliver(Place { sequence: head.sequence, publication: head.publication }, &application, addressees))
+    Ok(deliver(
+        StreamPosition { sequence: head.sequence, publication: head.publication },
+        &application,
+        addressees,
+    ))
 }
 
 #[cfg(test)]
@@ -323,7 +327,7 @@ mod tests {
         let publication = Publication { number: 300, retained: Some(Stamp(9)) };
         let set = PropertySet { content_type: Some("t"), ..PropertySet::EMPTY };
         let now = Instant::now();
-        let application = Application {
+        let application = ApplicationMessage {
             topic: Topic::new("a/b").unwrap(),
             payload: b"xyz",
             backing: None,
@@ -336,7 +340,8 @@ mod tests {
         let list = [Share { share, key: 4, copy: 5 }].into_iter().collect();
         let shares = Shares { only: true, list, replay: None };
         let mut out = Vec::new();
-        append(&mut out, Place { sequence: 2, publication }, &application, Some(&shares), now).unwrap();
+        append(&mut out, StreamPosition { sequence: 2, publication }, &application, Some(&shares), now)
+            .unwrap();
         let head = *b"!\0\0\0\x05\0\x02\xac\x02\x01\x09\x01\x01\0\x03a/b\x01\0\x01\x01t\0\0\0\x01\x01\x01g\x03a/+\x04\x05";
         assert_eq!(out, [&head[..], b"xyz"].concat());
     }
@@ -359,7 +364,7 @@ mod tests {
                 user_properties: user.iter().map(|(k, v)| (k.as_str(), v.as_str())).collect(),
                 ..PropertySet::EMPTY
             };
-            let application = Application {
+            let application = ApplicationMessage {
                 topic: Topic::new(&topic).expect("a valid topic"),
                 payload: &payload,
                 backing: None,
@@ -380,10 +385,10 @@ mod tests {
                     copy: *copy,
                 }).collect(),
             });
-            append(&mut out, Place { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
+            append(&mut out, StreamPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
             let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
             read(frame.body, now, |place, read, addressees| {
-                assert_eq!(place, Place { sequence, publication });
+                assert_eq!(place, StreamPosition { sequence, publication });
                 assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], qos, retain));
                 let read_groups: Vec<_> = addressees.shares.iter().map(|share| {
                     assert_eq!(share.filter, "a/+");

@@ -1,5 +1,5 @@
 //! The decisions of a node that has claimed a session and fetches it. They need no socket, clock or task: the
-//! [driver](super::arrival_driver) carries out each [`Step`] and reports its [`Outcome`].
+//! [driver](super::arrival_driver) carries out each [`ArrivalStep`] and reports its [`ArrivalOutcome`].
 //!
 //! | state | step | good outcome | otherwise |
 //! |---|---|---|---|
@@ -42,13 +42,13 @@ enum State {
 
 /// The next action of the driver.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum ArrivalStep {
     /// Asks the former owner for the session, or the node with a copy if that owner cannot be reached. Leads to
-    /// [`Outcome::Answered`].
+    /// [`ArrivalOutcome::Answered`].
     Ask,
     /// Waits until all nodes have acknowledged the claim. Nodes that have the session offer it before.
     AwaitAll,
-    /// Leads to [`Outcome::Listed`].
+    /// Leads to [`ArrivalOutcome::Listed`].
     ListHolders,
     /// Accepts the offer of this node, and waits for the subscriptions.
     Take(Holder),
@@ -66,7 +66,7 @@ pub enum Step {
 
 /// The result of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum ArrivalOutcome {
     /// Whether the former owner has the session.
     Answered(bool),
     /// The nodes that have offered the session.
@@ -96,33 +96,33 @@ pub enum Failed {
 
 impl Arrival {
     /// Returns the arrival of a session, with its first step.
-    pub fn new(discards: bool) -> (Arrival, Step) {
-        (Arrival { state: State::Asking, discards, asked_all: false, holders: Vec::new() }, Step::Ask)
+    pub fn new(discards: bool) -> (Arrival, ArrivalStep) {
+        (Arrival { state: State::Asking, discards, asked_all: false, holders: Vec::new() }, ArrivalStep::Ask)
     }
 
-    /// Handles the outcome of the last step, and returns the next step. [`Step::Finish`] is the last one.
-    pub fn handle(&mut self, outcome: Outcome) -> Step {
+    /// Handles the outcome of the last step, and returns the next step. [`ArrivalStep::Finish`] is the last one.
+    pub fn handle(&mut self, outcome: ArrivalOutcome) -> ArrivalStep {
         let (state, step) = match (self.state, outcome) {
             (State::Asking, _) if self.discards => self.finish(),
             // The holder of the session serves only the node with the newest claim.
-            (State::Asking, Outcome::Answered(true)) => (State::Choosing, Step::ListHolders),
-            (State::Asking, Outcome::Answered(false)) => (State::AwaitingAll, Step::AwaitAll),
+            (State::Asking, ArrivalOutcome::Answered(true)) => (State::Choosing, ArrivalStep::ListHolders),
+            (State::Asking, ArrivalOutcome::Answered(false)) => (State::AwaitingAll, ArrivalStep::AwaitAll),
             (State::Asking | State::AwaitingAll, _) => {
                 self.asked_all = true;
-                (State::Choosing, Step::ListHolders)
+                (State::Choosing, ArrivalStep::ListHolders)
             }
-            (State::Choosing, Outcome::Listed(mut holders)) => {
+            (State::Choosing, ArrivalOutcome::Listed(mut holders)) => {
                 holders.sort_by_key(|holder| holder.claim);
                 self.holders = holders;
                 self.take_next()
             }
-            (State::Taking, Outcome::Done) => (State::Subscribing, Step::Subscribe),
-            (State::Subscribing, Outcome::Done) => (State::TakingSnapshot, Step::TakeSnapshot),
-            (State::TakingSnapshot, Outcome::Done) => (State::Installing, Step::Install),
+            (State::Taking, ArrivalOutcome::Done) => (State::Subscribing, ArrivalStep::Subscribe),
+            (State::Subscribing, ArrivalOutcome::Done) => (State::TakingSnapshot, ArrivalStep::TakeSnapshot),
+            (State::TakingSnapshot, ArrivalOutcome::Done) => (State::Installing, ArrivalStep::Install),
             (
                 State::Taking | State::Subscribing | State::TakingSnapshot | State::Installing,
-                Outcome::Failed(failed),
-            ) => (State::Declining, Step::Decline(failed)),
+                ArrivalOutcome::Failed(failed),
+            ) => (State::Declining, ArrivalStep::Decline(failed)),
             (State::Declining, _) => self.take_next(),
             _ => self.finish(),
         };
@@ -132,15 +132,15 @@ impl Arrival {
 
     /// Takes the session of the holder with the newest claim. The former owner may have claimed the session without
     /// receiving it. Then another node still has it, and offers it to the node with the latest claim.
-    fn take_next(&mut self) -> (State, Step) {
+    fn take_next(&mut self) -> (State, ArrivalStep) {
         match self.holders.pop() {
-            Some(holder) => (State::Taking, Step::Take(holder)),
-            None if !self.asked_all => (State::AwaitingAll, Step::AwaitAll),
+            Some(holder) => (State::Taking, ArrivalStep::Take(holder)),
+            None if !self.asked_all => (State::AwaitingAll, ArrivalStep::AwaitAll),
             None => self.finish(),
         }
     }
 
-    fn finish(&mut self) -> (State, Step) {
-        (State::Over, Step::Finish(std::mem::take(&mut self.holders)))
+    fn finish(&mut self) -> (State, ArrivalStep) {
+        (State::Over, ArrivalStep::Finish(std::mem::take(&mut self.holders)))
     }
 }

@@ -7,7 +7,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout, timeout_at};
 
-use super::arrival::{Arrival, Failed, Outcome, Step};
+use super::arrival::{Arrival, ArrivalOutcome, ArrivalStep, Failed};
 use super::arrivals::{Beginning, Settled};
 use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX, send};
@@ -24,7 +24,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, beginning: Beginning) {
     let (mut arrival, mut step) = Arrival::new(discards);
     let others = loop {
         match step {
-            Step::Finish(others) => break others,
+            ArrivalStep::Finish(others) => break others,
             next => step = arrival.handle(driver.carry_out(next).await),
         }
     };
@@ -76,45 +76,47 @@ struct Subscribed {
 }
 
 impl<'a> Driver<'a> {
-    async fn carry_out(&mut self, step: Step) -> Outcome {
+    async fn carry_out(&mut self, step: ArrivalStep) -> ArrivalOutcome {
         let (cluster, id, deadline) = (self.cluster, self.id, self.deadline);
         match step {
-            Step::Ask => tokio::select! {
+            ArrivalStep::Ask => tokio::select! {
                 answered = timeout_at(deadline, ask_former(cluster, id, self.former.as_ref())) => {
-                    answered.map_or(Outcome::Interrupted, Outcome::Answered)
+                    answered.map_or(ArrivalOutcome::Interrupted, ArrivalOutcome::Answered)
                 }
-                () = superseded(cluster, id) => Outcome::Interrupted,
+                () = superseded(cluster, id) => ArrivalOutcome::Interrupted,
             },
-            Step::AwaitAll => tokio::select! {
-                _ = timeout_at(deadline, self.hear_all_holders()) => Outcome::Done,
-                () = superseded(cluster, id) => Outcome::Interrupted,
+            ArrivalStep::AwaitAll => tokio::select! {
+                _ = timeout_at(deadline, self.hear_all_holders()) => ArrivalOutcome::Done,
+                () = superseded(cluster, id) => ArrivalOutcome::Interrupted,
             },
-            Step::ListHolders => Outcome::Listed(cluster.handovers.arrivals.take_holders(id)),
-            Step::Take(ref holder) => {
+            ArrivalStep::ListHolders => ArrivalOutcome::Listed(cluster.handovers.arrivals.take_holders(id)),
+            ArrivalStep::Take(ref holder) => {
                 let offer = Offer::new(cluster, id, holder.clone());
                 self.transfer =
                     Some(Transfer { offer, began: Instant::now(), received: Vec::new(), subscribed: None });
                 self.take(step).await
             }
-            Step::Subscribe | Step::TakeSnapshot | Step::Install => self.take(step).await,
-            Step::Decline(failed) => {
-                self.decline(failed);
-                Outcome::Done
+            ArrivalStep::Subscribe | ArrivalStep::TakeSnapshot | ArrivalStep::Install => {
+                self.take(step).await
             }
-            Step::Finish(_) => Outcome::Done,
+            ArrivalStep::Decline(failed) => {
+                self.decline(failed);
+                ArrivalOutcome::Done
+            }
+            ArrivalStep::Finish(_) => ArrivalOutcome::Done,
         }
     }
 
     /// Carries out a step with the session that is being taken, unless another node has claimed it. That node may be
     /// waiting for this one, and the holder serves only that node.
-    async fn take(&mut self, step: Step) -> Outcome {
+    async fn take(&mut self, step: ArrivalStep) -> ArrivalOutcome {
         let (cluster, id) = (self.cluster, self.id);
-        let Some(transfer) = &mut self.transfer else { return Outcome::Failed(Failed::Unwanted) };
+        let Some(transfer) = &mut self.transfer else { return ArrivalOutcome::Failed(Failed::Unwanted) };
         let work = async {
             match step {
-                Step::Subscribe => transfer.subscribe().await,
-                Step::TakeSnapshot => transfer.receive_snapshot().await,
-                Step::Install => transfer.install().await,
+                ArrivalStep::Subscribe => transfer.subscribe().await,
+                ArrivalStep::TakeSnapshot => transfer.receive_snapshot().await,
+                ArrivalStep::Install => transfer.install().await,
                 _ => transfer.receive_subscriptions().await,
             }
         };
@@ -123,7 +125,7 @@ impl<'a> Driver<'a> {
             () = superseded(cluster, id) => Err(Failed::Unwanted),
             done = work => done,
         };
-        done.map_or_else(Outcome::Failed, |()| Outcome::Done)
+        done.map_or_else(ArrivalOutcome::Failed, |()| ArrivalOutcome::Done)
     }
 
     /// Waits until all nodes that can be reached have acknowledged the claim, and until their offers are here.

@@ -1,5 +1,5 @@
 //! The decisions of a node that hands over a session. They need no socket, clock or task: the
-//! [driver](super::departure_driver) carries out each [`Step`] and reports its [`Outcome`].
+//! [driver](super::departure_driver) carries out each [`DepartureStep`] and reports its [`DepartureOutcome`].
 //!
 //! | state | step | good outcome | otherwise |
 //! |---|---|---|---|
@@ -50,11 +50,11 @@ enum State {
 
 /// The next action of the driver.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum DepartureStep {
     /// Waits until the packets that the client has sent here are handled, and looks who owns the session. Leads to
-    /// [`Outcome::Looked`].
+    /// [`DepartureOutcome::Looked`].
     Look,
-    /// Gives the session up for this claim. Leads to [`Outcome::Released`].
+    /// Gives the session up for this claim. Leads to [`DepartureOutcome::Released`].
     Release(Claim, Purpose),
     /// Waits until all nodes have the client's messages, and tells the new owner that the session is not here.
     Deny,
@@ -64,7 +64,7 @@ pub enum Step {
         /// Whether the new owner knows.
         is_known: bool,
     },
-    /// Waits for the new owner's next message, about this offer if one is given. Leads to [`Outcome::Received`].
+    /// Waits for the new owner's next message, about this offer if one is given. Leads to [`DepartureOutcome::Received`].
     Receive {
         /// The number of the offer.
         offer: Option<u64>,
@@ -100,7 +100,7 @@ pub struct NewRoutes {
 
 /// The result of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum DepartureOutcome {
     /// The claims on the session.
     Looked(Outlook),
     /// Whether there is a session to hand over.
@@ -126,66 +126,69 @@ pub struct Outlook {
 
 impl Departure {
     /// Returns the departure of a session of which the claiming node knows already, with its first step.
-    pub fn new(timeout: Duration) -> (Departure, Step) {
-        (Departure { state: State::Looking, timeout, is_known: true }, Step::Look)
+    pub fn new(timeout: Duration) -> (Departure, DepartureStep) {
+        (Departure { state: State::Looking, timeout, is_known: true }, DepartureStep::Look)
     }
 
     /// Handles the outcome of the last step, and returns the next step.
-    pub fn handle(&mut self, outcome: Outcome) -> Step {
+    pub fn handle(&mut self, outcome: DepartureOutcome) -> DepartureStep {
         let (state, step) = match (self.state, outcome) {
-            (State::Looking, Outcome::Looked(Outlook { owner: Some(claim), own, .. })) => {
+            (State::Looking, DepartureOutcome::Looked(Outlook { owner: Some(claim), own, .. })) => {
                 let purpose = match own {
                     Some(own) if claim.discards(own) => Purpose::Discard,
                     _ if claim.value.adopts => Purpose::Keep,
                     _ => Purpose::Resume,
                 };
-                (State::Releasing, Step::Release(claim, purpose))
+                (State::Releasing, DepartureStep::Release(claim, purpose))
             }
-            (State::Looking, Outcome::Looked(Outlook { end: Some(end), .. })) => {
-                (State::Over, Step::Release(end, Purpose::Discard))
+            (State::Looking, DepartureOutcome::Looked(Outlook { end: Some(end), .. })) => {
+                (State::Over, DepartureStep::Release(end, Purpose::Discard))
             }
-            (State::Releasing, Outcome::Released(true)) => {
+            (State::Releasing, DepartureOutcome::Released(true)) => {
                 let is_known = std::mem::replace(&mut self.is_known, false);
-                (State::Offering, Step::Offer { is_known })
+                (State::Offering, DepartureStep::Offer { is_known })
             }
-            (State::Releasing, _) => (State::Over, Step::Deny),
+            (State::Releasing, _) => (State::Over, DepartureStep::Deny),
             (State::Offering, _) => (State::Offered, self.receive(None, 1)),
-            (State::Offered, Outcome::Received(offer, message)) => match message {
+            (State::Offered, DepartureOutcome::Received(offer, message)) => match message {
                 wire::OfferMessage::Take { whole: true } => {
-                    (State::SendingRecord(offer), Step::SendRecord(offer))
+                    (State::SendingRecord(offer), DepartureStep::SendRecord(offer))
                 }
                 wire::OfferMessage::Take { whole: false } => {
-                    (State::Fencing(offer, Portion::StaleSession), Step::Fence(None))
+                    (State::Fencing(offer, Portion::StaleSession), DepartureStep::Fence(None))
                 }
-                wire::OfferMessage::Installed => (State::Over, Step::Forget),
+                wire::OfferMessage::Installed => (State::Over, DepartureStep::Forget),
                 // The new owner may have declined before its client's connection was open.
-                wire::OfferMessage::Declined => (State::Pausing, Step::Keep),
+                wire::OfferMessage::Declined => (State::Pausing, DepartureStep::Keep),
                 _ => (State::Offered, self.receive(None, 1)),
             },
-            (State::SendingRecord(offer), Outcome::Done) => {
+            (State::SendingRecord(offer), DepartureOutcome::Done) => {
                 // The new owner waits for its routes as a SUBACK does.
                 (State::AwaitingRoutes(offer), self.receive(Some(offer), 3))
             }
             (
                 State::AwaitingRoutes(offer),
-                Outcome::Received(_, wire::OfferMessage::ShipAfter { sequence, routes, next_from }),
+                DepartureOutcome::Received(_, wire::OfferMessage::ShipAfter { sequence, routes, next_from }),
             ) => {
                 let routes = NewRoutes { sequence, routes, next_from };
-                (State::Fencing(offer, Portion::Whole), Step::Fence(Some(routes)))
+                (State::Fencing(offer, Portion::Whole), DepartureStep::Fence(Some(routes)))
             }
-            (State::Fencing(offer, portion), Outcome::Done) => {
-                (State::SendingSnapshot(offer), Step::SendSnapshot(offer, portion))
+            (State::Fencing(offer, portion), DepartureOutcome::Done) => {
+                (State::SendingSnapshot(offer), DepartureStep::SendSnapshot(offer, portion))
             }
-            (State::SendingSnapshot(offer), Outcome::Done) => {
+            (State::SendingSnapshot(offer), DepartureOutcome::Done) => {
                 // The new owner has the session, and answers when it is stored.
                 let (patience, patience_if_superseded) = (3 * self.timeout, self.timeout / 4);
-                (State::AwaitingEnd, Step::Receive { offer: Some(offer), patience, patience_if_superseded })
+                (
+                    State::AwaitingEnd,
+                    DepartureStep::Receive { offer: Some(offer), patience, patience_if_superseded },
+                )
             }
-            (State::AwaitingEnd, Outcome::Received(_, wire::OfferMessage::Installed)) => {
-                (State::Over, Step::Forget)
+            (State::AwaitingEnd, DepartureOutcome::Received(_, wire::OfferMessage::Installed)) => {
+                (State::Over, DepartureStep::Forget)
             }
-            (State::Looking | State::Over, _) => (State::Over, Step::End),
-            (State::Pausing, _) => (State::Looking, Step::Look),
+            (State::Looking | State::Over, _) => (State::Over, DepartureStep::End),
+            (State::Pausing, _) => (State::Looking, DepartureStep::Look),
             (
                 State::Offered
                 | State::SendingRecord(_)
@@ -194,14 +197,14 @@ impl Departure {
                 | State::SendingSnapshot(_)
                 | State::AwaitingEnd,
                 _,
-            ) => (State::Pausing, Step::Keep),
+            ) => (State::Pausing, DepartureStep::Keep),
         };
         self.state = state;
         step
     }
 
-    fn receive(&self, offer: Option<u64>, timeouts: u32) -> Step {
+    fn receive(&self, offer: Option<u64>, timeouts: u32) -> DepartureStep {
         let patience = timeouts * self.timeout;
-        Step::Receive { offer, patience, patience_if_superseded: Duration::ZERO }
+        DepartureStep::Receive { offer, patience, patience_if_superseded: Duration::ZERO }
     }
 }

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 use super::claims::Claim;
-use super::departure::{Departure, NewRoutes, Outcome, Outlook, Step};
+use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, Outlook};
 use super::fence::{Around, Fenced};
 use super::pins::Pin;
 use super::wire::{self, HandoverMessage};
@@ -38,7 +38,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
         pins: Vec::new(),
     };
     let (mut departure, mut step) = Departure::new(cluster.handovers.timeout);
-    while step != Step::End {
+    while step != DepartureStep::End {
         step = departure.handle(driver.carry_out(step).await);
     }
     let Driver { mut messages, mut later, .. } = driver;
@@ -73,59 +73,59 @@ struct Driver<'a> {
 }
 
 impl Driver<'_> {
-    async fn carry_out(&mut self, step: Step) -> Outcome {
+    async fn carry_out(&mut self, step: DepartureStep) -> DepartureOutcome {
         let (cluster, id) = (self.cluster, self.id);
         match step {
-            Step::Look => Outcome::Looked(self.look().await),
-            Step::Release(claim, purpose) => {
+            DepartureStep::Look => DepartureOutcome::Looked(self.look().await),
+            DepartureStep::Release(claim, purpose) => {
                 self.session = cluster.context.host.release(id, claim.stamp, purpose);
                 self.owner = claim.owner;
-                Outcome::Released(self.session.is_some())
+                DepartureOutcome::Released(self.session.is_some())
             }
-            Step::Deny => {
+            DepartureStep::Deny => {
                 cluster.settle_publishes().await;
                 if cluster.context.host.session_claim(id).is_none() {
                     send(&cluster.context.peers, &self.owner, &HandoverMessage::Nothing { id: id.into() });
                 }
-                Outcome::Done
+                DepartureOutcome::Done
             }
-            Step::Offer { is_known } => {
+            DepartureStep::Offer { is_known } => {
                 if let Some(claim) = cluster.context.host.session_claim(id).filter(|_| !is_known) {
                     let offer = cluster.handovers.number();
                     let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
                     send(&cluster.context.peers, &self.owner, &holding);
                 }
                 cluster.settle_publishes().await;
-                Outcome::Done
+                DepartureOutcome::Done
             }
-            Step::Receive { offer, patience, patience_if_superseded } => {
+            DepartureStep::Receive { offer, patience, patience_if_superseded } => {
                 match self.receive(offer, patience, patience_if_superseded).await {
-                    Some((offer, message)) => Outcome::Received(offer, message),
-                    None => Outcome::Failed,
+                    Some((offer, message)) => DepartureOutcome::Received(offer, message),
+                    None => DepartureOutcome::Failed,
                 }
             }
-            Step::SendRecord(offer) => {
+            DepartureStep::SendRecord(offer) => {
                 let record = self.session.as_ref().map(|session| session.record()).unwrap_or_default();
                 self.ship(offer, &record).await
             }
-            Step::Fence(after) => self.fence(after).await,
-            Step::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
-            Step::Forget => {
+            DepartureStep::Fence(after) => self.fence(after).await,
+            DepartureStep::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
+            DepartureStep::Forget => {
                 cluster.keep_pins(id, std::mem::take(&mut self.pins));
                 cluster.context.counters.takeovers_departed.inc();
                 cluster.context.events.note_move(Move::Departed, id, &self.owner.name);
                 tracing::debug!(client = id, to = %self.owner, "session handed over");
                 self.session.take().inspect(|session| session.forget());
-                Outcome::Done
+                DepartureOutcome::Done
             }
-            Step::Keep => {
+            DepartureStep::Keep => {
                 cluster.streams.unpin(std::mem::take(&mut self.pins));
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
                 let _ = timeout(OFFER_AGAIN, self.superseded()).await;
-                Outcome::Done
+                DepartureOutcome::Done
             }
-            Step::End => Outcome::Done,
+            DepartureStep::End => DepartureOutcome::Done,
         }
     }
 
@@ -144,7 +144,7 @@ impl Driver<'_> {
         Outlook { owner, own: self.cluster.context.host.session_claim(self.id), end }
     }
 
-    async fn fence(&mut self, after: Option<NewRoutes>) -> Outcome {
+    async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
         let (cluster, session) = (self.cluster, self.session.as_deref());
         let settled = Instant::now() + cluster.handovers.timeout / 2;
         while session.is_some_and(|session| !session.is_acknowledged()) && Instant::now() < settled {
@@ -159,7 +159,7 @@ impl Driver<'_> {
                 () = self.superseded() => false,
             };
             if !knows {
-                return Outcome::Failed;
+                return DepartureOutcome::Failed;
             }
         }
         let own = cluster.streams.publications.count();
@@ -170,20 +170,20 @@ impl Driver<'_> {
         let around = tokio::select! {
             around = cluster.fence(asked, to, patience) => around,
             // A node that has claimed the session since must not wait for the fence.
-            () = self.superseded() => return Outcome::Failed,
+            () = self.superseded() => return DepartureOutcome::Failed,
         };
         self.around = around;
         self.around.received.push((cluster.streams.number(), own));
-        Outcome::Done
+        DepartureOutcome::Done
     }
 
-    async fn send_snapshot(&mut self, offer: u64, portion: Portion) -> Outcome {
+    async fn send_snapshot(&mut self, offer: u64, portion: Portion) -> DepartureOutcome {
         let around = std::mem::take(&mut self.around);
         let frozen =
             self.session.as_ref().and_then(|session| self.cluster.freeze(&**session, around, portion));
         let Some((state, pins)) = frozen else {
             self.cluster.context.say(&self.owner, self.id, offer, wire::OfferMessage::Gone);
-            return Outcome::Failed;
+            return DepartureOutcome::Failed;
         };
         self.pins = pins;
         self.ship(offer, &state).await
@@ -197,12 +197,12 @@ impl Driver<'_> {
         }
     }
 
-    async fn ship(&self, offer: u64, bytes: &[u8]) -> Outcome {
+    async fn ship(&self, offer: u64, bytes: &[u8]) -> DepartureOutcome {
         let is_sent = self.cluster.context.send_pieces(&self.owner, bytes, |number, bytes, last| {
             let step = wire::OfferMessage::NumberedPiece { number, bytes, last };
             HandoverMessage::Session { id: self.id.into(), offer, step }
         });
-        if is_sent.await { Outcome::Done } else { Outcome::Failed }
+        if is_sent.await { DepartureOutcome::Done } else { DepartureOutcome::Failed }
     }
 
     /// Returns the next message of the new owner, about this offer if one is given. Messages of other nodes are kept

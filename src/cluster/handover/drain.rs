@@ -11,7 +11,7 @@ use rumormq_gossip::{MemberState, ReplicaId};
 use super::pieces::{QUEUE_MAX, send};
 use super::wire::HandoverMessage;
 use crate::cluster::announced::DRAINING;
-use crate::cluster::{Cluster, Handovers, Linking, Sets};
+use crate::cluster::{Cluster, ClusterTransport, Handovers, Sets};
 use crate::message::PortableMessage;
 
 /// How long to wait at most until the other nodes have everything that this node has to send.
@@ -38,7 +38,7 @@ pub fn preferred_node<'a>(drain_targets: &'a [DrainTarget], client: &str) -> Opt
     })
 }
 
-impl Linking {
+impl ClusterTransport {
     /// Tells the other nodes not to send clients and sessions here any more. Everything else continues.
     pub fn announce_drain(&self) {
         self.announce("status", DRAINING.to_owned());

@@ -73,9 +73,9 @@ use fence::Fenced;
 pub use pending_session::{PendingSession, Superseded};
 use pieces::{SESSION_MAX, send};
 use pins::Pins;
-use replays::{Question, Replays};
+use replays::{ReplayRequest, Replays};
 use stale_sessions::StaleSessions;
-use taken::Taken;
+use taken::MergedClaims;
 use wire::{HandoverMessage, OfferMessage, PINS_MAX, PassedOn};
 
 use super::copies::copy_of_lost;
@@ -102,7 +102,7 @@ pub struct Handovers {
     /// The tasks that handle messages of holders, by holder and offer.
     offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
     fences: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
-    taken: Mutex<Taken>,
+    taken: Mutex<MergedClaims>,
     pins: Pins,
     replays: Replays,
     stale_sessions: StaleSessions,
@@ -339,7 +339,7 @@ impl Cluster {
             }
             HandoverMessage::PassedOn { .. } => {}
             HandoverMessage::Replay { client, request, routes, streams } => {
-                self.handle_replay(from.clone(), Question { client, request, routes, streams });
+                self.handle_replay(from.clone(), ReplayRequest { client, request, routes, streams });
             }
             HandoverMessage::AskNeeded { pins } => self.handovers.answer_needs(from, pins),
             HandoverMessage::NotNeeded { pins } => self.release_pins(&pins),

@@ -29,7 +29,7 @@ use crate::cluster::host::confirm_all;
 use crate::cluster::interest::ROUTES;
 use crate::cluster::{Cluster, Handovers};
 use crate::codec::packet::{PropertySet, QoS};
-use crate::message::{Application, Message};
+use crate::message::{ApplicationMessage, Message};
 use crate::session::coverage::{NotNeeded, ReplayStream, Wanted};
 use crate::topic::{Topic, TopicFilter};
 
@@ -153,7 +153,7 @@ impl Cluster {
     }
 
     /// Handles another node's request for a replay.
-    pub(super) fn handle_replay(self: &Arc<Self>, asker: ReplicaId, question: Question) {
+    pub(super) fn handle_replay(self: &Arc<Self>, asker: ReplicaId, question: ReplayRequest) {
         let Some(answers) = self.handovers.enter_answer() else { return };
         let cluster = self.clone();
         tokio::spawn(async move {
@@ -162,8 +162,8 @@ impl Cluster {
         });
     }
 
-    async fn replay(self: &Arc<Self>, asker: ReplicaId, question: Question) {
-        let Question { client, request, routes, streams } = question;
+    async fn replay(self: &Arc<Self>, asker: ReplicaId, question: ReplayRequest) {
+        let ReplayRequest { client, request, routes, streams } = question;
         if !self.sets.learns_routes(&asker, routes).await {
             return; // It asks again.
         }
@@ -189,7 +189,7 @@ impl Cluster {
 }
 
 /// The body of [`HandoverMessage::Replay`].
-pub(super) struct Question {
+pub(super) struct ReplayRequest {
     pub client: Box<str>,
     pub request: u64,
     pub routes: u64,
@@ -198,7 +198,7 @@ pub(super) struct Question {
 
 /// Returns the last message of a replay. No client gets it.
 fn end_of_replay() -> Arc<Message> {
-    let application = Application {
+    let application = ApplicationMessage {
         topic: Topic::new("$").expect("a topic"),
         payload: b"",
         backing: None,
@@ -231,7 +231,7 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
     let me = cluster.sets.me();
     let routes = cluster.sets.replication.lock().node.applied(ROUTES, &me).map_or(0, |head| head.seq);
     for client in clients {
-        let Some(wanted) = cluster.context.host.poll_coverage(&client) else { continue };
+        let Some(wanted) = cluster.context.host.poll_pending_replays(&client) else { continue };
         if wanted.is_empty() {
             cluster.handovers.replays.remove(&client);
         }

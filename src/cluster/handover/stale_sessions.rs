@@ -13,7 +13,7 @@ use super::arrival_driver::Offer;
 use super::wire::OfferMessage;
 use super::{Holder, STALE_SESSION_PATIENCE};
 use crate::cluster::events::Move;
-use crate::cluster::host::{Acquaintance, Merged};
+use crate::cluster::host::{ClientAwareness, Merged};
 use crate::cluster::{Cluster, ClusterContext, Handovers};
 
 /// The maximum number of sessions that are remembered. For others, a stale session is merged without notes of the
@@ -105,14 +105,14 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
         return offer.say(OfferMessage::Declined);
     }
     match cluster.context.host.acquaintance(id) {
-        Acquaintance::Known => {}
+        ClientAwareness::Known => {}
         // The client may still learn of the session here and subscribe in it. Then the messages of the stale session
         // have a subscription that they belong to.
-        Acquaintance::Recent => {
+        ClientAwareness::Recent => {
             return cluster.handovers.put_off_merge(id, holder);
         }
         // The client knows only the stale session, so this node claims that one.
-        Acquaintance::Unknown => {
+        ClientAwareness::Unknown => {
             let now = Instant::now();
             cluster.begin_arrival(id, None, false, || cluster.write_next_claim(id, now), now);
             return;

@@ -7,7 +7,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 
 /// The holders from which sessions, or parts of them, were last taken, each with its claim.
 #[derive(Debug, Default)]
-pub struct Taken {
+pub struct MergedClaims {
     from: HashMap<Box<str>, Vec<(ReplicaId, Stamp)>>,
 }
 
@@ -17,7 +17,7 @@ const MAX: usize = 100_000;
 /// The maximum number of holders that are remembered for each session.
 const HOLDERS_MAX: usize = 8;
 
-impl Taken {
+impl MergedClaims {
     /// Notes that the session that `holder` had with this claim is here.
     pub fn insert(&mut self, id: &str, holder: &ReplicaId, claim: Stamp) {
         if self.from.len() >= MAX {
@@ -50,7 +50,7 @@ mod tests {
             name: NodeName::parse("a@h").expect("a name"),
             incarnation: Incarnation(incarnation),
         };
-        let mut taken = Taken::default();
+        let mut taken = MergedClaims::default();
         taken.insert("x", &holder(1), Stamp(5));
         assert!(taken.contains("x", Stamp(5)));
         assert!(!taken.contains("x", Stamp(6)), "it has been there again");

@@ -28,19 +28,22 @@ fn holder(name: &str, claim: u64) -> Holder {
 }
 
 /// Returns the step that follows these outcomes.
-fn departs(outcomes: impl IntoIterator<Item = departure::Outcome>) -> departure::Step {
+fn departs(outcomes: impl IntoIterator<Item = departure::DepartureOutcome>) -> departure::DepartureStep {
     let (mut departure, first) = Departure::new(TIMEOUT);
     outcomes.into_iter().fold(first, |_, outcome| departure.handle(outcome))
 }
 
-fn arrives(discards: bool, outcomes: impl IntoIterator<Item = arrival::Outcome>) -> arrival::Step {
+fn arrives(
+    discards: bool,
+    outcomes: impl IntoIterator<Item = arrival::ArrivalOutcome>,
+) -> arrival::ArrivalStep {
     let (mut arrival, first) = Arrival::new(discards);
     outcomes.into_iter().fold(first, |_, outcome| arrival.handle(outcome))
 }
 
 #[test]
 fn the_claim_decides_what_becomes_of_a_session() {
-    use departure::{Outcome::Looked, Step};
+    use departure::{DepartureOutcome::Looked, DepartureStep as Step};
     let looked = |value: ClaimValue, own: u64| {
         let owner = Some(Claim { value, ..claim("b@h", 9) });
         departs([Looked(Outlook { owner, own: Some(Stamp(own)), end: None })])
@@ -57,7 +60,7 @@ fn the_claim_decides_what_becomes_of_a_session() {
     let end = Some(claim("b@h", 9));
     let ended = Looked(Outlook { end, ..Outlook::default() });
     assert!(matches!(departs([ended.clone()]), Step::Release(_, Purpose::Discard)));
-    assert_eq!(departs([ended, departure::Outcome::Released(false)]), Step::End);
+    assert_eq!(departs([ended, departure::DepartureOutcome::Released(false)]), Step::End);
 }
 
 /// The node with the session may see only the last of several claims.
@@ -76,7 +79,7 @@ fn a_void_will_stays_void_after_further_claims() {
 
 #[test]
 fn a_holder_without_the_session_says_so() {
-    use departure::{Outcome::*, Step};
+    use departure::{DepartureOutcome::*, DepartureStep as Step};
     let looked = Looked(Outlook { owner: Some(claim("b@h", 9)), own: None, end: None });
     assert_eq!(departs([looked.clone(), Released(false)]), Step::Deny);
     assert_eq!(departs([looked, Released(false), Done]), Step::End);
@@ -84,7 +87,7 @@ fn a_holder_without_the_session_says_so() {
 
 #[test]
 fn the_newest_session_is_taken_first() {
-    use arrival::{Outcome::*, Step};
+    use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
     let listed = Listed(vec![holder("a@h", 3), holder("b@h", 7), holder("c@h", 5)]);
     let first = [Answered(true), listed.clone()];
     assert_eq!(arrives(false, first.clone()), Step::Take(holder("b@h", 7)));
@@ -97,7 +100,7 @@ fn the_newest_session_is_taken_first() {
 /// The former owner may have claimed the session without receiving it.
 #[test]
 fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
-    use arrival::{Outcome::*, Step};
+    use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
     let missing = [Answered(true), Listed(vec![holder("a@h", 3)]), Failed(self::Failed::Gone), Done];
     assert_eq!(arrives(false, missing.clone()), Step::AwaitAll);
     let others = missing.into_iter().chain([Done, Listed(vec![])]);
@@ -142,8 +145,8 @@ impl World {
     }
 
     /// Carries out a step of the holder. Returns `None` if it waits for a message.
-    fn holder_does(&mut self, step: &departure::Step) -> Option<departure::Outcome> {
-        use departure::{Outcome, Step};
+    fn holder_does(&mut self, step: &departure::DepartureStep) -> Option<departure::DepartureOutcome> {
+        use departure::{DepartureOutcome as Outcome, DepartureStep as Step};
         Some(match step {
             Step::Look => Outcome::Looked(Outlook {
                 owner: Some(claim("b@h", 9)),
@@ -183,8 +186,8 @@ impl World {
     }
 
     /// Carries out a step of the new owner. Returns `None` if it waits for a message.
-    fn owner_does(&mut self, step: &arrival::Step) -> Option<arrival::Outcome> {
-        use arrival::{Outcome, Step};
+    fn owner_does(&mut self, step: &arrival::ArrivalStep) -> Option<arrival::ArrivalOutcome> {
+        use arrival::{ArrivalOutcome as Outcome, ArrivalStep as Step};
         let receive = |world: &mut World| match world.to_owner.pop_front() {
             Some(_) => Some(Outcome::Done),
             None if world.fails() => Some(Outcome::Failed(Failed::Silent)),
@@ -214,10 +217,10 @@ impl World {
     }
 
     /// Sends the message with which the owner begins a step.
-    fn owner_begins(&mut self, step: &arrival::Step) {
+    fn owner_begins(&mut self, step: &arrival::ArrivalStep) {
         let message = match step {
-            arrival::Step::Take(_) => wire::OfferMessage::Take { whole: true },
-            arrival::Step::TakeSnapshot => {
+            arrival::ArrivalStep::Take(_) => wire::OfferMessage::Take { whole: true },
+            arrival::ArrivalStep::TakeSnapshot => {
                 wire::OfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 }
             }
             _ => return,
@@ -238,9 +241,9 @@ proptest! {
             let owned = world.owner_does(&owner_step);
             if held.is_none() && owned.is_none() {
                 // Both wait for a message that was lost. The holder notices first.
-                holder_step = departure.handle(departure::Outcome::Failed);
-                if !matches!(owner_step, arrival::Step::Finish(_)) {
-                    owner_step = arrival.handle(arrival::Outcome::Failed(Failed::Silent));
+                holder_step = departure.handle(departure::DepartureOutcome::Failed);
+                if !matches!(owner_step, arrival::ArrivalStep::Finish(_)) {
+                    owner_step = arrival.handle(arrival::ArrivalOutcome::Failed(Failed::Silent));
                     world.owner_begins(&owner_step);
                 }
                 continue;
@@ -253,7 +256,7 @@ proptest! {
                 world.owner_begins(&owner_step);
             }
             prop_assert!(world.is_held || world.is_installed);
-            if matches!(owner_step, arrival::Step::Finish(_)) {
+            if matches!(owner_step, arrival::ArrivalStep::Finish(_)) {
                 if world.is_installed {
                     // An offer of a session that was taken is answered at once.
                     world.to_holder.push_back(wire::OfferMessage::Installed);
@@ -264,7 +267,7 @@ proptest! {
                     world.to_holder.clear();
                 }
             }
-            if holder_step == departure::Step::End {
+            if holder_step == departure::DepartureStep::End {
                 break;
             }
         }

@@ -24,7 +24,7 @@ use crate::cluster::forward::wire;
 use crate::cluster::introductions::Introduction;
 use crate::cluster::peer::{Link, Peer};
 use crate::cluster::relay::Relayed;
-use crate::cluster::source::{Source, read_body};
+use crate::cluster::source::{FrameHandler, read_body};
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
@@ -45,7 +45,7 @@ const READ_MAX: usize = 256 << 10;
 /// Runs a link until it ends. `dialled` says whether this node opened the connection.
 pub async fn run(cluster: Arc<Cluster>, stream: TcpStream, dialled: bool) -> Result<(), LinkError> {
     socket::tune(&stream)?;
-    let credentials = cluster.linking.credentials();
+    let credentials = cluster.transport.credentials();
     let mut greeted_as = None;
     let shake = shake_hands(stream, dialled, &credentials, || {
         let hello = cluster.hello();
@@ -56,7 +56,7 @@ pub async fn run(cluster: Arc<Cluster>, stream: TcpStream, dialled: bool) -> Res
     let established = if dialled {
         shake.await.map_err(|_| LinkError::Silent)??
     } else {
-        let place = cluster.linking.handshakes().enter();
+        let place = cluster.transport.handshakes().enter();
         tokio::select! {
             established = shake => established.map_err(|_| LinkError::Late)??,
             () = place.lost() => return Err(LinkError::CrowdedOut),
@@ -70,7 +70,7 @@ pub async fn run(cluster: Arc<Cluster>, stream: TcpStream, dialled: bool) -> Res
         cluster: &cluster,
         peer: &peer,
         link: &link,
-        source: Source::new(&cluster, peer.clone(), link.replica.clone(), received, false),
+        source: FrameHandler::new(&cluster, peer.clone(), link.replica.clone(), received, false),
         relayed: Relayed::default(),
         gossip: GossipDecoder::default(),
         opener,
@@ -194,7 +194,7 @@ struct Reader<'a> {
     cluster: &'a Arc<Cluster>,
     peer: &'a Arc<Peer>,
     link: &'a Arc<Link>,
-    source: Source,
+    source: FrameHandler,
     relayed: Relayed,
     gossip: GossipDecoder,
     opener: Option<RecordOpener>,

@@ -22,7 +22,7 @@ use crate::pki::revocation::CertificateId;
 
 /// The credentials that both ends must have in common.
 #[derive(Clone)]
-pub struct Credentials {
+pub struct LinkCredentials {
     /// Name of the cluster.
     pub cluster: String,
     /// Keys of the accepted cookies; the first one is used. Empty on a trusted network.
@@ -118,7 +118,7 @@ pub struct Established<S> {
 pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
     mut stream: S,
     dialled: bool,
-    credentials: &Credentials,
+    credentials: &LinkCredentials,
     hello: impl FnOnce() -> Hello,
 ) -> Result<Established<S>, HandshakeError> {
     let preamble = Preamble::new(credentials.tls.is_some(), !credentials.psks.is_empty());

@@ -13,7 +13,7 @@ use crate::cluster::forward::wire;
 use crate::cluster::host::Receipt;
 use crate::cluster::link::frame::Frame;
 use crate::cluster::link::kind;
-use crate::cluster::relay::way::{PeerStatus, Step};
+use crate::cluster::relay::way::{PeerStatus, WayDecision};
 use crate::cluster::relay::wire::{self as relay_wire, AskPosition, Position, RelayHead};
 
 /// Most bytes of other nodes' frames that wait for a link's writer. Beyond that, frames are dropped, and their origin
@@ -99,23 +99,23 @@ impl Peer {
         let step = state.chooser.review(status);
         let mut carrier = None;
         match step {
-            Step::Stay => {}
-            Step::TakeLink => {
+            WayDecision::Stay => {}
+            WayDecision::TakeLink => {
                 state.leave_relay_for_link();
                 state.rewind(now);
                 tracing::info!(peer = %self.name, "the peer is reached directly again");
             }
-            Step::GiveUp => {
+            WayDecision::GiveUp => {
                 state.relay = None;
                 tracing::debug!(peer = %self.name, "the peer cannot be reached any more");
             }
-            Step::Ask => {
+            WayDecision::Ask => {
                 let token = state.next_token();
                 if let Some(relay) = &mut state.relay {
                     relay.ask(token);
                 }
             }
-            Step::TakeRelay(via) => {
+            WayDecision::TakeRelay(via) => {
                 if let Some(via) = through.iter().find(|link| link.replica.name == via) {
                     carrier = Some(via.clone());
                     state.begin_relay(via, replica, now);

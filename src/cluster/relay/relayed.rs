@@ -12,12 +12,12 @@ use crate::cluster::link::error::LinkError;
 use crate::cluster::link::frame::Frame;
 use crate::cluster::link::kind;
 use crate::cluster::peer::{Link, Peer};
-use crate::cluster::source::Source;
+use crate::cluster::source::FrameHandler;
 
 /// The nodes whose frames arrive over one link, passed on by its peer. Their number is limited by that of the members.
 #[derive(Default)]
 pub struct Relayed {
-    sources: BTreeMap<ReplicaId, Source>,
+    sources: BTreeMap<ReplicaId, FrameHandler>,
 }
 
 impl Relayed {
@@ -66,7 +66,7 @@ impl Relayed {
 
     /// Returns whether an acknowledgement is held back.
     pub fn is_held(&self) -> bool {
-        self.sources.values().any(Source::is_held)
+        self.sources.values().any(FrameHandler::is_held)
     }
 
     /// Sends the acknowledgements that were held back for long enough.
@@ -79,7 +79,7 @@ impl Relayed {
     }
 
     /// Returns the source that handles the frames of `origin`, or `None` if it is not a member.
-    fn source(&mut self, cluster: &Cluster, origin: &ReplicaId) -> Option<&mut Source> {
+    fn source(&mut self, cluster: &Cluster, origin: &ReplicaId) -> Option<&mut FrameHandler> {
         let received = match cluster.streams.inbound.find(origin) {
             Some(received) => received,
             None if cluster.sets.is_member(origin) => cluster.streams.inbound.stream(origin),
@@ -92,7 +92,7 @@ impl Relayed {
             // The streams of earlier incarnations are over.
             self.sources.retain(|other, _| other.name != origin.name);
             let peer = cluster.context.peers.find_or_insert(&origin.name);
-            let source = Source::new(cluster, peer, origin.clone(), received, true);
+            let source = FrameHandler::new(cluster, peer, origin.clone(), received, true);
             self.sources.insert(origin.clone(), source);
         }
         self.sources.get_mut(origin)

@@ -47,7 +47,7 @@ pub struct LinkProof {
 
 /// A decision about the way to a peer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum WayDecision {
     /// Change nothing.
     Stay,
     /// Use the link from now on.
@@ -121,12 +121,12 @@ impl WayChooser {
     }
 
     /// Decides what to do, and assumes that the caller does it.
-    pub fn review(&mut self, status: PeerStatus<'_>) -> Step {
+    pub fn review(&mut self, status: PeerStatus<'_>) -> WayDecision {
         match &mut self.way {
             Way::None if status.link.is_some() => self.take_link(),
             Way::None => match status.through.first() {
                 Some(via) => self.take_relay(via.clone(), FIRST_PATIENCE, Vec::new(), status.now),
-                None => Step::Stay,
+                None => WayDecision::Stay,
             },
             Way::Link => match (status.link, status.through.first()) {
                 (Some(_), Some(via)) if status.is_doubtful() => {
@@ -135,7 +135,7 @@ impl WayChooser {
                 }
                 // The link leads to another incarnation.
                 (None, Some(via)) => self.take_relay(via.clone(), FIRST_PATIENCE, Vec::new(), status.now),
-                _ => Step::Stay,
+                _ => WayDecision::Stay,
             },
             Way::Relay(relay) => {
                 let doubted = self.doubted;
@@ -149,17 +149,17 @@ impl WayChooser {
                 let unproven = relay.answered.is_none_or(|at| past(at, UNPROVEN_MAX, status.now));
                 if relay.asked.is_none() && (status.waits() || (!vouched && unproven)) {
                     relay.asked = Some(status.now);
-                    return Step::Ask;
+                    return WayDecision::Ask;
                 }
-                Step::Stay
+                WayDecision::Stay
             }
         }
     }
 
     /// Leaves the current relay, which brings no answer, for the next one. If there is no other, the same one is tried
     /// again, as long as it is known to reach the peer.
-    fn leave_relay(&mut self, status: PeerStatus<'_>) -> Step {
-        let Way::Relay(relay) = std::mem::take(&mut self.way) else { return Step::Stay };
+    fn leave_relay(&mut self, status: PeerStatus<'_>) -> WayDecision {
+        let Way::Relay(relay) = std::mem::take(&mut self.way) else { return WayDecision::Stay };
         let mut failed = relay.failed;
         failed.push(relay.via);
         let patience = (2 * relay.patience).min(LONGEST_PATIENCE);
@@ -174,19 +174,25 @@ impl WayChooser {
                 }
                 self.take_relay(via.clone(), patience, failed, status.now)
             }
-            None => Step::GiveUp,
+            None => WayDecision::GiveUp,
         }
     }
 
-    fn take_link(&mut self) -> Step {
+    fn take_link(&mut self) -> WayDecision {
         self.way = Way::Link;
         self.doubted = None;
-        Step::TakeLink
+        WayDecision::TakeLink
     }
 
-    fn take_relay(&mut self, via: NodeName, patience: Duration, failed: Vec<NodeName>, now: Instant) -> Step {
+    fn take_relay(
+        &mut self,
+        via: NodeName,
+        patience: Duration,
+        failed: Vec<NodeName>,
+        now: Instant,
+    ) -> WayDecision {
         self.way = Way::Relay(Relay { via: via.clone(), asked: Some(now), answered: None, patience, failed });
-        Step::TakeRelay(via)
+        WayDecision::TakeRelay(via)
     }
 }
 
@@ -245,12 +251,12 @@ mod tests {
             self.link = Some(LinkProof { answered: self.now, asked });
         }
 
-        fn after(&mut self, ms: u64) -> Step {
+        fn after(&mut self, ms: u64) -> WayDecision {
             self.now += Duration::from_millis(ms);
             self.review()
         }
 
-        fn review(&mut self) -> Step {
+        fn review(&mut self) -> WayDecision {
             let Scene { now, link, waiting_since, ref through, .. } = *self;
             self.chooser.review(PeerStatus { now, link, waiting_since, through })
         }
@@ -265,7 +271,7 @@ mod tests {
         let mut scene = Scene::linked(&["b"]);
         scene.waiting_since = Some(scene.now);
         for _ in 0..10 {
-            assert_eq!(scene.after(490), Step::Stay);
+            assert_eq!(scene.after(490), WayDecision::Stay);
             scene.pong();
         }
     }
@@ -273,15 +279,15 @@ mod tests {
     #[test]
     fn a_link_that_carries_nothing_is_left_within_a_second_and_trusted_again_by_a_new_answer() {
         let mut scene = Scene::linked(&["b"]);
-        assert_eq!(scene.after(850), Step::Stay);
-        assert_eq!(scene.after(100), Step::TakeRelay(name("b")));
+        assert_eq!(scene.after(850), WayDecision::Stay);
+        assert_eq!(scene.after(100), WayDecision::TakeRelay(name("b")));
         // Answers to pings that were sent before the doubt prove nothing.
         scene.link = Some(LinkProof { answered: scene.now, asked: scene.now - Duration::from_millis(900) });
         scene.answer();
-        assert_eq!(scene.after(100), Step::Stay);
+        assert_eq!(scene.after(100), WayDecision::Stay);
         scene.pong();
-        assert_eq!(scene.review(), Step::TakeLink);
-        assert_eq!(scene.review(), Step::Stay);
+        assert_eq!(scene.review(), WayDecision::TakeLink);
+        assert_eq!(scene.review(), WayDecision::Stay);
     }
 
     #[test]
@@ -289,50 +295,50 @@ mod tests {
         let mut scene = Scene::linked(&["b"]);
         scene.now += Duration::from_millis(10);
         scene.waiting_since = Some(scene.now);
-        assert_eq!(scene.after(480), Step::Stay);
-        assert_eq!(scene.after(40), Step::TakeRelay(name("b")));
+        assert_eq!(scene.after(480), WayDecision::Stay);
+        assert_eq!(scene.after(40), WayDecision::TakeRelay(name("b")));
     }
 
     #[test]
     fn answers_that_take_long_are_not_late() {
         let mut scene = Scene::linked(&["b"]);
         scene.link = Some(LinkProof { answered: scene.now, asked: scene.now - Duration::from_millis(600) });
-        assert_eq!(scene.after(1300), Step::Stay);
-        assert_eq!(scene.after(300), Step::TakeRelay(name("b")));
+        assert_eq!(scene.after(1300), WayDecision::Stay);
+        assert_eq!(scene.after(300), WayDecision::TakeRelay(name("b")));
     }
 
     #[test]
     fn a_silent_link_is_kept_without_another_way() {
         let mut scene = Scene::linked(&[]);
         scene.waiting_since = Some(scene.now);
-        assert_eq!(scene.after(10_000), Step::Stay);
+        assert_eq!(scene.after(10_000), WayDecision::Stay);
         scene.through = vec![name("b")];
-        assert_eq!(scene.after(100), Step::TakeRelay(name("b")));
+        assert_eq!(scene.after(100), WayDecision::TakeRelay(name("b")));
         // No other node can reach it any more.
         scene.through.clear();
-        assert_eq!(scene.after(500), Step::TakeLink);
-        assert_eq!(scene.after(500), Step::Stay);
+        assert_eq!(scene.after(500), WayDecision::TakeLink);
+        assert_eq!(scene.after(500), WayDecision::Stay);
     }
 
     #[test]
     fn a_peer_that_is_not_linked_is_reached_through_the_first_that_answers() {
         let mut scene = Scene::new(&["b", "d"]);
-        assert_eq!(scene.review(), Step::TakeRelay(name("b")));
-        assert_eq!(scene.after(400), Step::Stay);
-        assert_eq!(scene.after(100), Step::TakeRelay(name("d")));
+        assert_eq!(scene.review(), WayDecision::TakeRelay(name("b")));
+        assert_eq!(scene.after(400), WayDecision::Stay);
+        assert_eq!(scene.after(100), WayDecision::TakeRelay(name("d")));
         scene.answer();
         for _ in 0..20 {
-            assert_eq!(scene.after(500), Step::Stay, "it is vouched for, and nothing waits");
+            assert_eq!(scene.after(500), WayDecision::Stay, "it is vouched for, and nothing waits");
         }
         scene.waiting_since = Some(scene.now);
-        assert_eq!(scene.after(400), Step::Stay);
-        assert_eq!(scene.after(100), Step::Ask);
-        assert_eq!(scene.after(500), Step::TakeRelay(name("b")));
-        assert_eq!(scene.after(500), Step::Stay, "the second one has more time");
-        assert_eq!(scene.after(500), Step::TakeRelay(name("b")), "all were tried: from the first on");
+        assert_eq!(scene.after(400), WayDecision::Stay);
+        assert_eq!(scene.after(100), WayDecision::Ask);
+        assert_eq!(scene.after(500), WayDecision::TakeRelay(name("b")));
+        assert_eq!(scene.after(500), WayDecision::Stay, "the second one has more time");
+        assert_eq!(scene.after(500), WayDecision::TakeRelay(name("b")), "all were tried: from the first on");
         scene.chooser.handle_relay_down();
         scene.through = vec![name("d")];
-        assert_eq!(scene.review(), Step::TakeRelay(name("d")), "at once where the relay is lost");
+        assert_eq!(scene.review(), WayDecision::TakeRelay(name("d")), "at once where the relay is lost");
     }
 
     #[test]
@@ -341,13 +347,13 @@ mod tests {
         scene.review();
         scene.answer();
         scene.through.clear();
-        assert_eq!(scene.after(900), Step::Stay);
-        assert_eq!(scene.after(100), Step::Ask);
+        assert_eq!(scene.after(900), WayDecision::Stay);
+        assert_eq!(scene.after(100), WayDecision::Ask);
         scene.answer();
-        assert_eq!(scene.after(900), Step::Stay, "it works, whatever is said");
-        assert_eq!(scene.after(100), Step::Ask);
-        assert_eq!(scene.after(500), Step::GiveUp);
-        assert_eq!(scene.after(500), Step::Stay);
+        assert_eq!(scene.after(900), WayDecision::Stay, "it works, whatever is said");
+        assert_eq!(scene.after(100), WayDecision::Ask);
+        assert_eq!(scene.after(500), WayDecision::GiveUp);
+        assert_eq!(scene.after(500), WayDecision::Stay);
     }
 
     #[test]
@@ -356,9 +362,9 @@ mod tests {
         scene.review();
         scene.chooser.handle_link_up();
         scene.pong();
-        assert_eq!(scene.after(400), Step::Stay);
+        assert_eq!(scene.after(400), WayDecision::Stay);
         scene.link = None;
         scene.chooser.handle_link_down();
-        assert_eq!(scene.after(10), Step::TakeRelay(name("b")));
+        assert_eq!(scene.after(10), WayDecision::TakeRelay(name("b")));
     }
 }

@@ -16,7 +16,7 @@ use crate::broker::connection::{ClientConnection, End};
 use crate::broker::{DisconnectReason, Disconnected, Ending};
 use crate::codec;
 use crate::codec::packet::{ConnAck, Disconnect, Packet, Properties, PropertySet, ReasonCode};
-use crate::net::stop::{Refusal, Stop};
+use crate::net::stop::{ConnectRefusal, Stop};
 use crate::net::transport::Transport;
 use crate::observation::trace::{self, Happening};
 use crate::session::outbox::Outbox;
@@ -144,8 +144,8 @@ impl<T: Transport> Connection<T> {
     }
 
     /// Refuses a CONNECT. The server reference is included if it fits.
-    fn refuse(&self, refusal: Refusal, outbox: &mut Outbox) {
-        let Refusal { reason, version, max_packet_size } = refusal;
+    fn refuse(&self, refusal: ConnectRefusal, outbox: &mut Outbox) {
+        let ConnectRefusal { reason, version, max_packet_size } = refusal;
         let reference = self.server_reference(reason, None);
         for properties in [referring_to(reference.as_deref()), Properties::NONE] {
             // [MQTT-3.2.2-6]

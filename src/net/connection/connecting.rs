@@ -10,11 +10,11 @@ use super::{Connection, NEVER, Open, Phase, READ, try_write};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, write_out};
 use crate::broker::connection::ClientConnection;
-use crate::broker::{Connected, Progress, Refused, Request};
+use crate::broker::{ConnectProgress, Connected, Refused, Request};
 use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
 use crate::net::pace::Pace;
-use crate::net::stop::{Refusal, Stop};
+use crate::net::stop::{ConnectRefusal, Stop};
 use crate::net::transport::Transport;
 
 /// Most bytes after CONNECT that are read before it is answered. If a client has sent more, the driver notices later
@@ -46,7 +46,7 @@ impl<T: Transport> Connection<T> {
             return Err(Stop::Lost); // No CONNACK would fit [MQTT-3.1.2-24].
         }
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
-        let refused = |reason| Stop::Refused(Refusal { reason, version, max_packet_size });
+        let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
         if !self.permit.is_open || self.broker.intake.sends_elsewhere() && !self.transport.is_internal() {
             return Err(refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)));
         }
@@ -64,8 +64,8 @@ impl<T: Transport> Connection<T> {
         let internal = self.transport.is_internal();
         let request = Request { connect, frame, attachment, certificate, internal };
         match self.broker.connect(request, batch) {
-            Ok(Progress::Open(connected)) => self.open(version, connected, batch),
-            Ok(Progress::Pending(pending)) => self.phase = Phase::Pending(pending),
+            Ok(ConnectProgress::Open(connected)) => self.open(version, connected, batch),
+            Ok(ConnectProgress::Pending(pending)) => self.phase = Phase::Pending(pending),
             Err(Refused(reason)) => return Err(refused(reason)),
         }
         Ok(())
@@ -82,7 +82,7 @@ impl<T: Transport> Connection<T> {
             }
             Poll::Ready(Err(Refused(reason))) => {
                 let max_packet_size = pending.max_packet_size();
-                return Err(Stop::Refused(Refusal { reason, version, max_packet_size }));
+                return Err(Stop::Refused(ConnectRefusal { reason, version, max_packet_size }));
             }
             Poll::Pending => {
                 let transport = &mut self.transport;

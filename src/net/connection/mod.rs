@@ -260,7 +260,7 @@ impl<T: Transport> Connection<T> {
             self.last_read = batch.now; // A client that is not read from is not silent.
             return true;
         }
-        if open.client.poll_opinions(cx).is_pending() {
+        if open.client.poll_authorization(cx).is_pending() {
             self.last_read = batch.now;
             return true;
         }

@@ -244,7 +244,7 @@ impl<T: Transport> Connection<T> {
                     self.waits = true;
                     return Err(Stop::Wait);
                 }
-                if open.client.awaits_opinions(&self.broker, packet, batch.now) {
+                if open.client.awaits_authorization(&self.broker, packet, batch.now) {
                     return Err(Stop::Wait);
                 }
                 if let Some(pace) = &mut open.pace {

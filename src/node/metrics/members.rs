@@ -73,7 +73,7 @@ impl Page {
     }
 
     pub fn gossip(&mut self, cluster: &Cluster) {
-        cluster.linking.with_membership(|counters| {
+        cluster.transport.with_membership(|counters| {
             self.sizes(
                 "gossip_packet_bytes",
                 "Sizes of gossip datagrams.",

@@ -11,7 +11,7 @@ use crate::broker::{Broker, Limits};
 use crate::cluster::Cluster;
 use crate::cluster::link::hello::Addresses;
 use crate::config::Config;
-use crate::store::Identity;
+use crate::store::StoredIdentity;
 use crate::topic::Topic;
 
 /// Run this in a release build, on one core: `cargo test --release --lib a_scrape -- --ignored --nocapture`.
@@ -22,7 +22,7 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
     const ROUTES: usize = 1_000_000;
     let config = Config::default();
     let node = NodeName::parse("n@127.0.0.1").expect("a name");
-    let start = Identity { node, incarnation: Incarnation(1), peers: Vec::new() };
+    let start = StoredIdentity { node, incarnation: Incarnation(1), peers: Vec::new() };
     let address = "127.0.0.1:7883".parse().expect("an address");
     let broker = Arc::new(Broker::new(Limits::default()));
     let cluster = cluster_config(&config, &start, Addresses::default(), address).expect("valid");

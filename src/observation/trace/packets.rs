@@ -8,7 +8,7 @@ use crate::codec::packet::{
     Ack, Connect, Packet, PropertySet, ProtocolVersion, Publish, QoS, ReasonCodes, RetainHandling,
     SubscriptionOptions,
 };
-use crate::message::Application;
+use crate::message::ApplicationMessage;
 
 /// Most filters of a packet that are listed.
 const FILTERS_MAX: usize = 32;
@@ -62,7 +62,7 @@ pub fn packet(event: Happening, client: &str, packet: &Packet<'_>, payload_max: 
 pub fn message(
     event: Happening,
     client: Option<&str>,
-    application: &Application<'_>,
+    application: &ApplicationMessage<'_>,
     payload_max: usize,
 ) -> TraceEvent {
     let mut told = TraceEvent { event, client: client.map(cut), ..TraceEvent::default() };

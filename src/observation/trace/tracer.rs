@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, RwLock};
 
 use super::event::{Happening, TraceEvent};
-use super::queue::Queue;
+use super::queue::EventQueue;
 use super::selector::Selector;
 use crate::topic::Topic;
 
@@ -60,7 +60,7 @@ pub struct Trace {
 
 #[derive(Debug)]
 struct State {
-    queue: Queue,
+    queue: EventQueue,
     read_at: Instant,
 }
 
@@ -166,7 +166,7 @@ impl Trace {
     fn new(order: Order, now: Instant, now_ms: u64, lost: Arc<AtomicU64>) -> Trace {
         // If a trace ends unread and begins again, its numbers continue above the old ones, as long as there are fewer
         // than a million events a second. All numbers are exact in JavaScript.
-        let queue = Queue::new(now_ms << 10);
+        let queue = EventQueue::new(now_ms << 10);
         let ends_at = now + order.time;
         let state = Mutex::new(State { queue, read_at: now });
         Trace { order, ends_at, over: AtomicBool::new(false), state, lost }
@@ -199,7 +199,7 @@ impl Trace {
     /// Ends the trace and releases its queue. Clients without activity keep their reference to it for a while.
     fn end(&self) {
         self.over.store(true, Ordering::Relaxed);
-        self.state.lock().queue = Queue::new(0);
+        self.state.lock().queue = EventQueue::new(0);
     }
 
     fn is_wanted(&self, now: Instant) -> bool {

@@ -4,7 +4,7 @@ use std::collections::btree_set::Range;
 
 use smallvec::SmallVec;
 
-use super::{Place, Retained};
+use super::{RetainedSlot, RetainedTrie};
 use crate::topic::level_tree::{NodeId, ROOT};
 use crate::topic::{Level, TopicFilter};
 
@@ -22,7 +22,7 @@ pub struct Search {
 /// A list of descendants of `node` that was searched up to `last`.
 #[derive(Debug)]
 struct Rest {
-    node: Place,
+    node: RetainedSlot,
     list: List,
     /// The last node that was visited. At the beginning this is the root, which is in no list and comes before all
     /// other nodes.
@@ -40,7 +40,7 @@ enum List {
 
 /// A search while it runs and the store does not change.
 struct Walk<'a, M> {
-    store: &'a Retained<M>,
+    store: &'a RetainedTrie<M>,
     levels: SmallVec<[Level<'a>; 16]>,
     lists: SmallVec<[(Rest, Members<'a>); 4]>,
     unhidden: bool,
@@ -63,7 +63,7 @@ impl Search {
     }
 }
 
-impl<M> Retained<M> {
+impl<M> RetainedTrie<M> {
     /// Continues the search for topics that `filter` matches. The filter must be the same in all calls. It stops after
     /// `limit` messages or after `steps` nodes, and returns the number of steps that are left.
     ///
@@ -74,7 +74,7 @@ impl<M> Retained<M> {
         &self,
         filter: &TopicFilter,
         search: &mut Search,
-        found: &mut impl Extend<Place>,
+        found: &mut impl Extend<RetainedSlot>,
         mut limit: usize,
         mut steps: usize,
     ) -> usize {
@@ -103,7 +103,7 @@ impl<M> Retained<M> {
 
 impl<'a, M> Walk<'a, M> {
     /// Visits the next node of the innermost list.
-    fn step(&mut self) -> Option<Place> {
+    fn step(&mut self) -> Option<RetainedSlot> {
         let (rest, members) = self.lists.last_mut()?;
         let next = match members {
             Members::Children(range) => range.next().map(|(_, node)| *node),
@@ -131,7 +131,7 @@ impl<'a, M> Walk<'a, M> {
 
     /// Follows the filter from `node`, to which `depth` of its levels lead, up to the next wildcard, and then enters
     /// that wildcard's list. Returns the position of the message that was reached, if any.
-    fn visit(&mut self, mut node: NodeId, mut depth: usize) -> Option<Place> {
+    fn visit(&mut self, mut node: NodeId, mut depth: usize) -> Option<RetainedSlot> {
         loop {
             match self.levels.get(depth) {
                 None => return self.message(node),
@@ -158,7 +158,7 @@ impl<'a, M> Walk<'a, M> {
         }
     }
 
-    fn message(&self, node: NodeId) -> Option<Place> {
+    fn message(&self, node: NodeId) -> Option<RetainedSlot> {
         self.store.tree[node].message.as_ref().map(|_| self.store.place_of(node))
     }
 

@@ -10,11 +10,11 @@ use crate::topic::TopicFilter;
 
 /// Returns the topics and messages that a search finds with `steps` in each call. `meanwhile` runs between two calls.
 fn search(
-    retained: &mut Retained<u8>,
+    retained: &mut RetainedTrie<u8>,
     filter: &TopicFilter,
     limit: usize,
     steps: usize,
-    mut meanwhile: impl FnMut(&mut Retained<u8>),
+    mut meanwhile: impl FnMut(&mut RetainedTrie<u8>),
 ) -> Vec<(String, u8)> {
     let (mut search, mut found) = (Search::default(), Vec::new());
     while !search.is_over() {
@@ -34,7 +34,12 @@ fn scan(model: &BTreeMap<String, u8>, filter: &TopicFilter) -> Vec<(String, u8)>
     matching.map(|(text, message)| (text.clone(), *message)).collect()
 }
 
-fn change(retained: &mut Retained<u8>, model: &mut BTreeMap<String, u8>, text: &str, message: Option<u8>) {
+fn change(
+    retained: &mut RetainedTrie<u8>,
+    model: &mut BTreeMap<String, u8>,
+    text: &str,
+    message: Option<u8>,
+) {
     match message {
         Some(message) => {
             let (place, old) = retained.insert(topic(text), message);
@@ -46,7 +51,7 @@ fn change(retained: &mut Retained<u8>, model: &mut BTreeMap<String, u8>, text: &
     assert_eq!(retained.len(), model.len());
 }
 
-fn is_bare(retained: &Retained<u8>) -> bool {
+fn is_bare(retained: &RetainedTrie<u8>) -> bool {
     retained.tree.node_count() == 0 && retained.children.is_empty() && retained.grandchildren.is_empty()
 }
 
@@ -57,7 +62,7 @@ proptest! {
         filters in prop::collection::vec(any_filter(), 12),
         (limit, pace) in (1usize..6, 1usize..6),
     ) {
-        let (mut retained, mut model) = (Retained::default(), BTreeMap::new());
+        let (mut retained, mut model) = (RetainedTrie::default(), BTreeMap::new());
         for (text, message) in &steps {
             change(&mut retained, &mut model, text, *message);
         }
@@ -84,7 +89,7 @@ proptest! {
         filter in any_filter(),
         pace in 1usize..4,
     ) {
-        let (mut retained, mut model) = (Retained::default(), BTreeMap::new());
+        let (mut retained, mut model) = (RetainedTrie::default(), BTreeMap::new());
         for (text, message) in &before {
             change(&mut retained, &mut model, text, *message);
         }
@@ -109,7 +114,7 @@ proptest! {
 }
 
 /// Returns the steps and the results of a whole search.
-fn cost(retained: &Retained<u8>, text: &str) -> (usize, usize) {
+fn cost(retained: &RetainedTrie<u8>, text: &str) -> (usize, usize) {
     let (mut search, mut found) = (Search::default(), Vec::new());
     let left = retained.search_on(&filter(text), &mut search, &mut found, usize::MAX, usize::MAX);
     assert!(search.is_over());
@@ -118,7 +123,7 @@ fn cost(retained: &Retained<u8>, text: &str) -> (usize, usize) {
 
 #[test]
 fn a_search_takes_as_long_as_it_finds() {
-    let mut retained = Retained::default();
+    let mut retained = RetainedTrie::default();
     for n in 0..10_000 {
         retained.insert(topic(&format!("a/{n}/d")), 1);
         retained.insert(topic(&format!("{n}/x/y")), 1);
@@ -140,7 +145,7 @@ fn a_search_takes_as_long_as_it_finds() {
 
 #[test]
 fn a_place_is_of_one_message_for_as_long_as_the_topic_has_one() {
-    let mut retained = Retained::default();
+    let mut retained = RetainedTrie::default();
     let (place, _) = retained.insert(topic("a"), 1);
     assert_eq!(retained.insert(topic("a"), 2), (place, Some(1)));
     assert_eq!(retained.at(place), Some(&2));
@@ -153,7 +158,7 @@ fn a_place_is_of_one_message_for_as_long_as_the_topic_has_one() {
 
 #[test]
 fn deep_topics_need_no_stack() {
-    let mut retained = Retained::default();
+    let mut retained = RetainedTrie::default();
     let deep = vec!["a"; 32_768].join("/");
     retained.insert(topic(&deep), 1);
     let single = vec!["+"; 32_768].join("/");

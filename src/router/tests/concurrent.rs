@@ -74,7 +74,7 @@ fn see_own_changes(router: &Router<u8>, me: u8, steps: usize) {
         let filter = filters[random % filters.len()].clone();
         let identifier = NonZeroU32::new(number as u32);
         let step = match random / filters.len() % 4 {
-            0 | 1 => Step::Subscribe(filter, me, Subscription { identifier, ..plain(QoS::AtMostOnce) }),
+            0 | 1 => Step::Subscribe(filter, me, MatchOptions { identifier, ..plain(QoS::AtMostOnce) }),
             2 => Step::Unsubscribe(filter, me),
             _ if mine.routes.contains(&(filter.clone(), peer(me.into()))) => {
                 Step::RemoveRoute(filter, peer(me.into()))

@@ -14,29 +14,29 @@ use proptest::strategy::Strategy;
 /// The model. It matches filters by [`TopicFilter::matches`].
 #[derive(Clone, Default)]
 struct Model {
-    locals: BTreeMap<(TopicFilter, u8), Subscription>,
+    locals: BTreeMap<(TopicFilter, u8), MatchOptions>,
     routes: BTreeSet<(TopicFilter, PeerIndex)>,
     /// The subscription of each member, and whether its connection is open.
-    members: BTreeMap<(TopicFilter, ShareName, u8), (Subscription, bool)>,
-    peer_members: BTreeMap<(TopicFilter, ShareName, PeerIndex), Members>,
+    members: BTreeMap<(TopicFilter, ShareName, u8), (MatchOptions, bool)>,
+    peer_members: BTreeMap<(TopicFilter, ShareName, PeerIndex), MemberCount>,
 }
 
 /// The result of a match, in an order that can be compared.
 type Outcome = (BTreeMap<u8, (QoS, bool, Vec<NonZeroU32>)>, Vec<PeerIndex>, BTreeMap<String, Group>);
 
 /// The members of a group, on this node and on others.
-type Group = (BTreeMap<u8, (Subscription, bool)>, BTreeMap<PeerIndex, Members>);
+type Group = (BTreeMap<u8, (MatchOptions, bool)>, BTreeMap<PeerIndex, MemberCount>);
 
 #[derive(Clone, Debug)]
 enum Step {
-    Subscribe(TopicFilter, u8, Subscription),
+    Subscribe(TopicFilter, u8, MatchOptions),
     Unsubscribe(TopicFilter, u8),
     InsertRoute(TopicFilter, PeerIndex),
     RemoveRoute(TopicFilter, PeerIndex),
-    Join(TopicFilter, ShareName, u8, Subscription, bool),
+    Join(TopicFilter, ShareName, u8, MatchOptions, bool),
     Leave(TopicFilter, ShareName, u8),
     SetConnected(TopicFilter, ShareName, u8, bool),
-    SetPeer(TopicFilter, ShareName, PeerIndex, Members),
+    SetPeer(TopicFilter, ShareName, PeerIndex, MemberCount),
     RemovePeer(TopicFilter, ShareName, PeerIndex),
 }
 
@@ -168,7 +168,7 @@ fn take(router: &Router<u8>, step: &Step) -> bool {
     }
 }
 
-fn peer_members(peer: PeerIndex, members: Members) -> PeerMembers {
+fn peer_members(peer: PeerIndex, members: MemberCount) -> PeerMembers {
     PeerMembers { peer, identity: peer.index() as u64, members }
 }
 
@@ -181,7 +181,8 @@ fn outcome(matched: &Match<u8>) -> Outcome {
         assert!(twin.is_none(), "subscriber {} is matched twice", local.subscriber);
     }
     let groups = matched.groups.iter().map(|group| {
-        let member = |member: &Member<u8>, connected| (member.subscriber, (member.subscription, connected));
+        let member =
+            |member: &ShareMember<u8>, connected| (member.subscriber, (member.subscription, connected));
         let connected = group.connected.iter().map(|each| member(each, true));
         let members = connected.chain(group.offline.iter().map(|each| member(each, false))).collect();
         let peers = group.peers().iter().map(|each| (each.peer, each.members)).collect();
@@ -192,7 +193,7 @@ fn outcome(matched: &Match<u8>) -> Outcome {
     (locals, matched.peers.iter().collect(), groups)
 }
 
-fn node_count<S: Subscriber>(router: &Router<S>) -> usize {
+fn node_count<S: SubscriberKey>(router: &Router<S>) -> usize {
     router.shards.iter().map(|shard| shard.trie.read().node_count()).sum()
 }
 
@@ -208,8 +209,8 @@ fn peer(index: usize) -> PeerIndex {
     PeerIndex::new(index).unwrap()
 }
 
-pub(crate) fn plain(qos: QoS) -> Subscription {
-    Subscription { qos, no_local: false, retain_as_published: false, identifier: None, restricted: false }
+pub(crate) fn plain(qos: QoS) -> MatchOptions {
+    MatchOptions { qos, no_local: false, retain_as_published: false, identifier: None, restricted: false }
 }
 
 /// Few words, including an empty one and a `$`, so that filters overlap. Some topics have more levels than prefixes can
@@ -233,10 +234,10 @@ pub(super) fn any_filter() -> impl Strategy<Value = TopicFilter> {
     })
 }
 
-fn any_subscription() -> impl Strategy<Value = Subscription> {
+fn any_subscription() -> impl Strategy<Value = MatchOptions> {
     let qos = prop_oneof![Just(QoS::AtMostOnce), Just(QoS::AtLeastOnce), Just(QoS::ExactlyOnce)];
     (qos, any::<bool>(), any::<bool>(), 0u32..4).prop_map(
-        |(qos, no_local, retain_as_published, identifier)| Subscription {
+        |(qos, no_local, retain_as_published, identifier)| MatchOptions {
             qos,
             no_local,
             retain_as_published,
@@ -258,7 +259,7 @@ fn any_step() -> impl Strategy<Value = Step> {
 
 fn any_group_step() -> impl Strategy<Value = Step> {
     let name = prop_oneof![Just("g"), Just("h")].prop_map(|name| ShareName::parse(name).unwrap());
-    let members = (0u32..3, 0u32..3).prop_map(|(connected, offline)| Members {
+    let members = (0u32..3, 0u32..3).prop_map(|(connected, offline)| MemberCount {
         connected,
         offline,
         since_ms: 1,

@@ -12,8 +12,10 @@ use proptest::prelude::*;
 
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::message::{Application, PublishId};
-use crate::session::coverage::{CoverageState, MessageSource, ReplayStream, SessionPart, StreamPosition};
+use crate::message::{ApplicationMessage, PublishId};
+use crate::session::coverage::{
+    MessageSource, PendingReplaysState, ReplayStream, SessionPart, StreamPosition,
+};
 use crate::session::frames::Frames;
 use crate::session::outbox::MAX_SLICES;
 use crate::session::portable::SessionState;
@@ -146,7 +148,7 @@ impl World {
             }
             Step::Unlearn(node) => {
                 // A former owner keeps its routes while the session needs something that came there.
-                let wanted = self.session.poll_coverage(self.now);
+                let wanted = self.session.poll_pending_replays(self.now);
                 let is_needed = wanted
                     .iter()
                     .flat_map(|wanted| &wanted.streams)
@@ -176,7 +178,7 @@ impl World {
 
     fn bring(&mut self, source: MessageSource, number: u64) {
         let (payload, properties) = (number.to_string(), PropertySet::default());
-        let application = Application {
+        let application = ApplicationMessage {
             topic: Topic::new("t").expect("a topic"),
             payload: payload.as_bytes(),
             backing: None,
@@ -205,10 +207,10 @@ impl World {
             filters: vec!["t".to_owned()],
             after,
         };
-        let coverage = self.session.bequeath(&mut own, reached);
+        let coverage = self.session.export_pending_replays(&mut own, reached);
         let coverage = postcard::to_stdvec(&coverage).expect("it can be written");
         let state: SessionState = postcard::from_bytes(&state).expect("a state");
-        let coverage: CoverageState = postcard::from_bytes(&coverage).expect("a coverage");
+        let coverage: PendingReplaysState = postcard::from_bytes(&coverage).expect("a coverage");
         let limits = Arc::new(SessionLimits::default());
         let accept = &|_| unreachable!("no groups here");
         self.session = Session::import(state, limits, accept, self.now).expect("it is one");
@@ -223,7 +225,7 @@ impl World {
     /// stream to which it has returned.
     fn ask(&mut self) {
         self.routes.insert(self.owner);
-        for wanted in self.session.poll_coverage(self.now) {
+        for wanted in self.session.poll_pending_replays(self.now) {
             self.requests += 1;
             let request = self.requests;
             self.session.begin_replay(ORIGIN, request);

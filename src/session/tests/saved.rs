@@ -8,17 +8,17 @@ use proptest::prelude::*;
 
 use super::super::ack_ring::Owed;
 use super::super::frames::Frames;
-use super::super::saved::{Difference, Progress, SavedMessages, SavedQueued};
+use super::super::saved::{Difference, MessageProgress, SavedMessages, SavedQueued};
 use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use super::script::take_bytes;
 use crate::codec::packet::{Ack, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::message::{Application, DeliveryToken, Message};
+use crate::message::{ApplicationMessage, DeliveryToken, Message};
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// The entries of one session on a disk.
 #[derive(Default)]
 struct Disk {
-    progress: Option<Progress>,
+    progress: Option<MessageProgress>,
     messages: BTreeMap<u64, (SavedQueued, Arc<Message>)>,
 }
 
@@ -95,7 +95,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 
 fn deliver(session: &mut Session, number: usize, step: &Step, share: &Arc<SubscriptionFilter>, now: Instant) {
     let Step::Deliver { qos, expires, shared } = *step else { return };
-    let application = Application {
+    let application = ApplicationMessage {
         topic: Topic::new("t").expect("a topic"),
         payload: &number.to_le_bytes(),
         backing: None,

@@ -22,7 +22,7 @@ use super::super::portable::SessionState;
 use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode};
-use crate::message::{Application, PublishId};
+use crate::message::{ApplicationMessage, PublishId};
 use crate::topic::Topic;
 
 /// Runs a script against a session with default limits.
@@ -224,7 +224,7 @@ impl Script {
             words.iter().filter_map(|word| word.strip_prefix("id=")?.parse().ok()).collect();
         let properties = PropertySet::default();
         let topic: Option<String> = option(words, "topic=");
-        let application = Application {
+        let application = ApplicationMessage {
             topic: Topic::new(topic.as_deref().unwrap_or("t")).expect("a topic"),
             payload: &payload,
             backing: None,

@@ -7,7 +7,7 @@ use super::super::outbox::MAX_SLICES;
 use super::super::{Delivered, Delivery, Negotiated, Session};
 use super::script::{run, take_bytes};
 use crate::codec::packet::{PacketId, PropertySet, ProtocolVersion, QoS};
-use crate::message::{Application, Message, SHARED_PAYLOAD_MIN};
+use crate::message::{ApplicationMessage, Message, SHARED_PAYLOAD_MIN};
 use crate::topic::Topic;
 
 #[test]
@@ -336,7 +336,7 @@ fn large_payloads_arrive_whole_among_small_ones() {
 fn a_large_payload_is_shared_by_all_outboxes() {
     let payload = vec![b'x'; SHARED_PAYLOAD_MIN];
     let properties = PropertySet::default();
-    let application = Application {
+    let application = ApplicationMessage {
         topic: Topic::new("t").expect("a topic"),
         payload: &payload,
         backing: None,

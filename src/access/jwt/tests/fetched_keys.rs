@@ -48,7 +48,7 @@ async fn clients_with_a_new_key_wait_until_it_is_fetched_also_beside_a_key_file(
 async fn a_client_is_not_blamed_while_its_key_is_away() {
     let (check, remote) = fetched(keys(b"another secret"));
     let step = check.begin("c").step(Some(naming("new").as_bytes()));
-    assert_eq!(step, Step::Refused(Denial::NoKeys));
+    assert_eq!(step, AuthStep::Refused(Denial::NoKeys));
     let Verdict::Hashing(waiting) = begin(&check, &naming("new")) else { panic!("it does not wait") };
     assert_eq!(waiting.await, Err(Denial::NoKeys), "the issuer hangs");
     remote.handle_fetched(None);

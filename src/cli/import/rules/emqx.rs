@@ -4,7 +4,7 @@ use clap::ValueEnum;
 use ipnet::IpNet;
 
 use super::is_writable;
-use super::notes::{Loss, Notes};
+use super::notes::{ImportLoss, Notes};
 use crate::access::emqx_topic::EmqxTopic;
 use crate::access::parse_network;
 use crate::cli::import::terms::{Term, TermError};
@@ -23,18 +23,18 @@ pub(in crate::cli::import) enum SecurityProfile {
 }
 
 /// A rule. If it allows, it has only what is understood; if it denies, it has at least what EMQX denies.
-pub(super) struct Rule<'a> {
+pub(super) struct EmqxRule<'a> {
     pub line: usize,
     pub allows: bool,
     /// The kinds of clients that it applies to.
-    pub clients: Vec<Clients<'a>>,
-    pub access: Access,
+    pub clients: Vec<EmqxClients<'a>>,
+    pub access: EmqxAccess,
     pub topics: Vec<EmqxTopic<'a>>,
 }
 
 /// A kind of clients.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) struct Clients<'a> {
+pub(super) struct EmqxClients<'a> {
     pub who: Who<'a>,
     /// Their network, if they have to be in one.
     pub from: Option<IpNet>,
@@ -51,7 +51,7 @@ pub(super) enum Who<'a> {
 
 /// The actions that a rule applies to.
 #[derive(PartialEq)]
-pub(super) struct Access {
+pub(super) struct EmqxAccess {
     pub reads: bool,
     pub writes: bool,
     /// The QoS of publishes and subscriptions, in ascending order.
@@ -66,15 +66,20 @@ pub(super) fn read<'a>(
     term: &'a Term,
     profile: Option<SecurityProfile>,
     notes: &mut Notes,
-) -> Result<Rule<'a>, TermError> {
+) -> Result<EmqxRule<'a>, TermError> {
     let (allows, parts) = match tagged(term) {
         Some(("allow", parts)) => (true, parts),
         Some(("deny", parts)) => (false, parts),
         _ => return Err(TermError::new(line, "a rule begins with {allow, or {deny,")),
     };
     let mut reader = Reader { line, allows, profile, notes };
-    let mut rule =
-        Rule { line, allows, clients: vec![Clients::ALL], access: Access::all(), topics: vec![ALL_TOPICS] };
+    let mut rule = EmqxRule {
+        line,
+        allows,
+        clients: vec![EmqxClients::ALL],
+        access: EmqxAccess::all(),
+        topics: vec![ALL_TOPICS],
+    };
     match parts {
         [who] if atom(who) == Some("all") || matches!(tagged(who), Some(("security_profile", _))) => {
             rule.clients = reader.clients(who);
@@ -95,11 +100,11 @@ pub(super) fn read<'a>(
     Ok(rule)
 }
 
-impl Rule<'_> {
+impl EmqxRule<'_> {
     /// Returns whether the rule applies to every client, action and topic.
     pub fn is_for_everything(&self) -> bool {
-        self.clients.contains(&Clients::ALL)
-            && self.access == Access::all()
+        self.clients.contains(&EmqxClients::ALL)
+            && self.access == EmqxAccess::all()
             && self.topics.contains(&ALL_TOPICS)
     }
 }
@@ -114,7 +119,7 @@ struct Reader<'n> {
 impl Reader<'_> {
     /// Notes a part that is not understood. Returns whether the part is taken to match everything, or else nothing.
     fn note_unknown(&mut self) -> bool {
-        self.notes.add(self.line, Loss::Unknown { allows: self.allows });
+        self.notes.add(self.line, ImportLoss::Unknown { allows: self.allows });
         !self.allows
     }
 
@@ -135,14 +140,16 @@ impl Reader<'_> {
     }
 
     /// Returns the kinds of clients that a condition applies to.
-    fn clients<'a>(&mut self, who: &'a Term) -> Vec<Clients<'a>> {
-        let named = |who: Option<Who<'a>>| who.map_or(Clients::SOME, |who| Clients { who, ..Clients::ALL });
+    fn clients<'a>(&mut self, who: &'a Term) -> Vec<EmqxClients<'a>> {
+        let named = |who: Option<Who<'a>>| {
+            who.map_or(EmqxClients::SOME, |who| EmqxClients { who, ..EmqxClients::ALL })
+        };
         match tagged(who) {
             Some(("or", [Term::List(ways)])) => ways.iter().flat_map(|way| self.clients(way)).collect(),
-            Some(("and", [Term::List(parts)])) => parts.iter().fold(vec![Clients::ALL], |all, part| {
+            Some(("and", [Term::List(parts)])) => parts.iter().fold(vec![EmqxClients::ALL], |all, part| {
                 let more = self.clients(part);
                 if all.len() > 1 && more.len() > 1 && all.len() * more.len() > KINDS_MAX {
-                    return vec![Clients::SOME];
+                    return vec![EmqxClients::SOME];
                 }
                 all.iter().flat_map(|one| more.iter().filter_map(|other| one.and(*other))).collect()
             }),
@@ -151,10 +158,10 @@ impl Reader<'_> {
             Some(("user" | "username", [name])) => vec![named(only_name(name).map(Who::User))],
             Some(("client" | "clientid", [id])) => vec![named(only_name(id).map(Who::Client))],
             Some(("security_profile", [profile])) => {
-                self.has_profile(profile).then_some(Clients::ALL).into_iter().collect()
+                self.has_profile(profile).then_some(EmqxClients::ALL).into_iter().collect()
             }
-            _ if atom(who) == Some("all") => vec![Clients::ALL],
-            _ => vec![Clients::SOME],
+            _ if atom(who) == Some("all") => vec![EmqxClients::ALL],
+            _ => vec![EmqxClients::SOME],
         }
     }
 
@@ -164,20 +171,20 @@ impl Reader<'_> {
             (None, _) => self.note_unknown(),
             (Some(wanted), Some(profile)) => wanted == profile,
             (Some(_), None) => {
-                self.notes.add(self.line, Loss::Profile);
+                self.notes.add(self.line, ImportLoss::Profile);
                 !self.allows
             }
         }
     }
 }
 
-impl<'a> Clients<'a> {
-    const ALL: Clients<'static> = Clients { who: Who::Everybody, from: None, is_exact: true };
+impl<'a> EmqxClients<'a> {
+    const ALL: EmqxClients<'static> = EmqxClients { who: Who::Everybody, from: None, is_exact: true };
     /// Clients that no line can name.
-    const SOME: Clients<'static> = Clients { is_exact: false, ..Clients::ALL };
+    const SOME: EmqxClients<'static> = EmqxClients { is_exact: false, ..EmqxClients::ALL };
 
     /// Returns the clients that are of both kinds, or `None` if there are none.
-    fn and(self, other: Clients<'a>) -> Option<Clients<'a>> {
+    fn and(self, other: EmqxClients<'a>) -> Option<EmqxClients<'a>> {
         if self.who.excludes(other.who) {
             return None;
         }
@@ -190,7 +197,7 @@ impl<'a> Clients<'a> {
             (Who::Everybody, who) | (who, Who::Everybody) => (who, true),
             (who, other) => (who, who == other),
         };
-        Some(Clients { who, from, is_exact: is_exact && self.is_exact && other.is_exact })
+        Some(EmqxClients { who, from, is_exact: is_exact && self.is_exact && other.is_exact })
     }
 }
 
@@ -212,14 +219,14 @@ impl<'a> Who<'a> {
     }
 }
 
-impl Access {
-    fn all() -> Access {
-        Access { reads: true, writes: true, qos: vec![0, 1, 2], retain: None }
+impl EmqxAccess {
+    fn all() -> EmqxAccess {
+        EmqxAccess { reads: true, writes: true, qos: vec![0, 1, 2], retain: None }
     }
 }
 
 /// Returns the actions that a rule applies to, or `None` if they are not understood.
-fn access(action: &Term) -> Option<Access> {
+fn access(action: &Term) -> Option<EmqxAccess> {
     let (word, options) = match tagged(action) {
         Some((word, [Term::List(options)])) => (word, &options[..]),
         _ => (atom(action)?, &[][..]),
@@ -250,12 +257,12 @@ fn access(action: &Term) -> Option<Access> {
         }
     }
     let qos = (0..=2).filter(|one| qos.as_ref().is_none_or(|list| list.contains(one))).collect();
-    Some(Access { reads, writes, qos, retain: retain.flatten() })
+    Some(EmqxAccess { reads, writes, qos, retain: retain.flatten() })
 }
 
-fn in_network(network: &Term) -> Clients<'static> {
+fn in_network(network: &Term) -> EmqxClients<'static> {
     let from = if let Term::Text(text) = network { parse_network(text) } else { None };
-    Clients { from, is_exact: from.is_some(), ..Clients::ALL }
+    EmqxClients { from, is_exact: from.is_some(), ..EmqxClients::ALL }
 }
 
 /// Returns the only name that matches, if a line can have it. A regular expression may match a single name, too.

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
-use crate::access::origin::Origin;
+use crate::access::origin::ClientOrigin;
 use crate::access::rules::Rules;
-use crate::cli::import::rules::notes::Loss;
+use crate::cli::import::rules::notes::ImportLoss;
 use crate::cli::import::rules::{Translation, translate};
 use crate::topic::{Topic, TopicFilter};
 
@@ -187,24 +187,24 @@ impl Case {
                 self.rules[allowing - 1].topics.iter().any(|it| it.strip_prefix("eq ") == Some(wanted));
             let beats_eq = is_eq && is_earlier;
             match loss {
-                Loss::LeftOut { .. } => allows,
-                Loss::Widened { .. } => denies || beats_eq,
-                Loss::Profile => allows || may_deny || beats_eq,
-                Loss::Names => {
+                ImportLoss::LeftOut { .. } => allows,
+                ImportLoss::Widened { .. } => denies || beats_eq,
+                ImportLoss::Profile => allows || may_deny || beats_eq,
+                ImportLoss::Names => {
                     (allows || denies || beats_eq)
                         && client.user.into_iter().chain([client.id]).any(is_unusual)
                 }
-                Loss::System => allows && topic.starts_with('$'),
-                Loss::SingleLevel => allows && wanted.ends_with('#'),
-                Loss::Withheld => denies && wanted != topic,
-                Loss::Unknown { .. } | Loss::Invalid(_) | Loss::NoMatch => false,
+                ImportLoss::System => allows && topic.starts_with('$'),
+                ImportLoss::SingleLevel => allows && wanted.ends_with('#'),
+                ImportLoss::Withheld => denies && wanted != topic,
+                ImportLoss::Unknown { .. } | ImportLoss::Invalid(_) | ImportLoss::NoMatch => false,
             }
         })
     }
 
     fn compare(&self, client: Client, qos: u8, counts: &mut Counts) {
         let mut identity = client.user.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
-        let origin = Origin { address: client.address.parse().ok(), certificate: None };
+        let origin = ClientOrigin { address: client.address.parse().ok(), certificate: None };
         identity.meet_conditions(Some(&self.acl), client.id, || Some(origin));
         let rules = Rules::of(Some(&self.acl), &identity).expect("rules");
         let mut judge = |request: Request, wanted: &str, topic: &str, checked: Result<(), Refusal>| {
@@ -291,7 +291,7 @@ fn the_comparison_finds_a_rule_that_allows_more() {
 #[test]
 #[should_panic(expected = "less without a note: ")]
 fn the_comparison_finds_a_missing_note() {
-    compare_files(500, |it| drop(it.notes.0.remove(&Loss::Withheld)));
+    compare_files(500, |it| drop(it.notes.0.remove(&ImportLoss::Withheld)));
 }
 
 #[test]
