@@ -12,13 +12,13 @@ use rumormq_gossip::Message;
 use crate::access::acl::Acl;
 use crate::access::actions::Actions;
 use crate::access::origin::ClientOrigin;
-use crate::access::password_file::PasswordFile;
+use crate::access::password::file::PasswordFile;
 use crate::access::pattern::Subject;
-use crate::cluster::forward::share_reports::ShareReport;
 use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
 use crate::cluster::handover::wire::HandoverMessage;
+use crate::cluster::link::Hello;
 use crate::cluster::link::frame::Frame;
-use crate::cluster::link::hello::Hello;
+use crate::cluster::shared::ShareReport;
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
 use crate::router::{MatchOptions, PeerIndex, PeerSet, Router};
@@ -40,7 +40,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("proxy_header", crate::net::proxy::fuzz),
     ("router", router),
     ("session", crate::session::fuzz::fuzz),
-    ("session_of_peer", crate::broker::portable::fuzz),
+    ("session_of_peer", crate::broker::handover::fuzz),
     ("text_file", crate::text_file::fuzz),
     ("web_socket", crate::net::web_socket::fuzz),
 ];
@@ -104,7 +104,7 @@ fn password_file(data: &[u8]) {
     if let Ok(file) = PasswordFile::parse(text) {
         let _ = file.user("u");
     }
-    let _ = crate::access::password_file::edit(text, "u", &[]);
+    let _ = crate::access::password::file::edit(text, "u", &[]);
 }
 
 /// Compares the trie with a list. Each line is a topic, or a sign and a filter that is added or removed: `+` and `-` for a

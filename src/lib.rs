@@ -58,21 +58,7 @@
 // The cluster calls the broker above it through the trait `cluster::host::Host`, and `admin` calls the node above it
 // through `admin::NodeView`.
 //
-// To learn the code, follow these paths:
-//
-// - *A publish*: `net` reads bytes, and `codec` decodes a packet. `broker::connection` checks it with the `session`.
-//   The `broker` looks up the subscribers in the `router`, and gives the message to the sessions of this node.
-//   `cluster::forwarding` hands it to the streams to other nodes (`cluster::forward`), where the same broker code gives
-//   it to their sessions.
-// - *A subscription*: the `broker` adds it to the `router`. The first subscriber of a filter adds an element to the
-//   replicated set (`cluster::interest`). `rumormq_gossip` copies it to every node, where it becomes a route in the
-//   trie. SUBACK is sent when the live peers have it or their time is over (`rumormq_gossip::node::settlement`), and
-//   when the subscription is stored (`broker::withheld`).
-// - *A node that joins*: the first frames of each link say how far both ends have the replicated sets
-//   (`rumormq_gossip::node::digest`). Each peer sends the first piece of its own changes (`push`), and the new node
-//   requests the rest (`repair`). Each change that it applies becomes a route or a retained message
-//   (`cluster::replication`). Then it lets clients in (`cluster::lifecycle`).
-// - *A client that reconnects on another node*: see `cluster::handover`.
+// `docs/architecture.md` has the glossary, and the ways of a publish, a subscription, a join and a reconnect.
 //
 // `session`, `router` and `codec` use no clock, socket, task or randomness: `now` is an argument.
 

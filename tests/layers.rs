@@ -1,5 +1,6 @@
 //! Compares the map in `src/lib.rs` with the code: modules depend only on those below them.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -58,6 +59,17 @@ fn every_module_has_its_layer() {
     modules.sort_unstable();
     layers.sort_unstable();
     assert_eq!(modules, layers);
+}
+
+#[test]
+fn no_folder_has_more_than_25_files() {
+    let mut counts: BTreeMap<PathBuf, usize> = BTreeMap::new();
+    for file in files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src")) {
+        *counts.entry(file.parent().unwrap().to_owned()).or_default() += 1;
+    }
+    assert!(counts.len() > LAYERS.len(), "{counts:?}");
+    counts.retain(|_, count| *count > 25);
+    assert!(counts.is_empty(), "{counts:?}");
 }
 
 fn files(directory: &Path) -> Vec<PathBuf> {

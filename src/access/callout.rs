@@ -18,8 +18,8 @@ use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::timeout;
 
-use super::fair_queue::QueuePlace;
 use super::identity::Grant;
+use super::password::fair_queue::QueuePlace;
 use super::pattern::Subject;
 use super::token_rules::TokenRules;
 use super::{Access, Authenticator, Credentials, Denial, Identity, Verdict};

@@ -1,5 +1,5 @@
 //! Authentication and authorisation: which clients may connect, and what they may do. The module takes plain values and
-//! returns verdicts. It knows no sockets, packets or sessions. Only [`hashing`] uses threads, because checking a
+//! returns verdicts. It knows no sockets, packets or sessions. Only [`password::hashing`] uses threads, because checking a
 //! password is slow on purpose, and only [`callout`] asks a service.
 
 pub mod acl;
@@ -7,29 +7,21 @@ pub mod actions;
 pub mod bans;
 pub mod callout;
 pub mod client_id;
-pub mod hashing;
 pub mod jwt;
 pub mod method;
 pub mod mountpoint;
 pub mod origin;
 pub mod password;
-pub mod password_file;
-pub mod password_hash;
 pub mod pattern;
 pub mod rule_filter;
 pub mod rule_set;
 pub mod rules;
-pub mod scram;
-pub mod scram_exchange;
 
 mod authenticator;
 mod denial;
 pub mod emqx_topic;
-mod fair_queue;
 mod identity;
 mod network;
-mod password_check;
-mod shared_check;
 #[cfg(test)]
 mod tests;
 mod token_rules;
@@ -47,17 +39,17 @@ pub use authenticator::Authenticator;
 use callout::Callout;
 use callout::actions::ActionService;
 pub use denial::{Denial, DenialLog};
-use hashing::Hashing;
 pub use identity::{Identity, ListenerScope};
 use jwt::{JwtCheck, JwtConfig};
 use method::Method;
 use mountpoint::Mountpoint;
 pub use network::{network_of, parse_network};
-use password_check::PasswordCheck;
-use password_file::{PasswordFile, User};
+use password::check::PasswordCheck;
+use password::file::{PasswordFile, User};
+use password::hashing::Hashing;
+use password::scram_exchange::Scram;
 use pattern::Subject;
 use rules::Rules;
-use scram_exchange::Scram;
 
 /// Decides which clients may connect and what they may do.
 pub struct Access {
@@ -191,7 +183,7 @@ pub enum Verdict {
     /// The client is refused.
     Denied(Denial),
     /// The password must be hashed first.
-    Hashing(hashing::Verification),
+    Hashing(password::hashing::Verification),
 }
 
 impl Access {

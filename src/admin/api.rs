@@ -10,6 +10,7 @@ use axum::response::{IntoResponse, Response};
 
 use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
+use super::handlers::{backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
 use super::parameters::{
     BanParameters, ClientsParameters, EventsParameters, KickParameters, MatchParameters, PageParameters,
     RetainedParameters, RoutesParameters, ScopeParameter, SlowParameters, SubscriptionsParameters,
@@ -24,10 +25,7 @@ use super::view::{
     SubscriptionsPage, TargetGroup, TopTopicsView, TraceRequest, UnbannedView, UserRequest, UserView,
     UsersPage,
 };
-use super::{
-    LeaveRequest, NodeView, Readiness, backup, bans, clients, leaving, routes, status_page, stream,
-    top_topics, trace, users,
-};
+use super::{LeaveRequest, NodeView, Readiness, status_page};
 
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.
 pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {

@@ -18,9 +18,9 @@ use super::{
     answer,
 };
 use crate::access::bans::Bans;
-use crate::access::password_file::User;
+use crate::access::password::file::User;
 use crate::broker::{Kick, Published, Unpublished};
-use crate::cluster::events::Newest;
+use crate::cluster::observe::Newest;
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull, TopTopics};
 use crate::observation::trace::{Happening, Order, Part as TracePart, TraceEvent, Tracer, TracerFull};

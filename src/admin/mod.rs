@@ -8,35 +8,26 @@
 //! page. Data that each node has only of itself is a `question`, which can be sent to all nodes.
 
 mod api;
-mod backup;
-mod bans;
 mod body;
-mod clients;
-mod confirmation;
 mod cursor;
 mod endpoint;
 #[cfg(test)]
 pub(crate) mod fake;
 mod guard;
-mod leaving;
+mod handlers;
 mod page;
 pub(crate) mod parameters;
 mod question;
 mod refusal;
-mod routes;
 #[cfg(test)]
 mod schema_check;
 mod server;
 mod shared;
 mod status_page;
-mod stream;
 #[cfg(test)]
 mod tests;
-mod top_topics;
 mod topic_count;
-mod trace;
 mod trace_question;
-mod users;
 pub mod view;
 
 #[doc(hidden)]
@@ -66,7 +57,7 @@ pub use crate::broker::UserRefused;
 pub use crate::broker::{BansFull, Kick};
 use crate::broker::{Published, Unpublished};
 use crate::cluster::AccessWatermark;
-pub use crate::cluster::events::Newest;
+pub use crate::cluster::observe::Newest;
 use crate::message::Message;
 pub use crate::observation::top_topics::{Counted, CountsFull};
 pub use crate::observation::trace::{Order, Part as TracePart, TracerFull};

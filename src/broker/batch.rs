@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::client::{Client, ClientState, DurabilityGate, OutputSource, Written};
-use super::delivery_time;
-use super::metrics::Metrics;
-use crate::cluster::grace_period::GraceGuard;
+use super::observe::{self, Metrics};
+use crate::cluster::forward::GraceGuard;
 use crate::codec::packet::QoS;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::{Delivered, DropReason, Sent};
@@ -64,7 +63,7 @@ const FLUSHES_A_TURN: usize = 64;
 impl Batch {
     /// Creates the batch of a turn that begins at `now`.
     pub fn new(now: Instant) -> Batch {
-        let timed = delivery_time::is_due(now);
+        let timed = observe::is_due(now);
         Batch { reader: Some(GraceGuard::begin()), timed, ..Batch::between_turns(now) }
     }
 
@@ -96,7 +95,7 @@ impl Batch {
     /// Begins another turn.
     pub fn begin_turn(&mut self, now: Instant) {
         self.now = now;
-        self.timed = delivery_time::is_due(now);
+        self.timed = observe::is_due(now);
         self.unsaved = None;
         self.work = 0;
         self.reader = Some(GraceGuard::begin());
@@ -223,7 +222,7 @@ impl Batch {
         }
         if timed && self.touched.is_empty() {
             self.timed = false;
-            let took = delivery_time::time(self.now);
+            let took = observe::time(self.now);
             // Other tasks time the messages that they write.
             self.delay = self.delay.max(written_here.then_some(took));
         }

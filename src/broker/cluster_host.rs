@@ -1,4 +1,4 @@
-//! The broker as the cluster sees it. The parts for [replays](super::replays) and [copies](super::persistence) are with
+//! The broker as the cluster sees it. The parts for [replays](super::handover::replays) and [copies](super::persistence) are with
 //! their subjects.
 
 use std::sync::{Arc, Weak};
@@ -9,12 +9,12 @@ use rumormq_gossip::{Entry, ReplicaId, Stamp};
 use super::Broker;
 use super::batch::Batch;
 use super::client::{Client, Handled};
-use super::inbound::LinkInbound;
+use super::publish::LinkInbound;
 use crate::cluster::host::{
     Arriving, ClientAwareness, Confirm, Departing, ForwardHost, Host, HybridTime, Inbound, MalformedSession,
     Merged, Purpose, Receipt, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
 };
-use crate::cluster::unacknowledged_shares::SharedMessage;
+use crate::cluster::shared::SharedMessage;
 use crate::message::{PortableMessage, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::session::ack_ring::Slot;

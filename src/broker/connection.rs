@@ -6,17 +6,13 @@ use std::time::Instant;
 
 use bytes::Bytes;
 
-use super::Broker;
-use super::authentication::auth;
+use super::auth::{self, AuthzCallout, ReAuthentication, auth};
 use super::batch::Batch;
 use super::client::Client;
-use super::long_request::LongRequest;
-use super::open::{Connected, Ending};
-use super::opinions::{self, AuthzCallout};
-use super::publish::{Publisher, acknowledge};
-use super::publish_rules::{PublishRules, Unrouted};
-use super::reauthentication::ReAuthentication;
-use super::{Limits, system};
+use super::connect::{Connected, Ending};
+use super::publish::{PublishRules, Publisher, Unrouted, acknowledge};
+use super::subscribe::LongRequest;
+use super::{Broker, Limits, observe};
 use crate::access::ListenerScope;
 use crate::access::acl::Refusal;
 use crate::access::callout::actions::Action;
@@ -121,7 +117,7 @@ impl ClientConnection {
                 if is_own_state(topic, &self.client, self.mounted.as_deref()) {
                     return false;
                 }
-                let question = (topic, opinions::publish(publish.qos as u8, publish.retain));
+                let question = (topic, auth::publish(publish.qos as u8, publish.retain));
                 self.opinions.request(std::iter::once(question), now)
             }
             Packet::Subscribe(subscribe) => {
@@ -397,7 +393,7 @@ impl ClientConnection {
         {
             return Ok(());
         }
-        let action = opinions::publish(publish.qos as u8, publish.retain);
+        let action = auth::publish(publish.qos as u8, publish.retain);
         let named = without_mountpoint(topic.as_str(), self.mounted.as_deref());
         let is_forbidden = self.opinions.forbid(named, action)
             && !is_own_state(named, &self.client, self.mounted.as_deref());
@@ -477,7 +473,7 @@ fn topic_of_alias<'a>(
 
 /// Returns whether a client reports its own state as a bridge on this topic. No service is asked about that.
 fn is_own_state(topic: &str, client: &Client, mounted: Option<&ListenerScope>) -> bool {
-    mounted.is_none() && system::is_own_bridge_state(topic, client.own_id())
+    mounted.is_none() && observe::is_own_bridge_state(topic, client.own_id())
 }
 
 /// Returns the topic as the client writes it.

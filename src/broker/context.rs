@@ -8,7 +8,7 @@ use parking_lot::RwLock;
 use rumormq_gossip::MemberState;
 
 use super::Limits;
-use super::metrics::Metrics;
+use super::observe::Metrics;
 use crate::cluster::Cluster;
 use crate::observation::slow::SlowSubscribers;
 use crate::observation::top_topics::TopTopics;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use super::auto_subscribe::AutoSubscription;
-use super::rewrite::RewriteRule;
+use super::publish::RewriteRule;
+use super::subscribe::AutoSubscription;
 
 /// Settings for features beyond the MQTT specification. By default, none of them changes anything that the
 /// specification defines.

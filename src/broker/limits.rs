@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::capabilities::Capabilities;
+use super::connect::Capabilities;
 use crate::router::Strategy;
 use crate::session::SessionLimits;
 

@@ -3,142 +3,62 @@
 //! All functions are synchronous, and run on the task that causes the work: that of a connection, a link or a timer.
 //! The broker knows no sockets and starts no tasks. Only a connect may have to wait, and then its connection polls it.
 //!
-//! | part | job |
-//! |---|---|
-//! | [`BrokerContext`] | has the limits, the cluster, the metrics and the traces, which all parts use |
-//! | [`Permissions`] | decides about clients by users, rules and bans |
-//! | [`Intake`] | takes further clients, or sends them elsewhere |
-//! | [`Routing`] | has the subscriptions, and the messages that wait for their time or for subscribers |
-//! | [`Sessions`] | has the sessions of this node, and their timers |
-//! | [`Storage`] | collects changes for the disk and for other nodes |
+//! | folder | state | job |
+//! |---|---|---|
+//! | [`connect`] | [`Intake`] | accepts or refuses connections, and opens and closes them |
+//! | [`auth`] | [`Permissions`] | decides about clients by users, rules and bans |
+//! | [`publish`] | [`Routing`] | takes a message to its subscribers |
+//! | [`subscribe`] | in [`Routing`] | adds and removes subscriptions |
+//! | [`shared`] | in [`Routing`] | gives each message of a shared subscription to one member |
+//! | [`retained`] | in [`Routing`] | keeps retained messages, and sends them to new subscriptions |
+//! | [`sessions`] | [`Sessions`] | has the sessions of this node, and their timers |
+//! | [`client`] | [`client::Client`] | has one session behind its lock, and writes its output |
+//! | [`handover`] | | gives sessions to other nodes, and takes them from there |
+//! | [`persistence`] | [`Storage`] | collects changes for the disk and for other nodes |
+//! | [`observe`] | in [`BrokerContext`] | has the metrics, the traces and `$SYS` |
+//!
+//! Connections call the broker through [`connection`], and the cluster through `cluster_host`.
 
-// Limits, metrics and other things that all parts use.
+pub mod auth;
 pub mod batch;
-mod capabilities;
-mod census;
+pub mod client;
+mod cluster_host;
+pub mod connect;
+pub mod connection;
 mod context;
 mod extras;
+pub mod handover;
 mod limits;
-mod losses;
-pub mod metrics;
-mod slow_subscribers;
-mod template;
-mod traces;
-
-// Permissions of clients.
-mod acl_denials;
-mod authentication;
-mod bans;
-mod offences;
-mod opinions;
-mod permissions;
-mod permits;
-mod reauthentication;
-mod recent_counts;
-mod reload;
-mod shared_access;
-mod tokens;
-mod users;
-
-// Admission of further clients to this node.
-pub mod budget;
-mod contested_ids;
-mod disconnects;
-mod drain;
-mod intake;
-mod leftover_routes;
-mod overload;
-pub mod predecessors;
-mod refused;
-
-// The way of messages to subscribers.
-mod auto_subscribe;
-mod behind;
-mod common_messages;
-mod delayed;
-mod detour;
-mod exclusive;
-mod held_shares;
-mod long_request;
-mod mountpoint;
-mod publish;
-mod publish_rules;
-mod retain;
-mod retained;
-mod rewrite;
-mod routing;
-mod send_retained;
-mod shared;
-mod subscribe;
-mod subscriber;
-mod system;
-mod topic_memo;
-mod unsubscribe;
-
-// Sessions, on this node and on their way.
-mod bridge_sessions;
-pub mod client;
-mod clients;
-mod delivery_time;
-mod endings;
-mod handover;
-pub(crate) mod portable;
-mod registry;
-mod replays;
-mod session_record;
-mod sessions;
-mod stale_session;
-mod timers;
-
-// Changes for the disk and for other nodes.
-mod persistence;
-mod storage;
-mod withheld;
-
-// Callers of the broker: connections, the cluster and operators.
-mod cluster_host;
-mod connect;
-pub mod connection;
-mod inbound;
-mod open;
-mod operator;
-mod pending_connect;
-
+pub mod observe;
+pub mod persistence;
+pub mod publish;
+pub mod retained;
+pub mod sessions;
+pub mod shared;
+pub mod subscribe;
 #[cfg(test)]
 pub(crate) mod tests;
 
 use std::sync::Arc;
 use std::time::Instant;
 
-pub use auto_subscribe::AutoSubscription;
+pub use auth::{AccessNotRestored, BansFull, Permissions, UserRefused};
 use batch::Batch;
-pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
-pub use census::Census;
 pub use client::DurabilityGate;
-pub use clients::{ClientSummary, Kick};
-pub use connect::{ConnectProgress, Request};
-pub use context::BrokerContext;
-pub use disconnects::{DisconnectReason, Disconnected};
-pub use drain::Whereabouts;
-pub use extras::Extras;
-pub use intake::Intake;
-pub use limits::{Limits, RateLimits};
-pub use open::{BRIDGE_CLIENTS, BRIDGE_MARK, Connected, Ending};
-pub use operator::{Published, Unpublished};
-pub use overload::Load;
-pub use pending_connect::PendingConnect;
-pub use permissions::Permissions;
-pub use persistence::{
-    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Stored, write_changes,
+pub use connect::{
+    BRIDGE_CLIENTS, BRIDGE_MARK, Capabilities, ConnectProgress, Connected, Ending, Intake, Load,
+    PendingConnect, Refused, Request, ResponseTopic, ServerReference, Whereabouts,
 };
-pub use refused::Refused;
-pub use rewrite::RewriteRule;
-pub use routing::Routing;
-pub use session_record::ConnectionRecord;
-pub use sessions::Sessions;
-pub use shared_access::{AccessNotRestored, BansFull, UserRefused};
-pub use slow_subscribers::Lag;
-pub use storage::Storage;
+pub use context::BrokerContext;
+pub use extras::Extras;
+pub use limits::{Limits, RateLimits};
+pub use observe::{Census, DisconnectReason, Disconnected, Lag};
+pub use persistence::{
+    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, write_changes,
+};
+pub use publish::{Published, RewriteRule, Routing, Unpublished};
+pub use sessions::{ClientSummary, ConnectionRecord, Kick, Sessions};
+pub use subscribe::AutoSubscription;
 
 use crate::access::{Access, AccessConfig};
 use crate::cluster::Cluster;

@@ -7,13 +7,12 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, Stamp};
 
-use super::Broker;
 use super::batch::Batch;
 use super::client::{Attachment, Client, OutputSource, Signal};
 use super::connection::ClientConnection;
 use super::persistence::FullSync;
 use super::retained::value;
-use super::{ConnectProgress, Ending, Limits, Request};
+use super::{Broker, ConnectProgress, Ending, Limits, Request};
 use crate::cluster::forward::wire::{Addressees, ForwardedShare};
 use crate::cluster::host::{Departing, HybridTime, Portion, Purpose, RetainedSource};
 use crate::codec;
@@ -22,7 +21,7 @@ use crate::codec::packet::{
     RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
 };
 use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId, ShareOutcome};
-use crate::session::coverage::SessionPart;
+use crate::session::pending_replays::SessionPart;
 use crate::store::Changes;
 use crate::topic::Topic;
 
@@ -420,7 +419,7 @@ fn a_session_does_not_expire_while_it_is_handed_over() {
     assert!(broker.sessions.registry.find("c").is_some());
     kept.keep();
     broker.release("c", Stamp(1), Purpose::Resume).expect("it is still there").keep();
-    broker.handle_tick(later + 2 * super::endings::DEPARTING);
+    broker.handle_tick(later + 2 * super::sessions::DEPARTING);
     assert!(broker.sessions.registry.find("c").is_none(), "however often it is offered");
 }
 

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use super::ask::{print, tell as tell_line};
 use super::failure::Failure;
+use super::remote::ask::{print, tell as tell_line};
 use super::run::StopSignals;
 use super::table::TextTable;
 use crate::bench::report::Times;

@@ -4,12 +4,12 @@ use clap::Args;
 use serde::Serialize;
 use tracing::level_filters::LevelFilter;
 
-use super::ask::print;
 use super::failure::Failure;
 use super::given::Given;
-use super::permissions::PermissionQuestion;
+use super::logging;
+use super::permissions::{self, PermissionQuestion};
+use super::remote::ask::print;
 use super::table::TextTable;
-use super::{logging, permissions};
 use crate::config::{LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
 use crate::node::unusable_files;
 

@@ -4,8 +4,8 @@ use clap::{Args, CommandFactory};
 use clap_complete::Shell;
 
 use super::Arguments;
-use super::ask::print;
 use super::failure::Failure;
+use super::remote::ask::print;
 
 /// Arguments of `rumormq completions`.
 #[derive(Debug, Args)]

@@ -10,8 +10,8 @@ use base64::prelude::BASE64_STANDARD;
 use clap::Args;
 use zeroize::Zeroizing;
 
-use super::ask::print;
 use super::failure::Failure;
+use super::remote::ask::print;
 
 /// Random bytes in a cookie. The keys that are derived from it have the same length.
 const LEN: usize = 32;

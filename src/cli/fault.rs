@@ -4,7 +4,7 @@ use std::backtrace::Backtrace;
 use std::panic::{PanicHookInfo, catch_unwind, set_hook};
 use std::process::ExitCode;
 
-use super::ask::tell;
+use super::remote::ask::tell;
 
 /// Runs the command. A panic in it, or in a node's task, is reported in one line, because users of the command have no
 /// use for a backtrace. Developers get one with `RUST_BACKTRACE=full`.

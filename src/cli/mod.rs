@@ -4,14 +4,11 @@
 //! go to stdout, and everything else to stderr. The command is a program that embeds a node, and uses nothing that
 //! other programs could not.
 
-mod ask;
 pub(crate) mod backup;
-mod ban;
 mod bench;
 mod check;
 mod client;
 mod completions;
-mod confirmed;
 mod cookie;
 mod dev;
 mod failure;
@@ -19,22 +16,16 @@ mod fault;
 mod flags;
 mod given;
 pub(crate) mod import;
-mod kick;
-mod leave;
-mod lists;
 mod logging;
 mod man;
 mod notify;
 mod open_files;
 mod passwd;
 mod permissions;
+mod remote;
 mod run;
-mod slow;
 mod table;
 mod top;
-mod topics;
-mod trace;
-mod users;
 
 use std::process::ExitCode;
 
@@ -78,7 +69,7 @@ fn execute() -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             for line in failure.to_string().lines() {
-                ask::tell(&format!("rumormq: {line}"));
+                remote::ask::tell(&format!("rumormq: {line}"));
             }
             failure.exit_code()
         }
@@ -103,41 +94,41 @@ enum Command {
     /// Run a cluster of nodes on this machine, to try things out
     Dev(dev::Dev),
     /// Show the state of a node and its cluster
-    Status(ask::Status),
+    Status(remote::ask::Status),
     /// List the members of the cluster
-    Nodes(ask::Nodes),
+    Nodes(remote::ask::Nodes),
     /// Watch the cluster in the terminal
     Top(top::Top),
     /// List the topic filters of the cluster, each with the nodes that want it
-    Routes(lists::Routes),
+    Routes(remote::lists::Routes),
     /// Show the filters that match a topic, and the nodes that would get a publish to it
-    Match(lists::MatchArgs),
+    Match(remote::lists::MatchArgs),
     /// List the clients with a session
-    Clients(lists::ClientsArgs),
+    Clients(remote::lists::ClientsArgs),
     /// List the clients' subscriptions
-    Subscriptions(lists::SubscriptionsArgs),
+    Subscriptions(remote::lists::SubscriptionsArgs),
     /// List the clients that are slow to acknowledge messages
-    Slow(slow::Slow),
+    Slow(remote::slow::Slow),
     /// Count publishes by topic
-    Topics(topics::TopicsArgs),
+    Topics(remote::topics::TopicsArgs),
     /// Disconnect a client and end its session
-    Kick(kick::KickArgs),
+    Kick(remote::kick::KickArgs),
     /// Keep a client, a user or an address out of the cluster
-    Ban(ban::BanArgs),
+    Ban(remote::ban::BanArgs),
     /// Lift a ban
-    Unban(ban::Unban),
+    Unban(remote::ban::Unban),
     /// List the bans
-    Bans(ban::BansArgs),
+    Bans(remote::ban::BansArgs),
     /// Show what happens to a client, or to publishes to a topic, as it happens
-    Trace(trace::TraceArgs),
+    Trace(remote::trace::TraceArgs),
     /// Make a node leave its cluster for good, and end it
-    Leave(leave::Leave),
+    Leave(remote::leave::Leave),
     /// Create a cookie, the secret that the nodes of a cluster share
     Cookie(cookie::Cookie),
     /// Add a user and its password to a password file, or remove a user
     Passwd(passwd::Passwd),
     /// Add, remove and list users on all nodes while these run
-    Users(users::Users),
+    Users(remote::users::Users),
     /// Save sessions and retained messages to a file
     Export(backup::Export),
     /// Take back what `export` has saved, or convert the files of another broker

@@ -10,8 +10,8 @@ use zeroize::Zeroizing;
 
 use super::failure::Failure;
 use crate::access::password::PasswordVerifier;
-use crate::access::password_file::{PasswordFile, check_form, check_name, edit};
-use crate::access::scram::{ITERATIONS, SALT_LEN, ScramVerifier};
+use crate::access::password::file::{PasswordFile, check_form, check_name, edit};
+use crate::access::password::scram::{ITERATIONS, SALT_LEN, ScramVerifier};
 use crate::text_file::{self, Kind, Lines};
 
 /// Arguments of `rumormq passwd`. The password is not one of them, because other users of the machine can read

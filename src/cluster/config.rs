@@ -7,9 +7,8 @@ use std::time::Duration;
 use rumormq_gossip::ReplicaId;
 use rumormq_gossip::seal::ClusterKeys;
 
-use super::forward::limits::ForwardLimits;
-use super::link::hello::Addresses;
-use super::link::tls::LinkTls;
+use super::forward::ForwardLimits;
+use super::link::{Addresses, LinkTls};
 use crate::store::KnownPeer;
 
 /// The settings of the cluster, resolved.

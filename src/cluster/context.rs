@@ -7,15 +7,13 @@ use smallvec::SmallVec;
 
 use super::Peer;
 use super::config::ClusterConfig;
-use super::counters::ClusterCounters;
-use super::events::Events;
 use super::host::Host;
-use super::members::Members;
-use super::peers::Peers;
-use super::shares::identity_of;
+use super::membership::{Members, Peers};
+use super::observe::{ClusterCounters, Events};
+use super::shared::identity_of;
 use crate::router::PeerSet;
 
-/// The first protocol version whose nodes announce their [process](super::announced::PROCESS).
+/// The first protocol version whose nodes announce their [process](super::membership::announced::PROCESS).
 const PROCESS_SINCE: u16 = 4;
 
 /// The settings, the broker, the other nodes, the counters and the events.

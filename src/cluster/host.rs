@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Entry, ReplicaId, Stamp};
 use tokio::sync::oneshot;
 
-use super::forward::replayable::Replayed;
+use super::forward::Replayed;
 use super::forward::wire::Addressees;
-use super::unacknowledged_shares::SharedMessage;
+use super::shared::SharedMessage;
 use crate::message::{ApplicationMessage, PortableMessage, PublishId, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
-use crate::session::coverage::{NotNeeded, SessionPart, Wanted};
+use crate::session::pending_replays::{NotNeeded, SessionPart, Wanted};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// Copies of other nodes' sessions, for the case that such a node is lost. They take no lock but their own, except in
@@ -166,7 +166,7 @@ pub trait SessionHost {
 /// A call that waits until something is stored.
 pub type WhenStored = Box<dyn FnOnce() + Send>;
 
-/// Sessions that have moved and still lack publishes of some origins. See [`coverage`](crate::session::coverage).
+/// Sessions that have moved and still lack publishes of some origins. See [`coverage`](crate::session::pending_replays).
 pub trait ReplayHost {
     /// Returns what origins have to replay for a session. It is empty if the session is not here, and `None` if the
     /// session is on its way to another node. Then it may still stay here.

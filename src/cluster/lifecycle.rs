@@ -13,13 +13,11 @@ use tokio::net::UdpSocket;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
-use super::endpoint::{self, Endpoint};
 use super::link::{frame, kind};
-use super::members::Observations;
-use super::peer::Peer;
-use super::replication::Replication;
-use super::{Cluster, ClusterTransport, Sets};
-use super::{ClusterStatus, access, dialer, handover, members, rounds};
+use super::membership::{self, Observations, Peer};
+use super::sets::{self, Replication};
+use super::transport::{self, Endpoint};
+use super::{Cluster, ClusterStatus, ClusterTransport, Sets, handover, tick};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
 const SOON: Duration = Duration::from_secs(1);
@@ -105,10 +103,10 @@ impl Cluster {
         let socket = Arc::new(endpoint.udp);
         let observations = self.start_membership(socket.clone()).await?;
         self.transport.life.tasks.lock().extend([
-            tokio::spawn(members::run(self.clone(), socket, observations)).abort_handle(),
-            tokio::spawn(endpoint::accept(self.clone(), endpoint.tcp)).abort_handle(),
-            tokio::spawn(rounds::run(self.clone())).abort_handle(),
-            tokio::spawn(dialer::run(self.clone())).abort_handle(),
+            tokio::spawn(membership::run(self.clone(), socket, observations)).abort_handle(),
+            tokio::spawn(transport::accept(self.clone(), endpoint.tcp)).abort_handle(),
+            tokio::spawn(tick::run(self.clone())).abort_handle(),
+            tokio::spawn(transport::run(self.clone())).abort_handle(),
             tokio::spawn(handover::run(self.clone())).abort_handle(),
         ]);
         Ok(())
@@ -313,7 +311,7 @@ impl Sets {
         linked.all(|member| {
             let peer = self.context.peer(&member.replica.name);
             let protocol = peer.map_or(u16::MAX, |peer| self.context.protocol_of(&peer));
-            let mut lanes = member.lanes.iter().filter(|lane| access::knows(protocol, lane.set));
+            let mut lanes = member.lanes.iter().filter(|lane| sets::knows(protocol, lane.set));
             lanes.all(|lane| {
                 let own = heads.iter().find(|(set, _)| *set == lane.set);
                 own.is_none_or(|(_, head)| lane.acked_seq >= head.seq)

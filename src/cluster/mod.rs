@@ -1,67 +1,33 @@
 //! Connects a node to the others of its cluster. The broker above is known here only as a [`host::Host`].
 //!
-//! | part | job | modules |
+//! | folder | state | job |
 //! |---|---|---|
-//! | [`ClusterContext`] | has the settings, the broker and the other nodes, which all parts use | [`config`], [`host`], `members`, `peers`, [`counters`], [`events`] |
-//! | [`Sets`] | have the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie | [`interest`], `replication`, `retained`, `exclusive`, `access`, `presence` |
-//! | [`ClusterTransport`] | finds the other nodes, and carries frames to them: over a connection, or through a third node | `lifecycle`, `known`, `introductions`, `dialer`, `links`, [`link`], `relay` |
-//! | [`Streams`] | send publishes to other nodes, and keep them until these have them | [`forward`], `forwarding`, `shares`, `positions` |
-//! | [`Handovers`] | move sessions between nodes | [`handover`] |
-//! | [`Copies`] | survive the loss of a session's machine | [`copies`] |
-//! | `AdminRpc` | of operators go to all nodes | `questions`, `status` |
+//! | [`membership`] | in [`ClusterContext`] | knows the other nodes |
+//! | [`transport`] | [`ClusterTransport`] | finds the other nodes, and keeps links to them |
+//! | [`link`] | | is one connection between two nodes |
+//! | [`relay`] | | carries frames through a third node |
+//! | [`sets`] | [`Sets`] | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
+//! | [`forward`] | [`Streams`] | sends publishes to other nodes, and keeps them until these have them |
+//! | [`shared`] | in [`Streams`] | keeps messages of shared subscriptions until a member has them |
+//! | [`handover`] | [`Handovers`] | moves sessions between nodes |
+//! | [`copies`] | [`Copies`] | lets sessions survive the loss of their machine |
+//! | [`observe`] | `AdminRpc` | has counters and events, and asks all nodes an operator's questions |
 
-mod access;
-mod announced;
-mod complaints;
 pub mod config;
 mod context;
 pub mod copies;
-pub mod counters;
-mod dialer;
-mod endpoint;
-pub mod events;
-mod exclusive;
 pub mod forward;
-mod forwarding;
-pub mod grace_period;
 pub mod handover;
-pub mod handshakes;
 pub mod host;
-pub mod interest;
-mod introductions;
-mod known;
 mod lifecycle;
 pub mod link;
-mod link_demand;
-mod linking;
-mod links;
-mod lookout;
-mod loss_alarms;
-mod members;
-#[cfg(test)]
-mod merged;
-mod peer;
-mod peers;
-mod positions;
-mod presence;
-mod publications;
-mod questions;
-pub(crate) mod relay;
-mod replication;
-mod retained;
-mod retained_waiters;
-mod rounds;
-mod route_changes;
-mod saved_forwards;
-mod secrets;
-mod sets;
-pub mod shares;
-mod source;
-mod status;
-mod streams;
-
-pub mod unacknowledged_shares;
-pub mod waiting_shares;
+pub mod membership;
+pub mod observe;
+pub mod relay;
+pub mod sets;
+pub mod shared;
+mod tick;
+pub mod transport;
 pub mod wakeups;
 
 use std::sync::Arc;
@@ -70,31 +36,21 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use rumormq_gossip::{SetId, Stamp};
 
-pub use access::AccessWatermark;
 pub use config::ClusterConfig;
 pub use context::ClusterContext;
 use copies::Copies;
-pub use endpoint::Endpoint;
+pub use forward::{SavedStreams, Streams, origin_of};
 use handover::Handovers;
 use host::Host;
-use interest::ROUTES;
-use known::KnownPeers;
 pub use lifecycle::NameTaken;
-pub use linking::ClusterTransport;
-use linking::seeds;
-pub use peer::{ForwardDrop, Peer};
-pub use publications::origin_of;
-use questions::AdminRpc;
-pub use questions::{Answered, Answerer, Unanswered};
-pub use replication::state_label;
-use replication::{Replication, WhenSettled};
-pub use retained::Retained;
-pub use saved_forwards::SavedStreams;
-use secrets::Secrets;
-pub use secrets::SecretsError;
-pub use sets::Sets;
-pub use status::ClusterStatus;
-pub use streams::Streams;
+use membership::KnownPeers;
+pub use membership::{ForwardDrop, Peer};
+use observe::AdminRpc;
+pub use observe::{Answered, Answerer, ClusterStatus, Unanswered};
+pub use sets::{AccessWatermark, Retained, Sets, state_label};
+use sets::{ROUTES, Replication, WhenSettled};
+pub use transport::{ClusterTransport, Endpoint, SecretsError};
+use transport::{Secrets, seeds};
 
 use crate::topic::SubscriptionFilter;
 

@@ -13,7 +13,7 @@ const SOURCES: [&str; 5] = [
     include_str!("mod.rs"),
     include_str!("../broker/limits.rs"),
     include_str!("../broker/extras.rs"),
-    include_str!("../broker/capabilities.rs"),
+    include_str!("../broker/connect/capabilities.rs"),
     include_str!("../session/limits.rs"),
 ];
 

@@ -57,13 +57,13 @@ pub(crate) use unit::duration;
 pub use crate::access::Authenticator;
 pub use crate::access::acl::Acl;
 pub use crate::access::jwt::JwtKeys;
-pub use crate::access::password_file::PasswordFile;
+pub use crate::access::password::file::PasswordFile;
 pub use crate::bridge::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, ResponseTopic, RewriteRule, ServerReference,
 };
-pub use crate::cluster::forward::limits::ForwardOverflow;
-use crate::cluster::link::tls::LinkTlsFiles;
+pub use crate::cluster::forward::ForwardOverflow;
+use crate::cluster::link::LinkTlsFiles;
 pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::ClientCertificates;

@@ -15,7 +15,7 @@ use super::{
 use crate::access::Authenticator;
 use crate::access::acl::Acl;
 use crate::access::jwt::JwtKeys;
-use crate::access::password_file::PasswordFile;
+use crate::access::password::file::PasswordFile;
 use crate::broker::{ResponseTopic, ServerReference};
 use crate::codec::packet::QoS;
 use crate::http_client::{ServiceHeaders, ServiceUrl};

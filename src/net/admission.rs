@@ -14,7 +14,7 @@ use super::opening_error::OpeningError;
 use super::proxy::TrustedProxies;
 use super::token_bucket::TokenBucket;
 use crate::broker::Broker;
-use crate::cluster::handshakes::Handshakes;
+use crate::cluster::transport::Handshakes;
 
 /// Most handshakes of clients that run at a time, on all listeners.
 const HANDSHAKES_MAX: usize = 4096;

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use super::roll::{Named, SortedPages};
+use super::sorted_pages::{Named, SortedPages};
 use crate::admin::view::{ClientView, ClientsPage, SubscriptionView, SubscriptionsPage};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, SubscriptionsQuery};
 use crate::broker::client::Client;

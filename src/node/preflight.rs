@@ -6,7 +6,7 @@ use super::StartError;
 use super::listeners::ListenerTls;
 use crate::bridge;
 use crate::broker::Broker;
-use crate::cluster::link::tls::LinkTls;
+use crate::cluster::link::LinkTls;
 use crate::config::Config;
 
 /// Reads the certificates, keys and passwords that a valid configuration names. Returns the errors that would keep a

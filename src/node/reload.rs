@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::listeners::{self, ListenerTls};
 use super::tls_files::TlsFilesInUse;
 use super::{Node, ReloadError, StartError, keys, preflight};
-use crate::cluster::link::tls::LinkTls;
+use crate::cluster::link::LinkTls;
 use crate::config::{Change, Config};
 
 impl Node {

@@ -9,12 +9,12 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Head, LaneStatus, MemberState as State, MemberStatus, NodeName, ReplicaId};
 use tokio::sync::watch;
 
-use super::clients::ClientPages;
+use super::clients::{self, ClientPages};
 use super::departure::NodeExit;
 use super::members::{link_of, state_of};
 use super::stats::Stats;
 use super::tls_files::TlsFilesInUse;
-use super::{backup, clients, metrics, slow};
+use super::{backup, metrics, slow};
 use crate::access::bans::{Ban, BanTarget};
 use crate::admin::view::{
     BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind, EventView,
@@ -27,8 +27,8 @@ use crate::admin::{
     RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, answer,
 };
 use crate::broker::{BansFull, Broker, Kick, Published, Unpublished, UserRefused};
-use crate::cluster::events::{EventSubject, Newest, Occurrence};
-use crate::cluster::interest::SETS;
+use crate::cluster::observe::{EventSubject, Newest, Occurrence};
+use crate::cluster::sets::SETS;
 use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};

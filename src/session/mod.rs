@@ -11,17 +11,17 @@
 
 pub mod ack_ring;
 pub mod alias;
-pub mod coverage;
 pub mod frames;
 #[cfg(any(test, fuzzing))]
 pub(crate) mod fuzz;
 pub mod limits;
-mod noted;
 mod outbound_alias;
 pub mod outbox;
+pub mod pending_replays;
 pub mod portable;
 mod queue;
 pub mod saved;
+mod seen_publishes;
 mod sent;
 mod share;
 mod window;
@@ -39,11 +39,11 @@ use hashbrown::HashSet;
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::sparse::Sparse;
 use ack_ring::{AckRing, Owed, Slot};
-use coverage::{MessageSource, PendingReplays};
 use frames::{Copy, Frames, TooLarge, append_queued};
 pub use limits::SessionLimits;
 use outbound_alias::{Naming, OutboundAliases};
 use outbox::Outbox;
+use pending_replays::{MessageSource, PendingReplays};
 use queue::Queue;
 pub use sent::Sent;
 use window::{InFlight, Window};

@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::coverage::PendingReplaysState;
+use super::pending_replays::PendingReplaysState;
 use super::portable::{InvalidState, PortableQueued};
 use super::queue::Queue;
 use super::window::{InFlight, Window};

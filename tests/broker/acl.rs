@@ -5,7 +5,7 @@ use std::sync::Arc;
 use rumormq::access::AccessConfig;
 use rumormq::access::acl::Acl;
 use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password_file::PasswordFile;
+use rumormq::access::password::file::PasswordFile;
 use rumormq::broker::{Extras, Limits};
 use rumormq::codec::packet::{Connect, Packet, Properties, Publish, QoS, Will};
 use rumormq::topic::Topic;

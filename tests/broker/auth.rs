@@ -10,8 +10,8 @@ use rsasl::mechname::Mechname;
 use rsasl::prelude::{SASLClient, Session};
 use rumormq::access::AccessConfig;
 use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password_file::PasswordFile;
-use rumormq::access::scram::ScramVerifier;
+use rumormq::access::password::file::PasswordFile;
+use rumormq::access::password::scram::ScramVerifier;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use rumormq::access::AccessConfig;
 use rumormq::access::acl::Acl;
 use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password_file::PasswordFile;
+use rumormq::access::password::file::PasswordFile;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Connect, Packet, Publish, Will};
 use rumormq::topic::Topic;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use rumormq::access::AccessConfig;
 use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password_file::PasswordFile;
+use rumormq::access::password::file::PasswordFile;
 use rumormq::broker::{Limits, Load, RateLimits};
 use rumormq::codec::packet::{Connect, Packet};
 

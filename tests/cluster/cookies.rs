@@ -102,8 +102,9 @@ fn cookies_rotate_without_downtime() {
     awaits("it tries again", PATIENCE, || outside.rejected("link_wrong_key") >= 3.0);
     let warnings = |node: &Process, text: &str| node.log().matches(text).count();
     assert!(one.rejected("link_wrong_key") >= 2.0 && one.rejected("wrong_key") > 0.0);
-    let told =
-        |node, what: &str| warnings(node, &format!("WARN rumormq::cluster::links: peer turned away:{what}"));
+    let told = |node, what: &str| {
+        warnings(node, &format!("WARN rumormq::cluster::transport::link_events: peer turned away:{what}"))
+    };
     for (node, words) in [
         (&outside, "the peer does not accept this node's cookie"),
         (&one, "the peer has no accepted cookie of this cluster"),

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::link::handshake::{Established, LinkCredentials, shake_hands};
-use rumormq::cluster::link::hello::{Addresses, Hello, ProtocolRange};
+use rumormq::cluster::link::{Addresses, Established, Hello, LinkCredentials, ProtocolRange, shake_hands};
 use rumormq_gossip::{Digest, Incarnation, NodeName, ReplicaId};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Runtime;

@@ -4,11 +4,9 @@ use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
-use rumormq::cluster::link::frame;
-use rumormq::cluster::link::hello::{Addresses, Hello, ProtocolRange};
-use rumormq::cluster::link::kind;
-use rumormq::cluster::link::preamble::Preamble;
-use rumormq::cluster::link::secure::{HANDSHAKE_LEN, Initiator, SecureChannel, prologue};
+use rumormq::cluster::link::{
+    Addresses, HANDSHAKE_LEN, Hello, Initiator, Preamble, ProtocolRange, SecureChannel, frame, kind, prologue,
+};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 

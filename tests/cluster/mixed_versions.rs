@@ -10,11 +10,8 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use rumormq::cluster::link::hello::{Addresses, Hello, ProtocolRange};
-use rumormq::cluster::link::preamble::Preamble;
-use rumormq::cluster::link::{frame, kind};
-use rumormq::codec::packet::QoS;
-use rumormq::codec::packet::{Packet, Publish};
+use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange, frame, kind};
+use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 use serde_json::json;
 

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use rumormq::cluster::link::handshake::{Established, HandshakeError, LinkCredentials, shake_hands};
-use rumormq::cluster::link::hello::{Addresses, Hello, SPOKEN};
-use rumormq::cluster::link::tls::{LinkTls, LinkTlsFiles};
+use rumormq::cluster::link::{
+    Addresses, Established, HandshakeError, Hello, LinkCredentials, LinkTls, LinkTlsFiles, SPOKEN,
+    shake_hands,
+};
 use rumormq::codec::packet::QoS::{AtMostOnce, ExactlyOnce};
 use rumormq_gossip::seal::LinkPsk;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
@@ -326,7 +327,7 @@ fn a_node_with_a_revoked_certificate_loses_its_links() {
 /// A node that uses TLS ignores other input.
 #[test]
 fn p7_bounded_nonsense_in_place_of_tls() {
-    use rumormq::cluster::link::preamble::Preamble;
+    use rumormq::cluster::link::Preamble;
     use std::io::{Read, Write};
     let authority = Authority::new();
     let identity = authority.node("n", &["127.0.0.1"], None);

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use super::breaker::Breaker;
-use crate::access::fair_queue::{FairQueue, QueuePlace};
+use crate::access::password::fair_queue::{FairQueue, QueuePlace};
 use crate::http_client::{HttpAnswer, HttpClient, HttpError, RequestLimits, ServiceEndpoint};
 
 /// Most requests at a time. More clients wait for their turn.

@@ -1,8 +1,8 @@
 //! A client: its session behind a lock that is held briefly, and the way to its connection.
 
 mod attachment;
+mod gated_output;
 mod stored_copy;
-mod withheld;
 mod writing;
 
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
@@ -11,14 +11,14 @@ use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::Stamp;
 
 pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
+pub use gated_output::DurabilityGate;
+use gated_output::GatedOutput;
 pub use stored_copy::StoredCopy;
-pub use withheld::DurabilityGate;
-use withheld::GatedOutput;
 use writing::Former;
 pub use writing::{OutputSource, Written, write_out};
 
-use super::delivery_time::ReadAt;
-use super::session_record::SessionRecord;
+use super::observe::ReadAt;
+use super::sessions::SessionRecord;
 use crate::access::client_id::own_id;
 use crate::observation::trace::Tap;
 use crate::session::Session;

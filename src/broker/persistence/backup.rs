@@ -11,13 +11,13 @@ use rumormq_gossip::{Entry, Stamp};
 
 use super::{Clocks, SavedMessage, write};
 use crate::broker::client::Client;
-use crate::broker::portable::{PortableRecord, PortableSession};
+use crate::broker::handover::{PortableRecord, PortableSession};
 use crate::broker::retained::value;
 use crate::broker::{Broker, Routing};
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
 use crate::session::Session;
-use crate::session::coverage::{PendingReplaysState, SessionPart};
+use crate::session::pending_replays::{PendingReplaysState, SessionPart};
 use crate::session::saved::{MessageProgress, SavedQueued};
 use crate::topic::discouraged_character;
 

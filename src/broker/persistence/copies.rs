@@ -19,12 +19,12 @@ use super::wills::{SavedWill, WILLS};
 use super::{Clocks, DELAYED, SavedDelayed, SavedMessage};
 use crate::broker::Broker;
 use crate::broker::cluster_host::ClusterHost;
-use crate::broker::portable::{self, PortableRecord, PortableSession, PortableWill};
+use crate::broker::handover::{self, PortableRecord, PortableSession, PortableWill};
 use crate::cluster::copies::CopyScope;
 use crate::cluster::host::{Copied, CopyHost, MalformedSession};
 use crate::message::{PortableMessage, QueuedMessage};
 use crate::session::Session;
-use crate::session::coverage::{SessionPart, StreamPosition};
+use crate::session::pending_replays::{SessionPart, StreamPosition};
 use crate::session::saved::{MessageProgress, SavedQueued};
 use crate::store::{Changes, Table};
 
@@ -274,7 +274,7 @@ impl Broker {
             Session::restore(progress, messages, limits, now).map_err(|_| MalformedSession)?;
         session.avoid_ids();
         let (record, _) = PortableRecord::read(&saved.record)?;
-        let subscriptions = portable::subscriptions(record.subscriptions)?;
+        let subscriptions = handover::subscriptions(record.subscriptions)?;
         let plain = subscriptions.iter().filter(|(filter, _)| filter.share.is_none());
         // Other nodes replay what they have sent to the lost node after its last batch.
         let mut own = SessionPart {

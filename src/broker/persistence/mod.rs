@@ -1,18 +1,20 @@
 //! The state that the broker keeps on disk and restores at its next start: sessions, retained messages, and delayed
 //! messages.
 //!
-//! The broker serves from memory alone. It notes what changes ([`Unsaved`]). A writer regularly collects these changes
+//! The broker serves from memory alone. It notes what changes (`Unsaved`). A writer regularly collects these changes
 //! ([`Broker::take_unsaved`]) and writes them in one batch, so the disk has a recent and consistent state of
 //! everything. Without a writer, nothing is noted.
 
 mod backup;
 mod copies;
+mod durability_gate;
 mod entries;
+mod full_sync;
 mod positions;
 mod restore;
 mod sessions;
 mod shares;
-mod whole;
+mod storage;
 mod wills;
 
 use std::collections::{BTreeMap, HashMap};
@@ -25,19 +27,20 @@ use rumormq_gossip::{Entry, NodeName, ReplicaId};
 use serde::{Deserialize, Serialize};
 
 use super::client::Client;
-use super::subscriber::Subscriber;
-use crate::broker::{Broker, Storage};
+use super::publish::Subscriber;
+use crate::broker::Broker;
 use crate::cluster::host::WhenStored;
 use crate::cluster::{SavedStreams, wall_clock_ms};
 use crate::message::{Message, PortableMessage};
 use crate::router::{Match, ShareGroup};
-use crate::session::coverage::StreamPosition;
+use crate::session::pending_replays::StreamPosition;
 use crate::store::{Changes, Table};
 pub(super) use copies::CopiedStates;
 use entries::write;
+pub use full_sync::FullSync;
 use positions::SavedPositions;
 use sessions::UnsavedSessions;
-pub use whole::FullSync;
+pub use storage::Storage;
 pub(super) use wills::OrphanedWills;
 
 /// Retained messages. The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in
@@ -55,7 +58,7 @@ const BUFFERED: Table = Table("buffered");
 
 /// The changes since the last write.
 #[derive(Default)]
-pub(super) struct Unsaved {
+pub(crate) struct Unsaved {
     /// Whether changes are noted.
     is_on: AtomicBool,
     /// Whether at least wills are noted, for a node that gets nothing else.

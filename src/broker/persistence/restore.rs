@@ -10,7 +10,7 @@ use super::entries::{for_each, read_number};
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, SavedSession, read_queued_key};
 use super::{ACCESS, BUFFERED, Clocks, DELAYED, RETAINED, SLOTS, SavedBuffered, SavedDelayed, SavedMessage};
 use crate::broker::{Broker, Storage};
-use crate::cluster::forward::stream::SavedForward;
+use crate::cluster::forward::SavedForward;
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
 use crate::session::Session;

@@ -9,7 +9,7 @@ use super::entries::{for_each, read_number, write};
 use super::{Clocks, Unsaved};
 use crate::broker::Storage;
 use crate::cluster::Cluster;
-use crate::cluster::unacknowledged_shares::SharedMessage;
+use crate::cluster::shared::SharedMessage;
 use crate::message::Message;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;

@@ -12,9 +12,9 @@ use super::file::{BackupCoverage, Entries, Writer};
 use crate::admin::view::{
     BackupList, BackupPage, BackupRequest, ClusterView, MemberState, StatsView, TargetGroup,
 };
-use crate::cli::ask::{print, tell};
 use crate::cli::client::{AskedNode, AskedNodes, parse, unparse};
 use crate::cli::failure::Failure;
+use crate::cli::remote::ask::{print, tell};
 use crate::cluster::wall_clock_ms;
 
 /// Arguments of `rumormq export`.

@@ -9,9 +9,9 @@ use clap::Args;
 use super::PAGE_TIME;
 use super::file::{BackupReader, BackupSummary, Entries};
 use crate::admin::view::RestoredView;
-use crate::cli::ask::{print, tell};
 use crate::cli::client::{AskedNode, parse};
 use crate::cli::failure::Failure;
+use crate::cli::remote::ask::{print, tell};
 
 /// Arguments of `rumormq import backup`.
 #[derive(Debug, Args)]

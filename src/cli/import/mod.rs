@@ -13,9 +13,9 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 
-use super::ask::print;
 use super::backup::ImportBackup;
 use super::failure::Failure;
+use super::remote::ask::print;
 use crate::text_file::{self, Kind};
 use rules::SecurityProfile;
 use users::{Algorithm, Record};

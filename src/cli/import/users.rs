@@ -11,8 +11,8 @@ use serde_json::value::RawValue;
 use zeroize::Zeroizing;
 
 use crate::access::password::PasswordVerifier;
-use crate::access::password_file::check_name;
-use crate::access::password_hash::{PasswordHash, Sha};
+use crate::access::password::file::check_name;
+use crate::access::password::hash::{PasswordHash, Sha};
 use crate::text_file::Kind;
 
 /// Most bytes of one user in a file.

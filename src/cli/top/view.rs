@@ -11,7 +11,7 @@ use ratatui::widgets::{Cell, Paragraph, Row, Sparkline, Table};
 
 use super::model::{Model, Pane};
 use crate::admin::view::{LinkKind, MemberState};
-use crate::cli::ask::state_name;
+use crate::cli::remote::ask::state_name;
 
 const GOOD: Style = Style::new().fg(Color::Green);
 const DOUBTFUL: Style = Style::new().fg(Color::Yellow);

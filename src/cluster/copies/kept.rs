@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 
-use crate::cluster::handover::pieces::{SESSION_MAX, send};
 use crate::cluster::handover::wire::HandoverMessage;
 use crate::cluster::host::{Copied, Host};
-use crate::cluster::peers::Peers;
+use crate::cluster::membership::Peers;
+use crate::cluster::transport::{SESSION_MAX, send};
 use crate::cluster::{Cluster, ClusterContext};
-use crate::session::coverage::StreamPosition;
+use crate::session::pending_replays::StreamPosition;
 
 /// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
 const TAKE_AFTER: Duration = Duration::from_secs(60);
@@ -39,7 +39,7 @@ struct Other {
     away_since: Option<Instant>,
     /// Since when the node's next incarnation can be reached.
     back_since: Option<Instant>,
-    /// See [`PROCESS`](crate::cluster::announced::PROCESS).
+    /// See [`PROCESS`](crate::cluster::membership::announced::PROCESS).
     process: Option<String>,
 }
 

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
 use super::wire::ForwardAck;
-use crate::session::coverage::StreamPosition;
+use crate::session::pending_replays::StreamPosition;
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.

@@ -2,25 +2,43 @@
 //!
 //! QoS 0 publishes are sent at once and are not kept. QoS 1 and 2 publishes run in a stream from this replica to each
 //! destination, which is identified by name. They are numbered without gaps, kept until the destination's sessions have
-//! them, and sent again on the next link. [`stream`] is the sending end, `send_window` controls its speed, and
-//! [`budget`] limits the memory of all streams. [`inbound`] is the receiving end, and [`wire`] has the frames between
+//! them, and sent again on the next link. `stream` is the sending end, `send_window` controls its speed, and
+//! `budget` limits the memory of all streams. `inbound` is the receiving end, and [`wire`] has the frames between
 //! them.
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
 //! origin may forget all forwards up to the *released* position. The released position lags behind while a session that
-//! has moved away may still need a replay: see [`replayable`].
+//! has moved away may still need a replay: see `replayable`.
 //!
-//! The destination reports as [`share_reports`] what its members of shared subscriptions did with their messages. All
+//! The destination reports (`shared`) what its members of shared subscriptions did with their messages. All
 //! of this is sans-IO.
 
-pub mod budget;
-pub mod inbound;
-pub mod limits;
-pub mod replayable;
+mod budget;
+mod inbound;
+mod limits;
+mod replayable;
 mod send_window;
-pub mod share_reports;
-pub mod stream;
+mod stream;
 pub mod wire;
 
+mod forwarding;
+mod grace_period;
+mod loss_alarms;
+mod positions;
+mod publications;
+mod saved_forwards;
+mod streams;
 #[cfg(test)]
 mod tests;
+
+pub(super) use budget::ForwardBudget;
+pub use grace_period::GraceGuard;
+pub(super) use grace_period::wait;
+pub(super) use inbound::{ForwardVerdict, HighWater, Received, Way};
+pub use limits::{ForwardLimits, ForwardOverflow};
+pub use publications::origin_of;
+pub use replayable::Replayed;
+pub use saved_forwards::SavedStreams;
+pub use stream::{Backlog, SavedForward};
+pub(super) use stream::{ForwardStream, Forwarding, Outgoing};
+pub use streams::Streams;

@@ -11,10 +11,9 @@ use super::arrival::{Arrival, ArrivalOutcome, ArrivalStep, Failed};
 use super::arrivals::{Beginning, Settled};
 use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX, send};
-use crate::cluster::Cluster;
-use crate::cluster::events::Move;
-use crate::cluster::grace_period;
 use crate::cluster::host::{Arriving, FinishArrival};
+use crate::cluster::observe::Move;
+use crate::cluster::{Cluster, forward};
 
 /// Fetches a session from the node that has it.
 pub(super) async fn run(cluster: Arc<Cluster>, beginning: Beginning) {
@@ -253,7 +252,7 @@ async fn subscribe(cluster: &Cluster, id: &str, record: &[u8]) -> Result<Subscri
         return Err(Failed::Unknown);
     }
     cluster.await_routed(arriving.routed_by()).await;
-    grace_period::wait().await;
+    forward::wait().await;
     Ok(Subscribed { arriving, claim, next_from })
 }
 

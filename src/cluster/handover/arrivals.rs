@@ -12,7 +12,7 @@ use tokio::time::timeout;
 use super::claims::{Claim, Claimed};
 use super::wire::OfferMessage;
 use super::{Holder, INBOX_MAX, Job};
-use crate::cluster::interest::{ROUTES, SESSIONS};
+use crate::cluster::sets::{ROUTES, SESSIONS};
 use crate::cluster::{Cluster, Handovers, Sets};
 
 /// Sessions that are on their way here, by client identifier. No other lock is taken while this one is held.

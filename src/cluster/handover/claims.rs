@@ -6,9 +6,8 @@ use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner, Written};
 use serde::{Deserialize, Serialize};
 
 use super::{HandoverMessage, send};
-use crate::cluster::interest::SESSIONS;
-use crate::cluster::{Cluster, Sets};
-use crate::cluster::{wall_clock_ms, wall_clock_stamp};
+use crate::cluster::sets::SESSIONS;
+use crate::cluster::{Cluster, Sets, wall_clock_ms, wall_clock_stamp};
 
 /// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,8 +15,8 @@ use super::pins::Pin;
 use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE, send};
 use crate::cluster::Cluster;
-use crate::cluster::events::Move;
 use crate::cluster::host::{Departing, Portion};
+use crate::cluster::observe::Move;
 
 /// The time between two offers of a session that no node takes.
 const OFFER_AGAIN: Duration = Duration::from_millis(500);

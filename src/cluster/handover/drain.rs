@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{MemberState, ReplicaId};
 
-use super::pieces::{QUEUE_MAX, send};
 use super::wire::HandoverMessage;
-use crate::cluster::announced::DRAINING;
+use crate::cluster::membership::DRAINING;
+use crate::cluster::transport::{QUEUE_MAX, send};
 use crate::cluster::{Cluster, ClusterTransport, Handovers, Sets};
 use crate::message::PortableMessage;
 

@@ -11,10 +11,8 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::send;
 use super::wire::{HandoverMessage, ROUTES_MAX};
-use crate::cluster::interest::RETAINED;
-use crate::cluster::interest::ROUTES;
-use crate::cluster::{Cluster, Handovers, Sets, Streams};
-use crate::cluster::{grace_period, origin_of};
+use crate::cluster::sets::{RETAINED, ROUTES};
+use crate::cluster::{Cluster, Handovers, Sets, Streams, forward, origin_of};
 
 /// How long a node waits for the routes that it is asked about. After that it does not answer.
 const ROUTES_PATIENCE: Duration = Duration::from_secs(2);
@@ -79,7 +77,7 @@ impl Cluster {
         }
         // The link turns that have received the last forwards still deliver them. This node's own publishes are added
         // to the streams meanwhile.
-        grace_period::wait().await;
+        forward::wait().await;
         around
     }
 
@@ -105,7 +103,7 @@ impl Cluster {
                 }
             }
             let publishes = cluster.streams.publications.count();
-            grace_period::wait().await;
+            forward::wait().await;
             drop(answers);
             let Some(peer) = cluster.context.peers.find(&asker.name) else { return };
             let sequence = peer.last_forward();
@@ -127,7 +125,7 @@ impl Cluster {
         let Some(answers) = self.handovers.enter_answer() else { return };
         let cluster = self.clone();
         tokio::spawn(async move {
-            grace_period::wait().await;
+            forward::wait().await;
             cluster.settle_publishes().await;
             drop(answers);
             send(&cluster.context.peers, &asker, &HandoverMessage::Nothing { id });

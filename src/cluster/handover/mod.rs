@@ -42,14 +42,13 @@ mod arrivals;
 mod claims;
 mod departure;
 mod departure_driver;
-pub(super) mod drain;
+mod drain;
 mod fence;
+mod merged_claims;
 mod pending_session;
-pub(super) mod pieces;
 mod pins;
 mod replays;
 mod stale_sessions;
-mod taken;
 #[cfg(test)]
 mod tests;
 pub mod wire;
@@ -65,22 +64,22 @@ use rumormq_gossip::{ReplicaId, Stamp, Winner};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
+use super::transport::{SESSION_MAX, send};
 use arrivals::{Arrivals, Beginning};
 use claims::Claim;
 pub use claims::Claimed;
 pub use drain::{DrainTarget, preferred_node};
 use fence::Fenced;
+use merged_claims::MergedClaims;
 pub use pending_session::{PendingSession, Superseded};
-use pieces::{SESSION_MAX, send};
 use pins::Pins;
 use replays::{ReplayRequest, Replays};
 use stale_sessions::StaleSessions;
-use taken::MergedClaims;
 use wire::{HandoverMessage, OfferMessage, PINS_MAX, PassedOn};
 
 use super::copies::copy_of_lost;
 use super::host::Host;
-use super::peers::Peers;
+use super::membership::Peers;
 
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const ANSWERS_MAX: usize = 4096;

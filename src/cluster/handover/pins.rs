@@ -15,10 +15,9 @@ use serde::{Deserialize, Serialize};
 use super::fence::Around;
 use super::send;
 use super::wire::{HandoverMessage, PINS_MAX, PinId};
-use crate::cluster::host::Departing;
-use crate::cluster::host::Portion;
+use crate::cluster::host::{Departing, Portion};
 use crate::cluster::{Cluster, Handovers, Streams};
-use crate::session::coverage::SessionPart;
+use crate::session::pending_replays::SessionPart;
 
 /// The maximum number of sessions that are remembered. Other sessions lose the publishes that an origin had for them
 /// here.
@@ -118,7 +117,7 @@ impl Cluster {
         let pins = missing.into_iter().zip(&mut streams);
         let pins = pins.filter(|((_, origin), _)| own.after.contains_key(origin));
         let pin = |((replica, origin), stream): ((&ReplicaId, u64), &mut parking_lot::MutexGuard<'_, _>)| {
-            let stream: &mut crate::cluster::forward::inbound::HighWater = stream;
+            let stream: &mut crate::cluster::forward::HighWater = stream;
             Pin { claim: own.claim, origin, replica: replica.clone(), position: stream.pin() }
         };
         Some((state, pins.map(pin).collect()))

@@ -10,7 +10,7 @@
 //! owner   takes what the origin sends directly from there on, and tells the former owners   (NotNeeded)
 //! ```
 //!
-//! The session knows what it waits for, and drops what arrives twice: see [`coverage`](crate::session::coverage). A
+//! The session knows what it waits for, and drops what arrives twice: see [`coverage`](crate::session::pending_replays). A
 //! request without an answer is repeated. Then only the answer to the last request counts.
 
 use std::collections::{BTreeMap, HashMap};
@@ -22,15 +22,14 @@ use rumormq_gossip::ReplicaId;
 
 use super::send;
 use super::wire::{HandoverMessage, PinId};
-use crate::cluster::forward::replayable::Replayed;
 use crate::cluster::forward::wire::{Publication, ReplayAddress, Shares};
-use crate::cluster::grace_period;
+use crate::cluster::forward::{self, Replayed};
 use crate::cluster::host::confirm_all;
-use crate::cluster::interest::ROUTES;
+use crate::cluster::sets::ROUTES;
 use crate::cluster::{Cluster, Handovers};
 use crate::codec::packet::{PropertySet, QoS};
 use crate::message::{ApplicationMessage, Message};
-use crate::session::coverage::{NotNeeded, ReplayStream, Wanted};
+use crate::session::pending_replays::{NotNeeded, ReplayStream, Wanted};
 use crate::topic::{Topic, TopicFilter};
 
 /// The first protocol version that knows [`HandoverMessage::Replay`].
@@ -167,7 +166,7 @@ impl Cluster {
         if !self.sets.learns_routes(&asker, routes).await {
             return; // It asks again.
         }
-        grace_period::wait().await;
+        forward::wait().await;
         let Some(peer) = self.context.peers.find(&asker.name) else { return };
         let (now, mut done) = (Instant::now(), Vec::new());
         let address = |is_end| Shares {
@@ -181,7 +180,7 @@ impl Cluster {
             let publication = Publication { retained: None, ..publication };
             peer.forward(publication, message, Some(Box::new(address(false))), None, now, &mut done);
         }
-        grace_period::wait().await;
+        forward::wait().await;
         let publication = Publication { number: 0, retained: None };
         peer.forward(publication, end_of_replay(), Some(Box::new(address(true))), None, now, &mut done);
         confirm_all(done, now);
@@ -214,9 +213,9 @@ fn end_of_replay() -> Arc<Message> {
 async fn replay_here(cluster: Arc<Cluster>, client: Box<str>, streams: Vec<ReplayStream>) {
     let (origin, request) = (cluster.streams.number(), cluster.handovers.number());
     cluster.context.host.begin_replay(&client, origin, request);
-    grace_period::wait().await;
+    forward::wait().await;
     cluster.context.host.replay(&client, request, cluster.handovers.publishes_of(&streams));
-    grace_period::wait().await;
+    forward::wait().await;
     let not_needed = cluster.context.host.cover(&client, origin, Some(request));
     cluster.tell_not_needed(&client, not_needed);
 }

@@ -12,8 +12,8 @@ use super::arrival::Failed;
 use super::arrival_driver::Offer;
 use super::wire::OfferMessage;
 use super::{Holder, STALE_SESSION_PATIENCE};
-use crate::cluster::events::Move;
 use crate::cluster::host::{ClientAwareness, Merged};
+use crate::cluster::observe::Move;
 use crate::cluster::{Cluster, ClusterContext, Handovers};
 
 /// The maximum number of sessions that are remembered. For others, a stale session is merged without notes of the

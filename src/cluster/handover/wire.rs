@@ -7,7 +7,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use crate::message::PortableMessage;
-use crate::session::coverage::ReplayStream;
+use crate::session::pending_replays::ReplayStream;
 
 /// A message about one session, or about the streams between two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,17 +14,15 @@ use super::error::LinkError;
 use super::frame::Frame;
 use super::gossip::GossipDecoder;
 use super::handshake::{Established, open_into, shake_hands};
-use super::kind;
 use super::loss_probes::LossProbes;
 use super::secure::{RecordOpener, RecordSealer};
-use super::socket;
 use super::tls::{ReadHalf, WriteHalf};
+use super::{kind, socket};
 use crate::cluster::Cluster;
 use crate::cluster::forward::wire;
-use crate::cluster::introductions::Introduction;
-use crate::cluster::peer::{Link, Peer};
+use crate::cluster::membership::{Introduction, Link, Peer};
 use crate::cluster::relay::Relayed;
-use crate::cluster::source::{FrameHandler, read_body};
+use crate::cluster::transport::{FrameHandler, read_body};
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);

@@ -12,7 +12,7 @@ use super::error::LinkError;
 use super::frame::Frame;
 use super::kind;
 use crate::cluster::forward::wire;
-use crate::cluster::source::read_body;
+use crate::cluster::transport::read_body;
 
 /// Most bytes of a digest that a link keeps. This is enough for a full mesh of nodes with the longest names.
 const KEPT_MAX: usize = 32 << 10;

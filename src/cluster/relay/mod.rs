@@ -5,14 +5,14 @@
 //! ```
 //! B copies the frames from one link into the queue of the other, and does not read them. If the queue is full, it
 //! drops them. A and C take care of order, acknowledgements and repetition. A stream of forwards continues on whichever
-//! way it goes, so that nothing is delivered twice. Answers go back on the way by which the question came. [`way`]
+//! way it goes, so that nothing is delivered twice. Answers go back on the way by which the question came. `way`
 //! decides which way to use, and when to change it.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod relayed;
-pub mod way;
+mod way;
 pub mod wire;
 
 use crate::cluster::{ClusterContext, Sets};
@@ -23,11 +23,11 @@ use std::time::Instant;
 use rumormq_gossip::{MemberState, NodeName, ReplicaId};
 
 use super::host::confirm_all;
-use super::link::error::LinkError;
-use super::link::kind;
-use super::peer::Link;
-use super::replication::Replication;
+use super::link::{LinkError, kind};
+use super::membership::Link;
+use super::sets::Replication;
 pub use relayed::Relayed;
+pub(super) use way::{LinkProof, PeerStatus, WayChooser, WayDecision};
 
 /// If more bytes than this wait for a peer, it relays frames for others only if no other peer can.
 const CONGESTED: usize = 4 << 20;

@@ -8,11 +8,10 @@ use rumormq_gossip::ReplicaId;
 
 use super::wire::{self, RelayHead};
 use crate::cluster::Cluster;
-use crate::cluster::link::error::LinkError;
 use crate::cluster::link::frame::Frame;
-use crate::cluster::link::kind;
-use crate::cluster::peer::{Link, Peer};
-use crate::cluster::source::FrameHandler;
+use crate::cluster::link::{LinkError, kind};
+use crate::cluster::membership::{Link, Peer};
+use crate::cluster::transport::FrameHandler;
 
 /// The nodes whose frames arrive over one link, passed on by its peer. Their number is limited by that of the members.
 #[derive(Default)]

@@ -2,7 +2,7 @@
 
 use super::page::Page;
 use crate::cluster::ClusterStatus;
-use crate::cluster::interest::ROUTES;
+use crate::cluster::sets::ROUTES;
 
 impl Page {
     pub fn convergence(&mut self, snapshot: &ClusterStatus) {

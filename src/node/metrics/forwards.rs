@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use super::page::Page;
-use crate::cluster::forward::stream::Backlog;
+use crate::cluster::forward::Backlog;
 use crate::cluster::{Cluster, Peer};
 
 impl Page {

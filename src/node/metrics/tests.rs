@@ -9,7 +9,7 @@ use super::super::cluster_config;
 use super::render;
 use crate::broker::{Broker, Limits};
 use crate::cluster::Cluster;
-use crate::cluster::link::hello::Addresses;
+use crate::cluster::link::Addresses;
 use crate::config::Config;
 use crate::store::StoredIdentity;
 use crate::topic::Topic;

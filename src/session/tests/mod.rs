@@ -3,9 +3,9 @@
 
 mod aliases;
 mod bounds;
-mod coverage;
 mod from_client;
 mod moves;
+mod pending_replays;
 mod resume;
 mod saved;
 mod script;

@@ -1,0 +1,91 @@
+//! Requests about clients, subscriptions and statistics: data that each node has only of itself.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, State};
+
+use crate::admin::NodeView;
+use crate::admin::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
+use crate::admin::parameters::{
+    ClientsParameters, KickParameters, Scope, ScopeParameter, SlowParameters, SubscriptionsParameters, part,
+};
+use crate::admin::question::Question;
+use crate::admin::refusal::ApiError;
+use crate::admin::shared::ApiView;
+use crate::admin::view::{
+    ClientView, ClientsPage, KickedView, Missing, SlowSubscribersPage, StatsView, SubscriptionsPage,
+};
+
+pub(in crate::admin) async fn stats(view: &Arc<dyn NodeView>, scope: Scope) -> StatsView {
+    Question::Stats {}.ask(view, scope).await.into_stats()
+}
+
+pub(in crate::admin) async fn list(
+    State(shared): ApiView,
+    given: ClientsParameters,
+) -> Result<Json<ClientsPage>, ApiError> {
+    let part = part(given.limit, given.cursor)?;
+    let limit = part.limit;
+    let ClientsParameters { prefix, username, connected, scope, .. } = given;
+    let question = Question::Clients(ClientsQuery { prefix, username, connected, part });
+    Ok(Json(question.ask(&shared.view, scope).await.into_clients(limit)))
+}
+
+pub(in crate::admin) async fn subscriptions(
+    State(shared): ApiView,
+    given: SubscriptionsParameters,
+) -> Result<Json<SubscriptionsPage>, ApiError> {
+    let part = part(given.limit, given.cursor)?;
+    let limit = part.limit;
+    let SubscriptionsParameters { client, filter, scope, .. } = given;
+    let question = Question::Subscriptions(SubscriptionsQuery { client, filter, part });
+    Ok(Json(question.ask(&shared.view, scope).await.into_subscriptions(limit)))
+}
+
+pub(in crate::admin) async fn slow(
+    State(shared): ApiView,
+    given: SlowParameters,
+) -> Result<Json<SlowSubscribersPage>, ApiError> {
+    let part = part(given.limit, given.cursor)?;
+    let limit = part.limit;
+    let question = Question::Slow(SlowQuery { threshold_ms: given.threshold_ms, part });
+    Ok(Json(question.ask(&shared.view, given.scope).await.into_slow(limit)))
+}
+
+pub(in crate::admin) async fn find(
+    State(shared): ApiView,
+    id: Result<Path<String>, PathRejection>,
+    given: ScopeParameter,
+) -> Result<Json<ClientView>, ApiError> {
+    let Path(id) = id?;
+    let replies = Question::Client { id: id.clone() }.ask(&shared.view, given.scope).await;
+    let (client, missing) = replies.into_client();
+    client.map(Json).ok_or_else(|| no_client(&id, given.scope, &missing, "session"))
+}
+
+pub(in crate::admin) async fn kick(
+    State(shared): ApiView,
+    id: Result<Path<String>, PathRejection>,
+    given: KickParameters,
+) -> Result<Json<KickedView>, ApiError> {
+    let Path(client) = id?;
+    let question = Question::Kick { id: client.clone(), kick: given.session.into() };
+    let (nodes, missing) = question.ask(&shared.view, given.scope).await.into_kicked();
+    match nodes.is_empty() {
+        true => Err(no_client(&client, given.scope, &missing, given.session.what_goes())),
+        false => Ok(Json(KickedView { client, nodes, missing })),
+    }
+}
+
+fn no_client(id: &str, scope: Scope, missing: &[Missing], what: &str) -> ApiError {
+    let place = match scope {
+        Scope::Node => "on this node (scope=cluster asks all)",
+        Scope::Cluster => "on any node that has answered",
+    };
+    let silent: Vec<&str> = missing.iter().map(|missing| missing.node.as_str()).collect();
+    let silent =
+        if silent.is_empty() { String::new() } else { format!("; no answer from {}", silent.join(", ")) };
+    ApiError::not_found(format!("client {id:?} has no {what} {place}{silent}"))
+}

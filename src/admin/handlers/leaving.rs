@@ -1,0 +1,71 @@
+//! The request to leave the cluster, and its progress.
+
+use axum::Json;
+use axum::body::Body;
+use axum::extract::State;
+use axum::http::StatusCode;
+
+use crate::admin::body::whole;
+use crate::admin::refusal::ApiError;
+use crate::admin::shared::ApiView;
+use crate::admin::view::{LeaveRequest, LeavingView};
+
+/// Longest time of grace, in seconds.
+const GRACE_MAX: f64 = 3600.0;
+
+/// Reads the request from the body of `POST /api/v1/leave`.
+fn read(body: &[u8]) -> Result<LeaveRequest, String> {
+    if body.is_empty() {
+        return Ok(LeaveRequest::default());
+    }
+    let request: LeaveRequest = serde_json::from_slice(body).map_err(|error| error.to_string())?;
+    match request.grace_seconds {
+        Some(seconds) if !(0.0..=GRACE_MAX).contains(&seconds) => {
+            Err(format!("grace_seconds is from 0 to {GRACE_MAX}"))
+        }
+        _ if !request.drain && request != LeaveRequest::default() => {
+            Err("rate and grace_seconds are for a drain".to_owned())
+        }
+        _ => Ok(request),
+    }
+}
+
+pub(in crate::admin) async fn leave(
+    State(shared): ApiView,
+    body: Body,
+) -> Result<(StatusCode, Json<LeavingView>), ApiError> {
+    let request = read(&whole(body).await?).map_err(ApiError::bad_request)?;
+    shared.view.leave(&request).map_err(|refused| ApiError(StatusCode::CONFLICT, refused.to_string()))?;
+    Ok((StatusCode::ACCEPTED, Json(shared.view.leaving())))
+}
+
+pub(in crate::admin) async fn leaving(State(shared): ApiView) -> Json<LeavingView> {
+    Json(shared.view.leaving())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::num::NonZeroU32;
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn malformed_requests_are_refused() {
+        assert_eq!(read(b""), Ok(LeaveRequest::default()));
+        assert_eq!(read(b"{}"), Ok(LeaveRequest::default()));
+        let drain = read(br#"{"drain": true, "rate": 5, "grace_seconds": 0.5}"#).unwrap();
+        assert_eq!((drain.drain, drain.rate.map(NonZeroU32::get)), (true, Some(5)));
+        assert_eq!(drain.grace(), Some(Duration::from_millis(500)));
+        for wrong in [
+            r#"{"drain": true, "rate": 0}"#,
+            r#"{"drain": true, "rates": 1}"#,
+            r#"{"drain": true, "grace_seconds": -1}"#,
+            r#"{"drain": true, "grace_seconds": 3601}"#,
+            r#"{"rate": 5}"#,
+            "drain",
+        ] {
+            assert!(read(wrong.as_bytes()).is_err(), "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! The handlers of requests, one file for each subject. The module `api` has the path of each.
+
+pub(super) mod backup;
+pub(super) mod bans;
+pub(super) mod clients;
+pub(super) mod confirmation;
+pub(super) mod leaving;
+pub(super) mod routes;
+pub(super) mod stream;
+pub(super) mod top_topics;
+pub(super) mod trace;
+pub(super) mod users;

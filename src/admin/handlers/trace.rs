@@ -1,0 +1,260 @@
+//! Streams a trace of a client or a topic as server-sent events.
+//!
+//! The broker puts events into a bounded queue, from which this module reads as fast as the client does. So a slow
+//! client delays nothing else. Other nodes are asked repeatedly for the events in their queues. A trace that is no
+//! longer read ends by itself on all nodes.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::future::pending;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::body::Body;
+use axum::extract::State;
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use futures_util::stream;
+use tokio::time::{Instant, sleep_until, timeout};
+
+use super::stream::{WATCH_MAX, append, message};
+use crate::admin::body::whole;
+use crate::admin::parameters::{Scope, ScopeParameter};
+use crate::admin::question::{Question, Reply};
+use crate::admin::refusal::ApiError;
+use crate::admin::shared::ApiView;
+use crate::admin::trace_question::{PAYLOAD_MAX, SECONDS_MAX, TraceQuestion, TraceReply};
+use crate::admin::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
+use crate::admin::{Answers, Later, NodeView};
+use crate::observation::trace::Selector;
+
+/// Default duration of a trace, in seconds.
+const SECONDS: u64 = 600;
+/// Time between two reads of the node's own queue.
+const PAUSE: Duration = Duration::from_millis(100);
+/// Time between two requests to the other nodes.
+const PAUSE_OTHERS: Duration = Duration::from_millis(300);
+/// Time for other nodes to begin the trace before its reader is answered.
+const FIRST: Duration = Duration::from_secs(1);
+/// Time for other nodes to answer with the last events. They get it twice.
+const LAST: Duration = Duration::from_secs(2);
+/// Time between two messages if nothing happens. They show whether the reader is still there.
+const BEAT: Duration = Duration::from_secs(5);
+/// Most bytes of events that are read from a queue at once. As JSON they are several times longer.
+const BYTES_MAX: usize = 128 << 10;
+
+impl TraceRequest {
+    fn question(self) -> Result<TraceQuestion, ApiError> {
+        let TraceRequest { client, topic, payload, seconds, trace } = self;
+        Selector::new(client.as_deref(), topic.as_deref())
+            .map_err(|error| ApiError::bad_request(error.to_string()))?;
+        if payload > PAYLOAD_MAX {
+            return Err(ApiError::bad_request(format!("payload is from 0 to {PAYLOAD_MAX} bytes")));
+        }
+        let seconds = seconds.unwrap_or(SECONDS);
+        if !(1..=SECONDS_MAX).contains(&seconds) {
+            return Err(ApiError::bad_request(format!("seconds is from 1 to {SECONDS_MAX}")));
+        }
+        let is_name = |trace: &String| (1..=64).contains(&trace.len());
+        if trace.as_ref().is_some_and(|trace| !is_name(trace)) {
+            return Err(ApiError::bad_request("trace is not one that an earlier stream has named"));
+        }
+        let random = || {
+            let half = || getrandom::u64().unwrap_or_default();
+            format!("{:016x}{:016x}", half(), half())
+        };
+        let (trace, after) = (trace.unwrap_or_else(random), BTreeMap::new());
+        Ok(TraceQuestion { trace, client, topic, payload, seconds, after, bytes: BYTES_MAX })
+    }
+}
+
+pub(in crate::admin) async fn trace(
+    State(shared): ApiView,
+    given: ScopeParameter,
+    body: Body,
+) -> Result<Response, ApiError> {
+    let request: TraceRequest = serde_json::from_slice(&whole(body).await?)
+        .map_err(|error| ApiError::bad_request(error.to_string()))?;
+    let question = request.question()?;
+    let Reply::Trace(first) = Question::Trace(question.clone()).ask_node(&shared.view).await else {
+        return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, "the node does not trace now".to_owned()));
+    };
+    if let Some(why) = first.refused {
+        return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, why));
+    }
+    let now = Instant::now();
+    let mut text = String::new();
+    let (node, trace) = (shared.view.name(), question.trace.clone());
+    message(&mut text, "trace", &TraceView { trace, node: node.clone(), seconds: question.seconds });
+    let mut watcher = Watcher {
+        view: shared.view,
+        others: matches!(given.scope, Scope::Cluster),
+        ends: now + Duration::from_secs(question.seconds),
+        leaves: now + WATCH_MAX,
+        question,
+        node,
+        look: now,
+        ask: now,
+        beat: now + BEAT,
+        asking: None,
+        missing: Vec::new(),
+        over: false,
+        text,
+    };
+    watcher.tell_events(None, first.events);
+    watcher.begin_on_others().await;
+    let body = Body::from_stream(stream::unfold(watcher, Watcher::tell));
+    let headers = [(header::CONTENT_TYPE, "text/event-stream"), (header::CACHE_CONTROL, "no-store")];
+    Ok((headers, body).into_response())
+}
+
+/// Returns whether there are probably more events than these.
+fn is_full(events: &[TraceEvent]) -> bool {
+    events.iter().map(TraceEvent::size).sum::<usize>() > BYTES_MAX / 2
+}
+
+/// A client that reads a trace.
+struct Watcher {
+    view: Arc<dyn NodeView>,
+    node: String,
+    question: TraceQuestion,
+    /// Whether other nodes are asked as well.
+    others: bool,
+    /// The end of the trace.
+    ends: Instant,
+    /// The time at which the client must reconnect.
+    leaves: Instant,
+    /// The time of the next read of the node's own queue.
+    look: Instant,
+    /// The time of the next request to the other nodes.
+    ask: Instant,
+    beat: Instant,
+    asking: Option<Later<Answers>>,
+    missing: Vec<Missing>,
+    over: bool,
+    /// The text that is sent next.
+    text: String,
+}
+
+impl Watcher {
+    /// Waits for the next text. Returns `None` at the end.
+    async fn tell(mut self) -> Option<(Result<String, Infallible>, Watcher)> {
+        while self.text.is_empty() && !self.over {
+            let now = Instant::now();
+            if now >= self.ends {
+                if self.others {
+                    self.ask_for_the_last().await;
+                }
+                self.question.bytes = usize::MAX; // The waiting events are limited.
+                self.look();
+                message(&mut self.text, "end", &serde_json::json!({"reason": "its time is over"}));
+                self.over = true;
+            } else if now >= self.leaves {
+                self.over = true;
+            } else {
+                self.wait().await;
+            }
+        }
+        self.beat = Instant::now() + BEAT;
+        let text = std::mem::take(&mut self.text);
+        (!text.is_empty()).then_some((Ok(text), self))
+    }
+
+    fn ask_others(&self, at: Instant) -> Later<Answers> {
+        let view = self.view.clone();
+        // Plain data can always be converted to JSON.
+        let question = serde_json::to_vec(&Question::Trace(self.question.clone())).unwrap_or_default();
+        Box::pin(async move {
+            sleep_until(at).await;
+            view.ask_members(question).await
+        })
+    }
+
+    /// Waits until the trace has begun on the other nodes, so that it has everything that happens once its reader knows
+    /// of it. Nodes that do not answer at once begin later.
+    async fn begin_on_others(&mut self) {
+        if !self.others {
+            return;
+        }
+        let mut asking = self.ask_others(Instant::now());
+        match timeout(FIRST, &mut asking).await {
+            Ok(answers) => self.handle_answers(answers),
+            Err(_) => self.asking = Some(asking),
+        }
+    }
+
+    /// Collects the last events of other nodes, if they answer at once.
+    async fn ask_for_the_last(&mut self) {
+        let begun = self.asking.take();
+        let last = |watcher: &Watcher| watcher.ask_others(Instant::now());
+        for asking in [begun, None] {
+            let asking = asking.unwrap_or_else(|| last(self));
+            if let Ok(answers) = timeout(LAST, asking).await {
+                self.handle_answers(answers);
+            }
+        }
+    }
+
+    async fn wait(&mut self) {
+        if self.others && self.asking.is_none() {
+            self.asking = Some(self.ask_others(self.ask));
+        }
+        let answers = async {
+            match &mut self.asking {
+                Some(asking) => asking.await,
+                None => pending().await,
+            }
+        };
+        tokio::select! {
+            answers = answers => self.handle_answers(answers),
+            () = sleep_until(self.look.min(self.ends)) => self.look(),
+            () = sleep_until(self.beat) => append(&mut self.text, format_args!(":\n\n")),
+        }
+    }
+
+    /// Reads the node's own queue. This is short, because the trace has begun.
+    fn look(&mut self) {
+        let reply = self.question.answer(&*self.view);
+        let pause = if is_full(&reply.events) { Duration::ZERO } else { PAUSE };
+        self.tell_events(None, reply.events);
+        self.look = Instant::now() + pause;
+    }
+
+    fn handle_answers(&mut self, answers: Answers) {
+        self.asking = None;
+        let (mut missing, mut more) = (Vec::new(), false);
+        for (node, answer) in answers {
+            let reply = answer.map(|text| serde_json::from_slice(&text).unwrap_or(Reply::Unknown));
+            let reason = match reply {
+                Ok(Reply::Trace(TraceReply { events, refused })) => {
+                    more |= is_full(&events);
+                    if refused.is_none() {
+                        self.tell_events(Some(&node), events);
+                    }
+                    refused
+                }
+                Ok(_) => Some(crate::admin::question::UNKNOWN.to_owned()),
+                Err(reason) => Some(reason),
+            };
+            missing.extend(reason.map(|reason| Missing { node, reason }));
+        }
+        self.ask = Instant::now() + if more { Duration::ZERO } else { PAUSE_OTHERS };
+        missing.sort();
+        if missing != self.missing {
+            message(&mut self.text, "missing", &MissingView { missing: missing.clone() });
+            self.missing = missing;
+        }
+    }
+
+    /// Adds events of this node, or of another one.
+    fn tell_events(&mut self, node: Option<&str>, events: Vec<TraceEvent>) {
+        let node = node.unwrap_or(&self.node).to_owned();
+        // A node that was asked once must report where its trace begins again. No event has such a low number.
+        let last = events.last().map_or(1, |event| event.number);
+        let after = self.question.after.entry(node.clone()).or_default();
+        *after = last.max(*after);
+        for event in events {
+            message(&mut self.text, "event", &TracedView { node: node.clone(), event });
+        }
+    }
+}

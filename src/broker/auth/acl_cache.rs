@@ -1,0 +1,242 @@
+//! The permissions of a client according to the ACL.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use crate::access::Identity;
+use crate::access::acl::{Acl, Refusal};
+use crate::access::actions::Actions;
+use crate::access::rules::Rules;
+use crate::broker::batch::Batch;
+use crate::broker::client::{Attachment, Client, ClientState};
+use crate::broker::publish::{self, Names, Remembered, Rewritten, TopicMemo};
+use crate::broker::sessions::SessionRecord;
+use crate::broker::{Broker, Permissions, observe};
+use crate::codec::packet::QoS;
+use crate::topic::{SubscriptionFilter, Topic};
+
+/// Most rules that are checked to see whether a client may read everything that a subscription matches. If there are
+/// more, each message of the subscription is checked instead.
+const LOOKS_MAX: usize = 1000;
+
+/// The rules for the publishes of one connection, and their results for its recent topics. A repeated topic costs one
+/// string comparison. When the rules change, they are replaced.
+pub(crate) struct AclCache {
+    acl: Option<Arc<Acl>>,
+    identity: Identity,
+    /// The topic of the last publish, and the ways in which the client may publish to it.
+    last: Option<(Box<str>, Actions)>,
+    decisions: TopicMemo<Actions, { 64 << 10 }>,
+}
+
+impl Remembered for Actions {}
+
+impl AclCache {
+    /// Returns the reason why the client with this identifier may not publish to the topic in this way, or `None` if it
+    /// may.
+    pub fn refusal(&self, client_id: &str, topic: Topic<'_>, publish: Actions) -> Option<Refusal> {
+        Rules::of(self.acl.as_deref(), &self.identity)?.check_publish(client_id, topic, publish).err()
+    }
+
+    /// Returns whether the client with this identifier may publish to the topic in this way.
+    pub fn may_publish(&mut self, client_id: &str, topic: Topic<'_>, publish: Actions) -> bool {
+        if let Some((last, allowed)) = &self.last
+            && **last == *topic.as_str()
+        {
+            return allowed.overlaps(publish);
+        }
+        let allowed = self.decisions.look_up(topic, || {
+            let rules = Rules::of(self.acl.as_deref(), &self.identity);
+            rules.map_or(Actions::PUBLISH, |rules| rules.publishes(client_id, topic))
+        });
+        self.last = Some((topic.as_str().into(), allowed));
+        allowed.overlaps(publish)
+    }
+
+    /// Clears the remembered results.
+    pub fn clear(&mut self) {
+        self.last = None;
+        self.decisions.clear();
+    }
+}
+
+impl Permissions {
+    /// Returns the rules for a connection of this client, or `None` if everything is allowed.
+    pub(crate) fn permits(&self, client: &Client) -> Option<Box<AclCache>> {
+        let identity = self.identity_for_rules(client);
+        let acl = self.access_of(&identity).acl().cloned();
+        Rules::of(acl.as_deref(), &identity)?;
+        Some(Box::new(AclCache { acl, identity, last: None, decisions: TopicMemo::default() }))
+    }
+
+    /// Returns the client's identity, with the rules that apply to its connection by the current ACL file.
+    pub(super) fn identity_for_rules(&self, client: &Client) -> Identity {
+        let mut state = client.lock();
+        let ClientState { record, attachment, .. } = &mut *state;
+        let access = self.access_of(&record.identity);
+        let origin = || attachment.as_ref().map(Attachment::origin);
+        record.identity.meet_conditions(access.acl(), client.own_id(), origin);
+        record.identity.clone()
+    }
+
+    /// Checks that a message with this topic may be delivered to the client with this session.
+    pub(crate) fn check_read(
+        &self,
+        record: &SessionRecord,
+        client_id: &str,
+        topic: Topic<'_>,
+    ) -> Result<(), Refusal> {
+        let access = self.access_of(&record.identity);
+        let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), &record.identity) else { return Ok(()) };
+        let mut refusal = None;
+        if rules.depend_on_subscription() {
+            for (filter, subscription) in
+                record.subscriptions.iter().filter(|(it, _)| it.filter.matches(topic))
+            {
+                match rules.check_delivery(client_id, topic, &filter.filter, subscription.qos as u8) {
+                    Ok(()) => return Ok(()),
+                    Err(reason) => refusal = Some(reason),
+                }
+            }
+        }
+        refusal.map_or_else(|| rules.check_read(client_id, topic), Err)
+    }
+
+    /// Returns whether a client may get a message with this topic, if only restricted subscriptions match.
+    #[cold]
+    #[inline(never)]
+    pub(crate) fn may_receive(&self, client: &Client, topic: Topic<'_>) -> bool {
+        let checked = self.check_read(&client.lock().record, client.own_id(), topic);
+        if let Err(refusal) = checked {
+            self.report_withheld(client, topic, refusal);
+        }
+        checked.is_ok()
+    }
+}
+
+impl Broker {
+    /// Returns the reason why the client may not read everything that a subscription matches. `None` if it may, or if
+    /// it is an automatic subscription.
+    pub(crate) fn restriction(
+        &self,
+        client: &Client,
+        filter: &SubscriptionFilter,
+        qos: QoS,
+    ) -> Option<Refusal> {
+        let identity = self.permissions.identity_for_rules(client);
+        let access = self.permissions.access_of(&identity);
+        let rules = Rules::of(access.acl().map(Arc::as_ref), &identity)?;
+        // If the subscription would be refused for it, the result must be exact.
+        let looks_max = if access.refuses_wide_subscriptions() { usize::MAX } else { LOOKS_MAX };
+        let refusal = rules.check_subscribe(client.own_id(), &filter.filter, qos as u8, looks_max).err()?;
+        (!self.routing.given_filters(client).contains(filter)).then_some(refusal)
+    }
+
+    /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription
+    /// may get them.
+    pub(super) fn withhold_queued(&self, client: &Client, batch: &mut Batch) {
+        let given = self.routing.given_filters(client);
+        let mut state = client.lock();
+        let ClientState { record, session, .. } = &mut *state;
+        let taken = session.take_queued(|queued| {
+            let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
+            self.permissions.check_read(record, client.own_id(), topic).is_err()
+                && !given.iter().any(|given| given.filter.matches(topic))
+        });
+        state.note_unsaved();
+        drop(state);
+        self.pass_on(taken, batch);
+    }
+
+    /// Does the same for a session that has arrived with its queue, because the rules of this node may differ from
+    /// those where the messages were queued.
+    pub(crate) fn withhold_moved(&self, client: &Client, now: Instant) {
+        if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
+            let mut batch = Batch::new(now);
+            self.withhold_queued(client, &mut batch);
+            batch.flush();
+            batch.report(&self.context.metrics);
+        }
+    }
+
+    /// Checks that a client may have a will with this topic, published in this way. It is called when the client
+    /// connects. Rules that rename topics are applied first. The error is [`Refusal::NotAllowed`] if no valid topic
+    /// results.
+    pub(crate) fn check_will_topic(
+        &self,
+        identity: &Identity,
+        client_id: &str,
+        topic: Topic<'_>,
+        publish: Actions,
+    ) -> Result<(), Refusal> {
+        let access = self.permissions.access_of(identity);
+        let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), identity) else { return Ok(()) };
+        let names = Names { client_id, user_name: identity.username() };
+        let topic = match self.routing.delayed.is_on() {
+            true => publish::split(topic).map_or(topic, |(_, named)| named),
+            false => topic,
+        };
+        match self.routing.rewrite.topic(topic, names) {
+            Rewritten::Same if observe::is_own_bridge_state(topic.as_str(), client_id) => Ok(()),
+            Rewritten::Same => rules.check_publish(client_id, topic, publish),
+            Rewritten::To(text) => {
+                let topic = Topic::new(&text).map_err(|_| Refusal::NotAllowed)?;
+                rules.check_publish(client_id, topic, publish)
+            }
+            Rewritten::Unfit => Err(Refusal::NotAllowed),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::access::{Access, AccessConfig};
+    use crate::broker::{Extras, Limits};
+
+    #[test]
+    fn a_will_is_checked_by_its_final_topic() {
+        let rule = "action = 'publish'\nsource = 'old/#'\nregex = '^old/(.+)$'\ndestination = 'new/$1'\n";
+        let rewrite = vec![toml::from_str(rule).expect("a rule")];
+        let extras = Extras { rewrite, max_delayed_messages: 1, ..Extras::default() };
+        let acl = Some(Arc::new(Acl::parse("pattern write new/#\npattern deny new/shut").expect("rules")));
+        let access = Access::new(AccessConfig { acl, ..AccessConfig::default() });
+        let broker = Broker::with_extras(Limits::default(), extras).with_access(access);
+        for (topic, expected) in [
+            ("new/a", true),
+            ("old/a", true),
+            ("old/shut", false),
+            ("$delayed/5/old/a", true),
+            ("$delayed/5/new/shut", false),
+            ("other", false),
+        ] {
+            let topic = Topic::new(topic).expect("a topic");
+            assert_eq!(
+                broker.check_will_topic(&Identity::ANONYMOUS, "c", topic, Actions::PUBLISH).is_ok(),
+                expected,
+                "{topic:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn remembered_decisions_are_right() {
+        let acl = Some(Arc::new(Acl::parse("pattern write a/%c/+\npattern deny a/c/7").expect("rules")));
+        let identity = Identity::ANONYMOUS;
+        let mut permits = AclCache { acl, identity, last: None, decisions: TopicMemo::default() };
+        for round in 0..2 {
+            for number in 0..2000 {
+                let (own, other) = (format!("a/c/{number}"), format!("a/d/{number}"));
+                for _ in 0..2 {
+                    let topic = Topic::new(&own).expect("a topic");
+                    assert_eq!(
+                        permits.may_publish("c", topic, Actions::PUBLISH),
+                        number != 7,
+                        "{round} {own}"
+                    );
+                }
+                assert!(!permits.may_publish("c", Topic::new(&other).expect("a topic"), Actions::PUBLISH));
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+//! Authenticates clients: by certificate, by password, or by an exchange of AUTH packets (4.12).
+
+use std::borrow::Cow;
+use std::net::SocketAddr;
+use std::time::Instant;
+
+use crate::access::jwt::looks_like_token;
+use crate::access::method::{AuthStep, Exchange};
+use crate::access::password::hashing::Verification;
+use crate::access::{Credentials, Denial, Identity, Verdict};
+use crate::broker::Permissions;
+use crate::broker::client::Attachment;
+use crate::broker::connect::Refused;
+use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
+
+/// The identity that a client has proved.
+#[derive(Debug)]
+pub(crate) struct Proof {
+    pub identity: Identity,
+    /// The final data of the Authentication Method for the client, if there is a method.
+    pub said: Option<Vec<u8>>,
+}
+
+/// The first result of the authentication of a CONNECT.
+pub(crate) enum Authentication {
+    /// The client's identity is known.
+    Proved(Proof),
+    /// The client has to answer this question with AUTH packets.
+    Asking(Box<dyn Exchange>, Vec<u8>),
+    /// The client's password is being checked.
+    Hashing(Verification),
+}
+
+/// The answer of an Authentication Method to a client.
+pub(crate) enum AuthAnswer {
+    /// The method needs more. This data goes to the client in an AUTH packet.
+    Ask(Vec<u8>),
+    /// The client has proved its identity.
+    Proved(Proof),
+}
+
+impl Permissions {
+    /// Begins to authenticate a client.
+    pub(crate) fn authenticate(
+        &self,
+        connect: &Connect<'_>,
+        certificate: Option<&str>,
+        attachment: &Attachment,
+    ) -> Result<Authentication, Refused> {
+        let peer = attachment.peer;
+        let access = self.access().on(attachment.listener.as_deref());
+        if let Some(name) = connect.properties.authentication_method {
+            let Some(method) = access.method(name) else {
+                return Err(self.deny(Denial::Method, connect, peer)); // [MQTT-4.12.0-1]
+            };
+            let mut exchange = method.begin(connect.client_id);
+            return match answer(&mut *exchange, connect.properties.authentication_data) {
+                Ok(AuthAnswer::Ask(data)) => Ok(Authentication::Asking(exchange, data)),
+                Ok(AuthAnswer::Proved(proof)) => Ok(Authentication::Proved(proof)),
+                Err(denial) => Err(self.deny(denial, connect, peer)),
+            };
+        }
+        let (username, password) = (connect.username, connect.password);
+        let peer_ip = peer.map(|peer| peer.ip());
+        let client_id = connect.client_id;
+        let credentials = Credentials { client_id, username, password, certificate, peer: peer_ip };
+        match access.check(credentials) {
+            Verdict::Known(identity) => Ok(Authentication::Proved(Proof { identity, said: None })),
+            Verdict::Denied(denial) => Err(self.deny(denial, connect, peer)),
+            Verdict::Hashing(verification) => Ok(Authentication::Hashing(verification)),
+        }
+    }
+
+    /// Returns the identity that a client has on its listener, with the rules that apply to its connection.
+    pub(crate) fn scoped(
+        &self,
+        identity: &Identity,
+        id: &str,
+        connect: &Connect<'_>,
+        attachment: &Attachment,
+    ) -> Result<Identity, Refused> {
+        let scoped = self.access().scoped(identity, id, attachment.listener.as_deref());
+        let mut identity = scoped.map_err(|denial| self.deny(denial, connect, attachment.peer))?;
+        let access = self.access_of(&identity);
+        identity.meet_conditions(access.acl(), id, || Some(attachment.origin()));
+        Ok(identity)
+    }
+
+    /// Returns the whole identifier of a client that has this identity on its listener.
+    pub(crate) fn whole_id<'a>(&self, identity: &Identity, own_id: &'a str) -> Result<Cow<'a, str>, Refused> {
+        let id = self.access().whole_id(identity, own_id);
+        // Backups and bans hold identifiers up to the longest text of MQTT.
+        if id.len() <= usize::from(u16::MAX) {
+            Ok(id)
+        } else {
+            Err(Refused(ReasonCode::ClientIdentifierNotValid))
+        }
+    }
+
+    /// Logs and counts a client that is refused. The reason code does not reveal which users exist.
+    pub(crate) fn deny(&self, denial: Denial, connect: &Connect<'_>, peer: Option<SocketAddr>) -> Refused {
+        self.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
+        self.context.trace_denied(connect.client_id, denial);
+        self.note_denied(denial, peer);
+        if let Some(suppressed) = self.denials.may_log(denial, Instant::now()) {
+            let (client, username) = (connect.client_id, connect.username.unwrap_or_default());
+            // A user name may be a token, which gives access to whoever reads the log.
+            let username = if looks_like_token(username.as_bytes()) { "(token)" } else { username };
+            let peer = peer.map(tracing::field::display);
+            tracing::warn!(
+                client,
+                username,
+                peer,
+                suppressed,
+                "client refused: {denial}; {}",
+                denial.advice()
+            );
+        }
+        Refused(match connect.properties.authentication_method {
+            Some(_) if matches!(denial, Denial::Token(_)) => ReasonCode::NotAuthorized,
+            _ => reason_code(denial),
+        })
+    }
+}
+
+/// Lets an Authentication Method answer the client's data.
+pub(crate) fn answer(exchange: &mut dyn Exchange, data: Option<&[u8]>) -> Result<AuthAnswer, Denial> {
+    match exchange.step(data) {
+        AuthStep::Continue(data) => Ok(AuthAnswer::Ask(data)),
+        AuthStep::Done(identity, said) => Ok(AuthAnswer::Proved(Proof { identity, said: Some(said) })),
+        AuthStep::Refused(denial) => Err(denial),
+    }
+}
+
+/// Returns an AUTH packet of this method [MQTT-4.12.0-5].
+pub(crate) fn auth<'a>(reason: ReasonCode, method: &'a str, data: &'a [u8]) -> Packet<'a> {
+    let set = PropertySet {
+        authentication_method: Some(method),
+        authentication_data: (!data.is_empty()).then_some(data),
+        ..PropertySet::EMPTY
+    };
+    Packet::Auth(Auth { reason, properties: set.into() })
+}
+
+/// Returns the reason code for a client that is refused.
+pub(super) fn reason_code(denial: Denial) -> ReasonCode {
+    match denial {
+        Denial::WrongPassword => ReasonCode::BadUserNameOrPassword,
+        Denial::Anonymous | Denial::Proof | Denial::Mountpoint => ReasonCode::NotAuthorized,
+        Denial::Method => ReasonCode::BadAuthenticationMethod,
+        Denial::Busy => ReasonCode::QuotaExceeded,
+        Denial::Token(fault) if fault.is_for_others() => ReasonCode::NotAuthorized,
+        Denial::Token(_) | Denial::Service => ReasonCode::BadUserNameOrPassword,
+        Denial::NoService | Denial::NoKeys => ReasonCode::ServerUnavailable,
+        Denial::Banned => ReasonCode::Banned,
+    }
+}

@@ -1,0 +1,63 @@
+//! Bans clients that fail to authenticate, or connect, again and again.
+
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use super::recent_counts::RecentCounts;
+use crate::access::bans::{Ban, BanTarget};
+use crate::access::{Denial, network_of};
+use crate::broker::Permissions;
+use crate::cluster::wall_clock_ms;
+
+/// The time in which offences are counted together.
+const WINDOW: Duration = Duration::from_secs(60);
+
+/// Recent failures and connects of clients, which may lead to a ban.
+#[derive(Debug)]
+pub(crate) struct AutoBan {
+    /// Failed authentications, by network. A client that fails has not proved who it is.
+    failures: RecentCounts,
+    /// Accepted connects, by client identifier.
+    connects: RecentCounts,
+}
+
+impl Default for AutoBan {
+    fn default() -> AutoBan {
+        AutoBan { failures: RecentCounts::new(WINDOW), connects: RecentCounts::new(WINDOW) }
+    }
+}
+
+impl Permissions {
+    /// Counts a client that was refused, if it has failed to authenticate.
+    pub(super) fn note_denied(&self, denial: Denial, peer: Option<SocketAddr>) {
+        let limit = self.context.limits().rates.ban_after_failures;
+        let Some(peer) = peer.filter(|_| limit > 0 && denial.is_failure()) else { return };
+        let network = network_of(peer.ip());
+        let name = network.to_string();
+        if self.offences.failures.note(&name, Instant::now()) >= limit {
+            self.offences.failures.forget(&name);
+            let reason = format!("{limit} failed authentications in a minute");
+            self.ban_offender(&BanTarget::Address(network), reason, "ban_after_failures");
+        }
+    }
+
+    /// Counts a client that was accepted.
+    pub(crate) fn note_connected(&self, client_id: &str, now: Instant) {
+        let limit = self.context.limits().rates.ban_after_connects;
+        if limit > 0 && self.offences.connects.note(client_id, now) >= limit {
+            self.offences.connects.forget(client_id);
+            let reason = format!("{limit} connects in a minute");
+            self.ban_offender(&BanTarget::Client(client_id.into()), reason, "ban_after_connects");
+        }
+    }
+
+    fn ban_offender(&self, target: &BanTarget, reason: String, limit: &str) {
+        self.context.metrics.limits_reached.with_label_values(&[limit]).inc();
+        let since_ms = wall_clock_ms();
+        let lasts = self.context.limits().rates.ban_time.as_millis() as u64;
+        let ban = Ban { reason: Some(reason), since_ms, until_ms: Some(since_ms.saturating_add(lasts)) };
+        if self.ban(target, &ban).is_err() {
+            tracing::warn!(%target, limit, "an offender is not banned, because there are as many bans as there may be: lift some with `rumormq unban`, or raise max_bans");
+        }
+    }
+}

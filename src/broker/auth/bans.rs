@@ -1,0 +1,113 @@
+//! Bans clients on all nodes: refuses them, and ends their connections.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::replicated_access::{BAN, BansFull};
+use crate::access::bans::{Ban, BanTarget};
+use crate::access::client_id::split_id;
+use crate::access::{Denial, Identity};
+use crate::broker::client::{Client, ClientState, Close};
+use crate::broker::connect::Refused;
+use crate::broker::{Broker, Permissions};
+use crate::cluster::wall_clock_ms;
+use crate::codec::packet::Connect;
+
+impl Permissions {
+    /// Bans clients on all nodes. Those that are connected are disconnected soon. A former ban of the same target is
+    /// replaced.
+    ///
+    /// # Errors
+    /// There are as many bans as there may be.
+    pub fn ban(&self, target: &BanTarget, ban: &Ban) -> Result<(), BansFull> {
+        let (bans, max) = (&self.shared_access.bans, self.context.limits().max_bans);
+        if bans.len() >= max && bans.get(target).is_none() {
+            return Err(BansFull(max));
+        }
+        // Plain data can always be converted to JSON.
+        let value = serde_json::to_vec(ban).unwrap_or_default();
+        self.write_access(&format!("{BAN}{target}"), &value, Instant::now());
+        tracing::info!(%target, reason = ban.reason, until_ms = ban.until_ms, "clients are banned");
+        Ok(())
+    }
+
+    /// Lifts a ban on all nodes. Returns `false` if there is none.
+    pub fn unban(&self, target: &BanTarget) -> bool {
+        if self.shared_access.bans.get(target).is_none() {
+            return false;
+        }
+        self.write_access(&format!("{BAN}{target}"), &[], Instant::now());
+        tracing::info!(%target, "a ban is lifted");
+        true
+    }
+
+    /// Calls `visit` with each ban in force, in no order.
+    pub fn for_each_ban(&self, mut visit: impl FnMut(&BanTarget, &Ban)) {
+        let now_ms = wall_clock_ms();
+        self.shared_access.bans.for_each(|target, ban| {
+            if !ban.has_ended(now_ms) {
+                visit(target, ban);
+            }
+        });
+    }
+
+    /// Returns the number of bans.
+    pub fn ban_count(&self) -> usize {
+        self.shared_access.bans.len()
+    }
+
+    /// Refuses a client that is banned. Its user name counts once it is proved.
+    pub(crate) fn check_bans(
+        &self,
+        connect: &Connect<'_>,
+        id: &str,
+        identity: &Identity,
+        peer: Option<SocketAddr>,
+    ) -> Result<(), Refused> {
+        let bans = &self.shared_access.bans;
+        let address = peer.map(|peer| peer.ip());
+        let is_banned = !bans.is_empty()
+            && !identity.is_node()
+            && bans.has(id, identity.username(), address, wall_clock_ms());
+        if is_banned { Err(self.deny(Denial::Banned, connect, peer)) } else { Ok(()) }
+    }
+
+    /// Returns whether there are new bans to enforce.
+    pub fn has_new_bans(&self) -> bool {
+        self.shared_access.has_new_bans()
+    }
+
+    /// Ends the client's connection if it is banned. Returns whether it is.
+    pub(crate) fn end_if_banned(&self, id: &str, state: &ClientState) -> bool {
+        let (bans, identity) = (&self.shared_access.bans, &state.record.identity);
+        let Some(attachment) = state.attachment.as_ref().filter(|_| !bans.is_empty() && !identity.is_node())
+        else {
+            return false;
+        };
+        let address = attachment.peer.map(|peer| peer.ip());
+        let has = |id| bans.has(id, identity.username(), address, wall_clock_ms());
+        let is_banned = has(id) || split_id(id).is_some_and(|(_, own_id)| has(own_id));
+        if is_banned {
+            attachment.signal.close(Close::Banned);
+        }
+        is_banned
+    }
+}
+
+impl Broker {
+    /// Disconnects the clients of new bans, and returns their number. For a user, an address, or an identifier that
+    /// several mountpoints may have, it looks at every session, so it takes some time.
+    pub fn enforce_bans(&self) -> usize {
+        let new = self.permissions.shared_access.take_new_bans();
+        let ids = new.iter().map(|target| match target {
+            BanTarget::Client(id) => self.sessions.registry.is_unambiguous(id).then_some(id),
+            BanTarget::User(_) | BanTarget::Address(_) => None,
+        });
+        let end = |client: &Arc<Client>| self.permissions.end_if_banned(client.id(), &client.lock());
+        match ids.collect::<Option<Vec<_>>>() {
+            Some(ids) => ids.into_iter().filter_map(|id| self.sessions.registry.find(id)).filter(end).count(),
+            None => self.sessions.registry.clients().filter(end).count(),
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! Decides who a client is and what it may do: users, tokens, rules, bans and revoked certificates.
+//!
+//! Whatever is not understood allows nothing. The decisions themselves are in `access`; this folder applies them to
+//! clients that connect or are connected. It does not know where messages go.
+
+mod acl_cache;
+mod acl_denials;
+mod authentication;
+mod authz_callout;
+mod auto_ban;
+mod bans;
+mod reauthentication;
+mod recent_counts;
+mod reload;
+mod replicated_access;
+mod tokens;
+mod users;
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
+use parking_lot::RwLock;
+
+use super::context::BrokerContext;
+use crate::access::{Access, DenialLog, Identity};
+use crate::pki::revocation::Revoked;
+pub(super) use acl_cache::AclCache;
+pub(super) use authentication::{AuthAnswer, Authentication, Proof, answer, auth};
+pub(super) use authz_callout::{AuthzCallout, publish};
+use auto_ban::AutoBan;
+pub(super) use reauthentication::ReAuthentication;
+pub(super) use recent_counts::RecentCounts;
+use replicated_access::ReplicatedAccess;
+pub use replicated_access::{AccessNotRestored, BansFull, UserRefused};
+
+/// The permissions of clients.
+pub struct Permissions {
+    pub(super) context: Arc<BrokerContext>,
+    /// The users and rules in force.
+    pub(super) access: RwLock<Arc<Access>>,
+    /// Number of changes to the users and rules.
+    pub(super) rules: AtomicU64,
+    /// The client certificates that have been revoked since the start. Handshakes refuse those that were revoked
+    /// before.
+    pub(super) revoked: RwLock<Arc<Revoked>>,
+    /// Decisions of operators about clients, made on any node.
+    pub(super) shared_access: ReplicatedAccess,
+    pub(super) offences: AutoBan,
+    pub(super) denials: DenialLog,
+}
+
+impl Permissions {
+    pub(super) fn new(context: Arc<BrokerContext>, access: Access) -> Permissions {
+        Permissions {
+            context,
+            access: RwLock::new(Arc::new(access)),
+            rules: AtomicU64::new(0),
+            revoked: RwLock::default(),
+            shared_access: ReplicatedAccess::default(),
+            offences: AutoBan::default(),
+            denials: DenialLog::default(),
+        }
+    }
+
+    pub(super) fn access(&self) -> Arc<Access> {
+        self.access.read().clone()
+    }
+
+    /// Returns the users and rules for a client with this identity.
+    pub(super) fn access_of(&self, identity: &Identity) -> Arc<Access> {
+        self.access().on(identity.scope().map(|scope| &*scope.listener))
+    }
+}

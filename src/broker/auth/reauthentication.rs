@@ -1,0 +1,96 @@
+//! Re-authentication of a client while it is connected (4.12.1).
+
+use std::time::Instant;
+
+use super::authentication::{AuthAnswer, answer};
+use crate::access::method::Exchange;
+use crate::access::{Denial, Identity};
+use crate::broker::Broker;
+use crate::broker::client::Client;
+use crate::codec::packet::{Auth, ReasonCode};
+
+/// The state of a connection that was opened with an Authentication Method.
+pub(crate) struct ReAuthentication {
+    method: Box<str>,
+    /// The current exchange, if there is one. Other packets are handled meanwhile.
+    exchange: Option<Box<dyn Exchange>>,
+}
+
+/// The answer to an AUTH packet.
+pub(crate) struct AuthReply {
+    /// The reason code for the AUTH packet that answers it.
+    pub reason: ReasonCode,
+    /// The data for that packet.
+    pub data: Vec<u8>,
+    /// The identity that the client has proved again, if the exchange is complete.
+    pub proved: Option<Identity>,
+}
+
+impl ReAuthentication {
+    /// Creates the state of a connection that was opened with this method.
+    pub fn new(method: Box<str>) -> ReAuthentication {
+        ReAuthentication { method, exchange: None }
+    }
+
+    /// Returns the Authentication Method.
+    pub fn method(&self) -> &str {
+        &self.method
+    }
+
+    /// Handles an AUTH packet of a client. It begins an exchange or continues it. An error ends the connection.
+    pub fn handle_auth(
+        &mut self,
+        broker: &Broker,
+        client: &Client,
+        packet: &Auth<'_>,
+    ) -> Result<AuthReply, ReasonCode> {
+        let violation = Err(ReasonCode::ProtocolError);
+        if packet.properties.authentication_method != Some(&*self.method) {
+            return violation; // [MQTT-4.12.0-5], [MQTT-4.12.1-1]
+        }
+        let known = client.lock().record.identity.clone();
+        let (exchange, data) = match (packet.reason, &mut self.exchange) {
+            (ReasonCode::ReAuthenticate, none @ None) => {
+                let access = broker.permissions.access_of(&known);
+                let Some(method) = access.method(&self.method) else { return violation };
+                (none.insert(method.begin(client.own_id())), packet.properties.authentication_data)
+            }
+            (ReasonCode::ContinueAuthentication, Some(exchange)) => {
+                (exchange, Some(packet.properties.authentication_data.unwrap_or_default()))
+            }
+            _ => return violation,
+        };
+        match answer(&mut **exchange, data) {
+            Ok(AuthAnswer::Ask(data)) => {
+                Ok(AuthReply { reason: ReasonCode::ContinueAuthentication, data, proved: None })
+            }
+            Ok(AuthAnswer::Proved(proof)) => {
+                let identity = proof.identity.within(known.scope().cloned());
+                // The user of a connection cannot change. Another user has to connect again.
+                if identity != known {
+                    return Err(refuse(broker, client, Denial::Proof));
+                }
+                self.exchange = None;
+                broker.context.metrics.authentications.with_label_values(&["accepted_again"]).inc();
+                let data = proof.said.unwrap_or_default();
+                Ok(AuthReply { reason: ReasonCode::Success, data, proved: Some(identity) })
+            }
+            Err(denial) => Err(refuse(broker, client, denial)),
+        }
+    }
+}
+
+/// Logs and counts a client that does not authenticate again. Returns the reason code that its connection ends with
+/// [MQTT-4.12.1-2].
+fn refuse(broker: &Broker, client: &Client, denial: Denial) -> ReasonCode {
+    broker.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
+    if let Some(suppressed) = broker.permissions.denials.may_log(denial, Instant::now()) {
+        let advice = denial.advice();
+        tracing::warn!(
+            client = client.id(),
+            suppressed,
+            "client did not authenticate again: {denial}; {advice}"
+        );
+    }
+    ReasonCode::NotAuthorized
+}

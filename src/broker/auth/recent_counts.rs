@@ -1,0 +1,80 @@
+//! Counts what clients have done lately, for a limited number of them.
+
+use std::collections::HashMap;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+/// Counts events by name. The counts of a name begin anew when the window since its first event is over.
+#[derive(Debug)]
+pub(crate) struct RecentCounts {
+    window: Duration,
+    counts: Mutex<HashMap<Box<str>, Count>>,
+}
+
+#[derive(Debug)]
+struct Count {
+    since: Instant,
+    events: u32,
+}
+
+/// Most names that are remembered. Others are not counted meanwhile.
+const MAX: usize = 1000;
+
+impl RecentCounts {
+    /// Creates counts without events.
+    pub fn new(window: Duration) -> RecentCounts {
+        RecentCounts { window, counts: Mutex::default() }
+    }
+
+    /// Counts an event. Returns the number of events in the window, or 0 if this name is not counted.
+    pub fn note(&self, name: &str, now: Instant) -> u32 {
+        let mut counts = self.counts.lock();
+        let is_over = |count: &Count| now.saturating_duration_since(count.since) >= self.window;
+        if let Some(count) = counts.get_mut(name).filter(|count| !is_over(count)) {
+            count.events = count.events.saturating_add(1);
+            return count.events;
+        }
+        if counts.len() >= MAX {
+            counts.retain(|_, count| !is_over(count));
+        }
+        if counts.len() >= MAX && !counts.contains_key(name) {
+            return 0;
+        }
+        counts.insert(name.into(), Count { since: now, events: 1 });
+        1
+    }
+
+    /// Forgets the events of a name.
+    pub fn forget(&self, name: &str) {
+        self.counts.lock().remove(name);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const WINDOW: Duration = Duration::from_secs(10);
+
+    #[test]
+    fn counts_begin_anew_after_the_window() {
+        let (counts, begin) = (RecentCounts::new(WINDOW), Instant::now());
+        let noted = [0, 1, 9, 10, 11, 20].map(|secs| counts.note("c", begin + Duration::from_secs(secs)));
+        assert_eq!(noted, [1, 2, 3, 1, 2, 1]);
+        counts.forget("c");
+        assert_eq!(counts.note("c", begin + 2 * WINDOW), 1);
+    }
+
+    #[test]
+    fn memory_is_bounded() {
+        let (counts, begin) = (RecentCounts::new(WINDOW), Instant::now());
+        for number in 0..2 * MAX {
+            assert_eq!(counts.note(&number.to_string(), begin), u32::from(number < MAX));
+        }
+        assert_eq!(counts.note("0", begin), 2);
+        assert_eq!(counts.counts.lock().len(), MAX);
+        assert_eq!(counts.note("later", begin + WINDOW), 1);
+        assert_eq!(counts.counts.lock().len(), 1);
+    }
+}

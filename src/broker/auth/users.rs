@@ -1,0 +1,55 @@
+//! Users that operators add and remove while the nodes run. All nodes have them.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::replicated_access::{SavedUser, USER, UserRefused};
+use crate::access::password::file::User;
+use crate::broker::Permissions;
+
+impl Permissions {
+    /// Adds a user on all nodes, or replaces the verifiers of one. They have the format of a password file.
+    ///
+    /// # Errors
+    /// The user is not valid, or cannot log in, or there are too many.
+    pub fn add_user(&self, name: &str, verifiers: Vec<String>) -> Result<(), UserRefused> {
+        User::parse(name, &verifiers)?;
+        if !self.access().checks_passwords() {
+            return Err(UserRefused::NoPasswords);
+        }
+        let (max, users) = (self.context.limits().max_users, self.shared_access.users());
+        if users.len() >= max && !users.contains_key(name) {
+            return Err(UserRefused::Full(max));
+        }
+        // Plain data can always be converted to JSON.
+        let value = serde_json::to_vec(&SavedUser { verifiers }).unwrap_or_default();
+        self.write_access(&format!("{USER}{name}"), &value, Instant::now());
+        tracing::info!(name, "a user is added on all nodes");
+        Ok(())
+    }
+
+    /// Removes a user that was added. Returns `false` if there is none. A user in the password file is not affected.
+    pub fn remove_user(&self, name: &str) -> bool {
+        let is_known = self.shared_access.users().contains_key(name);
+        if is_known {
+            self.write_access(&format!("{USER}{name}"), &[], Instant::now());
+            tracing::info!(name, "a user is removed on all nodes");
+        }
+        is_known
+    }
+
+    /// Calls `visit` with each user that was added, in no order.
+    pub fn for_each_added_user(&self, mut visit: impl FnMut(&str, &User)) {
+        self.shared_access.users().iter().for_each(|(name, user)| visit(name, user));
+    }
+
+    /// Lets clients log in with the present users, if these have changed.
+    pub fn apply_users(&self) {
+        // A caller that finds no change must not return while another one is still applying it.
+        let _applying = self.shared_access.applying_users.lock();
+        if let Some(added) = self.shared_access.take_changed_users() {
+            let mut access = self.access.write();
+            *access = Arc::new(access.with_added(added));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Decides whether to accept a CONNECT, and what has to be awaited before.
+
+use super::open::{BRIDGE_CLIENTS, Connected};
+use super::pending_connect::{PendingConnect, Stage};
+use super::refused::Refused;
+use crate::access::Identity;
+use crate::access::client_id::split_id;
+use crate::broker::Broker;
+use crate::broker::auth::{Authentication, Proof};
+use crate::broker::batch::Batch;
+use crate::broker::client::Attachment;
+use crate::codec::packet::{Connect, ReasonCode};
+
+/// A CONNECT with its connection.
+pub struct Request<'a> {
+    /// The packet.
+    pub connect: &'a Connect<'a>,
+    /// The bytes of the packet.
+    pub frame: &'a [u8],
+    /// The connection that it arrived on.
+    pub attachment: Attachment,
+    /// The name in the client's certificate, if the transport has checked one.
+    pub certificate: Option<&'a str>,
+    /// Whether the client is a part of this node, which need not authenticate.
+    pub internal: bool,
+}
+
+/// The state of a CONNECT.
+pub enum ConnectProgress {
+    /// It is accepted.
+    Open(Connected),
+    /// It has to wait. Continue with [`Broker::poll_connect`].
+    Pending(Box<PendingConnect>),
+}
+
+impl Broker {
+    /// Handles the CONNECT of a client. If nothing has to be awaited, the client is accepted at once.
+    pub fn connect(&self, request: Request<'_>, batch: &mut Batch) -> Result<ConnectProgress, Refused> {
+        let connect = request.connect;
+        if !request.internal {
+            self.permissions.check_bans(
+                connect,
+                connect.client_id,
+                &Identity::ANONYMOUS,
+                request.attachment.peer,
+            )?;
+        }
+        let authentication = match request.internal {
+            true => Authentication::Proved(Proof { identity: Identity::NODE, said: None }),
+            false if is_reserved(connect.client_id) => {
+                return Err(Refused(ReasonCode::ClientIdentifierNotValid));
+            }
+            false => self.permissions.authenticate(connect, request.certificate, &request.attachment)?,
+        };
+        let (stage, question) = match authentication {
+            Authentication::Proved(proof) => {
+                match self.before_open(connect, &proof.identity, &request.attachment)? {
+                    None => {
+                        let connected = self.open(connect, proof, request.attachment, batch)?;
+                        return Ok(ConnectProgress::Open(connected.with_frame(request.frame)));
+                    }
+                    Some(wait) => (Stage::Opening(proof, wait), None),
+                }
+            }
+            Authentication::Asking(exchange, question) => (Stage::Exchanging(exchange), Some(question)),
+            Authentication::Hashing(verification) => (Stage::Hashing(verification), None),
+        };
+        let attachment = Attachment { waits_since: Some(batch.now), ..request.attachment };
+        let mut pending = PendingConnect::new(connect, request.frame, attachment, stage);
+        if let Some(question) = question {
+            pending.ask(&question, self)?;
+        }
+        Ok(ConnectProgress::Pending(pending))
+    }
+}
+
+/// Returns whether only the node itself may give a session this identifier.
+fn is_reserved(id: &str) -> bool {
+    id.starts_with(BRIDGE_CLIENTS) || split_id(id).is_some()
+}

@@ -1,0 +1,131 @@
+//! Draining a node: its clients are sent to other nodes, and its sessions are moved there.
+//!
+//! This module handles one client at a time. The code that drains the node decides on the pace, and when the drain is
+//! complete.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use parking_lot::RwLock;
+
+use crate::broker::client::{Client, Close};
+use crate::broker::{Intake, Sessions};
+use crate::cluster::handover::{DrainTarget, preferred_node};
+use crate::codec::packet::ReasonCode;
+
+/// The nodes that clients are sent to while this node is drained.
+#[derive(Debug, Default)]
+pub struct DrainTargets {
+    /// Whether the node is drained.
+    on: AtomicBool,
+    /// The lock is held for one access at a time.
+    drain_targets: RwLock<Arc<[DrainTarget]>>,
+}
+
+/// The state of a client on a node that is drained.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Whereabouts {
+    /// The client is connected.
+    Here,
+    /// The client is not connected, and its session is on this node.
+    Away,
+    /// The session has moved to another node.
+    Moved,
+    /// The session has ended.
+    Over,
+}
+
+impl Intake {
+    /// Starts to send clients to these nodes: those that want to connect, and those that are disconnected.
+    pub fn send_elsewhere(&self, drain_targets: Vec<DrainTarget>) {
+        *self.drain.drain_targets.write() = drain_targets.into();
+        self.drain.on.store(true, Ordering::Release);
+    }
+
+    /// Returns whether clients are sent to other nodes.
+    pub fn sends_elsewhere(&self) -> bool {
+        self.drain.on.load(Ordering::Acquire)
+    }
+
+    /// Returns the reason code for a client that should connect to another server for now, or `otherwise` if there is
+    /// none.
+    pub fn reason_to_go(&self, otherwise: ReasonCode) -> ReasonCode {
+        match self.sends_elsewhere() {
+            true => ReasonCode::UseAnotherServer,
+            false => self.context.limits().capabilities.reason_to_go(otherwise),
+        }
+    }
+
+    /// Returns the reason code for a client that should use another server from now on, or `otherwise` if there is
+    /// none.
+    pub fn reason_to_move(&self, otherwise: ReasonCode) -> ReasonCode {
+        match self.sends_elsewhere() {
+            true => ReasonCode::ServerMoved,
+            false => self.context.limits().capabilities.reason_to_move(otherwise),
+        }
+    }
+
+    /// Returns the Server Reference for a client and a reason code, if there is one. It is the one from the
+    /// configuration, or while the node is drained, the address of another node. That address is for `plain` TCP, so
+    /// other clients do not get it.
+    pub fn server_reference(&self, reason: ReasonCode, client: Option<&str>, plain: bool) -> Option<String> {
+        if !matches!(reason, ReasonCode::UseAnotherServer | ReasonCode::ServerMoved) {
+            return None;
+        }
+        match &self.context.limits().capabilities.server_reference {
+            Some(reference) => Some(reference.to_string()),
+            None => self.address_elsewhere(client).filter(|_| plain),
+        }
+    }
+
+    /// Returns the address for plain TCP of the node that takes this client. If the client is not known yet, it is the
+    /// address of any of the nodes.
+    fn address_elsewhere(&self, client: Option<&str>) -> Option<String> {
+        let drain_targets = self.drain.drain_targets.read().clone();
+        let random;
+        let client = match client {
+            Some(client) => client,
+            None => {
+                random = getrandom::u64().unwrap_or_default().to_string();
+                &random
+            }
+        };
+        preferred_node(&drain_targets, client)?.mqtt.clone()
+    }
+
+    /// Returns the state of the client.
+    pub fn whereabouts(&self, client: &Client) -> Whereabouts {
+        let state = client.lock();
+        match (state.record.ended, state.record.shipped, &state.attachment) {
+            (true, true, _) => Whereabouts::Moved,
+            (true, false, _) => Whereabouts::Over,
+            (false, _, Some(_)) => Whereabouts::Here,
+            (false, _, None) => Whereabouts::Away,
+        }
+    }
+
+    /// Disconnects a client so that it connects to another node.
+    pub fn send_off(&self, client: &Client) {
+        if let Some(attachment) = &client.lock().attachment {
+            attachment.signal.close(Close::Leaving);
+        }
+    }
+
+    /// Offers the session of a client that is not connected to the node that is to take it.
+    pub fn offer_session(&self, client: &Client, drain_targets: &[DrainTarget]) {
+        if let Some((cluster, target)) =
+            self.context.cluster.get().zip(preferred_node(drain_targets, client.id()))
+        {
+            cluster.handovers.offer_session(target, client.id());
+        }
+    }
+}
+
+impl Sessions {
+    /// Returns the clients with a session on this node, connected or not, in no order. Clients that are part of the
+    /// node itself are left out, because they stay.
+    pub fn residents(&self) -> Vec<Arc<Client>> {
+        let clients = self.registry.clients();
+        clients.filter(|client| !client.lock().record.identity.is_node()).collect()
+    }
+}

@@ -1,0 +1,496 @@
+//! Opens and closes connections, and decides what happens to the client's earlier session.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use parking_lot::MutexGuard;
+
+use super::refused::Refused;
+use crate::access::Identity;
+use crate::access::actions::Actions;
+use crate::broker::auth::Proof;
+use crate::broker::batch::Batch;
+use crate::broker::client::{Attachment, Client, ClientState};
+use crate::broker::sessions::{ConnectionRecord, Due, PendingWill, SessionRecord};
+use crate::broker::{Broker, Limits, Sessions, observe};
+use crate::cluster::wall_clock_ms;
+use crate::codec;
+use crate::codec::packet::{
+    ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode, Will,
+};
+use crate::observation::trace::{Happening, TraceEvent};
+use crate::session::outbox::Outbox;
+use crate::session::{Negotiated, Session, SessionLimits};
+use crate::topic::{Topic, discouraged_character};
+
+/// An accepted connection. Its CONNACK is in the session's outbox.
+#[derive(Debug)]
+pub struct Connected {
+    /// The client.
+    pub client: Arc<Client>,
+    /// The number that distinguishes the client's connections.
+    pub epoch: u64,
+    /// Longest silence of the client, which is one and a half times its Keep Alive [MQTT-3.1.2-22]. `None` if the Keep
+    /// Alive is 0.
+    pub silence_max: Option<Duration>,
+    /// The Authentication Method that the client has used, and may use again.
+    pub method: Option<Box<str>>,
+    /// The limits that the client was told.
+    pub limits: Arc<Limits>,
+    /// Whether the client is a bridge of 3.1 or 3.1.1, according to the bridge bit or its will.
+    pub is_bridge: bool,
+}
+
+impl Connected {
+    /// Adds what is only in the bytes of the CONNECT, but not in the decoded packet.
+    pub(super) fn with_frame(self, frame: &[u8]) -> Connected {
+        Connected { is_bridge: self.is_bridge || codec::has_bridge_bit(frame), ..self }
+    }
+}
+
+/// The parameters of a new connection.
+struct Opening<'a> {
+    connect: &'a Connect<'a>,
+    /// The encoded CONNACK.
+    connack: Outbox,
+    /// Whether CONNACK says that the session is present.
+    is_present: bool,
+    keep_alive_secs: u16,
+    identity: Identity,
+    negotiated: Negotiated,
+    attachment: Attachment,
+}
+
+impl Broker {
+    /// Checks the client's will. Later it is published without a check.
+    pub(super) fn check_will(
+        &self,
+        connect: &Connect<'_>,
+        id: &str,
+        identity: &Identity,
+        peer: Option<SocketAddr>,
+    ) -> Result<(), Refused> {
+        let Some(will) = &connect.will else { return Ok(()) };
+        self.context.limits().capabilities.check_will(will)?;
+        let mut topics = [Some(will.topic), will.properties.response_topic].into_iter().flatten();
+        // 3.1.1 has no return code for this. Its client is accepted, and the will is refused when it is due.
+        if connect.version == ProtocolVersion::V500
+            && topics.any(|topic| discouraged_character(topic.as_str()).is_some())
+        {
+            return Err(Refused(ReasonCode::TopicNameInvalid));
+        }
+        let publish = Actions::publish(will.qos as u8, will.retain);
+        let check = |topic: Option<Topic<'_>>, _: Properties<'_>| {
+            let topic = topic.unwrap_or(will.topic);
+            self.check_will_topic(identity, id, topic, publish).map_err(|refusal| {
+                self.permissions.report_will_denied(id, identity, peer, topic.as_str(), refusal);
+                Refused(ReasonCode::NotAuthorized)
+            })
+        };
+        self.routing
+            .with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, check)
+            .unwrap_or(Err(Refused(ReasonCode::TopicNameInvalid)))
+    }
+
+    /// Returns the will of a CONNECT with its whole topic.
+    fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
+        let will = connect.will.as_ref()?;
+        let pending = |topic: Option<Topic<'_>>, properties: Properties<'_>| {
+            let Will { payload, qos, retain, .. } = *will;
+            Some(PendingWill::of(&Will { topic: topic?, payload, qos, retain, properties }))
+        };
+        let pending =
+            self.routing.with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, pending);
+        pending.ok().flatten().map(Box::new)
+    }
+
+    /// Opens a connection with the session that the client asks for.
+    pub(super) fn open(
+        &self,
+        connect: &Connect<'_>,
+        proof: Proof,
+        attachment: Attachment,
+        batch: &mut Batch,
+    ) -> Result<Connected, Refused> {
+        let Proof { identity, said } = proof;
+        let rules = self.permissions.rules.load(Ordering::Acquire);
+        let assigned = match connect.client_id {
+            "" if connect.version < ProtocolVersion::V500 && !connect.clean_start => {
+                return Err(Refused(ReasonCode::ClientIdentifierNotValid)); // [MQTT-3.1.3-8] of 3.1.1
+            }
+            "" => Some(self.sessions.assign_client_id()),
+            _ => None,
+        };
+        let id = assigned.as_deref().unwrap_or(connect.client_id);
+        let identity = self.permissions.scoped(&identity, id, connect, &attachment)?;
+        let whole_id = self.permissions.whole_id(&identity, id)?;
+        self.adopt_rules(&whole_id, &identity, batch);
+        if assigned.is_some() {
+            self.check_will(connect, id, &identity, attachment.peer)?;
+        }
+        let limits = self.context.limits_on(attachment.listener.as_deref());
+        let capabilities = &limits.capabilities;
+        let response = capabilities.response_information(connect, id, &identity);
+        // A client inside this node needs no Keep Alive, because its connection cannot break unnoticed.
+        let told = connect.version == ProtocolVersion::V500 && !identity.is_node();
+        let keep_alive_secs = capabilities.keep_alive_secs(connect.keep_alive_secs, told);
+        // A node that cannot be reached may have served the client after this one.
+        let may_have_moved = !connect.clean_start
+            && self.context.cluster.get().is_some_and(|cluster| !cluster.context.reaches_all());
+        loop {
+            let make =
+                || Client::new(&whole_id, Session::new(limits.session.clone()), SessionRecord::default());
+            let client =
+                self.sessions.registry.find_or_insert(&whole_id, limits.max_sessions, make).map_err(
+                    |_| {
+                        let address = attachment.peer.map(tracing::field::display);
+                        tracing::info!(
+                            client = &*whole_id,
+                            remote_address = address,
+                            "client refused: there are as many sessions as there may be; raise max_sessions"
+                        );
+                        Refused(self.intake.reason_to_go(ReasonCode::QuotaExceeded))
+                    },
+                )?;
+            // The lock stays held from this check on, because other connections may ask for the same session now.
+            let mut state = client.lock();
+            if state.record.ended {
+                drop(state);
+                self.sessions.registry.remove(&client);
+            } else if attachment.waits_since.is_some_and(|since| state.record.asked_at > Some(since)) {
+                // The client has sent another CONNECT while this one waited.
+                return Err(Refused(ReasonCode::ServerBusy));
+            } else if state.epoch > 0
+                && (connect.clean_start || state.record.expiry.is_zero() || state.record.identity != identity)
+            {
+                // A session without expiry ends with its connection, whatever ends that [MQTT-3.1.2-6 of 3.1.1].
+                // Another user never gets the session, even with the same client identifier.
+                state.take_over();
+                self.end_session(&client, state, batch); // [MQTT-3.1.2-4]
+            } else {
+                let mut set = PropertySet {
+                    assigned_client_identifier: assigned.as_deref(),
+                    authentication_method: said.as_ref().and(connect.properties.authentication_method), // [MQTT-4.12.0-5]
+                    authentication_data: said.as_deref().filter(|said| !said.is_empty()),
+                    response_information: response.as_deref(),
+                    ..PropertySet::EMPTY
+                };
+                capabilities.announce(keep_alive_secs, connect, &mut set);
+                let is_present = state.epoch > 0 && !state.record.is_unconfirmed();
+                if is_present && may_have_moved {
+                    state.session.avoid_ids();
+                }
+                let answer = self.connack(connect, &limits, set, is_present);
+                let negotiated = negotiate(connect, &limits.session);
+                // Nothing may be sent before CONNACK [MQTT-3.2.0-1]. If the client does not accept a packet of its
+                // size, it cannot be served.
+                let mut connack = Outbox::default();
+                let max_packet_size = negotiated.max_packet_size;
+                if codec::encode(&answer, connect.version, max_packet_size, connack.buffer()).is_err() {
+                    if state.epoch == 0 {
+                        self.end_session(&client, state, batch);
+                    }
+                    return Err(Refused(ReasonCode::PacketTooLarge));
+                }
+                let opening = Opening {
+                    connect,
+                    connack,
+                    is_present,
+                    keep_alive_secs,
+                    identity,
+                    negotiated,
+                    attachment,
+                };
+                let is_node = opening.identity.is_node();
+                let epoch = self.attach(&client, state, opening, batch);
+                if self.permissions.rules.load(Ordering::Acquire) != rules {
+                    self.apply_rules_to(&client, false, batch);
+                }
+                if !is_node {
+                    self.permissions.note_connected(client.id(), batch.now);
+                }
+                self.announce_connected(&client, epoch, connect, batch);
+                let keep_alive = u64::from(keep_alive_secs);
+                let silence_max = (keep_alive > 0).then(|| Duration::from_millis(keep_alive * 1500));
+                let method = said.and(connect.properties.authentication_method).map(Into::into);
+                let will = connect.will.as_ref().filter(|_| connect.version < ProtocolVersion::V500);
+                let is_bridge =
+                    will.is_some_and(|will| observe::is_own_bridge_state(will.topic.as_str(), id));
+                let limits = limits.clone();
+                return Ok(Connected { client, epoch, silence_max, method, limits, is_bridge });
+            }
+        }
+    }
+
+    /// Opens the connection with this session, and ends the session's earlier connection. `state` is the client's
+    /// locked state.
+    fn attach(
+        &self,
+        client: &Arc<Client>,
+        mut state: MutexGuard<'_, ClientState>,
+        opening: Opening<'_>,
+        batch: &mut Batch,
+    ) -> u64 {
+        let Opening { connect, connack, is_present, keep_alive_secs, identity, negotiated, attachment } =
+            opening;
+        let is_new = state.epoch == 0;
+        let authenticates = self.permissions.access_of(&identity).is_configured();
+        let connection = ConnectionRecord {
+            peer: attachment.peer,
+            listener: attachment.listener.clone(),
+            port: attachment.port,
+            version: connect.version,
+            clean_start: connect.clean_start,
+            keep_alive_secs,
+            since_ms: wall_clock_ms(),
+        };
+        let (will, former_claim) = (state.record.will.take(), client.claim());
+        self.sessions.cancel_timers(&mut state);
+        let former = state.record.connection.replace(Box::new(connection));
+        if let Some(former) = former.filter(|_| state.attachment.is_some()) {
+            let epoch = state.epoch;
+            state.record.former_connections.allocate().push((epoch, former));
+        }
+        state.take_over();
+        let mounted = self.will(connect, &identity);
+        state.session.mount(identity.mountpoint());
+        state.record.handle_connect(identity, mounted, self.session_expiry(connect));
+        self.sessions.set_token_timer(client, &mut state);
+        state.record.asked_at = attachment.waits_since.or(Some(batch.now));
+        let epoch = state.attach(attachment);
+        if let Some(attachment) = state.attachment.as_ref().filter(|it| it.certificate.is_some()) {
+            // It may have been revoked since the handshake.
+            attachment.end_if_revoked(&self.permissions.revoked.read());
+        }
+        // A ban may have begun since CONNECT.
+        self.permissions.end_if_banned(client.id(), &state);
+        let cluster = self.context.cluster.get();
+        if cluster.is_some() {
+            client.begin_claim();
+        }
+        (state.record.shipped, state.record.was_shipped, state.record.departs) = (false, false, false);
+        state.session.handle_connected(negotiated);
+        if connect.clean_start && state.record.expiry.is_zero() {
+            state.session.make_transient();
+        }
+        self.context.trace_opened(client, &mut state, is_present);
+        self.context.metrics.packets_out.connack.inc();
+        state.session.resume(batch.now);
+        self.storage.tie_to_copy(client, &mut state);
+        state.note_opened();
+        state.send_connack(connack, &self.storage.withheld);
+        let is_subscribed = !state.record.subscriptions.is_empty();
+        drop(state);
+        let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
+        if is_subscribed {
+            let shared = self.routing.note_presence(client, batch.now);
+            self.give_held(&shared, batch);
+        }
+        if let Some(cluster) = cluster {
+            // The session is visible here before it is claimed. So a node that claims it later finds it.
+            let claimed = cluster.claim_session(client.id(), connect.clean_start, batch.now);
+            client.end_claim(claimed.stamp);
+            cluster.offer_to_owner(client.id(), claimed.stamp);
+            // A node that cannot be reached may have another session of this client. It may not have been noticed yet
+            // that the node is gone.
+            let expects_stale_session =
+                !connect.clean_start && cluster.handovers.note_possible_stale_session(client.id(), batch.now);
+            let mut state = client.lock();
+            if expects_stale_session {
+                state.session.note_publishes();
+            }
+            if !is_present {
+                state.record.lineage.began = Some(claimed.stamp.0);
+                state.record.lineage.unconfirmed = claimed.expects_stale_session || !is_new;
+            }
+            state.note_opened();
+            let has_ended = state.record.ended;
+            drop(state);
+            if has_ended {
+                // The session ended before it was claimed.
+                cluster.retire_session(client.id(), claimed.stamp, batch.now);
+            }
+        }
+        batch.touch(client);
+        self.context.metrics.connections.inc();
+        if authenticates {
+            self.context.metrics.authentications.with_label_values(&["accepted"]).inc();
+        }
+        self.context.metrics.connects.with_label_values(&["accepted"]).inc();
+        // The former connection ended without a DISCONNECT. Only a delayed will is cancelled by the new connection
+        // [MQTT-3.1.3-9].
+        if let Some(will) = will.filter(|will| will.delay.is_zero()) {
+            self.publish_will(client, *will, batch);
+        }
+        epoch
+    }
+
+    /// Handles the end of a connection. `ending` says whether it was a failure, and whether a DISCONNECT changed the
+    /// Session Expiry Interval.
+    pub fn disconnect(&self, client: &Arc<Client>, epoch: u64, ending: Ending, batch: &mut Batch) {
+        self.context.metrics.connections.dec();
+        let mut state = client.lock();
+        batch.count_written(&state.take_written());
+        let identity = state.record.identity.clone();
+        let is_former = state.epoch != epoch;
+        let connection = state.record.end_of(epoch, is_former);
+        let cause = if is_former && ending.cause != "kicked" { "takenover" } else { ending.cause };
+        state.tell(|_| TraceEvent::of(Happening::Disconnected, client.id()).with("cause", cause));
+        if is_former {
+            drop(state);
+            return self.announce_disconnected(client.id(), &identity, connection, cause, batch);
+        }
+        if self.end_connection(client, state, ending, batch) {
+            self.leave_to_others(client, batch);
+        }
+        self.announce_disconnected(client.id(), &identity, connection, cause, batch);
+    }
+
+    /// Handles the end of the client's current connection. `state` is the client's locked state. Returns whether the
+    /// session stays.
+    fn end_connection(
+        &self,
+        client: &Arc<Client>,
+        mut state: MutexGuard<'_, ClientState>,
+        ending: Ending,
+        batch: &mut Batch,
+    ) -> bool {
+        state.note_heard();
+        if state.record.timers.token.is_some() {
+            self.sessions.timers.lock().cancel(state.record.timers.allocate().token.take());
+        }
+        state.attachment = None;
+        state.withheld = None;
+        state.session.handle_disconnected();
+        if let Some(connection) = &mut state.record.connection {
+            connection.since_ms = wall_clock_ms();
+        }
+        if !ending.publish_will {
+            state.record.will = None; // [MQTT-3.14.4-3]
+        }
+        if let Some(secs) = ending.expiry_secs {
+            state.record.expiry =
+                self.context.limits().max_session_expiry.min(Duration::from_secs(secs.into()));
+        }
+        if state.record.expiry.is_zero() {
+            self.end_session(client, state, batch);
+            return false;
+        }
+        state.record.identity.leave_connection(client.own_id());
+        let now: Instant = batch.now;
+        self.sessions.set_expiry_timer(client, &mut state, now);
+        let delay = state.record.will.as_ref().map(|will| will.delay.min(state.record.expiry));
+        match delay {
+            None => {}
+            Some(delay) if delay.is_zero() => {
+                let will: Option<Box<PendingWill>> = state.record.will.take();
+                drop(state);
+                if let Some(will) = will {
+                    self.publish_will(client, *will, batch);
+                }
+            }
+            Some(delay) => {
+                self.sessions.set_will_timer(client, &mut state, now + delay);
+            }
+        }
+        true
+    }
+
+    fn session_expiry(&self, connect: &Connect<'_>) -> Duration {
+        let asked = match (connect.version, connect.properties.session_expiry_interval_secs) {
+            (ProtocolVersion::V500, secs) => Duration::from_secs(secs.unwrap_or(0).into()),
+            (_, _) if connect.clean_start => Duration::ZERO,
+            (_, _) => Duration::MAX,
+        };
+        asked.min(self.context.limits().max_session_expiry)
+    }
+
+    fn connack<'a>(
+        &'a self,
+        connect: &Connect<'_>,
+        limits: &Limits,
+        set: PropertySet<'a>,
+        session_present: bool,
+    ) -> Packet<'a> {
+        let expiry = self.session_expiry(connect);
+        let asked = u64::from(connect.properties.session_expiry_interval_secs.unwrap_or(0));
+        let changed = (asked != expiry.as_secs()).then_some(expiry.as_secs() as u32);
+        // Only bridges ask for it, by sending the name of their own cluster.
+        let asked_for_name = connect.properties.user_properties.iter().any(|(name, _)| *name == BRIDGE_MARK);
+        let name =
+            asked_for_name.then(|| self.context.cluster.get().map_or("", |cluster| cluster.context.name()));
+        let properties = Properties::from(PropertySet {
+            user_properties: name.map(|name| (BRIDGE_MARK, name)).into_iter().collect(),
+            session_expiry_interval_secs: changed,
+            receive_maximum: Some(limits.session.receive_maximum),
+            maximum_packet_size: std::num::NonZeroU32::new(limits.max_packet_size),
+            topic_alias_maximum: Some(limits.topic_alias_maximum),
+            ..set
+        });
+        Packet::ConnAck(ConnAck { session_present, reason: ReasonCode::Success, properties })
+    }
+}
+
+impl Sessions {
+    /// Lets the session end when its expiry interval has passed from now.
+    pub(crate) fn set_expiry_timer(&self, client: &Arc<Client>, state: &mut ClientState, now: Instant) {
+        self.set_expiry_timer_at(client, state, now + state.record.expiry);
+    }
+
+    /// Lets the session end at this time.
+    pub(crate) fn set_expiry_timer_at(&self, client: &Arc<Client>, state: &mut ClientState, at: Instant) {
+        let timer = self.timers.lock().set(at, Due::SessionExpiry, Arc::downgrade(client));
+        state.record.timers.allocate().expiry = Some(timer);
+        state.note_record_unsaved();
+    }
+
+    /// Lets the will be published at this time.
+    pub(crate) fn set_will_timer(&self, client: &Arc<Client>, state: &mut ClientState, due: Instant) {
+        let timer = self.timers.lock().set(due, Due::Will, Arc::downgrade(client));
+        state.record.timers.allocate().will = Some(timer);
+        state.note_record_unsaved();
+    }
+
+    fn assign_client_id(&self) -> String {
+        loop {
+            let random = getrandom::u64().unwrap_or_default();
+            let id = format!("auto-{random:016x}");
+            if !self.registry.contains(&id) {
+                return id; // [MQTT-3.2.2-16]
+            }
+        }
+    }
+}
+
+fn negotiate(connect: &Connect<'_>, limits: &SessionLimits) -> Negotiated {
+    let asked = connect.properties.receive_maximum.map_or(u16::MAX, |maximum| maximum.get());
+    Negotiated {
+        version: connect.version,
+        max_packet_size: connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get()),
+        receive_maximum: asked.min(limits.max_inflight.get()),
+        announced_receive_maximum: (connect.version == ProtocolVersion::V500)
+            .then_some(limits.receive_maximum.get()),
+        topic_alias_maximum: connect.properties.topic_alias_maximum.unwrap_or(0),
+        problem_information: connect.properties.request_problem_information != Some(false),
+    }
+}
+
+/// The prefix of client identifiers that are reserved for the node's own bridges.
+pub const BRIDGE_CLIENTS: &str = "$bridge/";
+
+/// The user property with which bridges name clusters: in CONNECT their own, in CONNACK the one that they have reached,
+/// and in messages those that the message has passed.
+pub const BRIDGE_MARK: &str = "rumormq-bridge";
+
+/// The way in which a connection ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Ending {
+    /// Whether the will is published: the client sent no DISCONNECT, or one that asks for it (0x04).
+    pub publish_will: bool,
+    /// The Session Expiry Interval in the DISCONNECT.
+    pub expiry_secs: Option<u32>,
+    /// The cause for operators who watch clients connect and disconnect.
+    pub cause: &'static str,
+}

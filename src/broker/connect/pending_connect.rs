@@ -1,0 +1,343 @@
+//! A CONNECT that cannot be answered at once, because something has to be awaited before CONNACK.
+
+use std::future::Future;
+use std::net::SocketAddr;
+use std::pin::Pin;
+use std::task::{Context, Poll, ready};
+use std::time::Instant;
+
+use super::open::Connected;
+use super::refused::Refused;
+use super::takeover_order::Follower;
+use crate::access::Identity;
+use crate::access::method::Exchange;
+use crate::access::password::hashing::Verification;
+use crate::broker::Broker;
+use crate::broker::auth::{AuthAnswer, Proof, answer, auth};
+use crate::broker::batch::Batch;
+use crate::broker::client::Attachment;
+use crate::cluster::handover::{PendingSession, Superseded};
+use crate::codec;
+use crate::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
+use crate::observation::trace::Happening;
+use crate::session::outbox::Outbox;
+use crate::topic::discouraged_character;
+
+/// The future that a connect waits for. Dropping it cancels the wait. The error is the reason code for CONNACK.
+pub type Wait<T> = Pin<Box<dyn Future<Output = Result<T, ReasonCode>> + Send>>;
+
+/// A waiting CONNECT. The client's session is not changed yet.
+pub struct PendingConnect {
+    frame: Box<[u8]>,
+    version: ProtocolVersion,
+    max_packet_size: u32,
+    /// Moved to the connection when it opens.
+    attachment: Option<Attachment>,
+    stage: Stage,
+    /// AUTH packets for the client.
+    outbox: Outbox,
+}
+
+/// The results of the wait: the position behind former connections, and the session from another node. Both are kept
+/// until the connection is open.
+pub type Awaited = (Option<Follower>, Option<PendingSession>);
+
+/// The steps from CONNECT to CONNACK, in their order.
+pub(super) enum Stage {
+    /// The client's password is being checked.
+    Hashing(Verification),
+    /// The client authenticates with AUTH packets, and the next one is awaited.
+    Exchanging(Box<dyn Exchange>),
+    /// The client's identity is known.
+    Known(Proof),
+    /// The client's former connections and its session are awaited.
+    Opening(Proof, Wait<Awaited>),
+    /// The connect is complete.
+    Over,
+}
+
+impl PendingConnect {
+    /// Creates a waiting CONNECT at this stage.
+    pub(super) fn new(
+        connect: &Connect<'_>,
+        frame: &[u8],
+        attachment: Attachment,
+        stage: Stage,
+    ) -> Box<PendingConnect> {
+        Box::new(PendingConnect {
+            frame: frame.into(),
+            version: connect.version,
+            max_packet_size: connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get()),
+            attachment: Some(attachment),
+            stage,
+            outbox: Outbox::default(),
+        })
+    }
+
+    /// Returns the client's protocol version.
+    pub fn version(&self) -> ProtocolVersion {
+        self.version
+    }
+
+    /// Returns the client's Maximum Packet Size in bytes.
+    pub fn max_packet_size(&self) -> u32 {
+        self.max_packet_size
+    }
+
+    /// Returns the client identifier in the CONNECT.
+    pub fn client_id(&self) -> &str {
+        self.connect().map(|connect| connect.client_id).unwrap_or_default()
+    }
+
+    /// Returns the number of bytes that are kept of the CONNECT.
+    pub fn size(&self) -> usize {
+        self.frame.len()
+    }
+
+    /// Returns whether the client has to send an AUTH packet, and all packets for it are written.
+    pub fn awaits_auth(&self) -> bool {
+        matches!(self.stage, Stage::Exchanging(_)) && self.outbox.is_empty()
+    }
+
+    /// Returns the AUTH packets to write.
+    pub fn outbox(&mut self) -> &mut Outbox {
+        &mut self.outbox
+    }
+
+    /// Queues an AUTH packet for the client.
+    pub(super) fn ask(&mut self, data: &[u8], broker: &Broker) -> Result<(), Refused> {
+        let mut outbox = std::mem::take(&mut self.outbox);
+        let connect = self.connect()?;
+        let method = connect.properties.authentication_method.unwrap_or_default();
+        let packet = auth(ReasonCode::ContinueAuthentication, method, data); // [MQTT-4.12.0-2]
+        codec::encode(&packet, self.version, self.max_packet_size, outbox.buffer())
+            .map_err(|_| Refused(ReasonCode::PacketTooLarge))?;
+        broker.context.metrics.packets_out.auth.inc();
+        broker.context.trace_auth(Happening::Sent, connect.client_id, &packet);
+        drop(connect);
+        self.outbox = outbox;
+        Ok(())
+    }
+
+    fn peer(&self) -> Option<SocketAddr> {
+        self.attachment.as_ref().and_then(|attachment| attachment.peer)
+    }
+
+    fn connect(&self) -> Result<Box<Connect<'_>>, Refused> {
+        match codec::decode(&self.frame, self.version) {
+            Ok(Packet::Connect(connect)) => Ok(connect),
+            _ => Err(Refused(ReasonCode::UnspecifiedError)), // It was a valid CONNECT when it arrived.
+        }
+    }
+}
+
+impl Broker {
+    /// Returns what has to be awaited before the session of an authenticated client is opened: its former connection
+    /// must handle the data that it has received, and the session must be on this node. Reasons to refuse the client
+    /// are checked first, so that no session moves for nothing.
+    pub(super) fn before_open(
+        &self,
+        connect: &Connect<'_>,
+        identity: &Identity,
+        attachment: &Attachment,
+    ) -> Result<Option<Wait<Awaited>>, Refused> {
+        let Attachment { signal, peer, .. } = attachment;
+        let id = connect.client_id;
+        self.permissions.check_bans(connect, id, identity, *peer)?;
+        if id.len() > self.context.limits().max_client_id_len || discouraged_character(id).is_some() {
+            return Err(Refused(ReasonCode::ClientIdentifierNotValid));
+        }
+        if id.is_empty() {
+            // The client gets a new identifier.
+            return Ok(after_will(self.ask_about_will(connect, identity, attachment), None));
+        }
+        let identity = self.permissions.scoped(identity, id, connect, attachment)?;
+        let whole_id = self.permissions.whole_id(&identity, id)?;
+        if whole_id != id {
+            self.permissions.check_bans(connect, &whole_id, &identity, *peer)?;
+        }
+        self.check_will(connect, id, &identity, *peer)?;
+        let will = self.ask_about_will(connect, &identity, attachment);
+        let (cluster, clean_start) = (self.context.cluster.get().cloned(), connect.clean_start);
+        let ask = move |id: &str| cluster?.ask_for_session(id, clean_start, Instant::now());
+        let awaited: Option<Wait<Awaited>> = match self.follow(&whole_id, signal) {
+            Some(mut follower) => Some(Box::pin(async move {
+                follower.wait().await;
+                let arrival = arrived(ask(follower.id())).await?;
+                Ok((Some(follower), arrival))
+            })),
+            None => ask(&whole_id).map(|arrival| -> Wait<Awaited> {
+                Box::pin(async { Ok((None, arrived(Some(arrival)).await?)) })
+            }),
+        };
+        Ok(after_will(will, awaited))
+    }
+
+    /// Handles an AUTH packet of a client that is connecting. Call [`Broker::poll_connect`] after it.
+    pub fn handle_connect_auth(&self, pending: &mut PendingConnect, auth: &Auth<'_>) -> Result<(), Refused> {
+        let connect = pending.connect()?;
+        self.context.trace_auth(Happening::Received, connect.client_id, &Packet::Auth(auth.clone()));
+        let same_method = auth.properties.authentication_method == connect.properties.authentication_method;
+        // [MQTT-4.12.0-3], [MQTT-4.12.0-5]
+        if auth.reason != ReasonCode::ContinueAuthentication || !same_method {
+            return Err(Refused(ReasonCode::ProtocolError));
+        }
+        drop(connect);
+        let Stage::Exchanging(exchange) = &mut pending.stage else {
+            return Err(Refused(ReasonCode::ProtocolError));
+        };
+        match answer(&mut **exchange, Some(auth.properties.authentication_data.unwrap_or_default())) {
+            Ok(AuthAnswer::Ask(data)) => pending.ask(&data, self),
+            Ok(AuthAnswer::Proved(proof)) => {
+                pending.stage = Stage::Known(proof);
+                Ok(())
+            }
+            Err(denial) => Err(self.permissions.deny(denial, &*pending.connect()?, pending.peer())),
+        }
+    }
+
+    /// Continues a waiting connect. The task is woken when there is more to do.
+    pub fn poll_connect(
+        &self,
+        pending: &mut PendingConnect,
+        cx: &mut Context<'_>,
+        batch: &mut Batch,
+    ) -> Poll<Result<Connected, Refused>> {
+        // The session that has arrived for this connection is kept until the connection is open.
+        let mut _awaited = None;
+        loop {
+            match &mut pending.stage {
+                Stage::Hashing(verification) => match ready!(verification.as_mut().poll(cx)) {
+                    Ok(identity) => pending.stage = Stage::Known(Proof { identity, said: None }),
+                    Err(denial) => {
+                        return Poll::Ready(Err(self.permissions.deny(
+                            denial,
+                            &*pending.connect()?,
+                            pending.peer(),
+                        )));
+                    }
+                },
+                Stage::Exchanging(_) => return Poll::Pending,
+                Stage::Opening(_, wait) => {
+                    _awaited = Some(ready!(wait.as_mut().poll(cx)).map_err(Refused)?);
+                    break;
+                }
+                Stage::Known(_) => {
+                    let Stage::Known(proof) = std::mem::replace(&mut pending.stage, Stage::Over) else {
+                        break;
+                    };
+                    let attachment =
+                        pending.attachment.as_ref().ok_or(Refused(ReasonCode::UnspecifiedError))?;
+                    match self.before_open(&*pending.connect()?, &proof.identity, attachment)? {
+                        Some(wait) => pending.stage = Stage::Opening(proof, wait),
+                        None => {
+                            pending.stage = Stage::Known(proof);
+                            break;
+                        }
+                    }
+                }
+                Stage::Over => break,
+            }
+        }
+        let stage = std::mem::replace(&mut pending.stage, Stage::Over);
+        let (Stage::Known(proof) | Stage::Opening(proof, _)) = stage else {
+            return Poll::Ready(Err(Refused(ReasonCode::UnspecifiedError)));
+        };
+        let attachment = pending.attachment.take().ok_or(Refused(ReasonCode::UnspecifiedError))?;
+        let connected = self.open(&*pending.connect()?, proof, attachment, batch)?;
+        Poll::Ready(Ok(connected.with_frame(&pending.frame)))
+    }
+}
+
+/// Returns the wait for the decision about the client's will, followed by `awaited`.
+fn after_will(
+    will: Option<impl Future<Output = Result<(), ReasonCode>> + Send + 'static>,
+    awaited: Option<Wait<Awaited>>,
+) -> Option<Wait<Awaited>> {
+    let Some(will) = will else { return awaited };
+    Some(Box::pin(async move {
+        will.await?;
+        match awaited {
+            Some(awaited) => awaited.await,
+            None => Ok((None, None)),
+        }
+    }))
+}
+
+/// Waits for a session that is on its way to this node, if there is one.
+async fn arrived(mut arrival: Option<PendingSession>) -> Result<Option<PendingSession>, ReasonCode> {
+    if let Some(arrival) = &mut arrival {
+        // Another connection of the client was faster, or is newer than this one.
+        arrival.wait().await.map_err(|Superseded| ReasonCode::ServerBusy)?;
+    }
+    Ok(arrival)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+    use std::task::Waker;
+
+    use tokio::sync::oneshot;
+
+    use super::*;
+    use crate::broker::client::Signal;
+    use crate::broker::tests::{batch, broker};
+    use crate::codec::packet::Properties;
+
+    /// Returns a connect that waits until the test sends the result.
+    fn waiting() -> (Box<PendingConnect>, oneshot::Sender<Result<Awaited, ReasonCode>>) {
+        let connect = Connect {
+            version: ProtocolVersion::V500,
+            clean_start: true,
+            keep_alive_secs: 10,
+            client_id: "c",
+            will: None,
+            username: None,
+            password: None,
+            properties: Properties::NONE,
+        };
+        let mut frame = Vec::new();
+        let packet = Packet::Connect(Box::new(connect));
+        codec::encode(&packet, ProtocolVersion::V500, u32::MAX, &mut frame).expect("a CONNECT");
+        let attachment = Attachment {
+            direct: None,
+            signal: Arc::new(Signal::default()),
+            peer: None,
+            listener: None,
+            port: None,
+            certificate: None,
+            waits_since: None,
+        };
+        let (done, outcome) = oneshot::channel();
+        let wait: Wait<Awaited> = Box::pin(async { outcome.await.expect("the test sends it") });
+        let Ok(Packet::Connect(connect)) = codec::decode(&frame, ProtocolVersion::V500) else {
+            panic!("a CONNECT");
+        };
+        let proof = Proof { identity: Identity::ANONYMOUS, said: None };
+        (PendingConnect::new(&connect, &frame, attachment, Stage::Opening(proof, wait)), done)
+    }
+
+    #[test]
+    fn a_session_is_opened_when_the_wait_is_over() {
+        let (broker, mut cx) = (broker(), Context::from_waker(Waker::noop()));
+        let (mut pending, done) = waiting();
+        assert!(broker.poll_connect(&mut pending, &mut cx, &mut batch()).is_pending());
+        assert_eq!(broker.census().connected, 0);
+        assert!(done.send(Ok((None, None))).is_ok(), "awaited");
+        let Poll::Ready(Ok(connected)) = broker.poll_connect(&mut pending, &mut cx, &mut batch()) else {
+            panic!("not accepted");
+        };
+        assert_eq!((connected.client.id(), broker.census().connected), ("c", 1));
+    }
+
+    #[test]
+    fn a_wait_may_end_in_a_refusal() {
+        let (broker, mut cx) = (broker(), Context::from_waker(Waker::noop()));
+        let (mut pending, done) = waiting();
+        assert!(done.send(Err(ReasonCode::ServerBusy)).is_ok(), "awaited");
+        let refused = broker.poll_connect(&mut pending, &mut cx, &mut batch());
+        assert!(matches!(refused, Poll::Ready(Err(Refused(ReasonCode::ServerBusy)))));
+        assert_eq!(broker.census().connected + broker.census().disconnected, 0);
+    }
+}

@@ -1,0 +1,92 @@
+//! Lets a client's former connection handle all received data before the client's session goes to a new connection. So
+//! a DISCONNECT still counts, and publishes keep the order of the client's connections.
+//!
+//! The connects of one client wait in a queue, each for the one before it, because that connection may have received
+//! more than its CONNECT.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::time::{Instant, timeout_at};
+
+use crate::broker::client::{Handled, Signal};
+use crate::broker::{Broker, Sessions};
+
+/// Longest time that a connect, on this node or another, waits for the client's former connection. A connection that is
+/// stuck within a packet is not awaited at all. Only one that goes on receiving, or whose publishes wait for other
+/// nodes, takes that long.
+pub const PREDECESSOR_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// The last connect of each client whose connects wait for former connections. Their number is limited by that of the
+/// connections that are not accepted yet.
+#[derive(Debug, Default)]
+pub struct ConnectQueue {
+    last: Mutex<HashMap<Box<str>, Arc<Signal>>>,
+}
+
+/// A connect that waits for its client's former connections. The client's next connect waits for it until it is
+/// dropped.
+pub struct Follower {
+    queue: Arc<ConnectQueue>,
+    id: Box<str>,
+    signal: Arc<Signal>,
+    predecessors: Vec<Handled>,
+}
+
+impl Follower {
+    /// Returns the client identifier.
+    pub fn id(&self) -> &str {
+        &self.id
+    }
+
+    /// Waits until the former connections have handled all received data, for a limited time.
+    pub async fn wait(&mut self) {
+        let deadline = Instant::now() + PREDECESSOR_TIMEOUT;
+        for handled in self.predecessors.drain(..) {
+            // An error means that the connection has ended.
+            if timeout_at(deadline, handled).await.is_err() {
+                tracing::debug!(client = &*self.id, "an earlier connection has not ended in time");
+            }
+        }
+    }
+}
+
+impl Drop for Follower {
+    fn drop(&mut self) {
+        if let Entry::Occupied(last) = self.queue.last.lock().entry(std::mem::take(&mut self.id))
+            && Arc::ptr_eq(last.get(), &self.signal)
+        {
+            last.remove();
+        }
+    }
+}
+
+impl Sessions {
+    /// Asks the client's open connection, if there is one, to handle all received data.
+    pub fn finish_received(&self, id: &str) -> Option<Handled> {
+        let client = self.registry.find(id)?;
+        let signal = client.lock().attachment.as_ref().map(|attachment| attachment.signal.clone())?;
+        signal.finish_received()
+    }
+}
+
+impl Broker {
+    /// Queues the connect behind the client's former connections. `signal` reaches its connection. Returns `None` if it
+    /// need not wait.
+    pub(super) fn follow(&self, id: &str, signal: &Arc<Signal>) -> Option<Follower> {
+        let mut last = self.intake.connects.last.lock();
+        // The connect before this one may be refused. Then the open connection is still the former one.
+        let connecting = last.get(id).and_then(|signal| signal.finish_received());
+        let predecessors: Vec<Handled> =
+            connecting.into_iter().chain(self.sessions.finish_received(id)).collect();
+        if predecessors.is_empty() {
+            return None;
+        }
+        last.insert(id.into(), signal.clone());
+        let (queue, signal) = (self.intake.connects.clone(), signal.clone());
+        Some(Follower { queue, id: id.into(), signal, predecessors })
+    }
+}

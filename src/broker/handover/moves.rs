@@ -1,0 +1,421 @@
+//! The broker's part in moving sessions from and to other nodes.
+
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use parking_lot::MutexGuard;
+use rumormq_gossip::Stamp;
+
+use super::replays::with_session_here;
+use super::snapshot::{self, PortableRecord, PortableSession, PortableStaleSession, PortableWill};
+use crate::broker::batch::Batch;
+use crate::broker::client::{Client, ClientState};
+use crate::broker::publish::Subscriber;
+use crate::broker::sessions::{SessionRecord, TimerKey};
+use crate::broker::{Broker, Sessions, observe};
+use crate::cluster::host::{
+    Arriving, ClientAwareness, Departing, FinishArrival, MalformedSession, Portion, Purpose,
+};
+use crate::cluster::wall_clock_ms;
+use crate::message::QueuedMessage;
+use crate::observation::trace::{Happening, TraceEvent};
+use crate::session::frames::Frames;
+use crate::session::pending_replays::{MessageSource, SessionPart};
+use crate::session::{Delivered, Delivery, Session};
+use crate::topic::{SubscriptionFilter, Topic};
+
+/// After this time on a connection, in milliseconds, a client has received its CONNACK.
+const HEARD_MS: u64 = 10_000;
+
+impl ClientState {
+    /// Returns whether the client knows of this session.
+    pub(crate) fn acquaintance(&self) -> ClientAwareness {
+        let record = &self.record;
+        let is_new = record.is_unconfirmed() && record.subscriptions.is_empty();
+        match &self.attachment {
+            _ if !is_new => ClientAwareness::Known,
+            None => ClientAwareness::Unknown,
+            Some(_) if self.has_heard() => ClientAwareness::Known,
+            Some(_) => ClientAwareness::Recent,
+        }
+    }
+
+    /// Notes, before the current connection ends, whether the client has learned of the session on it.
+    pub(crate) fn note_heard(&mut self) {
+        if self.attachment.is_some() && self.has_heard() {
+            self.record.lineage.unconfirmed = false;
+        }
+    }
+
+    /// Returns whether the current connection has lasted long enough for the client to have received its CONNACK.
+    fn has_heard(&self) -> bool {
+        let opened_ms = self.record.connection.as_ref().map(|connection| connection.since_ms);
+        opened_ms.is_some_and(|opened_ms| wall_clock_ms().saturating_sub(opened_ms) >= HEARD_MS)
+    }
+}
+
+impl Broker {
+    /// Gives up a session for the claim `to` of another node. Its connection ends here. See [`SessionHost::release`].
+    pub(crate) fn release(
+        self: &Arc<Self>,
+        id: &str,
+        to: Stamp,
+        purpose: Purpose,
+    ) -> Option<Box<dyn Departing>> {
+        let client = self.sessions.registry.find(id)?;
+        let mut batch = Batch::new(Instant::now());
+        let node = self
+            .context
+            .cluster
+            .get()
+            .filter(|_| client.is_traced())
+            .and_then(|cluster| cluster.sets.session_node(id));
+        let mut state = client.lock();
+        // This node has a later claim, or a connection is opening here that is about to make one. Then the owner is
+        // decided again.
+        if state.record.ended || client.claim() > to {
+            return None;
+        }
+        state.note_heard();
+        state.take_over();
+        state.tell(|_| TraceEvent::of(Happening::SessionLeaves, id).with_some("to", node.as_ref()));
+        let departing = if purpose == Purpose::Discard || state.record.expiry.is_zero() {
+            self.end_session(&client, state, &mut batch);
+            None
+        } else {
+            state.detach();
+            (state.record.shipped, state.record.departs) = (false, true);
+            // As in a takeover on one node, only a delayed will is cancelled [MQTT-3.1.3-9]. If the client has not
+            // connected to the other node, a will that waits goes on waiting.
+            let waits = purpose == Purpose::Keep && state.record.timers.will.is_some();
+            let will = state.record.will.take_if(|_| !waits).filter(|will| will.delay.is_zero());
+            let called_off = state.record.timers.allocate().will.take_if(|_| !waits);
+            self.sessions.timers.lock().cancel(called_off);
+            // The expiry began when the connection ended. Offering the session again does not restart it.
+            if state.record.timers.expiry.is_none() {
+                self.sessions.set_expiry_timer(&client, &mut state, batch.now);
+            }
+            let (epoch, claim) = (state.epoch, client.claim());
+            drop(state);
+            // The messages that the session has move with it. New messages for its groups go to other members first.
+            self.routing.note_presence(&client, batch.now);
+            if let Some(will) = will {
+                self.publish_will(&client, *will, &mut batch);
+            }
+            Some(Box::new(Kept { broker: Arc::downgrade(self), client, epoch, claim }) as Box<dyn Departing>)
+        };
+        batch.flush();
+        batch.report(&self.context.metrics);
+        departing
+    }
+
+    /// Subscribes a session that is moving here, and holds messages for it until it has arrived.
+    pub(crate) fn admit(
+        self: &Arc<Self>,
+        id: &str,
+        record: &[u8],
+    ) -> Result<Box<dyn Arriving>, MalformedSession> {
+        let (client, routed_by) = self.create_from_record(id, record, Instant::now())?;
+        Ok(Box::new(Expected { broker: Arc::downgrade(self), client: Some(client), routed_by }))
+    }
+
+    /// Creates a client from `record` and subscribes it. Messages that arrive for it from now on wait in an empty
+    /// session. Also returns the sequence number that the last of its routes has in the set of routes.
+    pub(crate) fn create_from_record(
+        &self,
+        id: &str,
+        record: &[u8],
+        now: Instant,
+    ) -> Result<(Arc<Client>, u64), MalformedSession> {
+        let (record, lineage) = PortableRecord::read(record)?;
+        let mut subscriptions = snapshot::subscriptions(record.subscriptions)?;
+        let session = Session::new(self.context.limits().session.clone());
+        let client = Arc::new(Client::new(
+            id,
+            session,
+            SessionRecord {
+                identity: snapshot::identity(record.username, record.is_node)
+                    .within(record.scope.map(Arc::new)),
+                expiry: Duration::from_millis(record.expiry_ms).min(self.context.limits().max_session_expiry),
+                lineage,
+                ..SessionRecord::default()
+            },
+        ));
+        let changing = client.change_subscriptions();
+        for (filter, subscription) in &mut subscriptions {
+            subscription.restricted = self.restriction(&client, filter, subscription.qos).is_some();
+        }
+        let mut state = client.lock();
+        state.record.subscriptions = subscriptions.iter().cloned().collect();
+        state.owe_retained(record.owed_retained);
+        drop(state);
+        for (filter, subscription) in &subscriptions {
+            self.routing.route(filter, Subscriber(client.clone()), *subscription, false);
+        }
+        let filters: Vec<SubscriptionFilter> = subscriptions.into_iter().map(|(filter, _)| filter).collect();
+        let routed_by = match self.context.cluster.get() {
+            Some(cluster) => cluster.add_interest(&filters, &filters, now),
+            None => 0,
+        };
+        drop(changing);
+        Ok((client, routed_by))
+    }
+
+    fn install(
+        self: &Arc<Self>,
+        client: &Arc<Client>,
+        state: &[u8],
+        claim: Stamp,
+        missing: &[u64],
+    ) -> Result<(), MalformedSession> {
+        let now = Instant::now();
+        // If the client has made a clean start since, the session must not come back. A session that is being opened
+        // has no claim yet.
+        let is_older = |former: &Client| former.claim() > Stamp::default() && former.claim() < claim;
+        if self.sessions.registry.find(client.id()).is_some_and(|former| !is_older(&former)) {
+            return Err(MalformedSession);
+        }
+        let PortableSession { state, mut succession, will, coverage, .. } = PortableSession::read(state)?;
+        let is_noted = state.is_noted();
+        let session = Session::import(state, self.context.limits().session.clone(), &**self, now)
+            .map_err(|_| MalformedSession)?;
+        let mut locked = client.lock();
+        let held = std::mem::replace(&mut locked.session, session);
+        // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
+        if self
+            .context
+            .cluster
+            .get()
+            .is_some_and(|cluster| cluster.handovers.note_possible_stale_session(client.id(), now))
+        {
+            locked.session.note_publishes();
+        }
+        locked.session.release_elsewhere(succession.take_unreleased());
+        locked.session.inherit(coverage, false);
+        let waited = succession.into_held(&**self, now);
+        locked.session.absorb(held, waited, now);
+        locked.session.finish_arrival(missing);
+        // The session has had a connection, although not on this node. So it counts as present.
+        locked.detach();
+        self.sessions.set_expiry_timer(client, &mut locked, now);
+        self.storage.keep_stored(client, &mut locked);
+        if let Some(will) = will.and_then(|will| will.into_pending(now)) {
+            self.sessions.set_will_timer(client, &mut locked, now + will.delay);
+            locked.record.will = Some(Box::new(will));
+        }
+        client.set_claim(claim);
+        drop(locked);
+        let former =
+            self.sessions.registry.replace_if(client.clone(), is_older).map_err(|_| MalformedSession)?;
+        match former {
+            Some(former) => self.merge_former(client, &former, is_noted, now),
+            None => self.routing.adopt_exclusive(client, now),
+        }
+        self.withhold_moved(client, now);
+        self.context.trace_arrived(client);
+        Ok(())
+    }
+
+    /// Delivers a message that another node had for the client whose lock is `state`, if the client is still
+    /// subscribed. Returns whether the session has accepted it. If the message was not queued for the client on that
+    /// node, the subscriptions decide whether it is marked as retained.
+    pub(super) fn deliver_moved(
+        &self,
+        client: &Arc<Client>,
+        mut state: MutexGuard<'_, ClientState>,
+        queued: &QueuedMessage,
+        source: MessageSource,
+        batch: &mut Batch,
+    ) -> bool {
+        let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
+        if queued.message.is_expired(batch.now) {
+            return false;
+        }
+        let share = queued.token.as_ref().map(|token| &**token.share());
+        let matching = state.record.subscriptions.iter().filter(|(filter, _)| match share {
+            Some(share) => *filter == share,
+            None => filter.share.is_none() && filter.filter.matches(topic),
+        });
+        let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
+        let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
+        let mut qos = None;
+        let mut retain = queued.retain && source == MessageSource::StaleSession;
+        let mut identifiers = Vec::new();
+        for (_, subscription) in matching {
+            retain |= queued.retain && subscription.retain_as_published;
+            qos = qos.max(Some(subscription.qos));
+            identifiers.extend(subscription.identifier);
+        }
+        let (mut taken, mut begins_to_lose) = (false, None);
+        if let Some(qos) = qos {
+            queued.message.with_application(|application| {
+                let mut frames = Frames::new(application, batch.now);
+                frames.set_message(Some(queued.message.clone()));
+                let delivery =
+                    Delivery { qos, retain, identifiers: &identifiers, token: queued.token.as_ref() };
+                let delivered = state.session.deliver_from(source, &mut frames, delivery);
+                state.trace_unsent(client.id(), &frames, delivered);
+                batch.count_delivered(delivered, application.qos.min(qos));
+                taken = !matches!(delivered, Delivered::Dropped(_));
+                begins_to_lose = state.record.note_outcome(delivered, batch.now);
+            });
+        }
+        state.note_unsaved();
+        let crowded = batch.notes_crowd && state.attachment.is_some() && state.session.queued() > 0;
+        drop(state);
+        if let Some(reason) = begins_to_lose {
+            observe::report(client.id(), reason);
+        }
+        if crowded {
+            batch.note_crowded(client);
+        }
+        taken
+    }
+}
+
+impl Sessions {
+    /// Lets the session forget which messages it has had, because no stale session will be merged.
+    pub(crate) fn expects_no_stale_session(&self, id: &str) {
+        if let Some(client) = self.registry.find(id) {
+            let mut state = client.lock();
+            if self.context.cluster.get().is_some_and(|cluster| cluster.handovers.expects_stale_session(id)) {
+                return; // A stale session is expected again.
+            }
+            state.session.forget_publishes();
+            state.record.lineage.unsubscribed.take();
+        }
+    }
+}
+
+/// A session that is kept until its new owner has it.
+struct Kept {
+    broker: Weak<Broker>,
+    client: Arc<Client>,
+    /// The epoch of the session. It changes when a connection opens on it.
+    epoch: u64,
+    /// The claim with which this node has the session.
+    claim: Stamp,
+}
+
+impl Departing for Kept {
+    fn record(&self) -> Vec<u8> {
+        let state = self.client.lock();
+        // Serializing to memory does not fail.
+        PortableRecord::write(&state.record).unwrap_or_default()
+    }
+
+    fn filters(&self) -> Vec<String> {
+        let state = self.client.lock();
+        let plain = state.record.subscriptions.keys().filter(|filter| filter.share.is_none());
+        plain.map(|filter| filter.filter.as_str().to_owned()).collect()
+    }
+
+    fn is_acknowledged(&self) -> bool {
+        self.client.lock().session.unacknowledged() == 0
+    }
+
+    fn claim(&self) -> u64 {
+        self.claim.0
+    }
+
+    fn keep(&self) {
+        let mut state = self.client.lock();
+        if state.epoch != self.epoch || state.record.ended {
+            return;
+        }
+        (state.record.shipped, state.record.departs) = (false, false);
+        if let Some((due, broker)) = state.record.timers.allocate().will_due.take().zip(self.broker.upgrade())
+        {
+            broker.sessions.set_will_timer(&self.client, &mut state, due);
+        }
+    }
+
+    fn state(&self, own: &mut SessionPart, reached: &[(u64, u64)], portion: Portion) -> Option<Vec<u8>> {
+        let mut state = self.client.lock();
+        if state.record.ended || state.epoch != self.epoch {
+            return None;
+        }
+        state.record.shipped = true;
+        state.record.was_shipped = true;
+        let now = Instant::now();
+        if portion == Portion::StaleSession {
+            state.record.will = None; // The client is connected, or has another will.
+        }
+        let timer = state.record.timers.allocate().will.take();
+        if let Some(broker) = self.broker.upgrade() {
+            broker.sessions.timers.lock().cancel(timer);
+        }
+        state.record.timers.allocate().will_due = timer.map(TimerKey::at);
+        let will = state.record.will.as_ref().zip(state.record.timers.will_due);
+        let will = will.map(|(will, due)| PortableWill::of(will, due.saturating_duration_since(now), now));
+        let stale_session =
+            (portion == Portion::StaleSession).then(|| PortableStaleSession::of(&state.record, self.claim));
+        let session = PortableSession::of(&state.session, own, reached, now);
+        PortableSession { stale_session, will, ..session }.write().ok()
+    }
+
+    fn forget(&self) {
+        let Some(broker) = self.broker.upgrade() else { return };
+        let mut batch = Batch::new(Instant::now());
+        broker.routing.hand_over_exclusive(&self.client);
+        let mut state = self.client.lock();
+        if !state.record.ended && state.epoch == self.epoch {
+            // The session has moved and not ended. So have its messages and its will.
+            state.session.release_tokens();
+            state.session = Session::new(broker.context.limits().session.clone());
+            state.record.will = None;
+            broker.end_session(&self.client, state, &mut batch);
+        }
+    }
+}
+
+/// A session that is moving to this node. Its subscriptions exist already.
+struct Expected {
+    broker: Weak<Broker>,
+    /// `None` once the session is here.
+    client: Option<Arc<Client>>,
+    routed_by: u64,
+}
+
+impl Arriving for Expected {
+    fn routed_by(&self) -> u64 {
+        self.routed_by
+    }
+
+    fn is_unknown(&self) -> bool {
+        self.client.as_ref().is_some_and(|client| client.lock().acquaintance() == ClientAwareness::Unknown)
+    }
+
+    fn finish(
+        mut self: Box<Self>,
+        state: &[u8],
+        claim: Stamp,
+        missing: &[u64],
+    ) -> Result<FinishArrival, MalformedSession> {
+        let broker = self.broker.upgrade().ok_or(MalformedSession)?;
+        let client = self.client.clone().ok_or(MalformedSession)?;
+        broker.install(&client, state, claim, missing)?;
+        self.client = None;
+        let client = Arc::downgrade(&client);
+        Ok(Box::new(move |missing| {
+            if let Some(client) = client.upgrade() {
+                with_session_here(&client, |state| {
+                    state.session.finish_arrival(missing);
+                    state.note_answered();
+                });
+            }
+        }))
+    }
+}
+
+impl Drop for Expected {
+    fn drop(&mut self) {
+        if let (Some(client), Some(broker)) = (self.client.take(), self.broker.upgrade()) {
+            let mut batch = Batch::new(Instant::now());
+            broker.end_session(&client, client.lock(), &mut batch);
+            // The messages that it had for groups have gone to other members.
+            batch.flush();
+            batch.report(&broker.context.metrics);
+        }
+    }
+}

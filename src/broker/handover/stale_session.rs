@@ -1,0 +1,172 @@
+//! Merges a stale session, when the node that has it can be reached again.
+//!
+//! While that node cannot be reached, the client continues with a session on another node: a new one, or one
+//! that is itself older. The client cannot know that, because it was told that its session is present. Therefore its
+//! subscriptions in the stale session are added here as well.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::snapshot::{self, PortableSession, PortableStaleSession};
+use crate::broker::Broker;
+use crate::broker::batch::Batch;
+use crate::broker::client::Client;
+use crate::broker::publish::Subscriber;
+use crate::cluster::host::{MalformedSession, Merged};
+use crate::router::MatchOptions;
+use crate::session::Session;
+use crate::session::pending_replays::{MessageSource, SessionPart};
+use crate::topic::SubscriptionFilter;
+
+impl Broker {
+    /// Adds what a stale session has to the session here: first its subscriptions, and the next time its messages.
+    pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
+        let mut session = PortableSession::read(bytes)?;
+        let stale_session = session.stale_session.take();
+        let client = self.sessions.registry.find(id).ok_or(MalformedSession)?;
+        if client.lock().record.shipped {
+            return Err(MalformedSession); // The session's next owner is offered it.
+        }
+        let mut batch = Batch::new(Instant::now());
+        let now = batch.now;
+        let claim = stale_session.as_ref().map_or(0, |stale| stale.claim);
+        if let Some(PortableStaleSession { username, is_node, subscriptions, scope, .. }) = stale_session {
+            let former = snapshot::identity(username, is_node).within(scope.map(Arc::new));
+            if client.lock().record.identity != former {
+                return Ok(Merged::All); // Another user never gets these messages.
+            }
+            let subscriptions = snapshot::subscriptions(subscriptions)?;
+            if let Some(routed_by) = self.merge_subscriptions(&client, claim, subscriptions, now) {
+                return Ok(Merged::Subscriptions { routed_by });
+            }
+        }
+        let merged = self.merge_messages(&client, claim, session, &mut batch);
+        if merged.is_ok() {
+            self.routing.adopt_exclusive(&client, now);
+        }
+        batch.touch(&client);
+        batch.flush();
+        batch.report(&self.context.metrics);
+        merged.map(|()| Merged::All)
+    }
+
+    /// Merges the messages of the stale session with the claim `claim`. Returns an error if the current session moves
+    /// or ends meanwhile.
+    fn merge_messages(
+        &self,
+        client: &Arc<Client>,
+        claim: u64,
+        session: PortableSession,
+        batch: &mut Batch,
+    ) -> Result<(), MalformedSession> {
+        let PortableSession { state: older, mut succession, coverage, .. } = session;
+        let (now, delivered) = (batch.now, older.delivered());
+        {
+            let mut state = client.lock();
+            // If the client has been told since then that it has no session, it has no packet identifiers of the older
+            // one.
+            if state.record.lineage.goes_on_from(claim) {
+                state.session.release_elsewhere(older.unreleased());
+            }
+            state.session.release_elsewhere(succession.take_unreleased());
+            state.session.inherit(coverage, true);
+            state.session.note_delivered(delivered);
+            state.note_unsaved();
+        }
+        let held = succession.into_held(self, now);
+        for queued in older.into_undelivered(self, now).chain(held) {
+            let state = client.lock();
+            if !state.record.is_here() {
+                return Err(MalformedSession); // The next owner knows which messages this session had.
+            }
+            if !self.deliver_moved(client, state, &queued, MessageSource::StaleSession, batch) {
+                self.pass_on(vec![queued], batch);
+            }
+        }
+        Ok(())
+    }
+
+    /// Merges and ends the stale session of a client whose session has arrived here. If the arrived session may
+    /// include its messages already, they are merged only if it has notes of what it had.
+    pub(super) fn merge_former(
+        &self,
+        client: &Arc<Client>,
+        former: &Arc<Client>,
+        is_noted: bool,
+        now: Instant,
+    ) {
+        let mut batch = Batch::new(now);
+        let identity = client.lock().record.identity.clone();
+        let mut state = former.lock();
+        state.record.will = None;
+        if state.record.was_shipped && !is_noted || state.record.identity != identity {
+            drop(state);
+            self.routing.adopt_exclusive(client, now);
+            self.end_session(former, former.lock(), &mut batch);
+        } else {
+            let known = state.record.subscriptions.iter();
+            let subscriptions = known.map(|(filter, with)| (filter.clone(), *with)).collect();
+            drop(state);
+            // The subscriptions are added before they end there, so that no message is missed in between.
+            self.merge_subscriptions(client, former.claim().0, subscriptions, now);
+            self.routing.adopt_exclusive(client, now);
+            let mut state = former.lock();
+            let session = PortableSession::of(&state.session, &mut SessionPart::none(), &[], now);
+            state.session.release_tokens();
+            state.session = Session::new(self.context.limits().session.clone());
+            self.end_session(former, state, &mut batch);
+            // If the session moves or ends just now, these messages are lost.
+            let _ = self.merge_messages(client, former.claim().0, session, &mut batch);
+            batch.touch(client);
+        }
+        batch.flush();
+        batch.report(&self.context.metrics);
+    }
+
+    /// Adds the subscriptions that the client had in the session with the claim `other`, because it assumes that it has
+    /// them. Returns the last of the new routes, if there are any.
+    fn merge_subscriptions(
+        &self,
+        client: &Arc<Client>,
+        other: u64,
+        subscriptions: Vec<(SubscriptionFilter, MatchOptions)>,
+        now: Instant,
+    ) -> Option<u64> {
+        let changing = client.change_subscriptions();
+        let max_subscriptions = self.context.limits().max_subscriptions;
+        let mut added = Vec::new();
+        let refuses = self.permissions.access().refuses_wide_subscriptions();
+        for (filter, subscription) in subscriptions {
+            let restricted = self.restriction(client, &filter, subscription.qos).is_some();
+            let subscription = MatchOptions { restricted, ..subscription };
+            let mut state = client.lock();
+            let record = &mut state.record;
+            if record.ended || !record.lineage.goes_on_from(other) {
+                break;
+            }
+            let is_known =
+                record.subscriptions.contains_key(&filter) || record.lineage.unsubscribed.contains(&filter);
+            if is_known || (restricted && refuses) || record.subscriptions.len() >= max_subscriptions {
+                continue;
+            }
+            record.subscriptions.insert(filter.clone(), subscription);
+            state.note_record_unsaved();
+            let is_connected = state.attachment.is_some();
+            drop(state);
+            self.routing.route(&filter, Subscriber(client.clone()), subscription, is_connected);
+            added.push(filter);
+        }
+        let cluster = self.context.cluster.get().filter(|_| !added.is_empty());
+        let routed_by = cluster.map(|cluster| cluster.add_interest(&added, &added, now));
+        drop(changing);
+        if !added.is_empty() {
+            tracing::debug!(
+                client = client.id(),
+                count = added.len(),
+                "subscriptions of a stale session added"
+            );
+            self.announce_subscriptions(client, &added, now);
+        }
+        routed_by
+    }
+}

@@ -1,0 +1,60 @@
+//! Current numbers of sessions, subscriptions and messages.
+
+use crate::broker::Broker;
+
+/// Current numbers of sessions, subscriptions and messages.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Census {
+    /// Sessions with a connection.
+    pub connected: usize,
+    /// Sessions without a connection.
+    pub disconnected: usize,
+    /// Subscriptions of all sessions.
+    pub subscriptions: usize,
+    /// Messages that were sent and not acknowledged.
+    pub inflight: usize,
+    /// Messages that wait for their client.
+    pub queued: usize,
+    /// Groups of shared subscriptions with members on any node.
+    pub shared_groups: usize,
+    /// Bans of clients, users and addresses.
+    pub bans: usize,
+    /// Retained messages.
+    pub retained_messages: usize,
+    /// Bytes of the retained messages.
+    pub retained_bytes: usize,
+    /// Delayed publishes that wait.
+    pub delayed: usize,
+    /// Sessions and messages whose last change is not on disk yet.
+    pub unsaved: usize,
+    /// Nodes that have the sessions of this one, itself included.
+    pub session_copies: usize,
+}
+
+impl Broker {
+    /// Returns the current numbers. It locks every session for a moment, so call it where that delays nothing.
+    pub fn census(&self) -> Census {
+        let copy = self.context.cluster.get().and_then(|cluster| cluster.copy_of(&cluster.sets.me()));
+        let mut census = Census {
+            shared_groups: self.routing.router.group_count(),
+            bans: self.permissions.ban_count(),
+            retained_messages: self.routing.retained.len(),
+            retained_bytes: self.routing.retained.bytes(),
+            delayed: self.routing.delayed.len(),
+            unsaved: self.unsaved(),
+            session_copies: 1 + usize::from(copy.is_some()),
+            ..Census::default()
+        };
+        for client in self.sessions.registry.clients() {
+            let state = client.lock();
+            match state.attachment {
+                Some(_) => census.connected += 1,
+                None => census.disconnected += 1,
+            }
+            census.subscriptions += state.record.subscriptions.len();
+            census.inflight += state.session.inflight();
+            census.queued += state.session.queued();
+        }
+        census
+    }
+}

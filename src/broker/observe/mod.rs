@@ -1,0 +1,20 @@
+//! What operators see of the broker: metrics, traces, reasons for disconnects, and the topics below `$SYS`.
+//!
+//! Nothing here changes what happens to a client or to its messages, and it costs almost nothing while it is off.
+
+mod census;
+mod delivery_time;
+mod disconnects;
+mod losses;
+mod metrics;
+mod slow_subscribers;
+mod system;
+mod traces;
+
+pub use census::Census;
+pub(super) use delivery_time::{ReadAt, is_due, time};
+pub use disconnects::{DisconnectReason, Disconnected};
+pub(super) use losses::report;
+pub(super) use metrics::Metrics;
+pub use slow_subscribers::Lag;
+pub(super) use system::{ROOT, SystemTopics, is_own_bridge_state, is_system};

@@ -1,0 +1,133 @@
+//! Events of clients in the format of EMQX: `$SYS/brokers/NODE/clients/CLIENTID/connected` and others, in JSON.
+//!
+//! If there are no subscriptions below `$SYS` in the cluster, an event costs one look at a counter. Clients whose
+//! identifier cannot be part of a topic name, because it has a `+` or `#`, have no such topics.
+
+use std::time::Instant;
+
+use serde_json::{Value, json};
+
+use crate::access::Identity;
+use crate::access::client_id::{own_id, split_id};
+use crate::broker::Broker;
+use crate::broker::batch::Batch;
+use crate::broker::client::Client;
+use crate::broker::sessions::ConnectionRecord;
+use crate::cluster::wall_clock_ms;
+use crate::codec::packet::{Connect, ProtocolVersion};
+use crate::topic::SubscriptionFilter;
+
+impl Broker {
+    /// Publishes that a client has connected.
+    pub(in crate::broker) fn announce_connected(
+        &self,
+        client: &Client,
+        epoch: u64,
+        connect: &Connect<'_>,
+        batch: &mut Batch,
+    ) {
+        self.announce(client.id(), "connected", batch, || {
+            let state = client.lock();
+            let connection = state.record.connection.as_deref().filter(|_| state.epoch == epoch);
+            let mut payload = describe(client.id(), &state.record.identity, connection);
+            payload["keepalive"] = connect.keep_alive_secs.into();
+            payload["clean_start"] = connect.clean_start.into();
+            payload["expiry_interval"] = state.record.expiry.as_secs().into();
+            payload["connack"] = 0.into();
+            payload
+        });
+    }
+
+    /// Publishes that a client's connection has ended.
+    pub(in crate::broker) fn announce_disconnected(
+        &self,
+        client_id: &str,
+        identity: &Identity,
+        connection: Option<ConnectionRecord>,
+        reason: &str,
+        batch: &mut Batch,
+    ) {
+        self.announce(client_id, "disconnected", batch, || {
+            let mut payload = describe(client_id, identity, connection.as_ref());
+            payload["reason"] = reason.into();
+            payload["disconnected_at"] = wall_clock_ms().into();
+            payload
+        });
+    }
+
+    /// Publishes that a client has subscribed to these filters, or unsubscribed from them.
+    pub(in crate::broker) fn announce_subscriptions(
+        &self,
+        client: &Client,
+        filters: &[SubscriptionFilter],
+        now: Instant,
+    ) {
+        if self.routing.system.interval.is_zero() || !self.routing.router.has_system_filters() {
+            return;
+        }
+        let mut batch = Batch::new(now);
+        for filter in filters {
+            let state = client.lock();
+            let subscription = state.record.subscriptions.get(filter).copied();
+            let identity = state.record.identity.clone();
+            drop(state);
+            let event = if subscription.is_some() { "subscribed" } else { "unsubscribed" };
+            self.announce(client.id(), event, &mut batch, || {
+                let mut payload = json!({
+                    "clientid": client.own_id(),
+                    "username": identity.username(),
+                    "protocol": "mqtt",
+                    "topic": filter.to_string(),
+                    "ts": wall_clock_ms(),
+                });
+                if let Some(subscription) = subscription {
+                    payload["subopts"] = json!({
+                        "qos": subscription.qos as u8,
+                        "nl": u8::from(subscription.no_local),
+                        "rap": u8::from(subscription.retain_as_published),
+                    });
+                }
+                payload
+            });
+        }
+        batch.flush();
+        batch.report(&self.context.metrics);
+    }
+
+    fn announce(&self, client_id: &str, event: &str, batch: &mut Batch, payload: impl FnOnce() -> Value) {
+        if self.routing.system.interval.is_zero() || !self.routing.router.has_system_filters() {
+            return;
+        }
+        let topic =
+            format!("$SYS/brokers/{}/clients/{}/{event}", self.context.node_name(), own_id(client_id));
+        let mut payload = payload();
+        if let Some((mountpoint, _)) = split_id(client_id) {
+            payload["mountpoint"] = mountpoint.into();
+        }
+        self.routing.say(&topic, &payload.to_string(), batch, |application, batch| {
+            let matches = self.routing.router.matches(application.topic, None);
+            self.publish(application, &matches, None, None, None, batch);
+        });
+    }
+}
+
+/// Returns the fields that both events have: the client and its connection.
+fn describe(client_id: &str, identity: &Identity, connection: Option<&ConnectionRecord>) -> Value {
+    let protocol = connection.map(|connection| protocol(connection.version));
+    json!({
+        "clientid": own_id(client_id),
+        "username": identity.username(),
+        "ipaddress": connection.and_then(|connection| connection.peer).map(|peer| peer.ip().to_canonical().to_string()),
+        "sockport": connection.and_then(|connection| connection.port),
+        "protocol": "mqtt",
+        "proto_name": protocol.map(|(name, _)| name),
+        "proto_ver": protocol.map(|(_, version)| version),
+        "connected_at": connection.map(|connection| connection.since_ms),
+        "ts": wall_clock_ms(),
+    })
+}
+
+fn protocol(version: ProtocolVersion) -> (&'static str, u8) {
+    let name = if version == ProtocolVersion::V310 { "MQIsdp" } else { "MQTT" };
+    (name, version as u8)
+}

@@ -1,0 +1,189 @@
+//! The broker's own topics, below `$SYS`.
+//!
+//! `$SYS/broker/...` has Mosquitto's names and the values of this node. Only subscribers of this node get them.
+//! `$SYS/brokers/NODE/...` has EMQX's names, which contain the node's name. These topics are published like any other
+//! message, so that subscribers get those of every node. None of them is a retained message: the values for a new
+//! subscriber are looked up when it subscribes.
+//!
+//! Clients may publish to only one of these topics, `$SYS/broker/connection/NAME/state`: see [`is_own_bridge_state`].
+
+mod counts;
+mod events;
+mod load;
+mod values;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+use crate::broker::batch::Batch;
+use crate::broker::client::Client;
+use crate::broker::{Broker, Routing};
+use crate::codec::packet::{PropertySet, QoS};
+use crate::message::ApplicationMessage;
+use crate::session::frames::Frames;
+use crate::session::{Delivered, Delivery};
+use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
+use load::Loads;
+use values::Values;
+
+/// The first level of the broker's own topics.
+pub const ROOT: &str = "$SYS";
+
+/// The values below `$SYS`, and when they were looked up.
+pub struct SystemTopics {
+    /// Time between two updates. If it is zero, there are none.
+    interval: Duration,
+    started: Instant,
+    /// No other lock is held when this one is taken. It stays held while the values are looked up, so that clients that
+    /// subscribe meanwhile wait for them.
+    state: Mutex<State>,
+}
+
+struct State {
+    /// When to publish the values next.
+    next: Instant,
+    loads: Loads,
+    clients_maximum: usize,
+    /// The latest values, and when they were looked up.
+    values: Option<(Instant, Arc<Values>)>,
+}
+
+impl SystemTopics {
+    /// Creates the topics. Their values are published every `interval`; if it is zero, there are none.
+    pub fn new(interval: Duration) -> SystemTopics {
+        let started = Instant::now();
+        let state =
+            State { next: started + interval, loads: Loads::default(), clients_maximum: 0, values: None };
+        SystemTopics { interval, started, state: Mutex::new(state) }
+    }
+}
+
+/// Returns whether a filter matches only topics of the broker.
+pub fn is_system(filter: &TopicFilter) -> bool {
+    filter.literal_prefix().next() == Some(ROOT)
+}
+
+/// Returns whether this is the topic on which a Mosquitto bridge with this client identifier reports its state: `1` in
+/// a publish and `0` in its will, both retained. Bridges of 3.1.1, with and without the bridge bit, and of 5.0 all do
+/// so. Therefore this topic identifies a client as a bridge. No ACL rule is needed for it, because it only concerns the
+/// client itself.
+pub fn is_own_bridge_state(topic: &str, client_id: &str) -> bool {
+    let name = topic.strip_prefix("$SYS/broker/connection/").and_then(|rest| rest.strip_suffix("/state"));
+    name == Some(client_id) && !client_id.is_empty() && !client_id.contains('/')
+}
+
+impl Broker {
+    /// Publishes the values if it is time.
+    pub(crate) fn publish_system(&self, batch: &mut Batch) {
+        let system = &self.routing.system;
+        let mut state = system.state.lock();
+        if system.interval.is_zero() || state.next > batch.now {
+            return;
+        }
+        state.next = batch.now + system.interval;
+        let counts = self.sessions.counts();
+        state.loads.handle_counts(&counts, batch.now);
+        state.clients_maximum = state.clients_maximum.max(counts.clients);
+        if !self.routing.router.has_system_filters() {
+            return;
+        }
+        let values = self.look_up_values(&mut state, counts, batch.now);
+        drop(state);
+        for (topic, value) in values.of_node() {
+            self.routing.say(topic, value, batch, |application, batch| {
+                let matches = self.routing.router.matches(application.topic, None);
+                self.deliver(application, None, &matches, batch);
+            });
+        }
+        for (topic, value) in values.of_cluster() {
+            self.routing.say(topic, value, batch, |application, batch| {
+                let matches = self.routing.router.matches(application.topic, None);
+                self.publish(application, &matches, None, None, None, batch);
+            });
+        }
+    }
+
+    /// Sends the matching values to a new subscription, like retained messages [MQTT-3.3.1-9].
+    pub(crate) fn send_system(
+        &self,
+        client: &Arc<Client>,
+        epoch: u64,
+        filter: &TopicFilter,
+        batch: &mut Batch,
+    ) {
+        if self.routing.system.interval.is_zero() {
+            return;
+        }
+        let mut state = self.routing.system.state.lock();
+        let fresh = |at: Instant| batch.now.saturating_duration_since(at) < self.routing.system.interval;
+        let values = match &state.values {
+            Some((at, values)) if fresh(*at) => values.clone(),
+            _ => {
+                let counts = self.sessions.counts();
+                self.look_up_values(&mut state, counts, batch.now)
+            }
+        };
+        drop(state);
+        let key = SubscriptionFilter { share: None, filter: filter.clone() };
+        let restricted = client.lock().record.subscriptions.get(&key).is_some_and(|with| with.restricted);
+        let is_for_client = |topic: Topic<'_>| {
+            filter.matches(topic) && (!restricted || self.permissions.may_receive(client, topic))
+        };
+        for (topic, value) in values.of_node().chain(values.of_cluster()) {
+            if !Topic::new(topic).is_ok_and(is_for_client) {
+                continue;
+            }
+            self.routing.say(topic, value, batch, |application, batch| {
+                let mut state = client.lock();
+                let Some(subscription) =
+                    state.record.subscriptions.get(&key).copied().filter(|_| state.epoch == epoch)
+                else {
+                    return;
+                };
+                let mut frames = Frames::new(application, batch.now);
+                let identifiers = subscription.identifier.as_slice();
+                let delivery = Delivery { qos: subscription.qos, retain: true, identifiers, token: None };
+                let delivered = state.session.deliver(&mut frames, delivery);
+                let touch = delivered == Delivered::Sent && state.touch();
+                drop(state);
+                batch.count_delivered(delivered, QoS::AtMostOnce);
+                if touch {
+                    batch.touched.push(client.clone());
+                }
+            });
+        }
+    }
+
+    fn look_up_values(&self, state: &mut State, counts: counts::SystemCounts, now: Instant) -> Arc<Values> {
+        state.clients_maximum = state.clients_maximum.max(counts.clients);
+        let uptime = now.saturating_duration_since(self.routing.system.started);
+        let values = Arc::new(self.values(&counts, state.clients_maximum, &state.loads, uptime));
+        state.values = Some((now, values.clone()));
+        values
+    }
+}
+
+impl Routing {
+    /// Calls `deliver` with a message of the broker.
+    fn say(
+        &self,
+        topic: &str,
+        payload: &str,
+        batch: &mut Batch,
+        deliver: impl FnOnce(&ApplicationMessage<'_>, &mut Batch),
+    ) {
+        let Ok(topic) = Topic::new(topic) else { return };
+        let application = ApplicationMessage {
+            topic,
+            payload: payload.as_bytes(),
+            backing: None,
+            qos: QoS::AtMostOnce,
+            retain: false,
+            properties: &PropertySet::EMPTY,
+            expires_at: None,
+        };
+        deliver(&application, batch);
+    }
+}

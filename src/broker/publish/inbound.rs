@@ -1,0 +1,139 @@
+//! Gives the publishes that other nodes forward to the sessions of this node.
+
+use std::sync::{Arc, Weak};
+use std::time::Instant;
+
+use rumormq_gossip::Stamp;
+
+use super::subscriber::Subscriber;
+use crate::broker::Broker;
+use crate::broker::batch::Batch;
+use crate::cluster::forward::wire::{Addressed, Addressees};
+use crate::cluster::host::Inbound;
+use crate::message::{ApplicationMessage, PublishId, ShareOutcome, TokenOrigin};
+use crate::router::MatchCache;
+use crate::session::Session;
+use crate::session::pending_replays::{MessageSource, NotNeeded};
+
+/// Handles the forwards of one link.
+pub struct LinkInbound {
+    broker: Weak<Broker>,
+    origin: Arc<dyn TokenOrigin>,
+    matches: MatchCache<Subscriber>,
+    batch: Batch,
+    /// By client identifier, the records of former owners that sessions do not need any more.
+    not_needed: Vec<(Box<str>, Vec<NotNeeded>)>,
+}
+
+impl Inbound for LinkInbound {
+    fn begin(&mut self, now: Instant) {
+        self.batch.begin_turn(now);
+    }
+
+    fn deliver(
+        &mut self,
+        publish: PublishId,
+        application: &ApplicationMessage<'_>,
+        retained: Option<Stamp>,
+        addressees: Addressees<'_>,
+    ) {
+        let Some(broker) = self.broker.upgrade() else { return };
+        if let Some(stamp) = retained {
+            broker.routing.retain_ahead(application, stamp, self.batch.now);
+        }
+        if let Some(character) = application.discouraged_character() {
+            // An older node has accepted it. It is delivered to no client, and its publisher gets an acknowledgement.
+            broker.context.metrics.messages_dropped.with_label_values(&["topic_invalid"]).inc();
+            let peer = self.origin.replica().name.as_str();
+            tracing::info!(
+                peer,
+                topic = ?application.topic.as_str(),
+                "message from an older node dropped: its topic contains {character:?}, which newer nodes refuse"
+            );
+            for share in addressees.shares.iter().filter(|share| share.copy > 0) {
+                self.origin.report(share.copy, ShareOutcome::Consumed);
+            }
+            return;
+        }
+        if let Some(one) = addressees.one {
+            return self.deliver_to_one(&broker, publish, application, one);
+        }
+        let matches = self.matches.look_up(&broker.routing.router, application.topic);
+        let traced = broker.context.tracer.is_on_topics().then(|| {
+            broker.context.trace_forwarded(application, self.origin.replica().name.as_str(), &self.batch)
+        });
+        if addressees.plain {
+            broker.deliver(application, Some(publish), matches, &mut self.batch);
+        }
+        for share in addressees.shares {
+            broker.deliver_share(application, matches, share, &self.origin, &mut self.batch);
+        }
+        if let Some(traced) = traced {
+            broker.context.trace_routed(&traced, application.topic, matches, false, &self.batch);
+        }
+    }
+
+    fn finish(&mut self) {
+        self.batch.flush();
+        if let Some(broker) = self.broker.upgrade() {
+            self.batch.report(&broker.context.metrics);
+            for (client, not_needed) in self.not_needed.drain(..) {
+                if let Some(cluster) = broker.context.cluster.get() {
+                    cluster.tell_not_needed(&client, not_needed);
+                }
+            }
+        }
+        self.batch.end_turn();
+    }
+
+    fn expect_late(&mut self) {
+        self.batch.notes_crowd = true;
+    }
+
+    fn crowd(&mut self) -> usize {
+        let mut waiting = 0;
+        self.batch.crowd.retain(|client| {
+            let state = client.lock();
+            let waiting_for = |session: &Session| session.queued() + session.held();
+            let queued = if state.attachment.is_some() { waiting_for(&state.session) } else { 0 };
+            waiting += queued;
+            queued > 0
+        });
+        waiting
+    }
+}
+
+impl LinkInbound {
+    /// Creates the handler for a link to `origin`.
+    pub fn new(broker: Weak<Broker>, origin: Arc<dyn TokenOrigin>) -> LinkInbound {
+        LinkInbound {
+            broker,
+            origin,
+            matches: MatchCache::new(None, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES),
+            batch: Batch::between_turns(Instant::now()),
+            not_needed: Vec::new(),
+        }
+    }
+
+    /// Delivers a message to a session that has moved, if it is on this node.
+    fn deliver_to_one(
+        &mut self,
+        broker: &Broker,
+        publish: PublishId,
+        application: &ApplicationMessage<'_>,
+        one: Addressed<'_>,
+    ) {
+        let (client, publish, source) = match one {
+            Addressed::Replay { client, request, is_end: true } => {
+                let not_needed = broker.sessions.cover(client, publish.origin, Some(request));
+                return self.not_needed.push((client.into(), not_needed));
+            }
+            Addressed::Replay { client, request, .. } => (client, publish, MessageSource::Replay(request)),
+            Addressed::PassedOn { client, origin } => {
+                (client, PublishId { origin, ..publish }, MessageSource::StaleSession)
+            }
+        };
+        let message = Arc::new(application.to_message().named(Some(publish)));
+        broker.deliver_late(client, &message, source, &mut self.batch);
+    }
+}

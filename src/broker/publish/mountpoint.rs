@@ -1,0 +1,87 @@
+//! Topics of clients with a mountpoint. It is put in front of their topics as soon as a packet arrives, and removed
+//! when a message is written for them ([`Session::mount`]). So everything in between knows only whole topics.
+//!
+//! Topics below `$SYS` are the same for all clients. `$share/GROUP/`, `$exclusive/` and `$delayed/SECONDS/` stay in
+//! front of the mountpoint.
+//!
+//! [`Session::mount`]: crate::session::Session::mount
+
+use super::delayed;
+use crate::broker::{Routing, observe};
+use crate::codec::packet::{Properties, ReasonCode};
+use crate::topic::{Topic, TopicError, TopicFilter};
+
+impl Routing {
+    /// Calls `then` with the whole topic of a client's publish or will, and with its properties, which may have a
+    /// response topic.
+    pub(crate) fn with_mounted<R>(
+        &self,
+        mountpoint: &str,
+        topic: Option<Topic<'_>>,
+        properties: &Properties<'_>,
+        then: impl FnOnce(Option<Topic<'_>>, Properties<'_>) -> R,
+    ) -> Result<R, TopicError> {
+        if mountpoint.is_empty() {
+            return Ok(then(topic, properties.clone()));
+        }
+        let whole = |topic| self.mounted_topic(mountpoint, topic);
+        let (topic, response_topic) = (topic.map(whole), properties.response_topic.map(whole));
+        let mut properties: Properties<'_> = properties.clone();
+        if let Some(response_topic) = &response_topic {
+            properties.response_topic = Some(Topic::new(response_topic)?);
+        }
+        Ok(then(topic.as_deref().map(Topic::new).transpose()?, properties))
+    }
+
+    fn mounted_topic(&self, mountpoint: &str, topic: Topic<'_>) -> String {
+        let text = topic.as_str();
+        let named = match self.delayed.is_on() {
+            true => delayed::split(topic).map(|(_, named)| named),
+            false => Ok(topic),
+        };
+        match named {
+            Ok(named) if named.levels().next() != Some(observe::ROOT) => {
+                let (before, named) = text.split_at(text.len() - named.as_str().len());
+                format!("{before}{mountpoint}{named}")
+            }
+            // The publish will be refused.
+            _ => text.to_owned(),
+        }
+    }
+}
+
+/// Returns the whole filter of a client's subscription.
+pub(crate) fn mounted_filter(mountpoint: &str, filter: TopicFilter) -> Result<TopicFilter, ReasonCode> {
+    match mountpoint.is_empty() || observe::is_system(&filter) {
+        true => Ok(filter),
+        false => {
+            TopicFilter::parse(&format!("{mountpoint}{filter}")).map_err(|_| ReasonCode::TopicFilterInvalid)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::broker::{Broker, Extras, Limits};
+
+    #[test]
+    fn a_mountpoint_follows_what_is_no_part_of_the_topic() {
+        let with = |max_delayed_messages| {
+            Broker::with_extras(Limits::default(), Extras { max_delayed_messages, ..Extras::default() })
+        };
+        let (plain, delaying) = (with(0), with(1));
+        let mounted =
+            |broker: &Broker, topic| broker.routing.mounted_topic("t/", Topic::new(topic).expect("a topic"));
+        for (topic, whole) in [("a", "t/a"), ("/a", "t//a"), ("$SYS/x", "$SYS/x"), ("$SYSTEM", "t/$SYSTEM")] {
+            assert_eq!((&*mounted(&plain, topic), &*mounted(&delaying, topic)), (whole, whole));
+        }
+        assert_eq!(mounted(&plain, "$delayed/5/a"), "t/$delayed/5/a");
+        assert_eq!(mounted(&delaying, "$delayed/5/a"), "$delayed/5/t/a");
+        assert_eq!(mounted(&delaying, "$delayed/soon/a"), "$delayed/soon/a", "it will be refused");
+        for (filter, whole) in [("#", "t/#"), ("+/a", "t/+/a"), ("$SYS/#", "$SYS/#")] {
+            let filter = mounted_filter("t/", TopicFilter::parse(filter).expect("a filter"));
+            assert_eq!(filter.expect("a filter").as_str(), whole);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Publishes that are not simply delivered to their topic: a rule renames the topic, the message has to wait, or the
+//! topic belongs to the broker. Topics that some subscribers could not accept are refused here.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::delayed;
+use super::rewrite::{RewriteCache, Rewritten};
+use super::template::Names;
+use crate::broker::client::Client;
+use crate::broker::{Routing, observe};
+use crate::codec::packet::{PropertySet, ReasonCode};
+use crate::topic::{Topic, discouraged_character};
+
+/// The topic and time for a publish that is changed.
+#[derive(Debug)]
+pub(super) struct ResolvedTopic {
+    topic: Arc<str>,
+    /// How long the message has to wait.
+    pub delay: Option<Duration>,
+}
+
+impl ResolvedTopic {
+    /// Returns the topic to deliver to.
+    pub fn topic(&self) -> Option<Topic<'_>> {
+        Topic::new(&self.topic).ok()
+    }
+}
+
+impl Routing {
+    /// Returns whether a publish could be changed or refused although others to its topic were delivered.
+    #[inline]
+    pub(super) fn may_resolve_otherwise(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
+        topic.is_system() || self.rewrite.concerns_publishes() || properties.response_topic.is_some()
+    }
+
+    /// Returns how a publish is changed, or `None` if it is not. An error has the reason code for its acknowledgement,
+    /// and is counted.
+    #[cold]
+    pub(super) fn resolve_topic(
+        &self,
+        client: &Client,
+        topic: Topic<'_>,
+        properties: &PropertySet<'_>,
+        cache: &mut RewriteCache,
+    ) -> Result<Option<ResolvedTopic>, ReasonCode> {
+        let refuse = |label: &str, reason: ReasonCode| {
+            self.context.metrics.messages_dropped.with_label_values(&[label]).inc();
+            reason
+        };
+        let invalid = || refuse("topic_invalid", ReasonCode::TopicNameInvalid);
+        let (delay, named) = match self.delayed.is_on() {
+            true => delayed::split(topic).map_err(|_| invalid())?,
+            false => (None, topic),
+        };
+        let renamed = match self.rewrite.concerns_publishes() {
+            true => cache.look_up(named, || {
+                let identity = client.lock().record.identity.clone();
+                self.rewrite
+                    .topic(named, Names { client_id: client.own_id(), user_name: identity.username() })
+            }),
+            false => Rewritten::Same,
+        };
+        let detour = match (renamed, delay) {
+            (Rewritten::Same, None) => None,
+            (Rewritten::Same, delay) => Some(ResolvedTopic { topic: named.as_str().into(), delay }),
+            (Rewritten::To(topic), delay) => Some(ResolvedTopic { topic, delay }),
+            (Rewritten::Unfit, _) => return Err(invalid()),
+        };
+        let destination = detour.as_ref().map_or(Some(topic), ResolvedTopic::topic).ok_or_else(invalid)?;
+        let is_own_state = detour.is_none() && observe::is_own_bridge_state(topic.as_str(), client.own_id());
+        if destination.levels().next() == Some(observe::ROOT) && !is_own_state {
+            return Err(refuse("system_topic", ReasonCode::NotAuthorized));
+        }
+        for topic in [Some(destination), properties.response_topic].into_iter().flatten() {
+            if let Some(character) = discouraged_character(topic.as_str()) {
+                tracing::info!(
+                    client = client.id(),
+                    topic = ?topic.as_str(),
+                    "publish refused: the topic contains {character:?}, which some clients treat as malformed"
+                );
+                return Err(invalid());
+            }
+        }
+        Ok(detour)
+    }
+}

@@ -1,0 +1,344 @@
+//! Retained messages: how publishes change them, and how new subscriptions get them.
+//!
+//! In a cluster, the messages here are the values of a replicated set, and share its bytes. The set decides which message
+//! wins. This folder finds messages by filter, and hides them when they have expired, for which no other node is needed.
+
+mod ahead;
+mod owed;
+mod sending;
+#[cfg(test)]
+mod tests;
+mod update;
+pub mod value;
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use parking_lot::RwLock;
+use rumormq_gossip::{Entry, Stamp};
+
+use super::Limits;
+use crate::cluster::host::{HybridTime, RetainedSource};
+use crate::router::{self, RetainedSlot, RetainedTrie};
+use crate::topic::{Topic, TopicFilter};
+use ahead::Ahead;
+pub use owed::OwedRetained;
+use value::Summary;
+
+/// The retained message of each topic.
+#[derive(Default)]
+pub struct RetainedMessages {
+    /// A single lock is enough: retained messages are set and read far less often than other messages are delivered.
+    kept: RwLock<Kept>,
+    /// Whether there were more messages than a node may take at the last check.
+    outgrown: AtomicBool,
+}
+
+#[derive(Default)]
+struct Kept {
+    topics: RetainedTrie<Box<Held>>,
+    /// When to check the messages that expire.
+    due: BTreeSet<(Instant, RetainedSlot)>,
+    /// Number of changes that subscribers got as live messages.
+    live: u64,
+    /// Number of messages that have not expired, and the memory that they take.
+    visible: usize,
+    bytes: usize,
+    ahead: Ahead,
+}
+
+struct Held {
+    entry: Entry,
+    /// The number of the change, if subscribers got it as a live message.
+    number: u64,
+    /// When the message expires. After that, when to check it again.
+    due: Option<Instant>,
+    /// Whether the message has expired. It stays until the set has removed it, because until then some node has to do
+    /// that.
+    expired: bool,
+}
+
+/// A running search for the messages that a filter matches. It holds only their places, so that it does not keep the
+/// messages in memory.
+#[derive(Debug)]
+pub struct RetainedSearch {
+    /// Number of live changes before the search began. The subscriber of this search got later ones as live messages.
+    live: u64,
+    /// Messages that were found and not sent yet. Their number is limited by [`PIECE`].
+    found: VecDeque<RetainedSlot>,
+    rest: router::Search,
+}
+
+/// A message that a search has found.
+#[derive(Clone, Debug)]
+pub struct FoundMessage {
+    /// The message.
+    pub entry: Entry,
+    /// When the message expires.
+    pub expires_at: Option<Instant>,
+}
+
+/// Most messages that one step of a search finds.
+const PIECE: usize = 1024;
+/// Most topic levels that one step of a search visits.
+const STEPS: usize = 4096;
+/// Most expired messages that are handled at once.
+const SWEEP: usize = 1000;
+/// If the set has not removed an expired message, it is checked again after this time.
+const LOOK_AGAIN: Duration = Duration::from_secs(5);
+/// Memory for a level of a topic, if no other topic shares it.
+const LEVEL_BYTES: usize = 100;
+/// Memory for a message in addition to its topic and value.
+const MESSAGE_BYTES: usize = 250;
+
+impl RetainedMessages {
+    /// Returns whether there is room for a message with this value. It replaces the topic's present message.
+    pub fn has_room(&self, topic: Topic<'_>, value_len: usize, limits: &Limits) -> bool {
+        if topic.levels().count() > limits.max_filter_levels {
+            return false;
+        }
+        let kept = self.kept.read();
+        let former = kept.topics.message(topic).filter(|held| !held.expired);
+        let (messages, bytes) = former.map_or((0, 0), |held| (1, footprint(&held.entry)));
+        kept.visible - messages < limits.max_retained_messages
+            && kept.bytes - bytes + memory(topic.as_str().as_bytes(), value_len) <= limits.max_retained_bytes
+    }
+
+    /// Returns whether the topic has a message.
+    pub fn contains(&self, topic: Topic<'_>) -> bool {
+        self.kept.read().topics.place(topic).is_some()
+    }
+
+    /// Returns the topic's message, unless it has expired.
+    pub fn find(&self, topic: Topic<'_>, now: Instant) -> Option<FoundMessage> {
+        let kept = self.kept.read();
+        let held = kept.topics.message(topic).filter(|held| held.is_visible(now))?;
+        Some(FoundMessage { entry: held.entry.clone(), expires_at: held.due })
+    }
+
+    /// Returns the stamp of the topic's message, or of its removal. It is the lowest stamp if none is known.
+    pub fn stamp(&self, topic: Topic<'_>) -> Stamp {
+        let kept = self.kept.read();
+        let held = kept.topics.message(topic).map(|held| held.entry.stamp());
+        held.max(kept.ahead.stamp(topic.as_str().as_bytes())).unwrap_or_default()
+    }
+
+    /// Sets the current state of the entry's topic: a message, or none.
+    pub fn show(&self, entry: &Entry, source: RetainedSource, time: HybridTime) {
+        let Some(topic) = value::topic(entry) else { return };
+        let mut kept = self.kept.write();
+        let superseded = kept.ahead.supersede(entry.key(), Some(entry.stamp()));
+        if source == RetainedSource::Learned && !superseded {
+            return;
+        }
+        kept.show(topic, entry, source, time);
+    }
+
+    /// Shows a message that a forward has brought, possibly before the set has its entry, because new subscribers must
+    /// not get an older message. Does nothing if the shown message is not older.
+    pub fn show_ahead(&self, entry: &Entry, time: HybridTime) {
+        let Some(topic) = value::topic(entry) else { return };
+        let mut kept = self.kept.write();
+        let present = kept.topics.message(topic).map(|held| held.entry.stamp());
+        if present.is_none_or(|stamp| stamp < entry.stamp()) && kept.ahead.insert(entry, time.now) {
+            kept.show(topic, entry, RetainedSource::Published, time);
+        }
+    }
+
+    /// Returns the topics of messages that arrived ahead of the set some time ago, and are still not in it. For these
+    /// topics, the set decides again.
+    pub fn take_overdue(&self, now: Instant) -> Vec<Box<[u8]>> {
+        if self.kept.read().ahead.is_overdue(now) {
+            self.kept.write().ahead.take_overdue(now)
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Removes the message of a topic.
+    pub fn hide(&self, key: &[u8], stamp: Option<Stamp>) {
+        let Some(topic) = std::str::from_utf8(key).ok().and_then(|name| Topic::new(name).ok()) else {
+            return;
+        };
+        let mut kept = self.kept.write();
+        if kept.ahead.supersede(key, stamp)
+            && let Some(place) = kept.topics.place(topic)
+        {
+            kept.remove(place);
+        }
+    }
+
+    /// Hides messages that have expired. Returns some of those that are still in the set.
+    pub fn sweep(&self, now: Instant) -> Vec<Entry> {
+        let is_due = |kept: &Kept| kept.due.first().is_some_and(|(at, _)| *at <= now);
+        if is_due(&self.kept.read()) { self.kept.write().sweep(now) } else { Vec::new() }
+    }
+
+    /// Begins a search for the messages that a filter matches.
+    pub fn search(&self) -> RetainedSearch {
+        RetainedSearch {
+            live: self.kept.read().live,
+            found: VecDeque::new(),
+            rest: router::Search::default(),
+        }
+    }
+
+    /// Continues the search by a limited step, if no found messages are left. `filter` must be the same in all calls.
+    pub fn search_on(&self, filter: &TopicFilter, search: &mut RetainedSearch) {
+        if search.found.is_empty() {
+            let kept = self.kept.read();
+            kept.topics.search_on(filter, &mut search.rest, &mut search.found, PIECE, STEPS);
+        }
+    }
+
+    /// Takes the next message that was found. Messages that have expired are skipped, and those for which a later one
+    /// was published since.
+    pub fn take_found(&self, search: &mut RetainedSearch, now: Instant) -> Option<FoundMessage> {
+        let kept = self.kept.read();
+        while let Some(place) = search.found.pop_front() {
+            let Some(held) = kept.topics.at(place) else { continue };
+            if held.number <= search.live && held.is_visible(now) {
+                return Some(FoundMessage { entry: held.entry.clone(), expires_at: held.due });
+            }
+        }
+        None
+    }
+
+    /// Calls `visit` with every message that the filter matches, or with all messages, and with the time when it
+    /// expires. The order is not defined. The lock is held for small parts only.
+    pub fn for_each(
+        &self,
+        filter: Option<&TopicFilter>,
+        now: Instant,
+        visit: &mut impl FnMut(&Summary<'_>, Option<Instant>),
+    ) {
+        let (all, mut rest) = (TopicFilter::everything(), router::Search::default());
+        if filter.is_none() {
+            rest = router::Search::unhidden();
+        }
+        let mut found = Vec::new();
+        while !rest.is_over() {
+            let kept = self.kept.read();
+            kept.topics.search_on(filter.unwrap_or(&all), &mut rest, &mut found, PIECE, STEPS);
+            let held = found.drain(..).filter_map(|place| kept.topics.at(place));
+            for held in held.filter(|held| held.is_visible(now)) {
+                if let Some(summary) = value::summary(&held.entry) {
+                    visit(&summary, held.due);
+                }
+            }
+        }
+    }
+
+    /// Returns whether there are more messages than a node may take, and there were not at the last call. This happens
+    /// if several nodes accept messages at the same time. Accepted messages are kept.
+    pub fn has_outgrown(&self, limits: &Limits) -> bool {
+        let (messages, bytes) = {
+            let kept = self.kept.read();
+            (kept.visible, kept.bytes)
+        };
+        let outgrown = messages > limits.max_retained_messages || bytes > limits.max_retained_bytes;
+        outgrown & !self.outgrown.swap(outgrown, Ordering::Relaxed)
+    }
+
+    /// Returns the number of messages.
+    pub(super) fn len(&self) -> usize {
+        self.kept.read().visible
+    }
+
+    /// Returns the memory that the messages take, in bytes.
+    pub fn bytes(&self) -> usize {
+        self.kept.read().bytes
+    }
+}
+
+impl Kept {
+    fn show(&mut self, topic: Topic<'_>, entry: &Entry, source: RetainedSource, time: HybridTime) {
+        let former = self.topics.place(topic);
+        let number = match source {
+            RetainedSource::Published => {
+                self.live += 1;
+                self.live
+            }
+            RetainedSource::Learned => {
+                former.and_then(|place| self.topics.at(place)).map_or(0, |held| held.number)
+            }
+        };
+        // An entry that is not a valid message shows nothing. This is the same on all nodes.
+        let Some(summary) = value::summary(entry) else {
+            if let Some(place) = former {
+                self.remove(place);
+            }
+            return;
+        };
+        let due = summary.lifetime.map(|lifetime| {
+            let ends_ms = entry.stamp().ms().saturating_add(lifetime.as_millis() as u64);
+            time.now + Duration::from_millis(ends_ms.saturating_sub(time.stamp_ms))
+        });
+        if let Some(place) = former {
+            self.forget(place);
+        }
+        let held = Held { entry: entry.clone(), number, due, expired: false };
+        self.bytes += footprint(&held.entry);
+        self.visible += 1;
+        let (place, _) = self.topics.insert(topic, Box::new(held));
+        self.due.extend(due.map(|at| (at, place)));
+    }
+
+    fn remove(&mut self, place: RetainedSlot) {
+        self.forget(place);
+        self.topics.remove_at(place);
+    }
+
+    /// Subtracts a message that will be removed or replaced from the counts.
+    fn forget(&mut self, place: RetainedSlot) {
+        let Some(held) = self.topics.at(place) else { return };
+        if let Some(at) = held.due {
+            self.due.remove(&(at, place));
+        }
+        if !held.expired {
+            self.bytes -= footprint(&held.entry);
+            self.visible -= 1;
+        }
+    }
+
+    fn sweep(&mut self, now: Instant) -> Vec<Entry> {
+        let mut expired = Vec::new();
+        while expired.len() < SWEEP {
+            let Some(&(at, place)) = self.due.first().filter(|(at, _)| *at <= now) else { break };
+            self.due.remove(&(at, place));
+            let Some(held) = self.topics.at_mut(place) else { continue };
+            if !std::mem::replace(&mut held.expired, true) {
+                self.bytes -= footprint(&held.entry);
+                self.visible -= 1;
+            }
+            held.due = Some(now + LOOK_AGAIN);
+            expired.push(held.entry.clone());
+            self.due.insert((now + LOOK_AGAIN, place));
+        }
+        expired
+    }
+}
+
+impl Held {
+    fn is_visible(&self, now: Instant) -> bool {
+        !self.expired && self.due.is_none_or(|at| at > now)
+    }
+}
+
+impl RetainedSearch {
+    /// Returns whether all messages have been found and taken.
+    pub fn is_over(&self) -> bool {
+        self.found.is_empty() && self.rest.is_over()
+    }
+}
+
+fn footprint(entry: &Entry) -> usize {
+    memory(entry.key(), entry.value().map_or(0, <[u8]>::len))
+}
+
+/// Returns the memory that a message takes, including the levels of its topic.
+fn memory(topic: &[u8], value_len: usize) -> usize {
+    let levels = topic.iter().filter(|byte| **byte == b'/').count() + 1;
+    MESSAGE_BYTES + 2 * topic.len() + value_len + levels * LEVEL_BYTES
+}

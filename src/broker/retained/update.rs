@@ -1,0 +1,129 @@
+//! How publishes change retained messages.
+
+use std::time::Instant;
+
+use rumormq_gossip::{Entry, Stamp};
+
+use super::value::{self, Summary};
+use crate::broker::Routing;
+use crate::broker::client::Client;
+use crate::cluster::Retained;
+use crate::cluster::host::{HybridTime, RetainedSource};
+use crate::message::ApplicationMessage;
+use crate::topic::{Topic, TopicFilter};
+
+impl Routing {
+    /// Stores the message as the retained one of its topic if its retain flag is set, or clears that one if the payload
+    /// is empty [MQTT-3.3.1-5, MQTT-3.3.1-6]. Call this before the subscribers are looked up. Then a client that
+    /// subscribes in between gets the message as a retained or as a live one. `from` is the client that published it.
+    #[inline]
+    pub(crate) fn retain(
+        &self,
+        application: &ApplicationMessage<'_>,
+        from: Option<&Client>,
+        now: Instant,
+    ) -> Option<Retained> {
+        if application.retain { self.set_retained(application, from, now) } else { None }
+    }
+
+    #[cold]
+    fn set_retained(
+        &self,
+        application: &ApplicationMessage<'_>,
+        from: Option<&Client>,
+        now: Instant,
+    ) -> Option<Retained> {
+        let topic = application.topic;
+        let value = (!application.payload.is_empty()).then(|| value::write(application, now));
+        let fits = value.as_ref().is_none_or(|value| {
+            let has_room = || self.retained.has_room(topic, value.len(), &self.context.limits());
+            has_room() || {
+                // Expired messages make room.
+                self.tidy_retained(now);
+                has_room()
+            }
+        });
+        if !fits {
+            // Subscribers get the message in any case.
+            self.context.metrics.messages_dropped.with_label_values(&["retained_full"]).inc();
+            tracing::warn!(
+                client = from.map(Client::id),
+                topic = topic.as_str(),
+                "a message is not retained, for there is no room: raise max_retained_messages or max_retained_bytes, or \
+                 forbid its publisher to retain messages"
+            );
+            if !self.retained.contains(topic) {
+                return None;
+            }
+        }
+        // If there is no room, the topic has no retained message from now on, because its earlier message is not the
+        // last one any more.
+        let value = value.as_deref().filter(|_| fits);
+        let Some(cluster) = self.context.cluster.get() else {
+            self.retained.show(
+                &Entry::new(topic.as_str().as_bytes(), value, Stamp::default()),
+                RetainedSource::Published,
+                HybridTime { now, stamp_ms: 0 },
+            );
+            return None;
+        };
+        Some(cluster.retain(topic.as_str(), value, self.retained.stamp(topic), now))
+    }
+
+    /// Shows a message that a forward has brought. It was retained on another node with this stamp.
+    #[cold]
+    pub(crate) fn retain_ahead(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
+        let value = (!application.payload.is_empty()).then(|| value::write(application, now));
+        let entry = Entry::new(application.topic.as_str().as_bytes(), value.as_deref(), stamp);
+        self.retained.show_ahead(&entry, HybridTime::with_stamp(stamp, now));
+    }
+
+    /// Calls `visit` with every retained message that the filter matches, or with all messages, in no order. The time
+    /// when the message expires is passed, too. The lock is held for small parts only.
+    pub fn for_each_retained(
+        &self,
+        filter: Option<&TopicFilter>,
+        now: Instant,
+        mut visit: impl FnMut(&Summary<'_>, Option<Instant>),
+    ) {
+        self.retained.for_each(filter, now, &mut visit);
+    }
+
+    /// Clears the retained message of a topic on all nodes. Returns `false` if there is none. Subscribers are not told.
+    pub fn clear_retained(&self, topic: Topic<'_>, now: Instant) -> bool {
+        let there = self.retained.contains(topic);
+        if there {
+            match self.context.cluster.get() {
+                Some(cluster) => drop(cluster.retain(topic.as_str(), None, self.retained.stamp(topic), now)),
+                None => self.retained.hide(topic.as_str().as_bytes(), None),
+            }
+        }
+        there
+    }
+
+    /// Does the periodic work for retained messages.
+    pub(crate) fn tidy_retained(&self, now: Instant) {
+        if self.retained.has_outgrown(&self.context.limits()) {
+            let (messages, bytes) = (self.retained.len(), self.retained.bytes());
+            tracing::warn!(
+                messages,
+                bytes,
+                "all nodes together have accepted more retained messages than the limit of a node; they are kept: \
+                 raise max_retained_messages and max_retained_bytes, or clear some"
+            );
+        }
+        let expired = self.retained.sweep(now);
+        let overdue = self.retained.take_overdue(now);
+        match self.context.cluster.get() {
+            Some(cluster) => {
+                if !expired.is_empty() {
+                    cluster.expire_retained(&expired, now);
+                }
+                if !overdue.is_empty() {
+                    cluster.show_retained_anew(&overdue, now);
+                }
+            }
+            None => expired.iter().for_each(|entry| self.retained.hide(entry.key(), None)),
+        }
+    }
+}

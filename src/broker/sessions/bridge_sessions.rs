@@ -1,0 +1,100 @@
+//! The work for a bridge's session on this node that MQTT has no packet for.
+
+use std::collections::{BTreeSet, HashSet};
+use std::time::Instant;
+
+use crate::broker::batch::Batch;
+use crate::broker::connect::BRIDGE_CLIENTS;
+use crate::broker::retained::value;
+use crate::broker::{Broker, Routing};
+use crate::codec::packet::{PropertySet, QoS};
+use crate::message::ApplicationMessage;
+use crate::session::frames::Frames;
+use crate::session::{Delivered, Delivery};
+use crate::topic::Topic;
+
+impl Broker {
+    /// Returns the client identifiers of all bridges that have a session on any node.
+    pub fn bridge_sessions(&self) -> BTreeSet<String> {
+        let here = self.sessions.clients().filter(|client| client.id().starts_with(BRIDGE_CLIENTS));
+        let claimed = self.context.cluster.get().map(|cluster| cluster.sets.claimed_sessions(BRIDGE_CLIENTS));
+        here.map(|client| client.id().to_owned()).chain(claimed.into_iter().flatten()).collect()
+    }
+
+    /// Ends the subscriptions of a session that are not among `filters`. Returns the filters of the ended ones.
+    pub fn keep_subscriptions(&self, id: &str, filters: &[&str], now: Instant) -> Vec<String> {
+        let Some(client) = self.sessions.client(id) else { return Vec::new() };
+        let requested = filters.iter().filter_map(|text| self.routing.requested_filter(&client, text).ok());
+        let wanted: HashSet<_> = requested.map(|(filter, _)| filter).collect();
+        let changing = client.change_subscriptions();
+        let mut ended: Vec<_> = client.lock().record.subscriptions.keys().cloned().collect();
+        ended.retain(|filter| {
+            !wanted.contains(filter) && self.routing.remove_subscription(&client, filter, now).is_ok()
+        });
+        self.routing.remove_interest(&ended, now);
+        drop(changing);
+        self.announce_subscriptions(&client, &ended, now);
+        ended.iter().map(ToString::to_string).collect()
+    }
+
+    /// Drops the queued messages of a session whose topics are not wanted. Returns their number.
+    pub fn keep_queued(&self, id: &str, is_wanted: impl Fn(Topic<'_>) -> bool) -> usize {
+        let Some(client) = self.sessions.client(id) else { return 0 };
+        let mut state = client.lock();
+        let taken =
+            state.session.take_queued(|queued| !Topic::new(queued.message.topic()).is_ok_and(&is_wanted));
+        state.note_unsaved();
+        taken.len()
+    }
+
+    /// Sends the retained message of a topic to a session, or a message that clears it if the topic has none. Returns
+    /// `false` if the session cannot send a message at once.
+    pub fn offer_retained(&self, id: &str, topic: Topic<'_>, qos: QoS, now: Instant) -> bool {
+        let Some(client) = self.sessions.client(id) else { return false };
+        let mut state = client.lock();
+        if !state.session.is_idle() {
+            return false;
+        }
+        let mut deliver = |application: &ApplicationMessage<'_>| {
+            let delivery = Delivery { qos, retain: true, identifiers: &[], token: None };
+            (state.session.deliver(&mut Frames::new(application, now), delivery), application.qos.min(qos))
+        };
+        // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so
+        // the session gets it after this one.
+        let outcome = match self.routing.retained.find(topic, now) {
+            Some(found) => value::with_application(&found.entry, found.expires_at, deliver),
+            None => Some(deliver(&ApplicationMessage {
+                topic,
+                payload: &[],
+                backing: None,
+                qos,
+                retain: true,
+                properties: &PropertySet::EMPTY,
+                expires_at: None,
+            })),
+        };
+        let Some((delivered, qos)) = outcome else { return true };
+        let touch = delivered == Delivered::Sent && state.touch();
+        state.note_unsaved();
+        drop(state);
+        let mut batch = Batch::new(now);
+        batch.count_delivered(delivered, qos);
+        batch.touched.extend(touch.then_some(client));
+        batch.flush();
+        batch.report(&self.context.metrics);
+        true
+    }
+}
+
+impl Routing {
+    /// Calls `read` with the payload of a topic's retained message, if it has one.
+    pub fn with_retained<R>(
+        &self,
+        topic: Topic<'_>,
+        now: Instant,
+        read: impl FnOnce(&[u8]) -> R,
+    ) -> Option<R> {
+        let found = self.retained.find(topic, now)?;
+        value::with_application(&found.entry, found.expires_at, |application| read(application.payload))
+    }
+}

@@ -1,0 +1,102 @@
+//! The ends of sessions, and of wills and tokens that wait for their time.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::MutexGuard;
+
+use super::timers::Due;
+use crate::broker::batch::Batch;
+use crate::broker::client::{Client, ClientState, Close};
+use crate::broker::retained::OwedRetained;
+use crate::broker::{Broker, Sessions};
+use crate::observation::trace::{Happening, TraceEvent};
+use crate::session::Session;
+
+/// How often to check whether an expired session is still being handed over.
+pub(crate) const DEPARTING: Duration = Duration::from_secs(1);
+
+impl Broker {
+    /// Handles all timers of clients that are due.
+    pub(crate) fn handle_timers(&self, batch: &mut Batch) {
+        loop {
+            let Some((key, due, client)) = self.sessions.timers.lock().pop(batch.now) else { break };
+            let Some(client) = client.upgrade() else { continue };
+            let mut state = client.lock();
+            match due {
+                Due::Will if state.record.timers.will == Some(key) => {
+                    state.record.timers.allocate().will = None;
+                    let will = state.record.will.take();
+                    state.note_record_unsaved();
+                    drop(state);
+                    if let Some(will) = will {
+                        self.publish_will(&client, *will, batch);
+                    }
+                }
+                // The client may have connected to another node in time. Then the session ends there. If the handover
+                // fails, it ends here.
+                Due::SessionExpiry if state.record.timers.expiry == Some(key) && state.record.departs => {
+                    let timer =
+                        self.sessions.timers.lock().set(batch.now + DEPARTING, due, Arc::downgrade(&client));
+                    state.record.timers.allocate().expiry = Some(timer);
+                }
+                Due::SessionExpiry if state.record.timers.expiry == Some(key) => {
+                    self.context.metrics.sessions_expired.inc();
+                    state.tell(|_| TraceEvent::of(Happening::SessionExpired, client.id()));
+                    self.end_session(&client, state, batch);
+                }
+                Due::TokenExpiry if state.record.timers.token == Some(key) => {
+                    state.record.timers.allocate().token = None;
+                    if let Some(attachment) = &state.attachment {
+                        attachment.signal.close(Close::TokenExpired);
+                    }
+                }
+                Due::Will | Due::SessionExpiry | Due::TokenExpiry => {}
+            }
+        }
+    }
+
+    /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is
+    /// published now [MQTT-3.1.2-8]. After this, no connection can open on the session.
+    pub(crate) fn end_session(
+        &self,
+        client: &Arc<Client>,
+        mut state: MutexGuard<'_, ClientState>,
+        batch: &mut Batch,
+    ) {
+        state.record.ended = true;
+        state.note_record_unsaved();
+        state.tell(|_| TraceEvent::of(Happening::SessionEnded, client.id()));
+        state.detach();
+        let for_others = self.routing.take_shared(&mut state);
+        // Cached matches may keep the client in memory for some time. Free the memory of its session now.
+        state.session = Session::new(self.context.limits().session.clone());
+        state.record.owed_retained = OwedRetained::default();
+        state.owes_retained = false;
+        let will = state.record.will.take();
+        self.sessions.cancel_timers(&mut state);
+        drop(state);
+        self.sessions.registry.remove(client);
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.retire_session(client.id(), client.claim(), batch.now);
+        }
+        let changing = client.change_subscriptions();
+        let subscriptions = std::mem::take(&mut client.lock().record.subscriptions);
+        self.routing.unroute_all(client, subscriptions.into_keys(), batch.now);
+        drop(changing);
+        self.pass_on(for_others, batch);
+        if let Some(will) = will {
+            self.publish_will(client, *will, batch);
+        }
+    }
+}
+
+impl Sessions {
+    pub(crate) fn cancel_timers(&self, state: &mut ClientState) {
+        let Some(set) = state.record.timers.if_allocated() else { return };
+        let mut timers = self.timers.lock();
+        timers.cancel(set.will.take());
+        timers.cancel(set.expiry.take());
+        timers.cancel(set.token.take());
+    }
+}

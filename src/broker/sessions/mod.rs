@@ -1,0 +1,64 @@
+//! The sessions of this node: the table of clients, their records, and their ends.
+//!
+//! A client identifier has at most one session here, and a session without a connection has a timer for its end. The
+//! folder does not know where sessions are stored or where they move.
+
+mod bridge_sessions;
+mod expiry;
+mod record;
+mod registry;
+mod summary;
+mod timers;
+
+use std::sync::{Arc, Weak};
+
+use parking_lot::Mutex;
+use tokio::sync::futures::Notified;
+
+use super::client::{Client, Close};
+use super::context::BrokerContext;
+use super::persistence::OrphanedWills;
+#[cfg(test)]
+pub(super) use expiry::DEPARTING;
+pub use record::ConnectionRecord;
+pub(super) use record::{Lineage, PendingWill, SessionRecord, granted};
+use registry::Registry;
+pub use summary::{ClientSummary, Kick};
+use timers::Timers;
+pub(super) use timers::{Due, TimerKey};
+
+/// All sessions of this node.
+pub struct Sessions {
+    pub(super) context: Arc<BrokerContext>,
+    pub(super) registry: Registry,
+    /// The timers of sessions without a connection. This lock is taken under a client's lock, never the other way
+    /// round.
+    pub(super) timers: Mutex<Timers<Weak<Client>>>,
+    /// Wills of clients whose connections ended with their node.
+    pub(super) orphaned_wills: OrphanedWills,
+}
+
+impl Sessions {
+    pub(super) fn new(context: Arc<BrokerContext>) -> Sessions {
+        Sessions {
+            context,
+            registry: Registry::default(),
+            timers: Mutex::default(),
+            orphaned_wills: OrphanedWills::default(),
+        }
+    }
+
+    /// Waits until this node gets a session although it had none.
+    pub fn first_session(&self) -> Notified<'_> {
+        self.registry.first_client()
+    }
+
+    /// Closes all connections, because the node stops.
+    pub fn close_all(&self, why: Close) {
+        for client in self.registry.clients() {
+            if let Some(attachment) = &client.lock().attachment {
+                attachment.signal.close(why);
+            }
+        }
+    }
+}

@@ -1,0 +1,202 @@
+//! The broker's record of a session, in addition to the protocol state. It is boxed, because it is used when a client
+//! connects, subscribes or disconnects, but not for each message.
+
+use std::collections::{BTreeSet, HashMap};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::timers::TimerKey;
+use crate::access::Identity;
+use crate::broker::retained::OwedRetained;
+use crate::codec::packet::{ProtocolVersion, QoS, ReasonCode, Will};
+use crate::message::{ApplicationMessage, Message};
+use crate::router::MatchOptions;
+use crate::sparse::{Empty, Sparse};
+use crate::topic::SubscriptionFilter;
+
+/// The subscriptions, will and lifetime of a session.
+#[derive(Debug, Default)]
+pub struct SessionRecord {
+    /// The identity of the client that opened the current connection, or the last one.
+    pub identity: Identity,
+    /// By topic filter, with the share name if the subscription is shared.
+    pub subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
+    /// Retained messages still to be sent to new subscriptions.
+    pub owed_retained: OwedRetained,
+    /// When the log last reported that the client does not get messages.
+    pub(crate) loss_logged: Option<Instant>,
+    /// The will, which is published if the connection is lost.
+    pub will: Option<Box<PendingWill>>,
+    /// When the CONNECT arrived that opened the current connection, or the last one.
+    pub asked_at: Option<Instant>,
+    /// The current connection for operators, or the last one.
+    pub connection: Option<Box<ConnectionRecord>>,
+    /// Connections that were taken over and have not ended yet, by their epoch.
+    pub former_connections: Sparse<Vec<(u64, Box<ConnectionRecord>)>>,
+    /// How long the session outlives its connection.
+    pub expiry: Duration,
+    /// The timers that are set.
+    pub timers: Sparse<SessionTimers>,
+    /// Whether the session is being handed over to another node.
+    pub departs: bool,
+    /// Whether the session's state has been sent to its next owner. New messages for a shared subscription must not go
+    /// to this session any more, because they would be left behind.
+    pub shipped: bool,
+    /// Whether the session's messages were sent to another node, which may have them.
+    pub was_shipped: bool,
+    /// Whether the session has ended. Tasks that still have a reference must not use it.
+    pub ended: bool,
+    /// The relation to other sessions of the client.
+    pub lineage: Lineage,
+}
+
+/// The timers of a session.
+#[derive(Debug, Default)]
+pub struct SessionTimers {
+    /// The timer that ends the session.
+    pub expiry: Option<TimerKey>,
+    /// The timer that ends the connection when the client's token expires.
+    pub token: Option<TimerKey>,
+    /// The timer that publishes the will.
+    pub will: Option<TimerKey>,
+    /// When to publish the will if it stays here. Another node may have it by now, with the session.
+    pub will_due: Option<Instant>,
+}
+
+impl Empty for SessionTimers {
+    const EMPTY: &'static SessionTimers =
+        &SessionTimers { expiry: None, token: None, will: None, will_due: None };
+}
+
+/// Relates a session to others that the client has had on nodes which could not be reached.
+#[derive(Clone, Debug, Default)]
+pub struct Lineage {
+    /// The stamp of the claim with which the client was last told that it has no session. `None` if it is not known.
+    pub began: Option<u64>,
+    /// Whether the client may not know that this session is new: it has not subscribed since.
+    pub unconfirmed: bool,
+    /// Filters that the client has unsubscribed from while it may have another session, in which the subscription still
+    /// exists.
+    pub unsubscribed: Sparse<BTreeSet<SubscriptionFilter>>,
+}
+
+/// A connection as operators see it.
+#[derive(Clone, Debug)]
+pub struct ConnectionRecord {
+    /// The client's address. `None` for clients inside the node.
+    pub peer: Option<SocketAddr>,
+    /// The name of the listener.
+    pub listener: Option<Arc<str>>,
+    /// The port of that listener.
+    pub port: Option<u16>,
+    /// The protocol version.
+    pub version: ProtocolVersion,
+    /// Whether the client asked for a new session.
+    pub clean_start: bool,
+    /// The Keep Alive that was granted; 0 means none.
+    pub keep_alive_secs: u16,
+    /// When the connection opened, or if it has ended, when it ended, in milliseconds since 1970.
+    pub since_ms: u64,
+}
+
+/// A will that may be published later.
+#[derive(Debug)]
+pub struct PendingWill {
+    /// The message.
+    pub message: Message,
+    /// The Message Expiry Interval, which begins when the will is published.
+    pub expiry_secs: Option<u32>,
+    /// The Will Delay Interval.
+    pub delay: Duration,
+}
+
+impl PendingWill {
+    /// Creates the pending will of a CONNECT.
+    pub fn of(will: &Will<'_>) -> PendingWill {
+        let application = ApplicationMessage {
+            topic: will.topic,
+            payload: will.payload,
+            backing: None,
+            qos: will.qos,
+            retain: will.retain,
+            properties: &will.properties,
+            expires_at: None,
+        };
+        PendingWill {
+            message: application.to_message(),
+            expiry_secs: will.properties.message_expiry_interval_secs,
+            delay: Duration::from_secs(will.properties.will_delay_interval_secs.unwrap_or(0).into()),
+        }
+    }
+
+    /// Returns the message to publish at `now`. Its expiry interval begins at this time.
+    pub fn into_message(self, now: Instant) -> Message {
+        let mut message = self.message;
+        message.expires_at = self.expiry_secs.map(|secs| now + Duration::from_secs(secs.into()));
+        message
+    }
+}
+
+impl Lineage {
+    /// Most unsubscriptions that are noted.
+    pub const UNSUBSCRIBED_MAX: usize = 1000;
+
+    /// Notes that the client has unsubscribed from a filter.
+    pub fn note_unsubscribed(&mut self, filter: &SubscriptionFilter) {
+        if self.unsubscribed.len() < Lineage::UNSUBSCRIBED_MAX {
+            self.unsubscribed.allocate().insert(filter.clone());
+        }
+    }
+
+    /// Notes that the client has subscribed to a filter.
+    pub fn note_subscribed(&mut self, filter: &SubscriptionFilter) {
+        if let Some(unsubscribed) = self.unsubscribed.if_allocated() {
+            unsubscribed.remove(filter);
+        }
+    }
+
+    /// Returns whether the client considers this session to be the continuation of its session with the claim `other`.
+    /// Then it assumes that it still has the subscriptions of that session.
+    pub fn goes_on_from(&self, other: u64) -> bool {
+        self.began.is_some_and(|began| other > began)
+    }
+}
+
+impl SessionRecord {
+    /// Returns whether the session is here: it has not ended, and it is not on its way to another node.
+    pub fn is_here(&self) -> bool {
+        !self.ended && !self.shipped
+    }
+
+    /// Returns whether the client can be told again that it has no session. If it did not get the first CONNACK, it
+    /// loses nothing by that.
+    pub fn is_unconfirmed(&self) -> bool {
+        self.lineage.unconfirmed
+    }
+
+    /// Returns the record of a connection that ends: the current one, or a former one, which is then removed.
+    pub fn end_of(&mut self, epoch: u64, is_former: bool) -> Option<ConnectionRecord> {
+        if !is_former {
+            return self.connection.as_deref().cloned();
+        }
+        let at = self.former_connections.iter().position(|(former, _)| *former == epoch)?;
+        Some(*self.former_connections.allocate().swap_remove(at).1)
+    }
+
+    /// Updates the record for a CONNECT that opens the session.
+    pub fn handle_connect(&mut self, identity: Identity, will: Option<Box<PendingWill>>, expiry: Duration) {
+        self.identity = identity;
+        self.will = will;
+        self.expiry = expiry;
+    }
+}
+
+/// Returns the reason code for a subscription with this QoS. Every QoS can be granted.
+pub fn granted(requested: QoS) -> ReasonCode {
+    match requested {
+        QoS::AtMostOnce => ReasonCode::Success,
+        QoS::AtLeastOnce => ReasonCode::GrantedQoS1,
+        QoS::ExactlyOnce => ReasonCode::GrantedQoS2,
+    }
+}

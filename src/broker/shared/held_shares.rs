@@ -1,0 +1,139 @@
+//! Messages of shared subscriptions that wait with members without a connection. They go to connected members as soon
+//! as there are any, on this node or another.
+//!
+//! While no member is connected, new messages wait with one of them, in order.
+
+use std::collections::{HashMap, HashSet};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+use crate::broker::batch::Batch;
+use crate::broker::publish::Subscriber;
+use crate::broker::{Broker, Routing};
+use crate::codec::packet::QoS;
+use crate::router::{PeerMembers, ShareGroup, ShareMember};
+use crate::topic::SubscriptionFilter;
+
+/// Shared subscriptions that have got a connected member, and may have messages that wait with other members.
+#[derive(Debug, Default)]
+pub(crate) struct HeldShares(Mutex<HashMap<SubscriptionFilter, Search>>);
+
+#[derive(Clone, Copy, Debug)]
+struct Search {
+    /// When the subscription was noted, or messages were last found.
+    since: Instant,
+    next: Instant,
+}
+
+/// The result of a search for waiting messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Found {
+    /// No member without a connection has messages, or there is no connected member to take them.
+    Nothing,
+    /// Connected members were given messages, or will get them when they have room.
+    Some,
+    /// The connected members cannot be reached.
+    Unreachable,
+}
+
+/// Time between two searches.
+const SEARCH_INTERVAL: Duration = Duration::from_secs(1);
+/// A subscription is searched for this long without success. A node that is gone may count for days as having connected
+/// members.
+const IN_VAIN: Duration = Duration::from_secs(30);
+
+impl HeldShares {
+    /// Searches this subscription with the next tick.
+    pub fn note(&self, share: &SubscriptionFilter, now: Instant) {
+        self.0.lock().insert(share.clone(), Search { since: now, next: now });
+    }
+
+    fn take_due(&self, now: Instant) -> Vec<(SubscriptionFilter, Search)> {
+        let mut groups = self.0.lock();
+        if groups.is_empty() {
+            return Vec::new();
+        }
+        groups.extract_if(|_, search| search.next <= now).collect()
+    }
+
+    fn look_again(&self, share: SubscriptionFilter, since: Instant, now: Instant) {
+        if now.saturating_duration_since(since) < IN_VAIN {
+            self.0.lock().entry(share).or_insert(Search { since, next: now + SEARCH_INTERVAL });
+        }
+    }
+}
+
+impl Broker {
+    /// Gives messages that wait with members without a connection to connected members. Call this when a member of
+    /// these shared subscriptions has connected.
+    pub(crate) fn give_held(&self, shares: &[SubscriptionFilter], batch: &mut Batch) {
+        for share in shares {
+            self.search_held(share.clone(), batch.now, batch);
+        }
+    }
+
+    /// Searches the shared subscriptions that are due.
+    pub(crate) fn reassign_held_shares(&self, batch: &mut Batch) {
+        for (share, search) in self.routing.held_shares.take_due(batch.now) {
+            self.search_held(share, search.since, batch);
+        }
+    }
+
+    fn search_held(&self, share: SubscriptionFilter, since: Instant, batch: &mut Batch) {
+        match self.take_held(&share, batch) {
+            Found::Nothing => {}
+            Found::Some => self.routing.held_shares.look_again(share, batch.now, batch.now),
+            Found::Unreachable => self.routing.held_shares.look_again(share, since, batch.now),
+        }
+    }
+
+    fn take_held(&self, share: &SubscriptionFilter, batch: &mut Batch) -> Found {
+        let group = share.share.as_ref().and_then(|name| self.routing.router.group(name, &share.filter));
+        let Some(group) = group.filter(|group| !group.offline.is_empty()) else { return Found::Nothing };
+        let is_connected = |peer: &PeerMembers| peer.members.connected > 0;
+        if group.connected.is_empty() && !group.peers().iter().any(is_connected) {
+            return Found::Nothing;
+        }
+        let of = HashSet::from([share.clone()]);
+        let mut found = Found::Nothing;
+        // The member that disconnected last has the oldest messages.
+        for member in group.offline.iter().rev() {
+            if !member.subscriber.lock().session.has_shared(share) {
+                continue;
+            }
+            // The next member's messages are newer, so they wait behind these.
+            if !self.routing.takes_held(&group) {
+                return if group.connected.is_empty() { Found::Unreachable } else { Found::Some };
+            }
+            let mut state = member.subscriber.lock();
+            found = Found::Some;
+            // The member may have connected meanwhile, or its session may be moving to or from another node.
+            let is_here = state.epoch > 0 && state.record.is_here();
+            if state.attachment.is_none() && is_here {
+                let taken = state.session.take_shared(&of);
+                state.note_unsaved();
+                drop(state);
+                self.pass_on(taken, batch);
+                // Messages that no connected member may read have returned to this member.
+                if group.is_restricted() && member.subscriber.lock().session.has_shared(share) {
+                    return Found::Unreachable;
+                }
+            }
+        }
+        found
+    }
+}
+
+impl Routing {
+    /// Returns whether a connected member can take messages now.
+    fn takes_held(&self, group: &ShareGroup<Subscriber>) -> bool {
+        let is_ready = |member: &ShareMember<Subscriber>| {
+            member.subscriber.lock().session.is_ready_for(QoS::AtLeastOnce)
+        };
+        match group.connected.is_empty() {
+            true => self.is_connected_elsewhere(group),
+            false => group.connected.iter().any(is_ready),
+        }
+    }
+}

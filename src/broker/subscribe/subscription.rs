@@ -1,0 +1,436 @@
+//! Handles SUBSCRIBE.
+
+use std::num::NonZeroU32;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::exclusive::Held;
+use super::long_request::LongRequest;
+use crate::access::acl::Refusal;
+use crate::broker::batch::{Batch, CHANGES_A_TURN};
+use crate::broker::client::{Client, Close};
+use crate::broker::publish::{Names, Rewritten, Subscriber, mounted_filter};
+use crate::broker::sessions::granted;
+use crate::broker::{Broker, Limits, Routing, observe};
+use crate::codec::packet::{
+    Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, Subscribe,
+    SubscriptionOptions,
+};
+use crate::router::MatchOptions;
+use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
+
+/// A filter of a SUBSCRIBE.
+pub(crate) struct Requested<Text> {
+    text: Text,
+    options: SubscriptionOptions,
+    /// Whether the operator's service forbids it.
+    is_forbidden: bool,
+}
+
+/// A SUBSCRIBE, as far as its filters are handled. Its SUBACK waits until other nodes know of the subscriptions. If the
+/// session is stored, SUBACK then waits for that, too, like all output.
+pub(crate) struct Subscribed {
+    client: Arc<Client>,
+    epoch: u64,
+    /// `None` for automatic subscriptions, which get no SUBACK.
+    packet_id: Option<PacketId>,
+    identifier: Option<NonZeroU32>,
+    reasons: Vec<ReasonCode>,
+    /// Filters that the client had not subscribed to before, until the cluster is told of them.
+    new: Vec<SubscriptionFilter>,
+    /// All granted filters, new or not.
+    granted: Vec<SubscriptionFilter>,
+    /// Filters for which retained messages are sent after SUBACK.
+    retained: Vec<TopicFilter>,
+    /// Number of filters that were refused because of `max_subscriptions`.
+    too_many: u64,
+    /// Number of filters beyond `max_filters_per_subscribe`.
+    surplus: usize,
+}
+
+impl Subscribed {
+    fn new(client: &Arc<Client>, epoch: u64, packet_id: Option<PacketId>) -> Subscribed {
+        Subscribed {
+            client: client.clone(),
+            epoch,
+            packet_id,
+            identifier: None,
+            reasons: Vec::new(),
+            new: Vec::new(),
+            granted: Vec::new(),
+            retained: Vec::new(),
+            too_many: 0,
+            surplus: 0,
+        }
+    }
+}
+
+impl Broker {
+    /// Adds subscriptions. When they are routed, SUBACK is sent, followed by the matching retained messages. Filters
+    /// that the operator's service forbids are refused. Returns the rest of the request if it needs further turns.
+    pub(crate) fn subscribe(
+        self: &Arc<Self>,
+        client: &Arc<Client>,
+        epoch: u64,
+        subscribe: &Subscribe<'_>,
+        is_forbidden: &dyn Fn(&str) -> bool,
+        batch: &mut Batch,
+    ) -> Option<LongRequest> {
+        let taken = subscribe.filters.iter().take(self.context.limits().max_filters_per_subscribe);
+        let mut filters =
+            taken.map(|&(text, options)| Requested { text, options, is_forbidden: is_forbidden(text) });
+        let subscribed = Subscribed {
+            identifier: subscribe.properties.subscription_identifiers.first().copied(),
+            surplus: subscribe.filters.len() - filters.len(),
+            ..Subscribed::new(client, epoch, Some(subscribe.packet_id))
+        };
+        let subscribed = self.add_subscriptions(subscribed, &mut filters, CHANGES_A_TURN, batch)?;
+        let rest = filters.map(|Requested { text, options, is_forbidden }| Requested {
+            text: text.into(),
+            options,
+            is_forbidden,
+        });
+        Some(LongRequest::Subscribe(subscribed, rest.collect::<Vec<_>>().into_iter()))
+    }
+
+    /// Adds the automatic subscriptions of a client that has just connected. Bridges get none: they would not pass the
+    /// messages on, and as members of a group they would take them from others.
+    pub(crate) fn auto_subscribe(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
+        if self.routing.auto_subscribe.is_empty() {
+            return;
+        }
+        let identity = client.lock().record.identity.clone();
+        if identity.is_node() {
+            return;
+        }
+        let names = Names { client_id: client.own_id(), user_name: identity.username() };
+        let filters = self.routing.auto_subscribe.iter().filter_map(|each| {
+            Some(Requested { text: each.filter(names)?, options: each.options, is_forbidden: false })
+        });
+        let mut filters = filters.collect::<Vec<_>>().into_iter();
+        self.add_subscriptions(Subscribed::new(client, epoch, None), &mut filters, usize::MAX, batch);
+    }
+
+    /// Handles `at_most` of the `filters`. Returns `subscribed` if some are left, and answers it otherwise.
+    pub(super) fn add_subscriptions(
+        self: &Arc<Self>,
+        mut subscribed: Subscribed,
+        filters: &mut impl ExactSizeIterator<Item = Requested<impl AsRef<str>>>,
+        at_most: usize,
+        batch: &mut Batch,
+    ) -> Option<Subscribed> {
+        let (client, now) = (subscribed.client.clone(), batch.now);
+        let changing = client.change_subscriptions();
+        let limits = self.context.limits();
+        let announced = subscribed.granted.len();
+        for Requested { text, options, is_forbidden } in filters.take(at_most) {
+            batch.count_change();
+            let granted = if is_forbidden {
+                self.permissions.report_denied(&client, "subscribe", text.as_ref(), Refusal::Service);
+                Err(ReasonCode::NotAuthorized)
+            } else {
+                self.subscribe_one(&mut subscribed, &limits, text.as_ref(), options, now)
+            };
+            subscribed.reasons.push(granted.unwrap_or_else(|reason| reason));
+        }
+        let is_complete = filters.len() == 0;
+        // The routes are looked up at the end, because a new incarnation gives them other sequence numbers.
+        let awaited = if is_complete { &subscribed.granted[..] } else { &[] };
+        let cluster = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty());
+        let sequence = cluster.map(|cluster| cluster.add_interest(&subscribed.new, awaited, now));
+        drop(changing);
+        self.routing.remove_some_leftovers(subscribed.new.len(), now);
+        subscribed.new.clear();
+        self.announce_subscriptions(&client, &subscribed.granted[announced..], now);
+        if !is_complete {
+            return Some(subscribed);
+        }
+        self.answer_when_routed(subscribed, sequence, now);
+        None
+    }
+
+    /// Sends SUBACK when other nodes have the route with this sequence number, or at once if there is none.
+    fn answer_when_routed(self: &Arc<Self>, mut subscribed: Subscribed, sequence: Option<u64>, now: Instant) {
+        let client = &subscribed.client;
+        if subscribed.too_many > 0 {
+            self.report_too_many(client, "max_subscriptions", subscribed.too_many);
+        }
+        if subscribed.surplus > 0 {
+            self.report_too_many(client, "max_filters_per_subscribe", 1);
+            subscribed.reasons.extend(std::iter::repeat_n(ReasonCode::QuotaExceeded, subscribed.surplus));
+        }
+        let Some((cluster, sequence)) = self.context.cluster.get().zip(sequence) else {
+            return self.finish_subscribe(subscribed, 0, now);
+        };
+        client.lock().pending_subscribes += 1;
+        let broker = self.clone();
+        let then = move |missed| {
+            subscribed.client.lock().pending_subscribes -= 1;
+            subscribed.client.unthrottle();
+            broker.finish_subscribe(subscribed, missed, Instant::now());
+        };
+        cluster.when_routed(sequence, now, Box::new(then));
+    }
+
+    fn subscribe_one(
+        &self,
+        subscribed: &mut Subscribed,
+        limits: &Limits,
+        text: &str,
+        options: SubscriptionOptions,
+        now: Instant,
+    ) -> Result<ReasonCode, ReasonCode> {
+        if text.len() > limits.max_filter_len {
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
+        let (filter, exclusive) = self.routing.requested_filter(&subscribed.client, text)?;
+        if filter.filter.levels().count() > limits.max_filter_levels {
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
+        let share = filter.share.as_ref().map_or("", ShareName::as_str);
+        if let Some(character) = [filter.filter.as_str(), share].into_iter().find_map(discouraged_character) {
+            tracing::info!(
+                client = subscribed.client.id(),
+                filter = ?text,
+                "subscription refused: the topic filter contains {character:?}"
+            );
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
+        let capabilities = &limits.capabilities;
+        if !capabilities.wildcard_subscriptions && filter.filter.has_wildcards() {
+            return Err(ReasonCode::WildcardSubscriptionsNotSupported);
+        }
+        let qos = options.qos.min(capabilities.max_qos); // [MQTT-3.2.2-10]
+        let restriction = self.restriction(&subscribed.client, &filter, qos);
+        // An exclusive subscription would keep other clients from topics that this one may not read.
+        let disconnects = matches!(restriction, Some(Refusal::Disconnected(_)));
+        if let Some(refusal) = restriction
+            && (exclusive
+                || refusal.refuses_subscription()
+                || self.permissions.access().refuses_wide_subscriptions())
+        {
+            self.permissions.report_denied(&subscribed.client, "subscribe", text, refusal);
+            let state = subscribed.client.lock();
+            if let Some(attachment) = &state.attachment
+                && disconnects
+                && state.epoch == subscribed.epoch
+            {
+                attachment.signal.close(Close::Forbidden);
+            }
+            return Err(ReasonCode::NotAuthorized);
+        }
+        if exclusive {
+            let claimed = self.routing.claim_exclusive(&filter.filter, &subscribed.client, now);
+            claimed.map_err(|Held| ReasonCode::QuotaExceeded)?;
+        }
+        let subscription = MatchOptions {
+            qos,
+            no_local: options.no_local,
+            retain_as_published: options.retain_as_published,
+            identifier: subscribed.identifier,
+            restricted: restriction.is_some(),
+        };
+        let mut state = subscribed.client.lock();
+        let subscriptions = &state.record.subscriptions;
+        let new = !subscriptions.contains_key(&filter);
+        let refused = if state.epoch != subscribed.epoch {
+            // Another connection has the session now, or it has ended. This answer is not sent.
+            Some(ReasonCode::UnspecifiedError)
+        } else if new && subscriptions.len() >= limits.max_subscriptions {
+            Some(ReasonCode::QuotaExceeded)
+        } else {
+            None
+        };
+        if let Some(reason) = refused {
+            drop(state);
+            if new {
+                self.routing.release_exclusive(&filter, &subscribed.client, now);
+            }
+            subscribed.too_many += u64::from(reason == ReasonCode::QuotaExceeded);
+            return Err(reason);
+        }
+        state.record.subscriptions.insert(filter.clone(), subscription);
+        state.record.lineage.unconfirmed &= subscribed.packet_id.is_none();
+        state.record.lineage.note_subscribed(&filter);
+        state.note_record_unsaved();
+        let connected = state.attachment.is_some();
+        drop(state);
+        self.routing.route(&filter, Subscriber(subscribed.client.clone()), subscription, connected);
+        let send_retained = match options.retain_handling {
+            RetainHandling::Send => true,
+            RetainHandling::SendIfNew => new,
+            RetainHandling::DoNotSend => false,
+        };
+        // For a shared subscription, it is not defined which member would get them (4.8.2).
+        if send_retained && filter.share.is_none() {
+            subscribed.retained.push(filter.filter.clone());
+        }
+        if new {
+            subscribed.new.push(filter.clone());
+        }
+        subscribed.granted.push(filter);
+        Ok(granted(subscription.qos))
+    }
+
+    /// Counts and logs that a client asks for more subscriptions than the setting `limit` allows.
+    fn report_too_many(&self, client: &Client, limit: &'static str, times: u64) {
+        self.context.metrics.limits_reached.with_label_values(&[limit]).inc_by(times);
+        tracing::info!(
+            client = client.id(),
+            "subscription refused: the client asks for too many; raise {limit} if it needs more"
+        );
+    }
+
+    /// Sends SUBACK. `missed` is the number of live nodes that have not confirmed the routes in time.
+    fn finish_subscribe(&self, subscribed: Subscribed, missed: usize, now: Instant) {
+        let Subscribed { client, epoch, packet_id, reasons, retained, granted, .. } = subscribed;
+        let shared: Vec<_> = granted.into_iter().filter(|filter| filter.share.is_some()).collect();
+        let reason = (missed > 0).then(|| {
+            self.context.metrics.suback_timeouts.inc();
+            format!("{missed} nodes of the cluster have not confirmed the route yet")
+        });
+        let mut batch = Batch::new(now);
+        let mut state = client.lock();
+        if state.epoch != epoch {
+            return;
+        }
+        let properties = match &reason {
+            Some(reason) if state.session.negotiated().is_some_and(|with| with.problem_information) => {
+                PropertySet { reason_string: Some(reason), ..PropertySet::EMPTY }.into()
+            }
+            _ => Properties::NONE,
+        };
+        if let Some(packet_id) = packet_id
+            && state.session.send(&Packet::SubAck(ReasonCodes { packet_id, reasons, properties }))
+        {
+            self.context.metrics.packets_out.suback.inc();
+        }
+        let system: Vec<_> = retained.iter().filter(|filter| observe::is_system(filter)).cloned().collect();
+        // The client's own connection looks for the messages, because this may be the task of a link, and there may be
+        // many messages.
+        if self.routing.retained.len() > 0 {
+            state.owe_retained(retained);
+        }
+        drop(state);
+        batch.touch(&client);
+        self.give_held(&shared, &mut batch);
+        for filter in system {
+            self.send_system(&client, epoch, &filter, &mut batch);
+        }
+        batch.flush();
+        batch.report(&self.context.metrics);
+    }
+}
+
+impl Routing {
+    /// Returns the whole filter for a client's text after renaming, and whether the subscription is exclusive.
+    pub(crate) fn requested_filter(
+        &self,
+        client: &Client,
+        text: &str,
+    ) -> Result<(SubscriptionFilter, bool), ReasonCode> {
+        let invalid = |_| ReasonCode::TopicFilterInvalid;
+        let (text, exclusive) = self.exclusive.split(text);
+        let mut requested = SubscriptionFilter::parse(text).map_err(invalid)?;
+        if exclusive && requested.share.is_some() {
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
+        let identity = client.lock().record.identity.clone();
+        requested.filter = mounted_filter(identity.mountpoint(), requested.filter)?;
+        if self.rewrite.concerns_subscriptions() {
+            let names = Names { client_id: client.own_id(), user_name: identity.username() };
+            requested.filter = match self.rewrite.filter(&requested.filter, names) {
+                Rewritten::Same => requested.filter,
+                Rewritten::To(text) => TopicFilter::parse(&text).map_err(invalid)?,
+                Rewritten::Unfit => return Err(ReasonCode::TopicFilterInvalid),
+            };
+        }
+        Ok((requested, exclusive))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::broker::Limits;
+    use crate::broker::connection::ClientConnection;
+    use crate::broker::tests::connect_with;
+    use crate::codec;
+    use crate::codec::packet::ProtocolVersion;
+
+    fn connect(broker: &Broker, problem_information: Option<bool>) -> ClientConnection {
+        let set = PropertySet { request_problem_information: problem_information, ..PropertySet::EMPTY };
+        let connection = connect_with(broker, true, set);
+        connection.client.lock().session.outbox().recycle();
+        connection
+    }
+
+    /// [MQTT-3.1.2-29].
+    #[test]
+    fn a_client_without_problem_information_gets_no_reason_string() {
+        for (asked, told) in [(None, true), (Some(true), true), (Some(false), false)] {
+            let broker = Broker::new(Limits::default());
+            let ClientConnection { client, epoch, .. } = connect(&broker, asked);
+            let subscribed = Subscribed {
+                reasons: vec![ReasonCode::Success],
+                ..Subscribed::new(&client, epoch, Some(PacketId::MIN))
+            };
+            broker.finish_subscribe(subscribed, 2, Instant::now());
+            let mut state = client.lock();
+            let outbox = state.session.outbox().take();
+            let packet = codec::decode(outbox.first().0, ProtocolVersion::V500).expect("a packet");
+            let Packet::SubAck(suback) = packet else { panic!("not a SUBACK") };
+            assert_eq!(suback.properties.reason_string.is_some(), told, "{asked:?}");
+        }
+    }
+
+    /// The task that finishes the SUBACK must not do this work.
+    #[test]
+    fn finishing_a_subscribe_looks_for_no_retained_messages() {
+        let (broker, now) = (Broker::new(Limits::default()), Instant::now());
+        let set = PropertySet::EMPTY;
+        let topic = crate::topic::Topic::new("a").expect("a topic name");
+        let application = crate::message::ApplicationMessage {
+            topic,
+            payload: b"x",
+            backing: None,
+            qos: crate::codec::packet::QoS::AtMostOnce,
+            retain: true,
+            properties: &set,
+            expires_at: None,
+        };
+        broker.routing.retain(&application, None, now);
+        let broker = Arc::new(broker);
+        let ClientConnection { client, epoch, .. } = connect(&broker, None);
+        let options = SubscriptionOptions {
+            qos: crate::codec::packet::QoS::AtMostOnce,
+            no_local: false,
+            retain_as_published: false,
+            retain_handling: RetainHandling::Send,
+        };
+        let subscribe = Subscribe {
+            packet_id: PacketId::MIN,
+            filters: vec![("#", options); CHANGES_A_TURN],
+            properties: Properties::NONE,
+        };
+        assert!(broker.subscribe(&client, epoch, &subscribe, &|_| false, &mut Batch::new(now)).is_none());
+        let taken = client.lock().session.outbox().len();
+        let mut batch = Batch::new(now);
+        assert!(client.lock().owes_retained);
+        broker.send_retained(&client, epoch, &mut batch);
+        let mut state = client.lock();
+        assert!(!state.owes_retained, "once, however often the filter was named");
+        assert!((1..20).contains(&(state.session.outbox().len() - taken)), "one message");
+    }
+
+    #[test]
+    fn an_ended_session_gets_no_retained_messages() {
+        let broker = Broker::new(Limits::default());
+        let ClientConnection { client, .. } = connect(&broker, None);
+        client.lock().owe_retained(vec![TopicFilter::parse("#").expect("a filter")]);
+        let mut batch = Batch::new(Instant::now());
+        broker.end_session(&client, client.lock(), &mut batch);
+        let state = client.lock();
+        assert!(!state.owes_retained && state.record.owed_retained.is_empty());
+    }
+}

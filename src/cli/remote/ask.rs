@@ -1,0 +1,162 @@
+//! `rumormq status` and `rumormq nodes`: tables of a node's view of its cluster.
+
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+
+use clap::Args;
+
+use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView};
+use crate::cli::client::{ApiClient, parse};
+use crate::cli::failure::Failure;
+use crate::cli::table::{TextTable, terminal_width};
+
+const CLUSTER: &str = "/api/v1/cluster";
+
+/// Arguments of `rumormq status`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Status {
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl Status {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let body = self.client.ask(CLUSTER, &[])?;
+        if self.client.json {
+            return print(&body);
+        }
+        print(&summary(&parse(&body)?, terminal_width()))
+    }
+}
+
+/// Arguments of `rumormq nodes`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Nodes {
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl Nodes {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let body = self.client.ask(CLUSTER, &[])?;
+        if self.client.json {
+            return print(&body);
+        }
+        print(&members(&parse::<ClusterView>(&body)?.members).within(terminal_width()).to_string())
+    }
+}
+
+pub(in crate::cli) fn print(text: &str) -> Result<(), Failure> {
+    let text = text.strip_suffix('\n').unwrap_or(text);
+    match writeln!(io::stdout().lock(), "{text}") {
+        // The reader has seen enough, as in `rumormq routes | head`.
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        result => result.map_err(|error| Failure::System("cannot print", error)),
+    }
+}
+
+/// Writes a line to standard error. Errors are ignored, because the line may have no reader.
+pub(in crate::cli) fn tell(line: &str) {
+    let _ = writeln!(io::stderr(), "{line}");
+}
+
+fn summary(cluster: &ClusterView, width: Option<usize>) -> String {
+    let mut states: BTreeMap<MemberState, usize> = BTreeMap::new();
+    for member in &cluster.members {
+        *states.entry(member.state).or_default() += 1;
+    }
+    let states: Vec<String> =
+        states.iter().map(|(state, count)| format!("{count} {}", state_name(*state))).collect();
+    let behind: Vec<&str> = cluster
+        .members
+        .iter()
+        .filter(|member| member.sets.values().any(|set| set.lag_ops > 0))
+        .map(|member| member.name.as_str())
+        .collect();
+    let is_away = |state: &MemberState| matches!(state, MemberState::Dead | MemberState::Stopped);
+    let away = cluster.members.iter().any(|member| is_away(&member.state));
+    let converged = match (cluster.converged, behind.is_empty()) {
+        (true, _) if away => "yes, members missing".to_owned(),
+        (true, _) => "yes".to_owned(),
+        (false, true) => "no".to_owned(),
+        (false, false) => format!("no, behind {}", behind.join(", ")),
+    };
+    let mut table = TextTable::new(&["node", &cluster.node]);
+    table.push(vec!["members".to_owned(), states.join(", ")]);
+    table.push(vec!["converged".to_owned(), converged]);
+    format!("{}\n{}\n{LEGEND}", table.within(width), members(&cluster.members).within(width))
+}
+
+/// The meaning of the columns in the table of members.
+const LEGEND: &str = "\
+LINK     how this node reaches it: direct, via another node, or none
+ROUTES   topic filters that its clients subscribe to
+APPLIED  the last change of its routes that this node has; HEAD is the newest
+         one that it has made, LAG how many are missing and for how long
+";
+
+fn members(members: &[MemberView]) -> TextTable {
+    let mut table = TextTable::new(&["NAME", "STATE", "LINK", "RTT MS", "ROUTES", "APPLIED", "HEAD", "LAG"]);
+    for member in members {
+        let link = match (&member.via, member.link) {
+            (Some(via), _) => format!("via {via}"),
+            (None, LinkKind::Own) => "self".to_owned(),
+            (None, LinkKind::Direct) => "direct".to_owned(),
+            (None, LinkKind::Relayed) => "relayed".to_owned(),
+            (None, LinkKind::None) => "none".to_owned(),
+        };
+        let unknown = || "-".to_owned();
+        let set = &member.routes_set;
+        let seq = |head: &Option<HeadView>| head.as_ref().map_or_else(unknown, |head| head.seq.to_string());
+        let lag = match set.lag_ops {
+            0 => unknown(),
+            ops => format!("{ops} ops, {:.1} s", set.lag_seconds),
+        };
+        table.push(vec![
+            member.name.clone(),
+            state_name(member.state).to_owned(),
+            link,
+            member.rtt_ms.map_or_else(unknown, |rtt| format!("{rtt:.1}")),
+            member.routes.to_string(),
+            seq(&set.applied),
+            seq(&set.head),
+            lag,
+        ]);
+    }
+    table
+}
+
+pub(in crate::cli) fn state_name(state: MemberState) -> &'static str {
+    match state {
+        MemberState::Alive => "alive",
+        MemberState::Suspect => "suspect",
+        MemberState::Dead => "dead",
+        MemberState::Stopped => "stopped",
+        MemberState::Left => "left",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::admin::fake::cluster;
+
+    #[test]
+    fn a_cluster_is_summed_up() {
+        assert_eq!(
+            summary(&cluster(), Some(80)),
+            "node       node1@h\n\
+             members    1 alive, 1 suspect, 1 dead\n\
+             converged  no, behind node2@h\n\
+             \n\
+             NAME     STATE    LINK         RTT MS  ROUTES  APPLIED  HEAD  LAG\n\
+             node1@h  alive    self         -       3       3        3     -\n\
+             node2@h  suspect  via node3@h  0.8     1200    4        9     5 ops, 1.2 s\n\
+             node4@h  dead     none         -       0       -        -     -\n"
+                .to_owned()
+                + "\n"
+                + LEGEND
+        );
+        assert!(LEGEND.lines().all(|line| line.len() <= 80), "it fits the usual terminal");
+    }
+}

@@ -1,0 +1,42 @@
+//! `rumormq kick`: disconnects a client.
+
+use clap::Args;
+
+use super::ask::print;
+use super::lists::name_missing;
+use crate::admin::view::KickedView;
+use crate::cli::client::{ApiClient, AskedNodes, parse, percent_encoded};
+use crate::cli::failure::Failure;
+
+/// Arguments of `rumormq kick`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct KickArgs {
+    /// The client identifier
+    #[arg(value_name = "ID")]
+    id: String,
+    /// Keep the client's session: only its connection ends
+    #[arg(long)]
+    keep_session: bool,
+    /// Where to look for the client
+    #[arg(long, value_enum, default_value = "cluster")]
+    scope: AskedNodes,
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl KickArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let path = format!("/api/v1/clients/{}", percent_encoded(&self.id));
+        let session = if self.keep_session { "keep" } else { "end" };
+        let parameters = [("scope", self.scope.name()), ("session", session)];
+        let body = self.client.target.delete(&path, &parameters)?;
+        if self.client.json {
+            return print(&body);
+        }
+        let KickedView { nodes, missing, .. } = parse(&body)?;
+        let what = if self.keep_session { "is disconnected from" } else { "and its session are gone from" };
+        print(&format!("{} {what} {}", self.id.escape_debug(), nodes.join(", ")))?;
+        name_missing(&missing);
+        Ok(())
+    }
+}

@@ -1,0 +1,12 @@
+//! The commands that send requests to a running node.
+
+pub(super) mod ask;
+pub(super) mod ban;
+pub(super) mod confirmed;
+pub(super) mod kick;
+pub(super) mod leave;
+pub(super) mod lists;
+pub(super) mod slow;
+pub(super) mod topics;
+pub(super) mod trace;
+pub(super) mod users;

@@ -1,0 +1,144 @@
+//! Chooses what enters and leaves the forward buffers. Each [`Peer`] has one: its
+//! [`ForwardStream`](super::stream::ForwardStream). All buffers are limited together.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::limits::ForwardOverflow;
+use super::loss_alarms::Loss;
+use super::wire::Publication;
+use crate::cluster::Streams;
+use crate::cluster::host::{Receipt, confirm_all};
+use crate::cluster::membership::Peer;
+use crate::cluster::shared::Destinations;
+use crate::message::Message;
+use crate::router::PeerSet;
+
+/// Most bytes that the fullest buffer drops at once when all buffers together hold too much.
+const RELIEF: usize = 1 << 20;
+
+impl Streams {
+    /// Appends a QoS 1 or 2 message to the streams towards these nodes. If a node cannot be reached, the message stays
+    /// in its buffer, and the receipt for this node is confirmed at once, or when the message is on disk. Returns
+    /// whether a receipt waits for the disk.
+    pub fn forward(
+        &self,
+        destinations: Destinations,
+        publication: Publication,
+        message: Arc<Message>,
+        receipt: impl Fn() -> Option<Receipt>,
+        now: Instant,
+    ) -> bool {
+        let mut safe = Vec::new();
+        let mut waits_for_disk = false;
+        for (peer, shares) in destinations {
+            waits_for_disk |= !peer.is_reached();
+            peer.forward(publication, message.clone(), shares, receipt(), now, &mut safe);
+        }
+        confirm_all(safe, now);
+        if self.context.peers.budget().is_over() {
+            self.relieve_buffers(now);
+        }
+        waits_for_disk && self.context.peers.budget().waits_for_disk()
+    }
+
+    /// Returns whether new publishes are refused when a buffer is full, instead of dropping old ones.
+    pub fn may_refuse(&self) -> bool {
+        self.context.config.forward.overflow == ForwardOverflow::Refuse
+    }
+
+    /// Returns whether to refuse a publish to these nodes, because one of them cannot be reached and its buffer is
+    /// full.
+    pub fn refuses(&self, matched: &PeerSet) -> bool {
+        self.may_refuse()
+            && self.context.destinations(matched).iter().any(|peer| peer.is_unreachable_and_full())
+    }
+
+    /// Returns the number of bytes in all forward buffers. It is exact to 128 KiB for each buffer.
+    pub fn forward_bytes(&self) -> usize {
+        self.context.peers.budget().used()
+    }
+
+    /// Drops the oldest messages of the fullest buffer while all buffers together hold too much. Only buffers for nodes
+    /// that cannot be reached are chosen, because publishers to live nodes wait. If the buffers hold twice as much as
+    /// they may, all are chosen. If publishes are refused instead (`forward_overflow`), nothing is dropped before that.
+    #[cold]
+    pub(crate) fn relieve_buffers(&self, now: Instant) {
+        let budget = self.context.peers.budget();
+        while budget.is_over() {
+            let all = budget.is_far_over();
+            if self.may_refuse() && !all {
+                return;
+            }
+            let peers = self.context.peers.all();
+            let candidates = peers.iter().filter(|peer| all || !peer.is_reachable());
+            let fullest =
+                candidates.map(|peer| (peer.backlog(now).bytes, peer)).max_by_key(|(bytes, _)| *bytes);
+            let Some((bytes, peer)) = fullest.filter(|(bytes, _)| *bytes > 0) else { return };
+            let mut done = Vec::new();
+            peer.give_up(RELIEF.min(bytes), &mut done);
+            confirm_all(done, now);
+        }
+    }
+
+    /// Drops the buffer for a node that will not come back.
+    pub(crate) fn abandon_buffer(&self, peer: &Arc<Peer>, left: bool, now: Instant) {
+        let mut done = Vec::new();
+        let dropped = peer.abandon(&mut done);
+        self.saved_forwards.abandon(peer);
+        confirm_all(done, now);
+        let counter =
+            if left { &self.context.counters.dropped_left } else { &self.context.counters.dropped_forgotten };
+        counter.inc_by(dropped);
+        if dropped > 0 {
+            match left {
+                true => tracing::warn!(
+                    peer = %peer.name(),
+                    dropped,
+                    "messages for a node that has left the cluster are dropped: check that nodes are drained before they leave"
+                ),
+                false => tracing::warn!(
+                    peer = %peer.name(),
+                    dropped,
+                    "messages for a node that has been away for too long are dropped: start it sooner next time, or raise \
+                     forget_after and forward_buffer_age"
+                ),
+            }
+        }
+    }
+
+    /// Logs the losses since the last warning.
+    pub(crate) fn warn_of_losses(&self, now: Instant) {
+        let peers = self.context.peers.all();
+        let losses = self.alarms.lock().poll(now, || {
+            let mut dropped: BTreeMap<&'static str, u64> = BTreeMap::new();
+            for (reason, count) in peers.iter().flat_map(|peer| peer.counters.dropped()) {
+                *dropped.entry(reason).or_default() += count;
+            }
+            dropped
+        });
+        for Loss { reason, dropped } in losses {
+            // The broker does not promise to deliver these.
+            if matches!(reason, "no_link" | "link_full" | "expired") {
+                tracing::debug!(reason, dropped, "messages for other nodes were dropped");
+                continue;
+            }
+            let waiting = peers.iter().map(|peer| (peer, peer.backlog(now)));
+            let fullest = waiting.max_by_key(|(_, backlog)| backlog.bytes);
+            let (fullest, backlog) = fullest.map(|(peer, backlog)| (peer.name(), backlog)).unzip();
+            let backlog = backlog.unwrap_or_default();
+            tracing::warn!(
+                reason,
+                dropped,
+                fullest = fullest.map(tracing::field::display),
+                its_messages = backlog.messages,
+                its_bytes = backlog.bytes,
+                its_oldest_seconds = backlog.oldest.as_secs(),
+                all_bytes = self.forward_bytes(),
+                "acknowledged messages for nodes that cannot be reached were dropped: bring the nodes back, or raise forward_buffer_* and \
+                 forward_total_bytes"
+            );
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! The positions of this node's sessions in the streams of other nodes. They are stored together with the sessions.
+
+use std::collections::BTreeMap;
+
+use rumormq_gossip::ReplicaId;
+
+use crate::cluster::Streams;
+use crate::session::pending_replays::StreamPosition;
+
+impl Streams {
+    /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The
+    /// streams continue from `positions`, which the node had reached before it was restarted. Call this before the node
+    /// communicates with others.
+    pub fn begin_storing(&self, positions: &BTreeMap<ReplicaId, StreamPosition>) {
+        self.inbound.begin_storing(positions.iter().map(|(origin, position)| (origin.clone(), *position)));
+    }
+
+    /// Calls `look` while no stream delivers anything. Returns the positions of the streams, and the result. `look` may
+    /// take clients' locks.
+    pub fn hold_streams<T>(&self, look: impl FnOnce() -> T) -> (BTreeMap<ReplicaId, StreamPosition>, T) {
+        let streams = self.inbound.all();
+        // The streams are locked in the order of their origins. All code that locks several streams does so.
+        let held: Vec<_> = streams.iter().map(|(_, stream)| stream.lock()).collect();
+        let positions =
+            streams.iter().zip(&held).map(|((origin, _), stream)| (origin.clone(), stream.position()));
+        (positions.collect(), look())
+    }
+
+    /// Notes that everything up to these positions is stored, as far as sessions have it.
+    pub fn handle_stored(&self, positions: &BTreeMap<ReplicaId, StreamPosition>) {
+        for (origin, position) in positions {
+            if let Some(stream) = self.inbound.find(origin) {
+                stream.lock().handle_stored(position.sequence);
+            }
+        }
+    }
+
+    /// Tells other nodes which forwards they may forget, unless an acknowledgement has told them already.
+    pub(crate) fn tell_released(&self) {
+        for (origin, stream) in self.inbound.all() {
+            let acknowledgement = {
+                let mut stream = stream.lock();
+                stream.has_news().then(|| stream.acknowledgement())
+            };
+            if let Some(acknowledgement) = acknowledgement
+                && let Some(peer) = self.context.peers.find(&origin.name)
+            {
+                peer.send(&origin, |out| acknowledgement.append(out));
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! The names of publishes, which are unique in the cluster.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use rumormq_gossip::ReplicaId;
+
+use super::wire::Publication;
+use crate::cluster::{Retained, Streams};
+use crate::message::PublishId;
+
+/// The numbers of this node's publishes.
+#[derive(Debug)]
+pub(crate) struct Publications {
+    next: AtomicU64,
+    /// The number of this incarnation, see [`origin_of`].
+    origin: AtomicU64,
+}
+
+impl Publications {
+    /// Begins with the first publish of `me`.
+    pub fn new(me: &ReplicaId) -> Publications {
+        Publications { next: AtomicU64::new(0), origin: AtomicU64::new(origin_of(me)) }
+    }
+
+    /// Returns how many publishes have been numbered.
+    pub fn count(&self) -> u64 {
+        self.next.load(Ordering::Acquire)
+    }
+
+    /// Names further publishes after a later incarnation.
+    pub fn begin_incarnation(&self, me: &ReplicaId) {
+        self.origin.store(origin_of(me), Ordering::Relaxed);
+    }
+}
+
+impl Streams {
+    /// Numbers the next publish of this node.
+    pub fn next_publication(&self, retained: Option<Retained>) -> Publication {
+        let number = self.publications.next.fetch_add(1, Ordering::Relaxed);
+        Publication { number, retained: retained.map(|retained| retained.stamp) }
+    }
+
+    /// Returns the name of a publish of this node, which is unique in the cluster.
+    pub fn publish_id(&self, publication: Publication) -> PublishId {
+        PublishId { origin: self.publications.origin.load(Ordering::Relaxed), number: publication.number }
+    }
+
+    /// Returns the number of this incarnation in the names of publishes, see [`origin_of`].
+    pub fn number(&self) -> u64 {
+        self.publications.origin.load(Ordering::Relaxed)
+    }
+}
+
+/// Returns the number of a replica in the names of publishes. It is the same on all nodes (FNV-1a).
+pub fn origin_of(replica: &ReplicaId) -> u64 {
+    let bytes = replica.name.as_str().bytes().chain(replica.incarnation.0.to_le_bytes());
+    bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
+}

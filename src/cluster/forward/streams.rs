@@ -1,0 +1,60 @@
+//! Publishes on their way from and to other nodes.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use parking_lot::Mutex;
+
+use super::inbound::InboundStreams;
+use super::loss_alarms::LossAlarms;
+use super::publications::Publications;
+use super::saved_forwards::SavedForwards;
+use crate::cluster::ForwardDrop;
+use crate::cluster::context::ClusterContext;
+use crate::cluster::sets::Retained;
+use crate::cluster::shared::{Destinations, UnacknowledgedShares};
+use crate::message::ApplicationMessage;
+
+/// Publishes on their way from and to other nodes.
+pub struct Streams {
+    pub(crate) context: Arc<ClusterContext>,
+    pub(crate) publications: Publications,
+    pub(crate) inbound: InboundStreams,
+    pub(super) saved_forwards: SavedForwards,
+    /// Copies of messages that members of shared subscriptions have on other nodes. No other lock is taken while this
+    /// is held.
+    pub(crate) unacknowledged_shares: Mutex<UnacknowledgedShares>,
+    /// The content of the last warnings about lost messages.
+    pub(super) alarms: Mutex<LossAlarms>,
+}
+
+impl Streams {
+    pub(crate) fn new(context: Arc<ClusterContext>) -> Streams {
+        Streams {
+            publications: Publications::new(&context.config.replica),
+            inbound: InboundStreams::default(),
+            saved_forwards: SavedForwards::default(),
+            unacknowledged_shares: Mutex::new(UnacknowledgedShares::new(context.config.max_shared_bytes)),
+            alarms: Mutex::default(),
+            context,
+        }
+    }
+
+    /// Sends a QoS 0 message to these nodes.
+    pub fn forward_at_most_once(
+        &self,
+        destinations: &Destinations,
+        application: &ApplicationMessage<'_>,
+        retained: Option<Retained>,
+        now: Instant,
+    ) {
+        let publication = self.next_publication(retained);
+        for (peer, shares) in destinations {
+            match peer.forward_at_most_once(publication, application, shares.as_deref(), now) {
+                Ok(()) => {}
+                Err(ForwardDrop::NoLink) => peer.counters.dropped_no_link.inc(),
+                Err(ForwardDrop::LinkFull) => peer.counters.dropped_link_full.inc(),
+            }
+        }
+    }
+}

@@ -1,0 +1,300 @@
+//! The other members of the cluster and their addresses, as reported by membership gossip and links.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+use parking_lot::Mutex;
+use rumormq_gossip::chitchat::{self, Liveness};
+use rumormq_gossip::{Head, Observation, ReplicaId, SetId, Status};
+use tokio::net::UdpSocket;
+use tokio::sync::mpsc;
+
+use super::announced::{DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
+use crate::cluster::Cluster;
+use crate::cluster::link::{Addresses, Hello};
+use crate::cluster::sets::SETS;
+
+/// The other members by incarnation. Membership limits their number.
+#[derive(Debug, Default)]
+pub struct Members {
+    known: Mutex<BTreeMap<ReplicaId, Member>>,
+}
+
+/// The published data of a member.
+#[derive(Clone, Debug)]
+pub struct Member {
+    /// The address for links.
+    pub cluster_addr: Option<SocketAddr>,
+    /// The addresses that the member announces.
+    pub addresses: Addresses,
+    /// Whether its heartbeats arrive.
+    pub alive: bool,
+    /// Whether it is about to leave.
+    pub draining: bool,
+    /// The name of the node that has a copy of its sessions.
+    pub keeper: Option<String>,
+    /// The name of the node that has only its clients' wills.
+    pub wills_keeper: Option<String>,
+    /// A value that stays the same while its process runs.
+    pub process: Option<String>,
+    /// Whether it has found its sessions on its disk.
+    pub restored: bool,
+    /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
+    pub clock_skew_ms: Option<i64>,
+}
+
+impl Members {
+    /// Notes the addresses and the clock from the HELLO of a link. It does not change whether heartbeats arrive.
+    pub fn note_hello(&self, hello: &Hello, wall_clock_ms: u64) {
+        let mut known = self.known.lock();
+        let member = Member {
+            cluster_addr: hello.addresses.cluster.parse().ok(),
+            addresses: hello.addresses.clone(),
+            alive: false,
+            draining: false,
+            keeper: None,
+            wills_keeper: None,
+            process: None,
+            restored: false,
+            clock_skew_ms: None,
+        };
+        let member = known.entry(hello.replica.clone()).or_insert(member);
+        member.addresses = hello.addresses.clone();
+        // The peer can send any number.
+        member.clock_skew_ms = Some(hello.wall_clock_ms.wrapping_sub(wall_clock_ms) as i64);
+    }
+
+    /// Notes a member that another peer has told of. If the member is known already, it has announced its addresses
+    /// itself, and these are kept. Invalid addresses are ignored.
+    pub fn note_introduction(&self, replica: ReplicaId, addresses: Addresses) {
+        if !addresses.are_valid() {
+            return;
+        }
+        let cluster_addr = addresses.cluster.parse().ok();
+        let member = Member {
+            cluster_addr,
+            addresses,
+            alive: false,
+            draining: false,
+            keeper: None,
+            wills_keeper: None,
+            process: None,
+            restored: false,
+            clock_skew_ms: None,
+        };
+        self.known.lock().entry(replica).or_insert(member);
+    }
+
+    /// Returns for each replica its addresses and whether its heartbeats arrive, if it is known.
+    pub fn look_up<'a>(
+        &self,
+        replicas: impl Iterator<Item = &'a ReplicaId>,
+    ) -> Vec<Option<(Addresses, bool)>> {
+        let known = self.known.lock();
+        let look_up = |replica| known.get(replica).map(|member| (member.addresses.clone(), member.alive));
+        replicas.map(look_up).collect()
+    }
+
+    fn note(&self, observation: &chitchat::Observation) {
+        let mut known = self.known.lock();
+        if observation.liveness == Liveness::Forgotten || status(observation) == Status::Left {
+            known.remove(&observation.replica);
+            return;
+        }
+        let text = |key: &str| observation.keys.get(key).cloned();
+        let before = known.get(&observation.replica);
+        let member = Member {
+            cluster_addr: Some(observation.cluster_addr),
+            addresses: Addresses {
+                // If the member's HELLO had a host name, that is kept instead of the address.
+                cluster: before.map_or_else(
+                    || observation.cluster_addr.to_string(),
+                    |known| known.addresses.cluster.clone(),
+                ),
+                // The HELLO may have had addresses that gossip has not brought yet.
+                mqtt: text("mqtt").or_else(|| before.and_then(|known| known.addresses.mqtt.clone())),
+                http: text("http").or_else(|| before.and_then(|known| known.addresses.http.clone())),
+            },
+            alive: observation.liveness == Liveness::Alive,
+            draining: text("status").as_deref() == Some(DRAINING),
+            keeper: text(KEEPER).filter(|name| !name.is_empty()),
+            wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
+            process: text(PROCESS),
+            restored: text(RESTORED).is_some(),
+            clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
+        };
+        known.insert(observation.replica.clone(), member);
+    }
+
+    /// Removes a replica that will not come back.
+    pub fn forget(&self, replica: &ReplicaId) {
+        self.known.lock().remove(replica);
+    }
+
+    /// Returns how many milliseconds the clocks of linked members were ahead.
+    pub fn clock_skews(&self) -> Vec<(ReplicaId, i64)> {
+        let known = self.known.lock();
+        known.iter().filter_map(|(replica, member)| Some((replica.clone(), member.clock_skew_ms?))).collect()
+    }
+
+    /// Returns the members whose heartbeats arrive or that are linked according to `is_linked`, with their announced
+    /// addresses.
+    pub fn present(&self, is_linked: impl Fn(&ReplicaId) -> bool) -> Vec<(ReplicaId, String)> {
+        let known = self.known.lock();
+        let present = known.iter().filter(|(replica, member)| member.alive || is_linked(replica));
+        present.map(|(replica, member)| (replica.clone(), member.addresses.cluster.clone())).collect()
+    }
+
+    /// Returns the members that are not about to leave, with their addresses.
+    pub fn staying(&self) -> Vec<(ReplicaId, Addresses)> {
+        let known = self.known.lock();
+        let staying = known.iter().filter(|(_, member)| !member.draining);
+        staying.map(|(replica, member)| (replica.clone(), member.addresses.clone())).collect()
+    }
+
+    /// Returns the name of the node that has a copy of the member's sessions, if the member says so.
+    pub fn keeper_of(&self, replica: &ReplicaId) -> Option<String> {
+        self.known.lock().get(replica)?.keeper.clone()
+    }
+
+    /// Returns the name of the node that has a copy of the member's sessions or wills, if the member says so.
+    pub fn any_keeper_of(&self, replica: &ReplicaId) -> Option<String> {
+        let known = self.known.lock();
+        let member = known.get(replica)?;
+        member.keeper.clone().or_else(|| member.wills_keeper.clone())
+    }
+
+    /// Returns whether the member still has the sessions of an earlier incarnation, whose process was this one: it is
+    /// the same process, or has found them on its disk.
+    pub fn has_its_sessions(&self, replica: &ReplicaId, process: Option<&str>) -> bool {
+        let known = self.known.lock();
+        known.get(replica).is_some_and(|member| {
+            member.restored || process.is_some() && member.process.as_deref() == process
+        })
+    }
+
+    /// Returns what stays the same while the member's process runs.
+    pub fn process_of(&self, replica: &ReplicaId) -> Option<String> {
+        self.known.lock().get(replica)?.process.clone()
+    }
+
+    /// Returns whether the member says that it is about to leave.
+    pub fn is_draining(&self, replica: &ReplicaId) -> bool {
+        self.known.lock().get(replica).is_some_and(|member| member.draining)
+    }
+
+    /// Returns the addresses for links and whether heartbeats arrive, by name and incarnation.
+    pub fn addresses(&self) -> Vec<(ReplicaId, SocketAddr, bool)> {
+        let known = self.known.lock();
+        let members = known.iter();
+        members
+            .filter_map(|(replica, member)| Some((replica.clone(), member.cluster_addr?, member.alive)))
+            .collect()
+    }
+}
+
+/// The events of the membership protocol.
+pub type Observations = mpsc::Receiver<chitchat::Observation>;
+
+/// Passes on the events of the membership protocol. Restarts the protocol when the node has a new incarnation.
+pub async fn run(cluster: Arc<Cluster>, socket: Arc<UdpSocket>, mut observations: Observations) {
+    loop {
+        tokio::select! {
+            () = observe(&cluster, &mut observations) => return,
+            () = cluster.sets.restarted.notified() => {}
+        }
+        let former = cluster.transport.membership.write().take();
+        if let Some(former) = former {
+            former.stop().await;
+        }
+        match cluster.start_membership(socket.clone()).await {
+            Ok(present) => observations = present,
+            Err(error) => {
+                return tracing::error!(%error, "the membership protocol cannot be started again: restart the node");
+            }
+        }
+    }
+}
+
+fn status(observation: &chitchat::Observation) -> Status {
+    match observation.keys.get("status").map(String::as_str) {
+        Some("stopped") => Status::Stopped,
+        Some("left") => Status::Left,
+        _ => Status::Running,
+    }
+}
+
+async fn observe(cluster: &Cluster, observations: &mut Observations) {
+    while let Some(observation) = observations.recv().await {
+        let now = Instant::now();
+        // Heartbeats of a member can still arrive after it has left.
+        if !cluster.sets.replication.lock().node.has_left(&observation.replica) {
+            cluster.context.members.note(&observation);
+        }
+        if observation.conflict {
+            tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
+        }
+        let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
+            let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
+            Some((SetId(at as u8), head))
+        });
+        let observation = Observation {
+            alive: observation.liveness == Liveness::Alive,
+            status: status(&observation),
+            heads: heads.collect(),
+            replica: observation.replica,
+        };
+        cluster.with_replication(now, |replication| replication.node.handle_observation(observation, now));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rumormq_gossip::{Incarnation, NodeName};
+
+    use super::*;
+    use crate::cluster::link::SPOKEN;
+
+    #[test]
+    fn any_clock_of_a_peer_is_handled() {
+        let replica =
+            ReplicaId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
+        let members = Members::default();
+        for (theirs, ours, skew) in [
+            (1_500, 1_000, 500),
+            (1_000, 1_500, -500),
+            (1 << 63, 1, i64::MAX),
+            (u64::MAX, 0, -1),
+            (0, u64::MAX, 1),
+        ] {
+            let hello = Hello {
+                cluster: "c".to_owned(),
+                protocol: SPOKEN,
+                replica: replica.clone(),
+                addresses: Addresses { cluster: "127.0.0.1:1".to_owned(), ..Addresses::default() },
+                gossip: Vec::new(),
+                forwards_received: BTreeMap::new(),
+                wall_clock_ms: theirs,
+            };
+            members.note_hello(&hello, ours);
+            assert_eq!(members.clock_skews(), [(replica.clone(), skew)]);
+        }
+    }
+
+    #[test]
+    fn an_introduction_without_a_valid_address_is_ignored() {
+        let replica =
+            ReplicaId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
+        let at = |cluster: &str| Addresses { cluster: cluster.to_owned(), ..Addresses::default() };
+        let members = Members::default();
+        for address in ["", "h", "h:x", &format!("{}:1", "h".repeat(1_000_000))] {
+            members.note_introduction(replica.clone(), at(address));
+        }
+        members.note_introduction(replica.clone(), Addresses { http: Some("h".repeat(300)), ..at("h:1") });
+        assert_eq!(members.look_up([&replica].into_iter())[0], None);
+        members.note_introduction(replica.clone(), at("127.0.0.1:1"));
+        assert_eq!(members.look_up([&replica].into_iter())[0], Some((at("127.0.0.1:1"), false)));
+    }
+}

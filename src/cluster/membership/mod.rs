@@ -1,0 +1,19 @@
+//! The other nodes: which exist, where they are, and what this node holds for each.
+//!
+//! A [`Peer`] stands for a name, and outlives the links and incarnations of that node. The folder opens no connection.
+
+mod announced;
+mod introductions;
+mod known_peers;
+mod members;
+mod peer;
+mod peers;
+mod presence;
+
+pub(super) use announced::{DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
+pub(super) use introductions::{Introduced, Introduction};
+pub(super) use known_peers::KnownPeers;
+pub(super) use members::{Members, Observations, run};
+pub(super) use peer::{Carried, Link, PeerOrigin};
+pub use peer::{ForwardDrop, Peer};
+pub(super) use peers::Peers;

@@ -1,0 +1,576 @@
+//! Another node, by name: the way to it, if there is one, and the messages that wait for it.
+//!
+//! | question | the node is reachable if |
+//! |---|---|
+//! | [`Peer::has_way_to`] | there is a link to this incarnation of it, or another node relays |
+//! | [`Peer::answers`] | the same, and it has answered on that way lately |
+//! | [`Peer::is_reachable`] | there is a reliable way to any incarnation, and the node counts as alive |
+//! | [`Peer::is_reachable_as`] | the same for this incarnation |
+//! | [`Peer::is_reached`] | the same as `is_reachable` a moment ago, without a lock |
+
+mod link;
+mod relayed;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{NodeName, ReplicaId};
+
+use crate::cluster::forward::wire::{self, ForwardAck, Publication, Shares};
+use crate::cluster::forward::{
+    Backlog, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing, Replayed, SavedForward,
+};
+use crate::cluster::host::{Receipt, confirm_all};
+use crate::cluster::link::{frame, kind};
+use crate::cluster::observe::ForwardCounters;
+use crate::cluster::relay::WayChooser;
+use crate::cluster::shared::{ShareReportAck, ShareReports};
+use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
+use crate::topic::Topic;
+pub use link::{Carried, Link};
+use relayed::Relay;
+
+/// Most bytes of frames that wait for a link's writer. Beyond that, QoS 0 messages to this peer are dropped.
+const QUEUE_MAX: usize = 8 << 20;
+/// A peer that has not answered for this long counts as silent. It gets a ping every 500 ms.
+const ANSWER_MAX: Duration = Duration::from_millis(1200);
+/// Frames of QoS 1 and 2 enter the queue only while it is shorter than this. The others stay in the stream of forwards.
+const FILL_MAX: usize = 1 << 20;
+
+/// Another node. It outlives its links and incarnations, because streams of forwards are addressed to names.
+#[derive(Debug)]
+pub struct Peer {
+    name: NodeName,
+    /// Counters of the forwards to this peer.
+    pub counters: ForwardCounters,
+    /// The incarnation that can be reached at the moment, or 0 if none can. It is a copy from the state that can be
+    /// read without the lock.
+    reached: AtomicU64,
+    state: Mutex<PeerState>,
+}
+
+/// The state of a peer, behind its lock. The lock is held while frames are appended, but not while they are written.
+#[derive(Debug)]
+struct PeerState {
+    link: Option<Arc<Link>>,
+    /// Frames for the link's writer.
+    queue: Vec<u8>,
+    /// Frames that other nodes send to this peer through this node.
+    passing: Vec<u8>,
+    /// The way to the peer, if it is not the link.
+    relay: Option<Relay>,
+    chooser: WayChooser,
+    /// When the current way was chosen, or an acknowledgement last arrived.
+    progress: Instant,
+    /// When reports on shared messages were last sent to it.
+    told_at: Instant,
+    last_token: u64,
+    stream: ForwardStream,
+    /// The reports to send to it, on shared messages that it keeps copies of.
+    share_reports: ShareReports,
+    /// Whether the peer counts as alive in the cluster.
+    alive: bool,
+    /// When something last arrived from it.
+    heard: Instant,
+}
+
+/// The reason why a forward of QoS 0 was dropped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ForwardDrop {
+    /// There is no link to the peer.
+    NoLink,
+    /// The link is too slow.
+    LinkFull,
+}
+
+impl Peer {
+    /// Creates a peer without a link.
+    pub fn new(name: NodeName, limits: ForwardLimits, budget: Arc<ForwardBudget>) -> Peer {
+        let (stream, now) = (ForwardStream::new(limits, budget), Instant::now());
+        let state = PeerState {
+            link: None,
+            queue: Vec::new(),
+            passing: Vec::new(),
+            relay: None,
+            chooser: WayChooser::default(),
+            progress: now,
+            told_at: now,
+            last_token: 0,
+            stream,
+            share_reports: ShareReports::default(),
+            alive: false,
+            heard: now,
+        };
+        Peer {
+            name,
+            counters: ForwardCounters::default(),
+            reached: AtomicU64::new(0),
+            state: Mutex::new(state),
+        }
+    }
+
+    /// Returns the peer's name.
+    pub fn name(&self) -> &NodeName {
+        &self.name
+    }
+
+    /// Returns the link, if one is up.
+    pub fn link(&self) -> Option<Arc<Link>> {
+        self.state.lock().link.clone()
+    }
+
+    /// Returns whether there is a way to this incarnation of the peer.
+    pub fn has_way_to(&self, replica: &ReplicaId) -> bool {
+        self.state.lock().destination() == Some(replica)
+    }
+
+    /// Returns whether there is a way to this incarnation of the peer, and the peer has answered on it lately. A
+    /// machine that has lost its power closes no link.
+    pub fn answers(&self, replica: &ReplicaId, now: Instant) -> bool {
+        let state = self.state.lock();
+        let has_answered = match (&state.relay, &state.link) {
+            (Some(relay), _) => relay.promising,
+            (None, Some(link)) => now.saturating_duration_since(link.answered()) < ANSWER_MAX,
+            (None, None) => false,
+        };
+        has_answered && state.destination() == Some(replica)
+    }
+
+    /// Returns the protocol version of the link to the peer, if one is up.
+    pub fn protocol(&self) -> Option<u16> {
+        self.state.lock().link.as_ref().map(|link| link.protocol)
+    }
+
+    /// Returns the incarnation to which there is a way.
+    pub fn destination(&self) -> Option<ReplicaId> {
+        self.state.lock().destination().cloned()
+    }
+
+    /// Returns whether there is a reliable way to this incarnation of the peer, and the peer counts as alive.
+    pub fn is_reachable_as(&self, replica: &ReplicaId) -> bool {
+        self.reached.load(Ordering::Acquire) == replica.incarnation.0
+    }
+
+    /// Returns whether any incarnation of the peer could be reached just now.
+    pub fn is_reached(&self) -> bool {
+        self.reached.load(Ordering::Relaxed) != 0
+    }
+
+    /// Sends a QoS 0 message, or drops it.
+    pub fn forward_at_most_once(
+        &self,
+        publication: Publication,
+        application: &ApplicationMessage<'_>,
+        shares: Option<&Shares>,
+        now: Instant,
+    ) -> Result<(), ForwardDrop> {
+        let mut state = self.state.lock();
+        if !state.is_reachable() {
+            return Err(ForwardDrop::NoLink);
+        }
+        let PeerState { relay, queue, .. } = &mut *state;
+        let queue = relay.as_mut().map_or(queue, |relay| &mut relay.at_most_once);
+        if queue.len() > QUEUE_MAX {
+            return Err(ForwardDrop::LinkFull);
+        }
+        let place = wire::StreamPosition { sequence: 0, publication };
+        if wire::append(queue, place, application, shares, now).is_err() {
+            return Err(ForwardDrop::LinkFull);
+        }
+        if relay.is_some() {
+            self.counters.relayed.inc();
+        }
+        state.wake();
+        self.counters.sent.inc();
+        Ok(())
+    }
+
+    /// Appends a QoS 1 or 2 message to the stream of forwards. If nobody can confirm it at the moment, its receipt is
+    /// returned in `done`, unless publishers wait for the disk.
+    pub fn forward(
+        &self,
+        publication: Publication,
+        message: Arc<Message>,
+        shares: Option<Box<Shares>>,
+        receipt: Option<Receipt>,
+        now: Instant,
+        done: &mut Vec<Receipt>,
+    ) {
+        let mut state = self.state.lock();
+        let reachable = state.is_reachable();
+        state.stream.push(publication, message, shares, receipt, now);
+        if !reachable {
+            state.stream.confirm_last(done);
+        }
+        // If the peer is alive, its publishers are slowed down before messages are dropped.
+        if let dropped @ 1.. = state.stream.trim(reachable, done) {
+            self.counters.dropped_overflow.inc_by(dropped);
+        }
+        self.fill(&mut state, now);
+    }
+
+    /// Appends frames that only make sense on the current link, such as answers to frames that arrived on it. Does
+    /// nothing if the link has been replaced.
+    pub fn send_on_link(&self, replica: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
+        let mut state = self.state.lock();
+        if state.link.as_ref().is_none_or(|link| link.replica != *replica) {
+            return;
+        }
+        if state.queue.len() > 2 * QUEUE_MAX {
+            // The peer does not read. Frames that are lost here are requested or sent again.
+            self.counters.dropped_link_full.inc();
+            return;
+        }
+        append(&mut state.queue);
+        state.wake_link();
+    }
+
+    /// Appends a frame of the cluster itself, on the current way. Does nothing if that leads to another incarnation.
+    pub fn send(&self, replica: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
+        let mut state = self.state.lock();
+        if state.destination() != Some(replica) {
+            return;
+        }
+        match state.way_queue() {
+            Some(queue) => append(queue),
+            None => return self.counters.dropped_link_full.inc(),
+        }
+        state.wake();
+    }
+
+    /// Takes the waiting frames for the writer of `link`, and leaves an empty buffer. Returns `false` if the link has
+    /// been replaced.
+    pub fn take_queue(&self, link: u64, buffer: &mut Vec<u8>, now: Instant) -> bool {
+        let mut state = self.state.lock();
+        if state.link.as_ref().is_none_or(|current| current.id != link) {
+            return false;
+        }
+        self.fill(&mut state, now);
+        std::mem::swap(&mut state.queue, buffer);
+        if !state.passing.is_empty() {
+            match buffer.is_empty() {
+                true => std::mem::swap(&mut state.passing, buffer),
+                false => {
+                    buffer.append(&mut state.passing);
+                    state.passing = Vec::new();
+                }
+            }
+        }
+        true
+    }
+
+    /// Handles a new link, which replaces the one before. The other end has received the stream of forwards up to
+    /// `received`.
+    pub fn handle_link_up(&self, link: Arc<Link>, received: u64, now: Instant, done: &mut Vec<Receipt>) {
+        let mut state = self.state.lock();
+        state.link = Some(link);
+        state.queue = Vec::new();
+        state.passing = Vec::new();
+        state.leave_relay_for_link();
+        state.chooser.handle_link_up();
+        state.progress = now;
+        state.stream.handle_link_up(received, now, done);
+        state.alive = true;
+        self.note_reached(&state);
+        if let Some(link) = &state.link {
+            let replica = link.replica.clone();
+            state.share_reports.handle_link_up(&replica);
+        }
+        state.heard = now;
+        self.fill(&mut state, now);
+    }
+
+    /// Handles the end of a link. Returns `true` if it was the current one. In this case, [review the
+    /// way](Peer::review_way), and if there is none, [answer the waiting publishers](Peer::confirm_unreachable).
+    pub fn handle_link_down(&self, link: u64) -> bool {
+        let mut state = self.state.lock();
+        if state.link.as_ref().is_none_or(|current| current.id != link) {
+            return false;
+        }
+        state.link = None;
+        state.chooser.handle_link_down();
+        self.note_reached(&state);
+        state.queue = Vec::new();
+        state.passing = Vec::new();
+        true
+    }
+
+    /// Answers the waiting publishers if the peer cannot be reached. The messages in the buffer are safe on this node.
+    pub fn confirm_unreachable(&self, now: Instant, done: &mut Vec<Receipt>) {
+        let mut state = self.state.lock();
+        if !state.is_reachable() {
+            state.stream.confirm_receipts(now, Duration::ZERO, done);
+        }
+    }
+
+    /// Handles that the peer now counts as alive, or no longer does.
+    pub fn handle_liveness(&self, alive: bool, now: Instant, done: &mut Vec<Receipt>) {
+        let mut state = self.state.lock();
+        state.alive = alive;
+        if !alive {
+            state.end_relay();
+        }
+        self.note_reached(&state);
+        if !alive {
+            state.stream.confirm_receipts(now, Duration::ZERO, done);
+        }
+    }
+
+    /// Notes that something arrived from the peer.
+    pub fn note_heard(&self, now: Instant) {
+        self.state.lock().heard = now;
+    }
+
+    /// Handles an acknowledgement of forwards by this incarnation of the peer. It came over the link or through a
+    /// relay.
+    pub fn handle_ack(&self, from: &ReplicaId, ack: ForwardAck, relayed: bool, now: Instant) {
+        let mut done = Vec::new();
+        let mut state = self.state.lock();
+        // A late acknowledgement of an earlier incarnation says nothing about the messages that this one has.
+        if state.destination() != Some(from) {
+            return;
+        }
+        if relayed {
+            state.chooser.handle_answer(now);
+        }
+        let acked = state.stream.handle_ack(ack.sequence, ack.released, now, &mut done);
+        if acked > 0 {
+            state.progress = now;
+        }
+        self.fill(&mut state, now);
+        drop(state);
+        self.counters.acked.inc_by(acked);
+        confirm_all(done, now);
+    }
+
+    /// Does periodic work. Publishers wait at most `patience` for a silent peer, or for one that is still receiving its
+    /// backlog: the messages in the buffer are safe on this node. If the buffer of a live peer is full, they do wait
+    /// longer, because this keeps the buffer bounded. Messages for peers that cannot be reached are dropped after
+    /// [`ForwardLimits::age`].
+    pub fn handle_round(&self, now: Instant, patience: Duration) {
+        let mut done = Vec::new();
+        let mut state = self.state.lock();
+        let late = now.saturating_duration_since(state.heard) >= patience || state.stream.is_late();
+        if late && !state.stream.is_full() {
+            state.stream.confirm_receipts(now, patience, &mut done);
+        }
+        let reachable = state.is_reachable();
+        let aged = state.stream.tidy(reachable, now, &mut done);
+        let expired = state.stream.take_expired();
+        drop(state);
+        self.counters.dropped_age.inc_by(aged);
+        self.counters.dropped_expired.inc_by(expired);
+        confirm_all(done, now);
+    }
+
+    /// Returns whether the peer cannot be reached and its buffer is full.
+    pub fn is_unreachable_and_full(&self) -> bool {
+        let state = self.state.lock();
+        !state.is_reachable() && state.stream.is_full()
+    }
+
+    /// Drops at least this number of bytes of the oldest forwards, because all buffers together hold too much.
+    pub fn give_up(&self, bytes: usize, done: &mut Vec<Receipt>) {
+        let dropped = self.state.lock().stream.give_up(bytes, done);
+        self.counters.dropped_total_overflow.inc_by(dropped);
+    }
+
+    /// Drops all forwards, because the peer will not ask for them. Returns their number.
+    pub fn abandon(&self, done: &mut Vec<Receipt>) -> u64 {
+        self.state.lock().stream.give_up(usize::MAX, done)
+    }
+
+    /// See [`ForwardStream::save`].
+    pub fn save(&self, save: impl FnMut(u64, Option<SavedForward>)) -> u64 {
+        self.state.lock().stream.save(save)
+    }
+
+    /// See [`ForwardStream::unsaved`].
+    pub fn unsaved(&self) -> usize {
+        self.state.lock().stream.unsaved()
+    }
+
+    /// See [`ForwardStream::handle_saved`].
+    pub fn handle_saved(&self, sequence: u64, done: &mut Vec<Receipt>) {
+        self.state.lock().stream.handle_saved(sequence, done);
+    }
+
+    /// See [`ForwardStream::restore`].
+    pub fn restore(&self, former: u64, forward: Option<(Publication, SavedForward)>) {
+        self.state.lock().stream.restore(former, forward);
+    }
+
+    /// Returns the publishes after `position` in the stream that go to plain subscribers of the peer and whose topics
+    /// match, the oldest first.
+    pub fn replay(&self, position: u64, matches: &dyn Fn(Topic<'_>) -> bool) -> Vec<Replayed> {
+        self.state.lock().stream.replay(position, matches)
+    }
+
+    /// Takes the number of forwards that were dropped although sessions that have moved may need them.
+    pub fn take_unkept(&self) -> u64 {
+        self.state.lock().stream.take_unkept()
+    }
+
+    /// Queues a report on a message that this incarnation of the peer keeps a copy of.
+    pub fn report(&self, replica: &ReplicaId, copy: u64, outcome: ShareOutcome) {
+        let mut state = self.state.lock();
+        self.counters.dropped_overflow.inc_by(state.share_reports.push(replica, copy, outcome));
+        state.wake();
+    }
+
+    /// Handles that the peer has received reports on shared messages.
+    pub fn handle_share_report_ack(&self, ack: ShareReportAck, now: Instant) {
+        let mut state = self.state.lock();
+        state.share_reports.handle_ack(ack);
+        state.progress = now;
+        self.fill(&mut state, now);
+    }
+
+    /// Takes back the shared messages with these copies, as far as the peer has not received them yet. Other members of
+    /// the groups get them.
+    pub fn revoke(&self, is_revoked: impl Fn(u64) -> bool) {
+        self.state.lock().stream.revoke(is_revoked);
+    }
+
+    /// Returns the copies of shared messages that were dropped since the last call.
+    pub fn take_lost(&self) -> Vec<u64> {
+        self.state.lock().stream.take_lost()
+    }
+
+    fn note_reached(&self, state: &PeerState) {
+        let replica = state.destination().filter(|_| state.is_reachable());
+        self.reached.store(replica.map_or(0, |replica| replica.incarnation.0), Ordering::Release);
+    }
+
+    /// Returns whether there is a reliable way to the peer, and the peer counts as alive.
+    pub fn is_reachable(&self) -> bool {
+        self.state.lock().is_reachable()
+    }
+
+    /// Returns the number of bytes that wait to be written on the way to the peer.
+    pub fn queue_len(&self) -> usize {
+        let state = self.state.lock();
+        state.relay.as_ref().map_or(state.queue.len() + state.passing.len(), |relay| relay.queue.len())
+    }
+
+    /// Returns the number of forwards to the peer so far, including those that found no link.
+    pub fn forwards(&self) -> u64 {
+        self.counters.sent.get() + self.counters.dropped_no_link.get() + self.last_forward()
+    }
+
+    /// Returns the number of the last forward in the stream.
+    pub fn last_forward(&self) -> u64 {
+        self.state.lock().stream.last()
+    }
+
+    /// Returns whether the peer has acknowledged the forward, or it was dropped.
+    pub fn has_done(&self, sequence: u64) -> bool {
+        self.state.lock().stream.is_done(sequence)
+    }
+
+    /// Returns whether everything for the peer is written and acknowledged.
+    pub fn is_drained(&self) -> bool {
+        let state = self.state.lock();
+        let relayed = state.relay.as_ref().is_none_or(|relay| relay.queue.is_empty());
+        relayed && state.queue.is_empty() && state.stream.is_empty()
+    }
+
+    /// Returns the forwards that the peer has not acknowledged.
+    pub fn backlog(&self, now: Instant) -> Backlog {
+        self.state.lock().stream.backlog(now)
+    }
+
+    /// Moves forwards from the stream into the queue of the current way, up to its limit.
+    fn fill(&self, state: &mut PeerState, now: Instant) {
+        let is_relayed = state.relay.is_some();
+        let queue = match (&mut state.relay, &state.link) {
+            (Some(relay), _) if relay.established => &mut relay.queue,
+            (None, Some(_)) => &mut state.queue,
+            _ => return,
+        };
+        let before = queue.len();
+        while queue.len() < FILL_MAX
+            && let Some(report) = state.share_reports.poll_send(is_relayed)
+        {
+            wire::append_small(queue, kind::SHARE_REPORT, &report);
+            state.told_at = now;
+        }
+        while queue.len() < FILL_MAX {
+            match state.stream.poll_send(now) {
+                None => break,
+                Some(Outgoing::Skip(to)) => {
+                    wire::append_small(queue, kind::FORWARD_SKIP, &wire::ForwardSkip { to });
+                }
+                Some(Outgoing::Forward(forwarding)) => {
+                    let Forwarding { place, message, shares, again, late } = forwarding;
+                    let start = queue.len();
+                    // A message within the packet limit fits a frame.
+                    let _ = wire::append_message(queue, place, message, shares, now);
+                    if late {
+                        frame::mark_late(&mut queue[start..]);
+                    }
+                    self.counters.sent.inc();
+                    if again {
+                        self.counters.resent.inc();
+                    }
+                    if is_relayed {
+                        self.counters.relayed.inc();
+                    }
+                }
+            }
+        }
+        if queue.len() > before {
+            state.wake();
+        }
+    }
+}
+
+/// An incarnation of a peer, as the origin of shared messages that members on this node get.
+pub struct PeerOrigin {
+    /// The peer.
+    pub peer: Arc<Peer>,
+    /// The incarnation.
+    pub replica: ReplicaId,
+}
+
+impl TokenOrigin for PeerOrigin {
+    fn report(&self, copy: u64, outcome: ShareOutcome) {
+        self.peer.report(&self.replica, copy, outcome);
+    }
+
+    fn replica(&self) -> &ReplicaId {
+        &self.replica
+    }
+}
+
+impl PeerState {
+    /// Returns the incarnation to which the current way leads.
+    fn destination(&self) -> Option<&ReplicaId> {
+        match (&self.relay, &self.link) {
+            (Some(relay), _) => Some(&relay.replica),
+            (None, link) => link.as_ref().map(|link| &link.replica),
+        }
+    }
+
+    fn is_reachable(&self) -> bool {
+        self.alive && (self.link.is_some() || self.relay.as_ref().is_some_and(|relay| relay.promising))
+    }
+
+    /// Wakes the writer of the current way.
+    fn wake(&self) {
+        match &self.relay {
+            Some(relay) => relay.via.wake.notify_one(),
+            None => self.wake_link(),
+        }
+    }
+
+    fn wake_link(&self) {
+        if let Some(link) = &self.link {
+            link.wake.notify_one();
+        }
+    }
+}
+
+const _: () = assert!(FILL_MAX < frame::MAX_BODY_LEN);

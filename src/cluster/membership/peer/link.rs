@@ -1,0 +1,117 @@
+//! A link that is up, and the other peers that are reached through it.
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{NodeName, ReplicaId};
+use tokio::sync::Notify;
+
+use super::Peer;
+use crate::cluster::relay::LinkProof;
+use crate::pki::revocation::CertificateId;
+
+/// A link that is up.
+#[derive(Debug)]
+pub struct Link {
+    /// Distinguishes the links of a peer.
+    pub id: u64,
+    /// The incarnation at the other end.
+    pub replica: ReplicaId,
+    /// The number that stands for that incarnation in the names of publishes.
+    pub origin: u64,
+    /// The protocol version of the link.
+    pub protocol: u16,
+    /// The peer's certificate with TLS, and those that lead to its authority.
+    pub certificates: Box<[CertificateId]>,
+    /// The name of the node that opened the connection.
+    pub dialled_by: NodeName,
+    /// Wakes the writer.
+    pub wake: Notify,
+    /// Ends both tasks of the link.
+    pub closed: Notify,
+    /// When the link came up. The times in pings are relative to it.
+    pub started: Instant,
+    /// The last answer to a ping.
+    pub proof: Mutex<LinkProof>,
+    /// The shortest round trip so far, in microseconds. `u64::MAX` if there was none.
+    pub shortest_round_trip: AtomicU64,
+    /// When something last arrived, in microseconds since the link came up.
+    pub heard_micros: AtomicU64,
+    /// Other peers that are reached through this one.
+    pub carried: Carried,
+}
+
+/// The peers that are reached through the other end of a link.
+#[derive(Debug, Default)]
+pub struct Carried {
+    any: AtomicBool,
+    /// Guards the list. A peer's lock may be taken while it is held, but not the other way round.
+    peers: Mutex<Vec<Weak<Peer>>>,
+}
+
+impl Link {
+    /// Handles the answer to a ping. The ping was sent this number of microseconds after the link came up, according to
+    /// the peer. Returns the round trip.
+    pub fn handle_pong(&self, sent_micros: u64, now: Instant) -> Duration {
+        let asked = self.started.checked_add(Duration::from_micros(sent_micros)).unwrap_or(now).min(now);
+        *self.proof.lock() = LinkProof { answered: now, asked };
+        let round_trip = now.saturating_duration_since(asked);
+        self.shortest_round_trip.fetch_min(round_trip.as_micros() as u64, Ordering::Relaxed);
+        round_trip
+    }
+
+    /// Returns the shortest round trip, which has no waits and losses, or zero if it is not known.
+    pub fn round_trip(&self) -> Duration {
+        match self.shortest_round_trip.load(Ordering::Relaxed) {
+            u64::MAX => Duration::ZERO,
+            micros => Duration::from_micros(micros),
+        }
+    }
+
+    /// Notes that something arrived.
+    pub fn note_heard(&self, now: Instant) {
+        let micros = now.saturating_duration_since(self.started).as_micros() as u64;
+        self.heard_micros.store(micros, Ordering::Relaxed);
+    }
+
+    /// Returns when something last arrived.
+    pub fn heard(&self) -> Instant {
+        let heard = Duration::from_micros(self.heard_micros.load(Ordering::Relaxed));
+        self.started.checked_add(heard).unwrap_or(self.started)
+    }
+
+    /// Returns when the peer last answered.
+    pub fn answered(&self) -> Instant {
+        self.proof.lock().answered
+    }
+}
+
+impl Carried {
+    /// Adds a peer.
+    pub(super) fn insert(&self, peer: &Arc<Peer>) {
+        let mut peers = self.peers.lock();
+        if !peers.iter().any(|other| other.as_ptr() == Arc::as_ptr(peer)) {
+            peers.push(Arc::downgrade(peer));
+        }
+        self.any.store(true, Ordering::Release);
+    }
+
+    /// Returns whether there may be any peers.
+    pub fn is_any(&self) -> bool {
+        self.any.load(Ordering::Acquire)
+    }
+
+    /// Appends the frames that wait to be relayed over this link. Peers that have another way by now are removed.
+    pub fn take(&self, link: u64, out: &mut Vec<u8>, now: Instant) {
+        let mut peers = self.peers.lock();
+        peers.retain(|peer| peer.upgrade().is_some_and(|peer| peer.take_relayed(link, out, now)));
+        self.any.store(!peers.is_empty(), Ordering::Release);
+    }
+
+    /// Returns all peers.
+    pub fn peers(&self) -> Vec<Arc<Peer>> {
+        self.peers.lock().iter().filter_map(Weak::upgrade).collect()
+    }
+}

@@ -1,0 +1,127 @@
+//! All other nodes that this one knows of, by name, and by the small integers that stand for their incarnations in the
+//! trie.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+
+use parking_lot::RwLock;
+use rumormq_gossip::{NodeName, ReplicaId};
+
+use super::peer::Peer;
+use crate::cluster::forward::{ForwardBudget, ForwardLimits};
+use crate::cluster::shared::Destinations;
+use crate::router::{PeerIndex, PeerSet};
+
+/// The table of peers. Its locks are only held for look-ups.
+#[derive(Debug)]
+pub struct Peers {
+    limits: ForwardLimits,
+    budget: Arc<ForwardBudget>,
+    names: RwLock<BTreeMap<NodeName, Arc<Peer>>>,
+    indexes: RwLock<Indexes>,
+}
+
+#[derive(Debug, Default)]
+struct Indexes {
+    peers: Vec<Option<(ReplicaId, Arc<Peer>)>>,
+    by_replica: HashMap<ReplicaId, PeerIndex>,
+}
+
+impl Peers {
+    /// Creates an empty table. Each peer gets a forward buffer with these limits, and all buffers together may have
+    /// `total_bytes`.
+    pub fn new(limits: ForwardLimits, total_bytes: usize) -> Peers {
+        let budget = Arc::new(ForwardBudget::new(total_bytes));
+        Peers { limits, budget, names: RwLock::default(), indexes: RwLock::default() }
+    }
+
+    /// Returns the total size of all forward buffers.
+    pub fn budget(&self) -> &ForwardBudget {
+        &self.budget
+    }
+
+    /// Returns the peer with this name, if it is known.
+    pub fn find(&self, name: &NodeName) -> Option<Arc<Peer>> {
+        self.names.read().get(name).cloned()
+    }
+
+    /// Returns the peer with this name. It is created if it is new.
+    pub fn find_or_insert(&self, name: &NodeName) -> Arc<Peer> {
+        if let Some(peer) = self.find(name) {
+            return peer;
+        }
+        let mut names = self.names.write();
+        let new = || Arc::new(Peer::new(name.clone(), self.limits, self.budget.clone()));
+        names.entry(name.clone()).or_insert_with(new).clone()
+    }
+
+    /// Returns all peers, by name.
+    pub fn all(&self) -> Vec<Arc<Peer>> {
+        self.names.read().values().cloned().collect()
+    }
+
+    /// Removes a peer that has left for good.
+    pub fn remove(&self, name: &NodeName) -> Option<Arc<Peer>> {
+        self.names.write().remove(name)
+    }
+
+    /// Returns the integer that stands for `replica`, or `None` if more than [`PeerIndex::LIMIT`] replicas have routes.
+    pub fn index_of(&self, replica: &ReplicaId) -> Option<PeerIndex> {
+        if let Some(index) = self.indexes.read().by_replica.get(replica) {
+            return Some(*index);
+        }
+        let peer = self.find_or_insert(&replica.name);
+        let mut indexes = self.indexes.write();
+        let free = indexes.peers.iter().position(Option::is_none).unwrap_or(indexes.peers.len());
+        let index = PeerIndex::new(free)?;
+        let entry = Some((replica.clone(), peer));
+        match indexes.peers.get_mut(free) {
+            Some(place) => *place = entry,
+            None => indexes.peers.push(entry),
+        }
+        indexes.by_replica.insert(replica.clone(), index);
+        Some(index)
+    }
+
+    /// Releases the integer of `replica`, which has no routes any more. It may stand for another replica from now on,
+    /// because no current match contains it.
+    pub fn release_index(&self, replica: &ReplicaId) {
+        let mut indexes = self.indexes.write();
+        if let Some(index) = indexes.by_replica.remove(replica)
+            && let Some(place) = indexes.peers.get_mut(index.index())
+        {
+            *place = None;
+        }
+    }
+
+    /// Returns the replica that an integer stands for.
+    pub fn replica(&self, index: PeerIndex) -> Option<ReplicaId> {
+        self.indexes.read().peers.get(index.index())?.as_ref().map(|(replica, _)| replica.clone())
+    }
+
+    /// Returns the replica that an integer stands for, with its peer.
+    pub fn entry(&self, index: PeerIndex) -> Option<(ReplicaId, Arc<Peer>)> {
+        self.indexes.read().peers.get(index.index())?.clone()
+    }
+
+    /// Returns whether the replica can be reached now.
+    pub fn reaches(&self, index: PeerIndex) -> bool {
+        let indexes = self.indexes.read();
+        let entry = indexes.peers.get(index.index()).and_then(Option::as_ref);
+        entry.is_some_and(|(replica, peer)| peer.is_reachable_as(replica))
+    }
+
+    /// Returns the nodes of a match. Each node is included once, even if several of its incarnations have routes.
+    #[inline]
+    pub fn destinations(&self, matched: &PeerSet) -> Destinations {
+        let indexes = self.indexes.read();
+        let mut destinations = Destinations::new();
+        for index in matched.iter() {
+            let Some(Some((_, peer))) = indexes.peers.get(index.index()) else { continue };
+            if !destinations.iter().any(|(other, _)| Arc::ptr_eq(other, peer)) {
+                destinations.push((peer.clone(), None));
+            }
+        }
+        destinations
+    }
+}

@@ -1,0 +1,221 @@
+//! Questions that an operator has for all nodes, and their answers.
+//!
+//! A question travels on whichever way there is, over a link or through a relay, and is not repeated. A node that does
+//! not answer in time is reported as such. This module does not know what the questions are about.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+use serde::{Deserialize, Serialize};
+use tokio::sync::{Semaphore, mpsc};
+use tokio::time::timeout_at;
+
+use crate::cluster::forward::wire;
+use crate::cluster::link::kind;
+use crate::cluster::{Cluster, Peer, Sets};
+
+/// Longest time to wait for an answer.
+const PATIENCE: Duration = Duration::from_secs(2);
+/// Longest answer, in bytes. It must not hold up the other traffic of a link.
+const ANSWER_MAX: usize = 1 << 20;
+/// Most questions of other nodes that this node answers at a time. More are refused.
+const ANSWERING_MAX: usize = 8;
+/// Most open questions of this node. More wait for their turn.
+const ASKING_MAX: usize = 8;
+
+/// Answers the questions of other nodes. It may take a while, because it is called where it does not block other work.
+pub trait Answerer: Send + Sync + 'static {
+    /// Returns the answer to a question of another node, in at most `max` bytes. A longer answer is not sent.
+    fn answer(&self, question: &[u8], max: usize) -> Vec<u8>;
+}
+
+/// The answer of one node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Answered {
+    /// The node.
+    pub node: NodeName,
+    /// Its answer.
+    pub result: Result<Vec<u8>, Unanswered>,
+}
+
+/// The reason why there is no answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Unanswered {
+    /// The node is not alive, as far as this node knows.
+    #[error("it is dead, or cannot be heard from here")]
+    Dead,
+    /// The node is alive, but there is no way to it.
+    #[error("there is no way to it, neither a link nor a node that relays")]
+    NoWay,
+    /// The node was asked, and has not answered in time.
+    #[error("it has not answered within {} s", PATIENCE.as_secs())]
+    Late,
+    /// The node has too many questions to answer, has just started, or its answer is too long.
+    #[error("it cannot answer now")]
+    Busy,
+}
+
+/// The message with a question.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RpcQuestion {
+    id: u64,
+    #[serde(with = "serde_bytes")]
+    body: Vec<u8>,
+}
+
+/// The message with an answer.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct RpcAnswer {
+    id: u64,
+    /// `None` if the node cannot answer now.
+    body: Option<serde_bytes::ByteBuf>,
+}
+
+/// The open questions in both directions.
+pub(crate) struct AdminRpc {
+    answerer: OnceLock<Weak<dyn Answerer>>,
+    next: AtomicU64,
+    asking: Semaphore,
+    answering: Arc<Semaphore>,
+    /// The lock guards the awaited answers. No other lock is taken while it is held.
+    rounds: Mutex<BTreeMap<u64, Round>>,
+}
+
+/// A question to all nodes.
+struct Round {
+    awaited: BTreeSet<ReplicaId>,
+    /// The answers arrive here, at most one from each awaited node.
+    answers: mpsc::UnboundedSender<(ReplicaId, Option<Vec<u8>>)>,
+}
+
+impl Default for AdminRpc {
+    fn default() -> Self {
+        AdminRpc {
+            answerer: OnceLock::new(),
+            next: AtomicU64::new(0),
+            asking: Semaphore::new(ASKING_MAX),
+            answering: Arc::new(Semaphore::new(ANSWERING_MAX)),
+            rounds: Mutex::default(),
+        }
+    }
+}
+
+/// An open round. When it is dropped, no answers are awaited any more.
+struct Open<'a> {
+    questions: &'a AdminRpc,
+    id: u64,
+}
+
+impl Drop for Open<'_> {
+    fn drop(&mut self) {
+        self.questions.rounds.lock().remove(&self.id);
+    }
+}
+
+impl Cluster {
+    /// Sets the answerer for the questions of other nodes.
+    pub fn answer_by(&self, answerer: Weak<dyn Answerer>) {
+        // A second answerer is a mistake of the caller and is ignored.
+        let _ = self.questions.answerer.set(answerer);
+    }
+
+    /// Asks every other member, and waits a limited time for their answers. They are sorted by name. Members that have
+    /// left or stopped are skipped.
+    pub async fn ask_members(&self, question: &[u8]) -> Vec<Answered> {
+        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let mut results: BTreeMap<NodeName, Result<Vec<u8>, Unanswered>> = BTreeMap::new();
+        let mut asked: BTreeMap<ReplicaId, Arc<Peer>> = BTreeMap::new();
+        for (name, replica) in self.sets.askable(self.transport.recent_members(Instant::now())) {
+            let peer = self.context.peers.find(&name);
+            match (replica, peer) {
+                (None, _) => drop(results.insert(name, Err(Unanswered::Dead))),
+                (Some(replica), Some(peer)) if peer.has_way_to(&replica) => {
+                    asked.insert(replica, peer);
+                }
+                (Some(_), _) => drop(results.insert(name, Err(Unanswered::NoWay))),
+            }
+        }
+        let turn = timeout_at(deadline, self.questions.asking.acquire()).await;
+        if let Ok(Ok(_turn)) = turn {
+            let (answers, mut coming) = mpsc::unbounded_channel();
+            let id = self.questions.next.fetch_add(1, Ordering::Relaxed);
+            let awaited = asked.keys().cloned().collect();
+            self.questions.rounds.lock().insert(id, Round { awaited, answers });
+            let _open = Open { questions: &self.questions, id };
+            let question = RpcQuestion { id, body: question.to_vec() };
+            for (replica, peer) in &asked {
+                peer.send(replica, |out| wire::append_skippable(out, kind::QUESTION, &question));
+            }
+            while !asked.is_empty() {
+                let Ok(Some((replica, answer))) = timeout_at(deadline, coming.recv()).await else { break };
+                asked.remove(&replica);
+                results.insert(replica.name, answer.ok_or(Unanswered::Busy));
+            }
+        }
+        results.extend(asked.into_keys().map(|replica| (replica.name, Err(Unanswered::Late))));
+        results.into_iter().map(|(node, result)| Answered { node, result }).collect()
+    }
+
+    /// Answers a question of another node.
+    pub(crate) fn handle_question(
+        self: &Arc<Self>,
+        peer: &Arc<Peer>,
+        from: &ReplicaId,
+        question: RpcQuestion,
+    ) {
+        let answer = |peer: &Peer, from: &ReplicaId, id: u64, body: Option<Vec<u8>>| {
+            let body = body.filter(|body| body.len() <= ANSWER_MAX).map(Into::into);
+            peer.send(from, |out| wire::append_skippable(out, kind::ANSWER, &RpcAnswer { id, body }));
+        };
+        let answerer = self.questions.answerer.get().and_then(Weak::upgrade);
+        let turn = self.questions.answering.clone().try_acquire_owned();
+        let (Some(answerer), Ok(turn)) = (answerer, turn) else {
+            return answer(peer, from, question.id, None);
+        };
+        let (peer, from) = (peer.clone(), from.clone());
+        tokio::task::spawn_blocking(move || {
+            answer(&peer, &from, question.id, Some(answerer.answer(&question.body, ANSWER_MAX)));
+            drop(turn);
+        });
+    }
+
+    /// Handles the answer of another node. Unexpected and repeated answers are ignored.
+    pub(crate) fn handle_answer(&self, from: &ReplicaId, answer: RpcAnswer) {
+        if let Some(round) = self.questions.rounds.lock().get_mut(&answer.id)
+            && round.awaited.remove(from)
+        {
+            let body =
+                answer.body.map(serde_bytes::ByteBuf::into_vec).filter(|body| body.len() <= ANSWER_MAX);
+            // The task that asked may have ended.
+            let _ = round.answers.send((from.clone(), body));
+        }
+    }
+}
+
+impl Sets {
+    /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
+    /// not. The members that were `met` include those from before this node's start, which the sets may not know.
+    fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<ReplicaId>> {
+        let snapshot = self.status(Instant::now());
+        for member in &snapshot.members {
+            met.remove(&member.replica.name);
+        }
+        let mut members: BTreeMap<NodeName, Option<ReplicaId>> =
+            met.into_iter().map(|name| (name, None)).collect();
+        for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
+            let name = member.replica.name.clone();
+            match member.state {
+                Some(MemberState::Alive | MemberState::Suspect) => {
+                    members.insert(name, Some(member.replica.clone()));
+                }
+                Some(MemberState::Stopped | MemberState::Left) => {}
+                Some(MemberState::Dead) | None => drop(members.entry(name).or_insert(None)),
+            }
+        }
+        members
+    }
+}

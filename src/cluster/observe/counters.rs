@@ -1,0 +1,193 @@
+//! The counters of the cluster, in addition to those of the gossip protocol.
+
+use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, Opts, Registry};
+
+/// The counters of the cluster. Values that can be computed on request are in its
+/// [`ClusterStatus`](crate::cluster::ClusterStatus).
+#[derive(Debug)]
+pub struct ClusterCounters {
+    /// The registry of all these metrics.
+    pub registry: Registry,
+    /// Refused peers, by reason.
+    pub rejected: IntCounterVec,
+    /// Changes of members' states, by the new state.
+    pub member_transitions: IntCounterVec,
+    /// Bytes of deltas sent.
+    pub delta_bytes_out: IntCounter,
+    /// Bytes of deltas received.
+    pub delta_bytes_in: IntCounter,
+    /// Retained messages acknowledged before every live node had them.
+    pub retained_unconfirmed: IntCounter,
+    /// Late publishes that this node had for a session's former owner, and has sent to the new owner.
+    pub late_replayed: IntCounter,
+    /// Late publishes for which no owner was found.
+    pub late_lost: IntCounter,
+    /// QoS 1 and 2 publishes that waited for peers that have left.
+    pub dropped_left: IntCounter,
+    /// QoS 1 and 2 publishes that waited for peers that were forgotten.
+    pub dropped_forgotten: IntCounter,
+    /// Relay frames for nodes that are not known here.
+    pub relay_unroutable: IntCounter,
+    /// Sessions that arrived from other nodes, because their clients had connected here.
+    pub takeovers_arrived: IntCounter,
+    /// Sessions of which a part arrived after the client had been accepted.
+    pub takeovers_merged: IntCounter,
+    /// Sessions, or parts of them, that another node has and did not hand over.
+    pub takeovers_failed: IntCounter,
+    /// Sessions that moved to other nodes.
+    pub takeovers_departed: IntCounter,
+    /// Time from the offer of another node's session to its arrival.
+    pub session_move_seconds: Histogram,
+    /// Time from a local change to the acknowledgement of the last linked peer.
+    pub propagation_seconds: Histogram,
+}
+
+impl Default for ClusterCounters {
+    fn default() -> Self {
+        let registry = Registry::new();
+        let counters = |name: &str, help: &str, label: &str| {
+            let family = IntCounterVec::new(Opts::new(format!("rumormq_{name}"), help), &[label])
+                .expect("metric names are literals");
+            registry.register(Box::new(family.clone())).expect("metric names are distinct");
+            family
+        };
+        let rejected = counters("gossip_rejected_total", "Peers and datagrams turned away.", "reason");
+        let member_transitions =
+            counters("member_transitions_total", "Changes of members' states, by the new state.", "to");
+        let bytes = counters("delta_bytes_total", "Bytes of deltas exchanged with peers.", "direction");
+        let seconds = |name: &str, help: &str| {
+            let buckets = prometheus::exponential_buckets(0.0001, 2.0, 17).expect("a valid range");
+            let options = HistogramOpts::new(format!("rumormq_{name}"), help).buckets(buckets);
+            let histogram = Histogram::with_opts(options).expect("a valid name");
+            registry.register(Box::new(histogram.clone())).expect("metric names are distinct");
+            histogram
+        };
+        let propagation_seconds = seconds(
+            "propagation_seconds",
+            "From a local change of the routes to the last linked peer's acknowledgement.",
+        );
+        let session_move_seconds =
+            seconds("session_move_seconds", "From the offer of another node's session to its arrival.");
+        let retained_unconfirmed = IntCounter::new(
+            "rumormq_retained_unconfirmed_total",
+            "Retained messages acknowledged after puback_timeout, before every live node had them.",
+        )
+        .expect("a valid name");
+        registry.register(Box::new(retained_unconfirmed.clone())).expect("metric names are distinct");
+        let relay_unroutable = IntCounter::new(
+            "rumormq_relay_unroutable_total",
+            "Frames to be passed on to a node that is not known here.",
+        )
+        .expect("a valid name");
+        registry.register(Box::new(relay_unroutable.clone())).expect("metric names are distinct");
+        // These are shown beside the counters of each peer, which are removed with the peer.
+        let dropped =
+            || IntCounter::new("forward", "counted here, named where it is shown").expect("a valid name");
+        let strays =
+            counters("strays_total", "Publishes that came late for sessions that had moved.", "result");
+        let takeovers = counters(
+            "takeovers_total",
+            "Sessions that followed their clients between this node and others, and those that did not come.",
+            "result",
+        );
+        for state in ["alive", "suspect", "dead", "stopped", "left", "forgotten"] {
+            member_transitions.with_label_values(&[state]);
+        }
+        ClusterCounters {
+            takeovers_arrived: takeovers.with_label_values(&["arrived"]),
+            takeovers_merged: takeovers.with_label_values(&["merged"]),
+            takeovers_failed: takeovers.with_label_values(&["failed"]),
+            takeovers_departed: takeovers.with_label_values(&["departed"]),
+            late_replayed: strays.with_label_values(&["forwarded"]),
+            late_lost: strays.with_label_values(&["lost"]),
+            dropped_left: dropped(),
+            dropped_forgotten: dropped(),
+            relay_unroutable,
+            retained_unconfirmed,
+            delta_bytes_out: bytes.with_label_values(&["out"]),
+            delta_bytes_in: bytes.with_label_values(&["in"]),
+            rejected,
+            member_transitions,
+            propagation_seconds,
+            session_move_seconds,
+            registry,
+        }
+    }
+}
+
+/// The counters of forwards to and from one peer.
+#[derive(Debug)]
+pub struct ForwardCounters {
+    /// Forwards written to a link.
+    pub sent: IntCounter,
+    /// Forwards of QoS 1 and 2 among these that an earlier link had carried before.
+    pub resent: IntCounter,
+    /// Forwards among these that went through a relay.
+    pub relayed: IntCounter,
+    /// Relay frames of other nodes that were passed on to the peer.
+    pub passed_on: IntCounter,
+    /// Relay frames that were dropped because there is no link to the peer.
+    pub passed_no_link: IntCounter,
+    /// Relay frames that were dropped because the link to the peer was too slow.
+    pub passed_link_full: IntCounter,
+    /// Forwards acknowledged by the peer.
+    pub acked: IntCounter,
+    /// Forwards received from the peer.
+    pub received: IntCounter,
+    /// Forwards that had been received before, and were dropped.
+    pub duplicate: IntCounter,
+    /// QoS 0 messages dropped because there was no link.
+    pub dropped_no_link: IntCounter,
+    /// QoS 0 messages dropped because the link was too slow.
+    pub dropped_link_full: IntCounter,
+    /// QoS 1 and 2 messages dropped because the buffer was full.
+    pub dropped_overflow: IntCounter,
+    /// QoS 0 messages from the peer that arrived after newer ones, which had come on another way.
+    pub dropped_overtaken: IntCounter,
+    /// QoS 1 and 2 messages dropped because the buffers of all peers together were full.
+    pub dropped_total_overflow: IntCounter,
+    /// QoS 1 and 2 messages dropped because they had waited for too long.
+    pub dropped_age: IntCounter,
+    /// QoS 1 and 2 messages dropped because their Message Expiry Interval had passed.
+    pub dropped_expired: IntCounter,
+}
+
+impl ForwardCounters {
+    /// Returns the numbers of dropped messages, by the value of the `reason` label.
+    pub fn dropped(&self) -> [(&'static str, u64); 7] {
+        [
+            ("no_link", self.dropped_no_link.get()),
+            ("link_full", self.dropped_link_full.get()),
+            ("overflow", self.dropped_overflow.get()),
+            ("overtaken", self.dropped_overtaken.get()),
+            ("total_overflow", self.dropped_total_overflow.get()),
+            ("age", self.dropped_age.get()),
+            ("expired", self.dropped_expired.get()),
+        ]
+    }
+}
+
+impl Default for ForwardCounters {
+    fn default() -> Self {
+        let counter =
+            || IntCounter::new("forward", "counted here, named where it is shown").expect("a valid name");
+        ForwardCounters {
+            sent: counter(),
+            resent: counter(),
+            relayed: counter(),
+            passed_on: counter(),
+            passed_no_link: counter(),
+            passed_link_full: counter(),
+            acked: counter(),
+            received: counter(),
+            duplicate: counter(),
+            dropped_no_link: counter(),
+            dropped_link_full: counter(),
+            dropped_overflow: counter(),
+            dropped_overtaken: counter(),
+            dropped_total_overflow: counter(),
+            dropped_age: counter(),
+            dropped_expired: counter(),
+        }
+    }
+}

@@ -1,0 +1,292 @@
+//! The latest events of the cluster for operators, as text: changes of members, links and sessions.
+//!
+//! The last [`KEPT`] events are kept. They are numbered without gaps, so a reader that asks for the events after a
+//! certain number can tell whether it missed some. Moves of sessions are summarised, so that a thousand of them do not
+//! push out everything else.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
+use tokio::sync::watch;
+
+use crate::cluster::wall_clock_ms;
+
+/// Number of events that are kept.
+pub const KEPT: usize = 256;
+/// Most combinations of a kind of move and a peer that are summarised at a time. Beyond that, moves are counted under
+/// another peer.
+const MOVES_KEPT: usize = 64;
+/// Most characters of a client identifier in an event.
+const CLIENT_SHOWN: usize = 64;
+
+/// The subject of an event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EventSubject {
+    /// This node starts, is ready, or stops.
+    Node,
+    /// A member is alive, suspected, or gone.
+    Member,
+    /// The way to a member has changed.
+    Link,
+    /// This node has everything that it knows of, or lacks something.
+    Convergence,
+    /// This node has fetched data that it had missed.
+    Repair,
+    /// A session has followed its client.
+    Session,
+    /// Something that must not happen.
+    Alarm,
+}
+
+/// An event with its number and time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Occurrence {
+    /// The number of the event. Later events have higher numbers, also after a restart of the node.
+    pub number: u64,
+    /// The time by this node's clock, in milliseconds since 1970.
+    pub at_ms: u64,
+    /// The subject.
+    pub subject: EventSubject,
+    /// The other node that the event is about.
+    pub node: Option<NodeName>,
+    /// The event as text.
+    pub text: String,
+}
+
+/// An event that has just happened.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct News {
+    /// The subject.
+    pub subject: EventSubject,
+    /// The other node that the event is about.
+    pub node: Option<NodeName>,
+    /// The event as text.
+    pub text: String,
+}
+
+/// The way in which a session moved.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Move {
+    /// The session arrived at this node.
+    Arrived,
+    /// A part of the session arrived at this node after its client.
+    Merged,
+    /// The session, or a part of it, did not arrive.
+    Failed,
+    /// The session left this node.
+    Departed,
+}
+
+/// The end of the list, for those that watch it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Newest {
+    /// The number of the newest event.
+    Number(u64),
+    /// There will be no more events, because the node stops.
+    End,
+}
+
+/// The list of events.
+#[derive(Debug)]
+pub struct Events {
+    /// Guards the list. No other lock is taken while it is held.
+    list: Mutex<List>,
+    newest: watch::Sender<Newest>,
+}
+
+#[derive(Debug)]
+struct List {
+    occurrences: VecDeque<Occurrence>,
+    /// The number of the next event.
+    next: u64,
+    /// Moves that are not in the list yet: the first client, and the number of clients.
+    moves: BTreeMap<(Move, NodeName), (String, u64)>,
+}
+
+impl Default for Events {
+    fn default() -> Self {
+        Events::starting_at(wall_clock_ms())
+    }
+}
+
+impl Events {
+    /// Creates the list of a node that starts at this time. Numbers begin with the time in milliseconds. There is less
+    /// than one event in a millisecond, so that the numbers after a restart are higher.
+    fn starting_at(started_ms: u64) -> Events {
+        let (occurrences, moves) = (VecDeque::new(), BTreeMap::new());
+        let newest = watch::Sender::new(Newest::Number(started_ms));
+        Events { list: Mutex::new(List { occurrences, next: started_ms + 1, moves }), newest }
+    }
+
+    /// Adds an event.
+    pub fn note(&self, news: News) {
+        self.note_all([news]);
+    }
+
+    /// Adds these events in this order.
+    pub fn note_all(&self, news: impl IntoIterator<Item = News>) {
+        let mut list = self.list.lock();
+        let before = list.next;
+        news.into_iter().for_each(|news| list.push(news, wall_clock_ms()));
+        let newest = list.next - 1;
+        drop(list);
+        if newest >= before {
+            // The end stays the last value.
+            self.newest.send_if_modified(|last| {
+                let goes_on = matches!(last, Newest::Number(number) if *number < newest);
+                if goes_on {
+                    *last = Newest::Number(newest);
+                }
+                goes_on
+            });
+        }
+    }
+
+    /// Notes that a session has moved between this node and another one, or failed to. [`Events::sum_up`] adds it to
+    /// the list.
+    pub fn note_move(&self, how: Move, client: &str, node: &NodeName) {
+        let moves = &mut self.list.lock().moves;
+        let key = (how, node.clone());
+        if let Some((_, count)) = moves.get_mut(&key) {
+            *count += 1;
+        } else if moves.len() < MOVES_KEPT {
+            moves.insert(key, (client.chars().take(CLIENT_SHOWN).collect(), 1));
+        } else if let Some((_, (_, count))) = moves.iter_mut().find(|((other, _), _)| *other == how) {
+            *count += 1;
+        }
+    }
+
+    /// Adds the moves since the last call to the list.
+    pub fn sum_up(&self) {
+        let moves = std::mem::take(&mut self.list.lock().moves);
+        if moves.is_empty() {
+            return;
+        }
+        self.note_all(moves.into_iter().map(|((how, node), (client, count))| {
+            let text = match count {
+                1 => format!("session {client:?} {}", how.words()),
+                _ => format!("session {client:?} and {} others {}", count - 1, how.words()),
+            };
+            News { subject: EventSubject::Session, node: Some(node), text }
+        }));
+    }
+
+    /// Returns the events after this number, the oldest first. If the number is higher than that of the newest event,
+    /// all events are returned.
+    pub fn after(&self, number: u64) -> Vec<Occurrence> {
+        let list = self.list.lock();
+        let number = if number < list.next { number } else { 0 };
+        let first = list.occurrences.partition_point(|it| it.number <= number);
+        list.occurrences.range(first..).cloned().collect()
+    }
+
+    /// Returns a receiver that is told when the end of the list changes.
+    pub fn watch(&self) -> watch::Receiver<Newest> {
+        self.newest.subscribe()
+    }
+
+    /// Tells all watchers that the node stops.
+    pub fn end(&self) {
+        self.newest.send_replace(Newest::End);
+    }
+}
+
+impl List {
+    fn push(&mut self, news: News, at_ms: u64) {
+        if self.occurrences.len() == KEPT {
+            self.occurrences.pop_front();
+        }
+        let News { subject, node, text } = news;
+        self.occurrences.push_back(Occurrence { number: self.next, at_ms, subject, node, text });
+        self.next += 1;
+    }
+}
+
+impl Move {
+    fn words(self) -> &'static str {
+        match self {
+            Move::Arrived => "moved here from that node",
+            Move::Merged => "got the rest of its state from that node",
+            Move::Failed => "could not be moved here from that node",
+            Move::Departed => "moved to that node",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn news(text: &str) -> News {
+        News { subject: EventSubject::Node, node: None, text: text.to_owned() }
+    }
+
+    fn node(name: &str) -> NodeName {
+        NodeName::parse(name).unwrap()
+    }
+
+    fn texts(events: &Events, after: u64) -> Vec<String> {
+        events.after(after).into_iter().map(|it| it.text).collect()
+    }
+
+    #[test]
+    fn the_last_ones_are_kept_and_have_their_numbers() {
+        let events = Events::starting_at(1000);
+        for at in 0..KEPT as u64 + 10 {
+            events.note(news(&at.to_string()));
+        }
+        let all = events.after(0);
+        assert_eq!((all.len(), all[0].number, all[0].text.as_str()), (KEPT, 1011, "10"));
+        assert!(all.windows(2).all(|two| two[1].number == two[0].number + 1));
+        let last = all.last().unwrap().number;
+        assert_eq!(texts(&events, last - 2), ["264", "265"]);
+        assert_eq!(events.after(last), []);
+        assert_eq!(events.after(last + 1).len(), KEPT, "the number of another node, or of its future");
+    }
+
+    #[test]
+    fn watchers_see_the_newest_number_and_the_end() {
+        let events = Events::starting_at(1000);
+        let mut watch = events.watch();
+        assert_eq!(*watch.borrow_and_update(), Newest::Number(1000));
+        events.note_all([]);
+        events.sum_up();
+        assert!(!watch.has_changed().unwrap());
+        events.note_all([news("a"), news("b")]);
+        assert_eq!(*watch.borrow_and_update(), Newest::Number(1002));
+        events.end();
+        events.note(news("too late"));
+        assert_eq!(*watch.borrow_and_update(), Newest::End);
+    }
+
+    #[test]
+    fn many_moves_are_one_event() {
+        let events = Events::starting_at(1000);
+        let (a, b) = (node("a@h"), node("b@h"));
+        for client in ["c1", "c2", "c3"] {
+            events.note_move(Move::Arrived, client, &a);
+        }
+        events.note_move(Move::Departed, "\n", &b);
+        assert_eq!(events.after(0), []);
+        events.sum_up();
+        assert_eq!(
+            texts(&events, 0),
+            [r#"session "c1" and 2 others moved here from that node"#, r#"session "\n" moved to that node"#]
+        );
+        events.sum_up();
+        assert_eq!(events.after(0).len(), 2);
+    }
+
+    #[test]
+    fn moves_between_many_nodes_are_bounded() {
+        let events = Events::starting_at(1000);
+        for at in 0..1000 {
+            events.note_move(Move::Arrived, &"x".repeat(1000), &node(&format!("n{at:04}@h")));
+        }
+        events.sum_up();
+        let texts = texts(&events, 0);
+        assert_eq!(texts.len(), MOVES_KEPT);
+        assert!(texts.iter().all(|text| text.len() < 200));
+    }
+}

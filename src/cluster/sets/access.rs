@@ -1,0 +1,101 @@
+//! Decisions of operators about clients while the nodes run, in the replicated set. The node that is asked writes
+//! it, and all nodes show it to their broker.
+//!
+//! A decision is taken back by writing another value, not by clearing the key: a node that was away for long, and
+//! returns with the former value, then still finds a later one.
+
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{ReplicaId, SetId, Stamp};
+use serde::{Deserialize, Serialize};
+
+use super::interest::ACCESS;
+use crate::cluster::{Cluster, Sets, wall_clock_ms};
+
+/// The first protocol version whose nodes know the set.
+const ACCESS_SINCE: u16 = 4;
+
+/// Returns whether a peer with this protocol version knows the replicated set. It never acknowledges a set that it does
+/// not know.
+pub(crate) fn knows(protocol: u16, set: SetId) -> bool {
+    set != ACCESS || protocol >= ACCESS_SINCE
+}
+
+/// Longest time that an operator waits for a decision to reach other nodes.
+const SPREAD_MAX: Duration = Duration::from_secs(3);
+
+/// The decisions that a node has written up to some moment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct AccessWatermark {
+    origin: ReplicaId,
+    sequence: u64,
+}
+
+impl Cluster {
+    /// Waits until every live node that can be reached has the decisions that this node has written so far, or has not
+    /// confirmed them in time. Returns their watermark.
+    pub async fn spread_access(&self) -> AccessWatermark {
+        let watermark = {
+            let node = &self.sets.replication.lock().node;
+            let sequence = node.applied(ACCESS, node.me()).map_or(0, |head| head.seq);
+            AccessWatermark { origin: node.me().clone(), sequence }
+        };
+        // The watermark shows which nodes were too late.
+        let _ = tokio::time::timeout(SPREAD_MAX, self.settle_own(ACCESS, Instant::now())).await;
+        watermark
+    }
+
+    /// Sets the value of a key on all nodes. The value is shown to the broker before this returns.
+    pub fn write_access(&self, key: &[u8], value: &[u8], now: Instant) {
+        self.with_replication(now, |replication| {
+            replication.node.write(ACCESS, key, value, wall_clock_ms(), now);
+            if let Some(latest) = replication.node.latest(ACCESS, key) {
+                self.context.host.show_access(&latest.entry);
+            }
+        });
+    }
+
+    /// Restores the values that the node had before it was restarted, and shows them. If a peer has a later value for a
+    /// key, that one wins. Call this before the node talks to any other.
+    pub fn restore_access<'a>(
+        &self,
+        entries: impl Iterator<Item = (&'a [u8], &'a [u8], Stamp)>,
+        now: Instant,
+    ) {
+        self.with_replication(now, |replication| {
+            for (key, value, stamp) in entries {
+                if replication.node.restore(ACCESS, key, Some(value), stamp, now).is_some()
+                    && let Some(latest) = replication.node.latest(ACCESS, key)
+                {
+                    self.context.host.show_access(&latest.entry);
+                }
+            }
+        });
+    }
+
+    /// Removes values whose time is over. Only the node that has a value in its part of the set removes it. The others
+    /// hear of that.
+    pub fn expire_access<'a>(&self, ended: impl Iterator<Item = (&'a [u8], Stamp)>, now: Instant) {
+        self.with_replication(now, |replication| {
+            for (key, stamp) in ended {
+                if replication.node.expire(ACCESS, key, stamp, now).is_some() {
+                    self.context.host.hide_access(key);
+                }
+            }
+        });
+    }
+}
+
+impl Sets {
+    /// Returns whether the broker has been shown all decisions up to a watermark.
+    pub fn has_access_up_to(&self, watermark: &AccessWatermark) -> bool {
+        let applied = self.replication.lock().node.applied(ACCESS, &watermark.origin);
+        applied.map_or(0, |head| head.seq) >= watermark.sequence
+    }
+
+    /// Returns the value of a key. A decision that was taken back has none.
+    pub fn access_value(&self, key: &[u8]) -> Option<Vec<u8>> {
+        let latest = self.replication.lock().node.latest(ACCESS, key)?;
+        latest.entry.value().filter(|value| !value.is_empty()).map(<[u8]>::to_vec)
+    }
+}

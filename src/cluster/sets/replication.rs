@@ -1,0 +1,448 @@
+//! Connects the replicated sets with the cluster: local changes go to the peers, and changes from peers go to the
+//! broker.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{
+    Digest, Event, Incarnation, MemberState, MemberStatus, Message, Node, NodeName, Observation, ReplicaId,
+    RestartReason, SetId, Status,
+};
+use tokio::sync::oneshot;
+
+use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
+use super::retained_waiters::RetainedWaiters;
+use super::route_changes::apply_to_routes;
+use crate::cluster::config::ClusterConfig;
+use crate::cluster::handover::Handovers;
+use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
+use crate::cluster::link::GossipEncoder;
+use crate::cluster::membership::{Peer, Peers, head_key};
+use crate::cluster::observe::{ClusterCounters, EventSubject, News};
+use crate::cluster::{Cluster, wall_clock_ms};
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+/// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
+/// of peers that did not confirm it in time.
+pub type WhenSettled = Box<dyn FnOnce(usize) + Send>;
+
+/// The replicated sets, and the data that changes together with them.
+pub struct Replication {
+    /// The sets, the membership and the link graph.
+    pub node: Node,
+    interest: Interest,
+    /// Publishers that wait until other nodes have their retained messages.
+    pub retained_waiters: RetainedWaiters,
+    /// The callbacks that wait until other nodes have this node's changes.
+    waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
+    /// Peers with routes that are known to be missing here. A peer announces its last change when a link opens.
+    behind: BTreeMap<ReplicaId, Behind>,
+    /// When the task for periodic work will run next.
+    planned: Option<Instant>,
+    /// Whether this node has begun a new incarnation.
+    restarted: bool,
+    /// Since when all known changes have been applied. It is checked once a round.
+    converged_since: Option<Instant>,
+}
+
+/// The missing routes of a peer.
+struct Behind {
+    written: u64,
+    /// Until when publishes wait for the routes.
+    patience: Instant,
+}
+
+/// If publishes have waited for a peer's routes without success, they do not wait for this peer again within this time,
+/// even if its link opens again.
+const NO_PATIENCE: Duration = Duration::from_secs(10);
+
+/// Work to do after the lock is released.
+#[derive(Default)]
+pub struct Effects {
+    routed: Vec<(WhenSettled, usize)>,
+    confirmed: Vec<Receipt>,
+    gone: Vec<ReplicaId>,
+    /// Names of nodes that have left for good.
+    left: Vec<NodeName>,
+    /// Nodes of which no incarnation is known any more.
+    abandoned: Vec<Arc<Peer>>,
+    restarted: bool,
+    news: Vec<News>,
+}
+
+impl Replication {
+    /// Creates empty sets.
+    pub fn new(config: &ClusterConfig, now: Instant) -> Replication {
+        let mut node = Node::new(config.gossip.clone(), config.replica.clone(), &SETS, now);
+        node.handle_wall_clock(wall_clock_ms());
+        Replication {
+            node,
+            interest: Interest::default(),
+            retained_waiters: RetainedWaiters::default(),
+            waiting: BTreeMap::new(),
+            behind: BTreeMap::new(),
+            planned: None,
+            restarted: false,
+            converged_since: None,
+        }
+    }
+
+    /// Checks whether all known changes have been applied. Returns since when that has been the case.
+    pub fn note_convergence(&mut self, now: Instant) -> Option<Instant> {
+        self.converged_since = match self.node.converged() {
+            true => self.converged_since.or(Some(now)),
+            false => None,
+        };
+        self.converged_since
+    }
+
+    /// Adds the `new` filters. Returns the sequence number of the last route of all `granted` filters.
+    pub fn add_interest(
+        &mut self,
+        new: &[SubscriptionFilter],
+        granted: &[SubscriptionFilter],
+        host: &dyn Host,
+        now: Instant,
+    ) -> u64 {
+        for filter in new {
+            match filter.share {
+                None => self.interest.add(&mut self.node, &filter.filter, now),
+                Some(_) => self.refresh_group(filter, host, now),
+            }
+        }
+        granted.iter().filter_map(|filter| self.interest.route(&self.node, filter)).max().unwrap_or(0)
+    }
+
+    /// Removes one subscriber of the filter.
+    pub fn remove_interest(&mut self, filter: &SubscriptionFilter, host: &dyn Host, now: Instant) {
+        match filter.share {
+            None => self.interest.remove(&mut self.node, &filter.filter, now),
+            Some(_) => self.refresh_group(filter, host, now),
+        }
+    }
+
+    /// Updates the members of a group. Members have joined, left, connected or disconnected.
+    pub fn refresh_group(&mut self, share: &SubscriptionFilter, host: &dyn Host, now: Instant) {
+        self.interest.set_members(&mut self.node, share, host.own_members(share), now);
+    }
+
+    /// Calls `then` when other nodes have the change `sequence` of a set.
+    pub fn when_settled(&mut self, set: SetId, sequence: u64, now: Instant, then: WhenSettled) {
+        self.waiting.entry((set, sequence)).or_default().push(then);
+        self.node.await_settled(set, sequence, now);
+    }
+
+    /// Notes that a link has opened. Publishes wait until `patience` for the routes that its peer already has. Returns
+    /// `false` if the peer is not admitted.
+    pub fn handle_link_up(
+        &mut self,
+        peer: &ReplicaId,
+        hello: Digest,
+        patience: Instant,
+        now: Instant,
+    ) -> bool {
+        let written = hello.applied.iter().find(|(replica, _)| replica == peer);
+        let routes = written.and_then(|(_, heads)| heads.iter().find(|(set, _)| *set == ROUTES));
+        let written = routes.map_or(0, |(_, head)| head.seq);
+        if !self.node.handle_link_up(peer.clone(), hello, now) {
+            return false;
+        }
+        if written > 0 {
+            let behind = self.behind.entry(peer.clone()).or_insert(Behind { written, patience });
+            behind.written = behind.written.max(written);
+        }
+        true
+    }
+
+    /// Notes that a link has closed.
+    pub fn handle_link_down(&mut self, peer: &ReplicaId, now: Instant) {
+        self.node.handle_link_down(peer, now);
+    }
+
+    /// Returns whether publishes have to wait for missing routes.
+    pub fn is_behind(&mut self, now: Instant) -> bool {
+        let node = &self.node;
+        self.behind.retain(|peer, behind| {
+            let missing = node.applied(ROUTES, peer).is_none_or(|head| head.seq < behind.written);
+            missing && now < behind.patience + NO_PATIENCE
+        });
+        self.behind.values().any(|behind| now < behind.patience)
+    }
+
+    /// Notes that a peer has announced over its link that it stops.
+    pub fn handle_goodbye(&mut self, from: &ReplicaId, now: Instant) {
+        let stopped =
+            Observation { replica: from.clone(), alive: false, status: Status::Stopped, heads: Vec::new() };
+        self.node.handle_observation(stopped, now);
+    }
+
+    /// Begins a new incarnation of this node, higher than `last`.
+    pub fn begin_incarnation_after(&mut self, last: Incarnation, now: Instant) {
+        self.node.restart_lane(Incarnation(wall_clock_ms().max(last.0.saturating_add(1))), now);
+        self.restarted = true;
+    }
+
+    /// Returns the heads of this node's lanes, for the membership to publish.
+    pub fn published_heads(&self) -> Vec<(String, String)> {
+        let heads = self.node.heads();
+        heads
+            .into_iter()
+            .map(|(set, head)| (head_key(SETS[usize::from(set.0)].name), head.to_string()))
+            .collect()
+    }
+
+    /// Returns when to do the next periodic work, at the latest at `latest`.
+    pub fn plan(&mut self, latest: Instant) -> Instant {
+        let due = self.node.poll_urgent_timeout().map_or(latest, |timeout| timeout.min(latest));
+        self.planned = Some(due);
+        due
+    }
+
+    /// Returns whether work is due before the planned time.
+    pub fn is_due_earlier(&mut self) -> bool {
+        let earlier = match (self.planned, self.node.poll_urgent_timeout()) {
+            (Some(planned), Some(timeout)) => timeout < planned,
+            _ => false,
+        };
+        if earlier {
+            self.planned = None;
+        }
+        earlier
+    }
+
+    /// Sends pending messages of the sets, and turns their events into routes and effects.
+    pub fn drain(
+        &mut self,
+        peers: &Peers,
+        handovers: &Handovers,
+        host: &dyn Host,
+        counters: &ClusterCounters,
+        now: Instant,
+    ) -> Effects {
+        let mut effects = Effects::default();
+        let mut encoder = GossipEncoder::default();
+        loop {
+            // A peer is told that this node has its routes only after they are in the trie.
+            while let Some(event) = self.node.poll_event() {
+                if let Event::Won { set: SESSIONS, winner, replaced, .. } = &event {
+                    if winner.replica != *self.node.me() {
+                        let before = replaced.as_ref().map(|former| former.entry.stamp());
+                        handovers.handle_won(winner, before, peers, host);
+                    }
+                    continue;
+                }
+                if let Event::Cleared { set: SESSIONS, replaced } = &event {
+                    if let Some(latest) = self.node.latest(SESSIONS, replaced.entry.key()) {
+                        handovers.handle_cleared(&latest, host);
+                    }
+                    continue;
+                }
+                self.handle_event(event, peers, host, counters, &mut effects, now);
+            }
+            let Some((to, message)) = self.node.poll_transmit() else { break };
+            if let Some(peer) = peers.find(&to.name) {
+                peer.send_on_link(&to, |out| {
+                    let before = out.len();
+                    encoder.append(&message, out);
+                    if matches!(message, Message::Delta(_)) {
+                        counters.delta_bytes_out.inc_by((out.len() - before) as u64);
+                    }
+                });
+            }
+        }
+        // The routes of these replicas have been removed from the trie. Until then, their index must not be reused.
+        for replica in &effects.gone {
+            self.behind.remove(replica);
+            effects.abandoned.extend(self.handle_gone(replica, peers, &mut effects.confirmed, now));
+        }
+        effects.restarted = std::mem::take(&mut self.restarted);
+        effects
+    }
+
+    fn handle_event(
+        &mut self,
+        event: Event,
+        peers: &Peers,
+        host: &dyn Host,
+        counters: &ClusterCounters,
+        effects: &mut Effects,
+        now: Instant,
+    ) {
+        match event {
+            Event::Changed { replica, change, .. } => {
+                let Some(index) = peers.index_of(&replica) else {
+                    tracing::warn!(%replica, "too many replicas have routes, so those of this one are ignored: give nodes a --data-dir and fixed names, so that they return as the same replica");
+                    return;
+                };
+                apply_to_routes(&change, &replica, index, host);
+            }
+            Event::Settled { set, seq, missed } => {
+                if set == RETAINED {
+                    effects.confirmed.extend(self.retained_waiters.settle(seq));
+                }
+                for then in self.waiting.remove(&(set, seq)).into_iter().flatten() {
+                    effects.routed.push((then, missed.len()));
+                }
+            }
+            Event::Member { replica, from, to } => {
+                counters.member_transitions.with_label_values(&[state_label(to)]).inc();
+                let text = match from {
+                    Some(_) => format!("is {}, was {}", state_label(to), state_label(from)),
+                    None => format!("is {}", state_label(to)),
+                };
+                tracing::info!(member = %replica, "the member {text}");
+                let node = Some(replica.name.clone());
+                effects.news.push(News { subject: EventSubject::Member, node, text });
+                match to {
+                    Some(MemberState::Left) | None => {
+                        if to.is_some() {
+                            effects.left.push(replica.name.clone());
+                        }
+                        effects.gone.push(replica);
+                    }
+                    Some(state) => {
+                        if let Some(peer) = peers.find(&replica.name)
+                            && peer.destination().is_none_or(|present| present == replica)
+                        {
+                            peer.handle_liveness(state.is_live(), now, &mut effects.confirmed);
+                        }
+                    }
+                }
+            }
+            Event::Diverged { set, replica } => {
+                let set = SETS[usize::from(set.0)].name;
+                tracing::error!(%replica, set, "this node's copy of the replica's changes was wrong and is fetched again: you need not do anything, but please report this");
+            }
+            Event::Conflict { older, newer } => {
+                tracing::error!(%older, %newer, "two nodes have one name: stop one of them, and start it under another --node");
+            }
+            Event::RestartLane { reason, after } => {
+                let node = self.node.me();
+                match reason {
+                    RestartReason::Forgotten => {}
+                    RestartReason::Outdone => tracing::warn!(
+                        %node,
+                        ?after,
+                        "other nodes know a later start of this node, so it begins a new incarnation: check its clock, or give it a --data-dir"
+                    ),
+                    RestartReason::IncarnationReused => {
+                        tracing::error!(%node, "this incarnation was used before, so a new one begins: check the clock, and make sure that the data directory is not a copy");
+                    }
+                }
+                self.begin_incarnation_after(after, now);
+            }
+            Event::Propagated { set: ROUTES, elapsed } => {
+                counters.propagation_seconds.observe(elapsed.as_secs_f64())
+            }
+            Event::Won { set: RETAINED, winner, .. } => {
+                host.show_retained(&winner.entry, RetainedSource::Learned, self.hybrid_time(now));
+            }
+            Event::Cleared { set: RETAINED, replaced } => {
+                let key = replaced.entry.key();
+                host.hide_retained(key, self.node.latest(RETAINED, key).map(|latest| latest.entry.stamp()));
+            }
+            Event::Won { set: ACCESS, winner, .. } => host.show_access(&winner.entry),
+            Event::Cleared { set: ACCESS, replaced } => host.hide_access(replaced.entry.key()),
+            Event::Won { set: EXCLUSIVE, winner, replaced: Some(replaced) }
+                if replaced.replica == *self.node.me() && winner.entry.value() != replaced.entry.value() =>
+            {
+                let filter = std::str::from_utf8(winner.entry.key()).ok();
+                if let Some(filter) = filter.and_then(|filter| TopicFilter::parse(filter).ok()) {
+                    host.handle_exclusive_lost(filter);
+                }
+            }
+            Event::Propagated { .. } | Event::Won { .. } | Event::Cleared { .. } => {}
+        }
+    }
+}
+
+impl Cluster {
+    /// Resolves when every live node that can be reached has all that this node has written to a set so far, or has
+    /// not confirmed them in time.
+    pub(crate) fn settle_own(&self, set: SetId, now: Instant) -> oneshot::Receiver<()> {
+        let (settled, is_settled) = oneshot::channel();
+        self.with_replication(now, |replication| {
+            let own = replication.node.applied(set, replication.node.me());
+            if let Some(last) = own.map(|head| head.seq).filter(|last| *last > 0) {
+                let then = Box::new(move |_| {
+                    let _ = settled.send(());
+                });
+                replication.when_settled(set, last, now, then);
+            }
+        });
+        is_settled
+    }
+}
+
+impl Effects {
+    /// Does the work. No lock of the cluster is held.
+    pub fn run(self, cluster: &Cluster, now: Instant) {
+        if !self.news.is_empty() {
+            cluster.context.events.note_all(self.news);
+        }
+        for (then, missed) in self.routed {
+            then(missed);
+        }
+        confirm_all(self.confirmed, now);
+        for peer in self.abandoned {
+            cluster.streams.abandon_buffer(&peer, self.left.contains(peer.name()), now);
+        }
+        for replica in self.gone {
+            cluster.streams.inbound.forget(&replica);
+            cluster.context.members.forget(&replica);
+        }
+        for name in self.left {
+            cluster.transport.known.lock().remove(&name);
+        }
+        if self.restarted {
+            cluster.streams.publications.begin_incarnation(&cluster.sets.me());
+            for link in cluster.context.peers.all().iter().filter_map(|peer| peer.link()) {
+                link.closed.notify_one();
+            }
+            cluster.copies.begin_copy_anew();
+            cluster.sets.restarted.notify_one();
+        }
+    }
+}
+
+impl Replication {
+    /// Handles a replica that will not come back. Its index is released. If no other incarnation of its node is known,
+    /// the node is removed and returned. Its buffer has to be dropped without a lock.
+    fn handle_gone(
+        &self,
+        replica: &ReplicaId,
+        peers: &Peers,
+        confirmed: &mut Vec<Receipt>,
+        now: Instant,
+    ) -> Option<Arc<Peer>> {
+        peers.release_index(replica);
+        let with_name = |other: &MemberStatus| {
+            other.replica.name == replica.name
+                && other.replica != *replica
+                && other.state != Some(MemberState::Left)
+        };
+        if self.node.members(now).iter().any(with_name) {
+            return None;
+        }
+        let peer = peers.remove(&replica.name)?;
+        peer.handle_liveness(false, now, confirmed);
+        // If the node is still there, it is told in the next greeting that it was forgotten.
+        if let Some(link) = peer.link() {
+            link.closed.notify_one();
+        }
+        Some(peer)
+    }
+}
+
+/// Returns the value of a metric's `state` or `to` label.
+pub fn state_label(state: Option<MemberState>) -> &'static str {
+    match state {
+        Some(MemberState::Alive) => "alive",
+        Some(MemberState::Suspect) => "suspect",
+        Some(MemberState::Dead) => "dead",
+        Some(MemberState::Stopped) => "stopped",
+        Some(MemberState::Left) => "left",
+        None => "forgotten",
+    }
+}

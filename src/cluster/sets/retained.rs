@@ -1,0 +1,138 @@
+//! Writes retained messages to their replicated set. The node that a client publishes to does that. The messages of
+//! other nodes arrive in [`replication`](super::replication).
+//!
+//! Keys are topics. Values belong to the broker and are not read here. If several nodes have written to a topic, the
+//! highest stamp wins. Messages stay in the set when their writers leave.
+
+use std::time::Instant;
+
+use rumormq_gossip::{Entry, Stamp, Winner};
+
+use super::interest::RETAINED;
+use super::replication::Replication;
+use crate::cluster::host::{HybridTime, Receipt, RetainedSource, confirm_all};
+use crate::cluster::{Cluster, Sets, wall_clock_ms, wall_clock_stamp};
+
+/// A retained message that was written to the set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Retained {
+    /// The number to wait for with [`Cluster::when_retained`].
+    pub sequence: u64,
+    /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
+    pub stamp: Stamp,
+}
+
+impl HybridTime {
+    /// Returns the time that belongs to a stamp, whose clock may be ahead.
+    pub fn with_stamp(stamp: Stamp, now: Instant) -> HybridTime {
+        HybridTime { now, stamp_ms: wall_clock_ms().max(stamp.ms()) }
+    }
+}
+
+impl Cluster {
+    /// Sets the retained message of a topic, or clears it if `value` is `None`. The new stamp is later than `seen`, the
+    /// stamp of the topic's previous message, which may be ahead of the set. The message is shown to the broker before
+    /// this returns.
+    pub fn retain(&self, topic: &str, value: Option<&[u8]>, seen: Stamp, now: Instant) -> Retained {
+        self.with_replication(now, |replication| {
+            let (node, key, at) = (&mut replication.node, topic.as_bytes(), wall_clock_stamp());
+            node.absorb(seen);
+            node.absorb(at);
+            let written = match value {
+                Some(value) => node.write(RETAINED, key, value, at.ms(), now),
+                None => node.clear(RETAINED, key, at.ms(), now),
+            };
+            // The shown message shares its bytes with the set.
+            if let Some(latest) = node.latest(RETAINED, key) {
+                self.context.host.show_retained(
+                    &latest.entry,
+                    RetainedSource::Published,
+                    replication.hybrid_time(now),
+                );
+            }
+            Retained { sequence: written.seq, stamp: written.stamp }
+        })
+    }
+
+    /// Restores the retained messages that the node had before it was restarted, and shows them. If a peer has a later
+    /// message for a topic, that one wins. Call this before the node talks to any other.
+    pub fn restore_retained<'a>(
+        &self,
+        messages: impl Iterator<Item = (&'a [u8], &'a [u8], Stamp)>,
+        now: Instant,
+    ) {
+        self.with_replication(now, |replication| {
+            for (topic, value, stamp) in messages {
+                if replication.node.restore(RETAINED, topic, Some(value), stamp, now).is_some()
+                    && let Some(latest) = replication.node.latest(RETAINED, topic)
+                {
+                    self.context.host.show_retained(
+                        &latest.entry,
+                        RetainedSource::Learned,
+                        replication.hybrid_time(now),
+                    );
+                }
+            }
+        });
+    }
+
+    /// Confirms `receipt` when every live node that can be reached has the message, or after `puback_timeout`.
+    pub fn when_retained(&self, retained: Retained, receipt: Receipt, now: Instant) {
+        self.with_replication(now, |replication| {
+            replication.retained_waiters.wait(retained.sequence, receipt, now);
+            replication.node.await_settled(RETAINED, retained.sequence, now);
+        });
+    }
+
+    /// Handles retained messages that have expired. Those that this node has written are removed from the set.
+    pub fn expire_retained(&self, entries: &[Entry], now: Instant) {
+        self.with_replication(now, |replication| {
+            for entry in entries {
+                let expired = replication.node.expire(RETAINED, entry.key(), entry.stamp(), now);
+                if expired.is_some() {
+                    self.context.host.hide_retained(entry.key(), Some(entry.stamp()));
+                }
+            }
+        });
+    }
+
+    /// Shows the messages of these topics again as they are in the set, whatever arrived by other ways.
+    pub fn show_retained_anew(&self, keys: &[Box<[u8]>], now: Instant) {
+        self.with_replication(now, |replication| {
+            for key in keys {
+                match replication.node.latest(RETAINED, key) {
+                    Some(latest) => {
+                        self.context.host.show_retained(
+                            &latest.entry,
+                            RetainedSource::Learned,
+                            replication.hybrid_time(now),
+                        );
+                    }
+                    None => self.context.host.hide_retained(key, None),
+                }
+            }
+        });
+    }
+}
+
+impl Sets {
+    /// Returns the retained message of a topic as it is in the set, and its writer.
+    pub fn retained(&self, topic: &str) -> Option<Winner> {
+        self.replication.lock().node.winner(RETAINED, topic.as_bytes())
+    }
+
+    /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.
+    pub(crate) fn release_retained_waiters(&self, now: Instant) {
+        let released =
+            self.replication.lock().retained_waiters.release(now, self.context.config.puback_timeout);
+        self.context.counters.retained_unconfirmed.inc_by(released.len() as u64);
+        confirm_all(released, now);
+    }
+}
+
+impl Replication {
+    pub(super) fn hybrid_time(&self, now: Instant) -> HybridTime {
+        let wall_ms = wall_clock_ms();
+        HybridTime { now, stamp_ms: wall_ms + self.node.stamps_ahead_ms(wall_ms) }
+    }
+}

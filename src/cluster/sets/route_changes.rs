@@ -1,0 +1,44 @@
+//! Turns a merged change of a peer's lane into routes in the trie.
+
+use std::collections::HashSet;
+
+use rumormq_gossip::{Change, ReplicaId};
+
+use super::interest::{filter_of, members_of};
+use crate::cluster::host::Host;
+use crate::cluster::shared::identity_of;
+use crate::router::{PeerIndex, PeerMembers};
+
+/// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.
+const ROUTES_AT_ONCE: usize = 16_384;
+
+/// Adds and removes the routes of `replica`, which has the index `peer`.
+pub(super) fn apply_to_routes(change: &Change, replica: &ReplicaId, peer: PeerIndex, host: &dyn Host) {
+    let identity = identity_of(replica.name.as_str());
+    // Add routes first. A route that has a new value, or was only removed for a moment, must not be missing in between.
+    let mut gone: HashSet<&[u8]> = change.removed.iter().map(|(_, element)| element.key()).collect();
+    for added in change.added.chunks(ROUTES_AT_ONCE) {
+        let mut plain = Vec::with_capacity(added.len());
+        for (_, element) in added {
+            let Some(filter) = filter_of(element.key()) else { continue };
+            if !gone.is_empty() {
+                gone.remove(element.key());
+            }
+            if filter.share.is_none() {
+                plain.push(filter.filter);
+            } else {
+                let members = members_of(element.value());
+                host.set_peer_members(&filter, PeerMembers { peer, identity, members });
+            }
+        }
+        host.insert_routes(&plain, peer);
+    }
+    for (_, element) in change.removed.iter().filter(|(_, element)| gone.contains(element.key())) {
+        let Some(filter) = filter_of(element.key()) else { continue };
+        if filter.share.is_none() {
+            host.remove_route(&filter.filter, peer);
+        } else {
+            host.remove_peer_members(&filter, peer);
+        }
+    }
+}

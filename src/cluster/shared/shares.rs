@@ -1,0 +1,163 @@
+//! Messages of shared subscriptions between nodes: to which node each was sent, which nodes have them, and which have
+//! to go to another member.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use rumormq_gossip::{MemberState, ReplicaId};
+use smallvec::SmallVec;
+
+use super::share_reports::ShareReport;
+use super::unacknowledged_shares::SharedMessage;
+use crate::cluster::forward::wire::{Share, Shares};
+use crate::cluster::membership::{Peer, PeerOrigin};
+use crate::cluster::{Cluster, ClusterContext, Sets, Streams};
+use crate::message::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
+use crate::router::{Choice, PeerIndex, PeerSet};
+use crate::topic::SubscriptionFilter;
+
+/// Most messages of one shared subscription that stop waiting in one round.
+const RETRIES: usize = 1000;
+
+/// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
+pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<Shares>>); 4]>;
+
+impl ClusterContext {
+    /// Returns the number that stands for this node's name, as
+    /// [`PeerMembers::identity`](crate::router::PeerMembers::identity) does for other nodes.
+    pub fn identity(&self) -> u64 {
+        self.identity
+    }
+
+    /// Returns the replica that an index in a match stands for, with its peer, if it can be reached now.
+    pub fn reached(&self, index: PeerIndex) -> Option<(ReplicaId, Arc<Peer>)> {
+        self.peers.entry(index).filter(|(replica, peer)| peer.is_reachable_as(replica))
+    }
+
+    /// Returns whether [`ClusterContext::reached`] would return a replica.
+    pub fn reaches(&self, index: PeerIndex) -> bool {
+        self.peers.reaches(index)
+    }
+}
+
+impl Streams {
+    /// Keeps a copy of a message that `holder` gets for one of its members, or that waits for a node with a member.
+    /// Returns the number of the copy, and how many older copies were dropped because there was no room.
+    pub fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> (u64, u64) {
+        self.unacknowledged_shares.lock().keep(kept, holder)
+    }
+
+    /// Returns the nodes of a match, each with the shared subscriptions for which it is to choose a member.
+    #[inline]
+    pub fn destinations_of(&self, matched: &PeerSet, shares: Vec<(Arc<Peer>, Share)>) -> Destinations {
+        let mut destinations = self.context.peers.destinations(matched);
+        for (peer, share) in shares {
+            let found = destinations.iter().position(|(other, _)| Arc::ptr_eq(other, &peer));
+            let at = found.unwrap_or_else(|| {
+                destinations.push((peer, Some(Box::new(Shares { only: true, ..Shares::default() }))));
+                destinations.len() - 1
+            });
+            destinations[at].1.get_or_insert_default().list.push(share);
+        }
+        destinations
+    }
+
+    /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.
+    pub fn unacknowledged_shares(&self) -> usize {
+        self.unacknowledged_shares.lock().count()
+    }
+
+    /// Handles a report of another node on the messages that it got for its members.
+    pub(crate) fn handle_share_report(&self, from: &ReplicaId, report: &ShareReport, now: Instant) {
+        let mut returned = Vec::new();
+        let mut unacknowledged_shares = self.unacknowledged_shares.lock();
+        for &(copy, outcome) in &report.outcomes {
+            returned.extend(unacknowledged_shares.handle_report(from, copy, outcome));
+        }
+        drop(unacknowledged_shares);
+        if !returned.is_empty() {
+            self.context.host.share_again(returned, Some(from), now);
+        }
+    }
+}
+
+impl Cluster {
+    /// Accepts the delivery token of a message that has arrived from another node with its session. The origin of the
+    /// message is told that this node has it now.
+    pub fn accept_token(&self, portable: PortableToken) -> DeliveryToken {
+        let share = Arc::new(portable.share);
+        let Some((replica, copy)) = portable.copy else { return DeliveryToken::local(share) };
+        if replica == self.sets.me() {
+            // The message came from this node, and the session that has arrived contains it. No copy is needed.
+            self.streams.unacknowledged_shares.lock().forget(copy);
+            return DeliveryToken::local(share);
+        }
+        match self.context.peers.find(&replica.name) {
+            Some(peer) => {
+                let origin = PeerOrigin { peer, replica };
+                origin.report(copy, ShareOutcome::Moved);
+                DeliveryToken::of_copy(share, Arc::new(origin), copy)
+            }
+            None => DeliveryToken::local(share),
+        }
+    }
+
+    /// Chooses other members for messages whose node is gone, and tries again to find members for those that wait.
+    pub(crate) fn share_again(&self, now: Instant) {
+        let (holders, waiting): (Vec<ReplicaId>, Vec<Arc<SubscriptionFilter>>) = {
+            let unacknowledged_shares = self.streams.unacknowledged_shares.lock();
+            let waiting = unacknowledged_shares.waiting.shares().cloned().collect();
+            (unacknowledged_shares.holders().cloned().collect(), waiting)
+        };
+        for holder in holders {
+            let kept = match self.sets.is_gone(&holder, now) {
+                true => {
+                    let held = self.streams.unacknowledged_shares.lock().take_held(&holder);
+                    if let Some(peer) = self.context.peers.find(&holder.name) {
+                        peer.revoke(|copy| held.contains_key(&copy));
+                    }
+                    held.into_values().collect()
+                }
+                false => match self.context.peers.find(&holder.name).map(|peer| peer.take_lost()) {
+                    Some(lost) if !lost.is_empty() => {
+                        self.streams.unacknowledged_shares.lock().take_copies(&holder, &lost)
+                    }
+                    _ => continue,
+                },
+            };
+            if !kept.is_empty() {
+                tracing::info!(%holder, messages = kept.len(), "shared messages go to other members");
+                self.context.host.share_again(kept, Some(&holder), now);
+            }
+        }
+        for share in waiting {
+            // As long as the oldest message finds no member, the others need not try.
+            let take = |count| self.streams.unacknowledged_shares.lock().take_waiting(&share, count);
+            let oldest = take(1);
+            let place = oldest.first().and_then(|message| message.waits_as);
+            self.context.host.share_again(oldest, None, now);
+            if self.streams.unacknowledged_shares.lock().waiting.first_for(&share) != place {
+                self.context.host.share_again(take(RETRIES - 1), None, now);
+            }
+        }
+    }
+}
+
+impl Sets {
+    /// Returns whether a replica will not deliver its messages any more: it counts as dead, stopped or left, or the
+    /// node was restarted.
+    fn is_gone(&self, holder: &ReplicaId, now: Instant) -> bool {
+        let link = self.context.peers.find(&holder.name).and_then(|peer| peer.link());
+        if link.is_some_and(|link| link.replica != *holder) {
+            return true;
+        }
+        let members = self.replication.lock().node.members(now);
+        let member = members.iter().find(|member| member.replica == *holder);
+        !member.is_some_and(|member| member.state.is_some_and(MemberState::is_live))
+    }
+}
+
+/// Returns the number that stands for a node's name in [`Choice`]s.
+pub fn identity_of(name: &str) -> u64 {
+    Choice::key_of(name)
+}

@@ -1,0 +1,94 @@
+//! Periodic work of the cluster. The replicated sets say when they have something to do; other work has fixed
+//! intervals.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::membership::Introduced;
+use super::observe::{CHECK_EVERY, HealthWatch};
+use super::{Cluster, copies, handover, wakeups, wall_clock_ms};
+
+/// Time between two rounds.
+const ROUND: Duration = Duration::from_millis(100);
+/// Time between two rounds of a node that is a cluster of one. It has only to notice new members.
+const ROUND_ALONE: Duration = Duration::from_millis(500);
+
+/// Does the due work of the replicated sets, and the periodic work.
+pub(super) async fn run(cluster: Arc<Cluster>) {
+    const NOTE_EVERY: Duration = Duration::from_secs(1);
+    const INTRODUCE_EVERY: Duration = Duration::from_millis(500);
+    let mut next_round = Instant::now();
+    let mut next_note = next_round;
+    let mut next_introductions = next_round;
+    let mut introduced = Introduced::default();
+    let mut next_look = next_round;
+    let mut lookout = HealthWatch::default();
+    loop {
+        let now = Instant::now();
+        let due = cluster.sets.replication.lock().plan(next_round);
+        tokio::select! {
+            () = tokio::time::sleep_until(due.into()) => {}
+            () = cluster.sets.due_earlier.notified() => next_round = next_round.min(wakeups::next(now, ROUND)),
+        }
+        let now = Instant::now();
+        cluster.with_replication(now, |replication| {
+            replication.node.handle_wall_clock(wall_clock_ms());
+            replication.node.handle_tick(now);
+        });
+        if now >= next_round {
+            next_round = wakeups::next(now, cluster.round());
+            cluster.handle_round(now);
+            handover::tick(&cluster, now);
+            copies::tick(&cluster, now);
+        }
+        if now >= next_introductions {
+            next_introductions = wakeups::next(now, INTRODUCE_EVERY);
+            cluster.sets.introduce(&mut introduced, now);
+        }
+        if now >= next_look {
+            cluster.context.events.note_all(lookout.look(&cluster.sets.status(now), now));
+            cluster.context.events.sum_up();
+            // With many members, a check takes some time. It may take at most a hundredth of all time.
+            next_look = wakeups::next(now + 100 * now.elapsed(), CHECK_EVERY);
+        }
+        if now >= next_note {
+            next_note = wakeups::next(now, NOTE_EVERY);
+            cluster.transport.note_present(now);
+        }
+    }
+}
+
+impl Cluster {
+    /// Returns the time until the next round of periodic work.
+    pub(super) fn round(&self) -> Duration {
+        let is_alone = self.transport.life.is_ready()
+            && self.context.peers.all().is_empty()
+            && self.transport.dialer.is_alone();
+        if is_alone { ROUND_ALONE } else { ROUND }
+    }
+
+    fn handle_round(&self, now: Instant) {
+        self.sets.review_ways(now);
+        for peer in self.context.peers.all() {
+            peer.handle_round(now, self.context.config.puback_timeout);
+            self.context.counters.late_lost.inc_by(peer.take_unkept());
+        }
+        self.streams.tell_released();
+        self.streams.relieve_buffers(now);
+        self.streams.warn_of_losses(now);
+        self.sets.release_retained_waiters(now);
+        self.share_again(now);
+        let (heads, synced) = {
+            let mut replication = self.sets.replication.lock();
+            replication.note_convergence(now);
+            let synced = !self.transport.life.is_ready() && self.transport.has_synced(&replication, now);
+            (replication.published_heads(), synced)
+        };
+        for (key, head) in heads {
+            self.transport.announce(&key, head);
+        }
+        if synced {
+            self.transport.life.begin_serving();
+        }
+    }
+}

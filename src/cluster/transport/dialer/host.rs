@@ -1,0 +1,108 @@
+//! Dials the addresses of a host name.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::net::lookup_host;
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+use super::connect::connect;
+use crate::cluster::Cluster;
+use crate::cluster::link::{self, LinkError};
+
+/// Longest time for resolving a name.
+const RESOLVE_MAX: Duration = Duration::from_secs(5);
+/// Most addresses of a name that are tried in one attempt.
+const ADDRESSES_MAX: usize = 16;
+/// The next address of a name is tried if the one before has not led to a link in this time.
+const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
+
+/// The result of an attempt.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DialOutcome {
+    /// It led to a link, which has ended or was not needed any more.
+    Linked,
+    /// It led back to this node.
+    Itself,
+    /// It did not lead to a link, for this reason.
+    Failed(String),
+}
+
+/// Resolves a host name and dials its addresses one after the other, with a short wait in between, until a link is up.
+/// Returns when all of these attempts have ended. The result is [`DialOutcome::Itself`] if every address leads to this
+/// node. Each `turn` with the same name begins with another address.
+pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialOutcome {
+    let mut addresses: Vec<SocketAddr> = match timeout(RESOLVE_MAX, lookup_host(host)).await {
+        Ok(Ok(found)) => found.collect(),
+        Ok(Err(error)) => {
+            tracing::debug!(%host, %error, "cannot resolve");
+            return DialOutcome::Failed(format!("the name cannot be resolved: {error}"));
+        }
+        Err(_) => {
+            tracing::debug!(%host, "no answer from the resolver");
+            return DialOutcome::Failed("the name cannot be resolved: no answer in time".to_owned());
+        }
+    };
+    let own = cluster.context.config.advertise_socket;
+    let mut itself = addresses.contains(&own);
+    addresses.retain(|address| *address != own);
+    // The order changes with each attempt, because only some of many addresses are tried.
+    let first = turn.checked_rem(addresses.len()).unwrap_or(0);
+    addresses.rotate_left(first);
+    let mut attempts = JoinSet::new();
+    let mut others = None;
+    let mut note = |ended: Result<DialOutcome, _>| match ended {
+        Ok(DialOutcome::Itself) => itself = true,
+        Ok(DialOutcome::Linked) => others = Some(DialOutcome::Linked),
+        Ok(failed) => {
+            others.get_or_insert(failed);
+        }
+        Err(_) => {}
+    };
+    for address in addresses.into_iter().take(ADDRESSES_MAX) {
+        let dialling = cluster.clone();
+        attempts.spawn(async move { dial_address(&dialling, address, || true).await });
+        if let Ok(Some(ended)) = timeout(NEXT_ADDRESS_AFTER, attempts.join_next()).await {
+            note(ended);
+        }
+        if cluster.context.has_links() {
+            break;
+        }
+    }
+    while let Some(ended) = attempts.join_next().await {
+        note(ended);
+    }
+    match others {
+        Some(outcome) => outcome,
+        None if itself => DialOutcome::Itself,
+        None => DialOutcome::Failed("the name stands for no address".to_owned()),
+    }
+}
+
+/// Dials an address, and runs the link if one comes up. Returns when it has ended. If the connection is not needed any
+/// more when it opens, it is closed.
+pub async fn dial_address(
+    cluster: &Arc<Cluster>,
+    address: SocketAddr,
+    wanted: impl Fn() -> bool,
+) -> DialOutcome {
+    match connect(address).await {
+        Ok(stream) if wanted() => {
+            let result = link::run(cluster.clone(), stream, true).await;
+            let outcome = match &result {
+                Ok(()) | Err(LinkError::Superseded) => DialOutcome::Linked,
+                Err(LinkError::Itself) => DialOutcome::Itself,
+                Err(error) => DialOutcome::Failed(error.to_string()),
+            };
+            cluster.transport.handle_link_end(address, true, result);
+            outcome
+        }
+        Ok(_) => DialOutcome::Linked,
+        Err(error) => {
+            tracing::debug!(%address, %error, "cannot reach");
+            DialOutcome::Failed(error.to_string())
+        }
+    }
+}

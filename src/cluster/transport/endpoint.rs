@@ -1,0 +1,62 @@
+//! The sockets for other nodes.
+
+use std::io;
+use std::net::{SocketAddr, TcpListener as StdTcpListener, UdpSocket as StdUdpSocket};
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::net::{TcpListener, UdpSocket};
+
+use crate::cluster::{Cluster, link};
+
+/// The sockets for other nodes: TCP and UDP on the same port.
+#[derive(Debug)]
+pub struct Endpoint {
+    pub(crate) tcp: TcpListener,
+    pub(crate) udp: UdpSocket,
+}
+
+impl Endpoint {
+    /// Binds TCP and UDP. Port 0 is any port that is free for both.
+    pub fn bind(address: SocketAddr) -> io::Result<Endpoint> {
+        const ATTEMPTS: u32 = 16;
+        let mut attempt = 1;
+        loop {
+            let tcp = StdTcpListener::bind(address)?;
+            match StdUdpSocket::bind(tcp.local_addr()?) {
+                Err(_) if address.port() == 0 && attempt < ATTEMPTS => attempt += 1,
+                udp => {
+                    let udp = udp?;
+                    tcp.set_nonblocking(true)?;
+                    udp.set_nonblocking(true)?;
+                    return Ok(Endpoint { tcp: TcpListener::from_std(tcp)?, udp: UdpSocket::from_std(udp)? });
+                }
+            }
+        }
+    }
+
+    /// Returns the address of both sockets.
+    pub fn local_addr(&self) -> io::Result<SocketAddr> {
+        self.tcp.local_addr()
+    }
+}
+
+/// Accepts links from other nodes.
+pub(crate) async fn accept(cluster: Arc<Cluster>, listener: TcpListener) {
+    loop {
+        match listener.accept().await {
+            Ok((stream, address)) => {
+                let cluster = cluster.clone();
+                tokio::spawn(async move {
+                    let result = link::run(cluster.clone(), stream, false).await;
+                    cluster.transport.handle_link_end(address, false, result);
+                });
+                tokio::task::yield_now().await; // A flood of connections must not hold up clients.
+            }
+            Err(error) => {
+                tracing::warn!(%error, "cannot accept a link: raise the limit of open files (ulimit -n, LimitNOFILE=)");
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+        }
+    }
+}

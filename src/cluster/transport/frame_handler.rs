@@ -1,0 +1,207 @@
+//! Frames from another node. They are handled in the same way whether they come over its link or through a relay.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use rumormq_gossip::ReplicaId;
+
+use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
+use crate::cluster::forward::{ForwardVerdict, Received, Way};
+use crate::cluster::handover::wire::HandoverMessage;
+use crate::cluster::host::{Inbound, confirm_all};
+use crate::cluster::link::frame::Frame;
+use crate::cluster::link::{HeldAck, LinkError, kind};
+use crate::cluster::membership::{Peer, PeerOrigin};
+use crate::cluster::relay::wire::{AskPosition, Position};
+use crate::cluster::shared::{ShareReport, ShareReportAck};
+use crate::cluster::{Cluster, origin_of};
+use crate::message::PublishId;
+
+/// One incarnation of a node as the sender of frames on one way. For each batch of frames, call `begin`, then
+/// `handle_frame` for each, then `finish`.
+pub struct FrameHandler {
+    peer: Arc<Peer>,
+    replica: ReplicaId,
+    /// The number that stands for the replica in the names of publishes.
+    origin: u64,
+    received: Received,
+    inbound: Box<dyn Inbound>,
+    /// Whether the frames come through a relay, which may drop some.
+    relayed: bool,
+    way: Way,
+    held: HeldAck,
+    turn: Turn,
+}
+
+/// The results of one batch of frames.
+#[derive(Default)]
+struct Turn {
+    received: u64,
+    duplicate: u64,
+    acknowledge: bool,
+    /// Number of QoS 0 publishes that arrived after newer ones, which had come on another way.
+    late: u64,
+    /// Frames to send back on the way by which the batch came.
+    answers: Vec<u8>,
+}
+
+impl FrameHandler {
+    /// Creates the handler for the frames of this incarnation of the peer.
+    pub fn new(
+        cluster: &Cluster,
+        peer: Arc<Peer>,
+        replica: ReplicaId,
+        received: Received,
+        relayed: bool,
+    ) -> FrameHandler {
+        let origin = PeerOrigin { peer: peer.clone(), replica: replica.clone() };
+        FrameHandler {
+            origin: origin_of(&replica),
+            inbound: cluster.context.host().open_inbound(Arc::new(origin)),
+            peer,
+            replica,
+            received,
+            relayed,
+            way: Way::next(),
+            held: HeldAck::default(),
+            // The greeting has the position in the stream, but not which messages were released.
+            turn: Turn { acknowledge: !relayed, ..Turn::default() },
+        }
+    }
+
+    /// Returns whether the position in the stream is still counted in `received`.
+    pub fn counts_in(&self, received: &Received) -> bool {
+        Arc::ptr_eq(&self.received, received)
+    }
+
+    /// Begins a batch of frames.
+    pub fn begin(&mut self, now: Instant) {
+        self.peer.note_heard(now);
+        self.inbound.begin(now);
+    }
+
+    /// Handles a frame, if it is of a type that can also come through a relay. Returns `false` if not.
+    pub fn handle_frame(
+        &mut self,
+        cluster: &Arc<Cluster>,
+        frame: Frame<'_>,
+        now: Instant,
+    ) -> Result<bool, LinkError> {
+        match frame.kind {
+            kind::FORWARD => self.handle_forward(frame, now)?,
+            kind::FORWARD_ACK => {
+                let ack = ForwardAck::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
+                self.peer.handle_ack(&self.replica, ack, self.relayed, now);
+            }
+            kind::FORWARD_SKIP => {
+                let skip: ForwardSkip = read_body(frame)?;
+                self.received.lock().skip(skip.to);
+            }
+            kind::SHARE_REPORT => {
+                let report: ShareReport = read_body(frame)?;
+                wire::append_small(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
+                cluster.streams.handle_share_report(&self.replica, &report, now);
+            }
+            kind::SHARE_REPORT_ACK => {
+                let ack: ShareReportAck = read_body(frame)?;
+                self.peer.handle_share_report_ack(ack, now);
+            }
+            kind::ASK_POSITION => {
+                let AskPosition { token } = read_body(frame)?;
+                let received = self.received.lock().sequence();
+                wire::append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
+            }
+            kind::POSITION => {
+                let position: Position = read_body(frame)?;
+                let mut done = Vec::new();
+                self.peer.handle_position(&self.replica, position, now, &mut done);
+                confirm_all(done, now);
+            }
+            kind::HANDOVER => {
+                let message: HandoverMessage = read_body(frame)?;
+                cluster.handle_handover(&self.replica, message);
+            }
+            kind::QUESTION => cluster.handle_question(&self.peer, &self.replica, read_body(frame)?),
+            kind::ANSWER => cluster.handle_answer(&self.replica, read_body(frame)?),
+            kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
+            _ => return Ok(false),
+        }
+        Ok(true)
+    }
+
+    /// Ends the batch. Returns the frames to send back on the way by which it came.
+    pub fn finish(&mut self, now: Instant) -> Vec<u8> {
+        self.inbound.finish();
+        let Turn { received, duplicate, acknowledge, late, mut answers } = std::mem::take(&mut self.turn);
+        self.peer.counters.received.inc_by(received);
+        self.peer.counters.duplicate.inc_by(duplicate);
+        self.peer.counters.dropped_overtaken.inc_by(late);
+        if acknowledge {
+            self.acknowledge(&mut answers, now);
+        }
+        answers
+    }
+
+    /// Returns whether an acknowledgement is held back.
+    pub fn is_held(&self) -> bool {
+        self.held.is_held()
+    }
+
+    /// Returns the acknowledgement that was held back, if it is time to send it.
+    pub fn held_answer(&mut self, now: Instant) -> Option<Vec<u8>> {
+        let mut answer = Vec::new();
+        if self.held.is_held() {
+            self.acknowledge(&mut answer, now);
+        }
+        Some(answer).filter(|answer| !answer.is_empty())
+    }
+
+    /// Acknowledges the received part of the stream, unless the acknowledgement is held back.
+    fn acknowledge(&mut self, answers: &mut Vec<u8>, now: Instant) {
+        if self.held.may_send(self.inbound.crowd(), now) {
+            self.received.lock().acknowledgement().append(answers);
+        }
+    }
+
+    fn handle_forward(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
+        let FrameHandler { received, inbound, origin, turn, relayed, way, .. } = self;
+        if frame.late {
+            inbound.expect_late();
+        }
+        wire::read(frame.body, now, |place, application, addressees| {
+            let publish = PublishId { origin: *origin, number: place.publication.number };
+            // The lock is held until the message is delivered, because the next one may arrive on another way at the
+            // same time.
+            let mut received = received.lock();
+            if place.sequence == 0 {
+                turn.received += 1;
+                match received.admit_at_most_once(*way, publish.number) {
+                    true => inbound.deliver(publish, application, place.publication.retained, addressees),
+                    false => turn.late += 1,
+                }
+                return Ok(());
+            }
+            match received.admit(place.sequence, publish.number) {
+                ForwardVerdict::Next => {
+                    turn.acknowledge = true;
+                    turn.received += 1;
+                    inbound.deliver(publish, application, place.publication.retained, addressees);
+                    Ok(())
+                }
+                ForwardVerdict::Duplicate => {
+                    turn.acknowledge = true;
+                    turn.duplicate += 1;
+                    Ok(())
+                }
+                // A relay may drop frames. The origin notices and sends them again.
+                ForwardVerdict::Gap if *relayed => Ok(()),
+                ForwardVerdict::Gap => Err(LinkError::ForwardGap(place.sequence)),
+            }
+        })?
+    }
+}
+
+/// Decodes the body of a small frame.
+pub fn read_body<T: serde::de::DeserializeOwned>(frame: Frame<'_>) -> Result<T, LinkError> {
+    postcard::from_bytes(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))
+}

@@ -1,0 +1,137 @@
+//! Links that are needed for publishes. In a large cluster, not every node has a link to every other
+//! ([`rumormq_gossip::mesh`]). A node that sends publishes to another one regularly gets a link to it for that time.
+//! Until the link is up, and if there are too many of them, publishes go through relays.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
+
+use crate::cluster::membership::Peer;
+use crate::cluster::{Cluster, ClusterTransport};
+
+/// A link that is only needed for publishes is kept for this long after the last one.
+const KEPT: Duration = Duration::from_secs(60);
+/// Most links at a time that are only needed for publishes.
+const LINKS_MAX: usize = 64;
+
+/// The nodes that publishes go to. Limited by the number of peers.
+#[derive(Debug, Default)]
+pub struct Demand {
+    uses: Mutex<BTreeMap<NodeName, Use>>,
+}
+
+#[derive(Debug)]
+struct Use {
+    /// Number of forwards to the node so far, in whatever way.
+    forwards: u64,
+    /// When the last forward was noticed, if there was one since the first check.
+    last: Option<Instant>,
+}
+
+impl Demand {
+    /// Notes how many forwards these nodes have got so far.
+    fn note(&self, forwards: impl Iterator<Item = (NodeName, u64)>, now: Instant) {
+        let mut uses = self.uses.lock();
+        let mut before = std::mem::take(&mut *uses);
+        for (name, forwards) in forwards {
+            let known = before.remove(&name);
+            let last = known.and_then(|known| match known.forwards == forwards {
+                true => known.last.filter(|last| now.saturating_duration_since(*last) < KEPT),
+                false => Some(now),
+            });
+            uses.insert(name, Use { forwards, last });
+        }
+        let mut used: Vec<(Instant, NodeName)> =
+            uses.iter().filter_map(|(name, known)| Some((known.last?, name.clone()))).collect();
+        if used.len() > LINKS_MAX {
+            used.sort_unstable();
+            for (_, name) in &used[..used.len() - LINKS_MAX] {
+                uses.entry(name.clone()).and_modify(|known| known.last = None);
+            }
+        }
+    }
+
+    /// Returns whether publishes go to this node regularly.
+    pub fn is_for(&self, name: &NodeName) -> bool {
+        self.uses.lock().get(name).is_some_and(|known| known.last.is_some())
+    }
+}
+
+impl Cluster {
+    /// Finds out which links are needed for publishes, and closes those that are not needed at all.
+    pub(super) fn review_links(&self, now: Instant) {
+        // Links of the grid are kept anyway, so their forwards need not be counted.
+        let others: Vec<Arc<Peer>> = {
+            let mut replication = self.sets.replication.lock();
+            replication.node.review_links(now);
+            if replication.node.is_full_mesh() {
+                return;
+            }
+            self.context
+                .peers
+                .all()
+                .into_iter()
+                .filter(|peer| !replication.node.wants_link(peer.name()))
+                .collect()
+        };
+        self.transport.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
+        let mut replication = self.sets.replication.lock();
+        for peer in others {
+            let Some(link) = peer.link() else { continue };
+            let in_use = self.transport.demand.is_for(peer.name());
+            replication.node.use_link(&link.replica, in_use);
+            if !in_use && peer.is_drained() && replication.node.is_spare(&link.replica, now) {
+                tracing::debug!(peer = %link.replica, "link closed because it is not needed");
+                link.closed.notify_one();
+            }
+        }
+    }
+}
+
+impl ClusterTransport {
+    /// Returns whether this node should have a link to the one with this name.
+    pub(super) fn wants_link(&self, node: &rumormq_gossip::Node, name: &NodeName) -> bool {
+        node.wants_link(name) || self.demand.is_for(name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn name(number: usize) -> NodeName {
+        NodeName::parse(&format!("n{number}@host")).unwrap()
+    }
+
+    #[test]
+    fn a_node_is_in_demand_for_a_while_after_a_forward() {
+        let (demand, start) = (Demand::default(), Instant::now());
+        let note = |forwards, secs| {
+            demand.note([(name(1), forwards)].into_iter(), start + Duration::from_secs(secs));
+            demand.is_for(&name(1))
+        };
+        assert!(!note(5, 0), "of those before nothing is known");
+        assert!(note(6, 1));
+        assert!(note(6, 60));
+        assert!(!note(6, 61));
+        assert!(note(7, 62));
+        demand.note(std::iter::empty(), start + Duration::from_secs(62));
+        assert!(!demand.is_for(&name(1)), "it is gone");
+    }
+
+    #[test]
+    fn the_longest_unused_peer_is_replaced() {
+        let (demand, start) = (Demand::default(), Instant::now());
+        let count =
+            |moved: usize| (0..LINKS_MAX + 2).map(move |number| (name(number), u64::from(number < moved)));
+        demand.note(count(0), start);
+        demand.note(count(2), start + Duration::from_secs(1));
+        assert!(demand.is_for(&name(0)) && demand.is_for(&name(1)));
+        demand.note(count(LINKS_MAX + 2), start + Duration::from_secs(2));
+        assert!(!demand.is_for(&name(0)) && !demand.is_for(&name(1)));
+        assert!((2..LINKS_MAX + 2).all(|number| demand.is_for(&name(number))));
+    }
+}

@@ -1,0 +1,277 @@
+//! Handles what links report: that they are up or down, gossip of their peers, and answers to pings.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{Digest, Incarnation, Message, MessageError, NodeName, ReplicaId};
+use tokio::sync::Notify;
+
+use super::handshakes::Handshakes;
+use super::refusal_log::advice;
+use crate::cluster::forward::Received;
+use crate::cluster::host::{Host, confirm_all};
+use crate::cluster::link::{self, Hello, LinkCredentials, LinkError, kind};
+use crate::cluster::membership::{Carried, Link, Peer};
+use crate::cluster::relay::LinkProof;
+use crate::cluster::{Cluster, ClusterContext, ClusterTransport, NameTaken, origin_of, wall_clock_ms};
+use crate::pki::revocation::CertificateId;
+
+/// If clocks differ by more than this, the operator is warned.
+const CLOCKS_MAY_DIFFER_MS: u64 = 60_000;
+
+impl ClusterTransport {
+    pub(crate) fn handshakes(&self) -> &Handshakes {
+        &self.handshakes
+    }
+
+    /// Returns the credentials for the next handshake.
+    pub(crate) fn credentials(&self) -> Arc<LinkCredentials> {
+        self.secrets.credentials()
+    }
+
+    /// Checks that no other node answers under this node's name. An answer is valid for a second, and this node may
+    /// have been restarted in that time. Therefore the peer is asked again after it.
+    fn check_name(&self, gossip: &Digest, me: &ReplicaId, now: Instant) -> Result<(), LinkError> {
+        const ASK_AGAIN_AFTER: Duration = Duration::from_millis(1200);
+        // Answers of this node itself are those on a link that crosses this one, or on one from before this node took a
+        // later incarnation.
+        let own = [me.incarnation, self.context.config.replica.incarnation];
+        let is_other = |peer: &&ReplicaId| peer.name == me.name && !own.contains(&peer.incarnation);
+        let Some(holder) = gossip.links.iter().map(|link| &link.peer).find(is_other) else { return Ok(()) };
+        let first = self.life.contest_name(now);
+        match now.saturating_duration_since(first) < ASK_AGAIN_AFTER {
+            true => Err(LinkError::NameContested(holder.clone())),
+            false => Err(LinkError::SameName(holder.clone())),
+        }
+    }
+
+    /// Handles the end of a link, or of an attempt at one.
+    pub(super) fn handle_link_end(&self, address: SocketAddr, dialled: bool, result: Result<(), LinkError>) {
+        let Err(error) = result else { return };
+        match error {
+            LinkError::Superseded | LinkError::Itself => {}
+            // If two nodes have the same name, the one that has just started stops, and the one that serves clients
+            // goes on.
+            LinkError::SameName(holder)
+                if (dialled || self.life.is_name_contested()) && !self.life.is_ready() =>
+            {
+                self.life.give_up_name(NameTaken { holder, address });
+            }
+            error => match error.rejection() {
+                Some(reason) => {
+                    self.context.counters.rejected.with_label_values(&[reason]).inc();
+                    if self.complaints.is_news(address, dialled, reason, Instant::now()) {
+                        tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice(reason));
+                    } else {
+                        tracing::debug!(%address, dialled, %error, "peer turned away again");
+                    }
+                }
+                None => tracing::debug!(%address, %error, "link lost"),
+            },
+        }
+    }
+}
+
+impl ClusterContext {
+    pub(crate) fn host(&self) -> &Arc<dyn Host> {
+        &self.host
+    }
+}
+
+impl Cluster {
+    pub(crate) fn hello(&self) -> Hello {
+        // Clients' locks are taken while a stream's lock is held. So a stream's lock must not be awaited while that of
+        // the replication is held.
+        let forwards_received = self.streams.inbound.received();
+        let replication = self.sets.replication.lock();
+        // Writing to memory does not fail.
+        let gossip = postcard::to_stdvec(&replication.node.hello(Instant::now())).unwrap_or_default();
+        Hello {
+            cluster: self.context.config.cluster.clone(),
+            protocol: link::SPOKEN,
+            replica: replication.node.me().clone(),
+            addresses: self.context.config.advertise.clone(),
+            gossip,
+            forwards_received,
+            wall_clock_ms: wall_clock_ms(),
+        }
+    }
+
+    /// Handles a completed handshake, in which this node was `me`. Returns an error if the link is not wanted, because
+    /// it leads to this node itself, or there is a better one.
+    pub(crate) fn handle_link_up(
+        &self,
+        me: &ReplicaId,
+        hello: &Hello,
+        protocol: u16,
+        dialled: bool,
+        certificates: Box<[CertificateId]>,
+    ) -> Result<(Arc<Peer>, Arc<Link>, Received), LinkError> {
+        let now = Instant::now();
+        let theirs = &hello.replica;
+        if theirs == me {
+            return Err(LinkError::Itself);
+        }
+        if theirs.name == me.name {
+            return Err(LinkError::SameName(theirs.clone()));
+        }
+        let gossip: Digest =
+            postcard::from_bytes(&hello.gossip).map_err(|_| LinkError::MalformedFrame(kind::HELLO))?;
+        if !self.transport.life.is_ready() {
+            self.transport.check_name(&gossip, me, now)?;
+            self.outdo_earlier_starts(&gossip, me, now)?;
+        }
+        let dialled_by = if dialled { &me.name } else { &theirs.name };
+        let link = Arc::new(Link {
+            id: self.transport.links.fetch_add(1, Ordering::Relaxed),
+            replica: theirs.clone(),
+            origin: origin_of(theirs),
+            protocol,
+            certificates,
+            dialled_by: dialled_by.clone(),
+            wake: Notify::new(),
+            closed: Notify::new(),
+            started: now,
+            proof: Mutex::new(LinkProof { answered: now, asked: now }),
+            carried: Carried::default(),
+            shortest_round_trip: AtomicU64::new(u64::MAX),
+            heard_micros: AtomicU64::new(0),
+        });
+        let received = hello.forwards_received.get(me).copied().unwrap_or(0);
+        let lower = (&me.name).min(&theirs.name);
+        let (peer, done) = self.with_replication(now, |replication| {
+            // The incarnation that greeted the peer may have ended meanwhile.
+            if self.transport.life.has_ended() || replication.node.me() != me {
+                return Err(LinkError::Superseded);
+            }
+            let present = self.context.peers.find(&theirs.name).and_then(|peer| peer.link());
+            if let Some(present) = &present
+                && !is_preferred(present, theirs, dialled_by, lower, now)
+            {
+                return Err(LinkError::Superseded);
+            }
+            // The replicated sets limit the number of admitted peers, and thereby the size of all tables about peers.
+            if let Some(former) = &present {
+                if former.replica != *theirs {
+                    replication.handle_link_down(&former.replica, now);
+                }
+                former.closed.notify_one();
+            }
+            if !replication.handle_link_up(theirs, gossip, now + self.context.config.puback_timeout, now) {
+                return Err(LinkError::NotAdmitted(theirs.clone()));
+            }
+            if protocol >= 2 {
+                replication.node.allow_beats(theirs);
+            }
+            let mut done = Vec::new();
+            let peer = self.context.peers.find_or_insert(&theirs.name);
+            peer.handle_link_up(link.clone(), received, now, &mut done);
+            if !replication.node.has_left(theirs) {
+                self.context.members.note_hello(hello, wall_clock_ms());
+            }
+            Ok((peer, done))
+        })?;
+        confirm_all(done, now);
+        self.transport.speak();
+        self.transport.note_present(now);
+        // A node that was alone has pauses that are too long for a cluster.
+        self.sets.due_earlier.notify_one();
+        tracing::info!(peer = %theirs, dialled, protocol, "link up");
+        self.transport.end_if_revoked(&link); // The handshake may have begun with a former revocation list.
+        let ahead_ms = hello.wall_clock_ms.wrapping_sub(wall_clock_ms()) as i64;
+        if ahead_ms.unsigned_abs() > CLOCKS_MAY_DIFFER_MS {
+            tracing::warn!(
+                peer = %theirs,
+                ahead_seconds = ahead_ms / 1000,
+                "the peer's clock differs from this node's: check both (NTP), because the latest time decides which \
+                 retained message and which session wins"
+            );
+        }
+        Ok((peer, link, self.streams.inbound.stream(theirs)))
+    }
+
+    /// Takes a later incarnation if others remember one. This happens if the node's clock was behind when it started:
+    /// it would be taken for an earlier start. Once clients are accepted, a higher incarnation means that another node
+    /// has the name, and then both keep theirs.
+    fn outdo_earlier_starts(&self, gossip: &Digest, me: &ReplicaId, now: Instant) -> Result<(), LinkError> {
+        let remembered = gossip.applied.iter().map(|(replica, _)| replica);
+        let gone = gossip.left.iter().chain(&gossip.forgotten);
+        let starts = remembered.chain(gone).filter(|other| other.name == me.name);
+        // No node can have started with such an incarnation. It is forged, and would leave no later one to take.
+        let starts = starts.filter(|other| other.incarnation <= Incarnation::MAX_HEARSAY);
+        match starts.map(|start| start.incarnation).max() {
+            Some(highest) if highest > me.incarnation => {
+                tracing::warn!(
+                    ?highest,
+                    "other nodes know a later start of this node: check its clock, or give it a --data-dir"
+                );
+                self.with_replication(now, |replication| replication.begin_incarnation_after(highest, now));
+                Err(LinkError::Superseded)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    pub(crate) fn handle_link_down(&self, peer: &Peer, link: &Link) {
+        let now = Instant::now();
+        let mut done = Vec::new();
+        self.with_replication(now, |replication| {
+            if peer.handle_link_down(link.id) {
+                replication.handle_link_down(&link.replica, now);
+                tracing::info!(peer = %link.replica, "link down");
+            }
+        });
+        self.sets.handle_carrier_down(link, now);
+        peer.confirm_unreachable(now, &mut done);
+        confirm_all(done, now);
+    }
+
+    pub(crate) fn handle_gossip(
+        &self,
+        from: &ReplicaId,
+        message: Message,
+        length: usize,
+        now: Instant,
+    ) -> Result<(), MessageError> {
+        if matches!(message, Message::Delta(_)) {
+            self.context.counters.delta_bytes_in.inc_by(length as u64);
+        }
+        self.with_replication(now, |replication| replication.node.handle_message(from, message, now))
+    }
+
+    pub(crate) fn handle_pong(&self, link: &Link, round_trip: Duration, now: Instant) {
+        self.with_replication(now, |replication| {
+            replication.node.handle_pong(&link.replica, round_trip, now);
+        });
+    }
+
+    pub(crate) fn handle_goodbye(&self, from: &ReplicaId, now: Instant) {
+        self.with_replication(now, |replication| replication.handle_goodbye(from, now));
+    }
+}
+
+/// If no ping was answered on a link for this long, it may have ended at its other end.
+const DOUBTFUL_AFTER: Duration = Duration::from_millis(1500);
+
+/// Returns whether a new link replaces the present one. Both ends decide the same, whichever link came up first for
+/// them.
+fn is_preferred(
+    present: &Link,
+    replica: &ReplicaId,
+    dialled_by: &NodeName,
+    lower: &NodeName,
+    now: Instant,
+) -> bool {
+    let doubtful = now.saturating_duration_since(present.answered()) > DOUBTFUL_AFTER;
+    match replica.incarnation.cmp(&present.replica.incarnation) {
+        // If the earlier incarnation still answers, its end has not been noticed yet, or two nodes have the same name.
+        std::cmp::Ordering::Greater => doubtful,
+        std::cmp::Ordering::Less => false,
+        // If two links cross, the one stays that was dialled by the node with the lower name. If a node dials again, it
+        // has lost its present link.
+        std::cmp::Ordering::Equal => *dialled_by == present.dialled_by || dialled_by == lower || doubtful,
+    }
+}

@@ -1,0 +1,128 @@
+//! Finds the other nodes, keeps links to them, and passes their frames to the parts that they are for.
+//!
+//! Two nodes have at most one link, and both ends agree which one. The folder does not know what the frames mean.
+
+mod dialer;
+mod endpoint;
+mod frame_handler;
+mod handshakes;
+mod link_demand;
+mod link_events;
+mod pieces;
+mod refusal_log;
+mod secrets;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::time::Instant;
+
+use parking_lot::{Mutex, RwLock};
+use rumormq_gossip::NodeName;
+use rumormq_gossip::chitchat::{GossipCounters, Membership};
+
+use super::context::ClusterContext;
+use super::lifecycle::Life;
+use super::membership::KnownPeers;
+use super::{ClusterConfig, wall_clock_ms};
+use crate::store::KnownPeer;
+use dialer::Dialer;
+pub(super) use dialer::run;
+pub use endpoint::Endpoint;
+pub(super) use endpoint::accept;
+pub(super) use frame_handler::{FrameHandler, read_body};
+pub use handshakes::Handshakes;
+use link_demand::Demand;
+pub(super) use pieces::{QUEUE_MAX, SESSION_MAX, pieces_of, send};
+use refusal_log::RefusalLog;
+pub(super) use secrets::Secrets;
+pub use secrets::SecretsError;
+
+/// How many handshakes of links may run at the same time.
+const HANDSHAKES_MAX: usize = 256;
+
+/// The links to other nodes, and the means to find these.
+pub struct ClusterTransport {
+    pub(super) context: Arc<ClusterContext>,
+    pub(super) life: Life,
+    pub(super) membership: RwLock<Option<Membership>>,
+    /// The members that this node has met. No other lock is taken while this is held.
+    pub(super) known: Mutex<KnownPeers>,
+    pub(super) dialer: Dialer,
+    pub(super) demand: Demand,
+    pub(super) secrets: Secrets,
+    pub(super) handshakes: Handshakes,
+    /// The number of links so far.
+    pub(super) links: AtomicU64,
+    pub(super) complaints: RefusalLog,
+}
+
+impl ClusterTransport {
+    pub(super) fn new(
+        context: Arc<ClusterContext>,
+        known: KnownPeers,
+        seeds: &[String],
+        secrets: Secrets,
+    ) -> ClusterTransport {
+        ClusterTransport {
+            context,
+            life: Life::default(),
+            membership: RwLock::default(),
+            known: Mutex::new(known),
+            dialer: Dialer::new(seeds),
+            demand: Demand::default(),
+            secrets,
+            handshakes: Handshakes::new(HANDSHAKES_MAX),
+            links: AtomicU64::new(0),
+            complaints: RefusalLog::default(),
+        }
+    }
+
+    /// Returns the members that this node has met, for its next start.
+    pub fn known_peers(&self) -> Vec<KnownPeer> {
+        self.known.lock().all()
+    }
+
+    /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
+    pub(super) fn recent_members(&self, now: Instant) -> BTreeSet<NodeName> {
+        self.known.lock().met_within(self.context.config.gossip.forget_after, now).cloned().collect()
+    }
+
+    /// Returns the addresses to try when no live node is known: those that the operator has given, and those of members
+    /// that this node has met.
+    pub(super) fn seeds(&self) -> Vec<String> {
+        seeds(&self.context.config, &self.known.lock())
+    }
+
+    /// Notes which members are present.
+    pub(super) fn note_present(&self, now: Instant) {
+        let present = self.context.members.present(|replica| self.context.has_way_to(replica));
+        let me = &self.context.config.replica.name;
+        let mut known = self.known.lock();
+        let mut changed = known.expire(now);
+        for (replica, address) in present.iter().filter(|(replica, _)| replica.name != *me) {
+            changed |= known.note(&replica.name, address, now, wall_clock_ms());
+        }
+        drop(known);
+        if changed && let Some(membership) = &*self.membership.read() {
+            membership.set_seeds(self.seeds());
+        }
+    }
+
+    /// Calls `look` with the counters of the membership. Returns `None` if it does not run.
+    pub fn with_membership<R>(&self, look: impl FnOnce(&GossipCounters) -> R) -> Option<R> {
+        self.membership.read().as_ref().map(|membership| look(membership.counters()))
+    }
+}
+
+/// Returns the seeds that the operator has given, followed by the addresses of members that the node has met.
+pub(super) fn seeds(config: &ClusterConfig, known: &KnownPeers) -> Vec<String> {
+    let mut seeds = config.seeds.clone();
+    seeds.extend(
+        known
+            .addresses()
+            .filter(|address| !config.seeds.iter().any(|seed| seed == address))
+            .map(str::to_owned),
+    );
+    seeds
+}

@@ -1,0 +1,54 @@
+//! Sends messages, and long ones in pieces.
+
+use std::time::Duration;
+
+use rumormq_gossip::ReplicaId;
+
+use crate::cluster::ClusterContext;
+use crate::cluster::forward::wire::append_small;
+use crate::cluster::handover::wire::HandoverMessage;
+use crate::cluster::link::kind;
+use crate::cluster::membership::Peers;
+
+/// The maximum size of a piece in bytes.
+const PIECE_MAX: usize = 256 << 10;
+/// The maximum size of a moving session in bytes. A larger one exceeds the limits of this cluster's nodes and is not
+/// accepted.
+pub(in crate::cluster) const SESSION_MAX: usize = 256 << 20;
+/// While more bytes than this are in a link's queue, it gets no further piece.
+pub(crate) const QUEUE_MAX: usize = 1 << 20;
+
+impl ClusterContext {
+    /// Sends bytes in [pieces](pieces_of), no faster than the link can send them. `message` creates the message for a
+    /// piece from its number, its bytes, and whether it is the last. Returns `false` if the link is gone.
+    pub(in crate::cluster) async fn send_pieces(
+        &self,
+        to: &ReplicaId,
+        bytes: &[u8],
+        message: impl Fn(u32, Vec<u8>, bool) -> HandoverMessage,
+    ) -> bool {
+        let last = pieces_of(bytes) - 1;
+        for number in 0..=last {
+            while self.peers.find(&to.name).is_some_and(|peer| peer.queue_len() > QUEUE_MAX) {
+                tokio::time::sleep(Duration::from_millis(1)).await;
+            }
+            if !self.has_way_to(to) {
+                return false;
+            }
+            let piece = bytes.chunks(PIECE_MAX).nth(number as usize).unwrap_or_default();
+            send(&self.peers, to, &message(number, piece.to_vec(), number == last));
+        }
+        true
+    }
+}
+
+/// Returns the number of pieces in which these bytes are sent. At least one is sent.
+pub(in crate::cluster) fn pieces_of(bytes: &[u8]) -> u32 {
+    u32::try_from(bytes.len().div_ceil(PIECE_MAX)).unwrap_or(u32::MAX).max(1)
+}
+
+pub(in crate::cluster) fn send(peers: &Peers, to: &ReplicaId, message: &HandoverMessage) {
+    if let Some(peer) = peers.find(&to.name) {
+        peer.send(to, |out| append_small(out, kind::HANDOVER, message));
+    }
+}

@@ -1,0 +1,110 @@
+//! The secrets by which nodes recognise each other. They can be replaced while the node runs. Existing links stay up,
+//! and the next handshake and the next datagram use the new secrets.
+
+use std::sync::Arc;
+
+use parking_lot::RwLock;
+use rumormq_gossip::seal::ClusterKeys;
+
+use crate::cluster::ClusterTransport;
+use crate::cluster::link::{LinkCredentials, LinkTls};
+use crate::cluster::membership::Link;
+
+/// The new secrets do not fit the protection of the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum SecretsError {
+    /// All other nodes would refuse a node that has a cookie when they have none, or the other way round.
+    #[error("whether there is a cookie cannot change while the node runs: restart it, and all others")]
+    Cookie,
+    /// All other nodes would refuse a node that uses TLS when they do not, or the other way round.
+    #[error("whether links run within TLS cannot change while the node runs: restart it, and all others")]
+    Tls,
+}
+
+/// The current secrets.
+pub(crate) struct Secrets {
+    /// The lock guards which secrets are current.
+    present: RwLock<Arc<Present>>,
+}
+
+struct Present {
+    keys: Option<ClusterKeys>,
+    credentials: Arc<LinkCredentials>,
+}
+
+impl Secrets {
+    /// Creates the secrets that the node starts with.
+    pub(crate) fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Secrets {
+        Secrets { present: RwLock::new(Arc::new(Present::new(cluster, keys, tls))) }
+    }
+
+    /// Returns the credentials for the next handshake.
+    pub(super) fn credentials(&self) -> Arc<LinkCredentials> {
+        self.present.read().credentials.clone()
+    }
+
+    /// Returns the keys for datagrams.
+    pub(crate) fn keys(&self) -> Option<ClusterKeys> {
+        self.present.read().keys.clone()
+    }
+
+    fn replace(&self, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Result<(), SecretsError> {
+        let mut present = self.present.write();
+        if keys.is_some() != present.keys.is_some() {
+            return Err(SecretsError::Cookie);
+        }
+        if tls.is_some() != present.credentials.tls.is_some() {
+            return Err(SecretsError::Tls);
+        }
+        *present = Arc::new(Present::new(&present.credentials.cluster, keys, tls));
+        Ok(())
+    }
+}
+
+impl Present {
+    fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Present {
+        let psks = keys.as_ref().map(ClusterKeys::link_psks).unwrap_or_default();
+        Present { keys, credentials: Arc::new(LinkCredentials { cluster: cluster.to_owned(), psks, tls }) }
+    }
+}
+
+impl ClusterTransport {
+    /// Replaces cookies and certificates. Existing links stay up, except those of nodes whose certificates are revoked.
+    pub fn replace_secrets(
+        &self,
+        keys: Option<ClusterKeys>,
+        tls: Option<Arc<LinkTls>>,
+    ) -> Result<(), SecretsError> {
+        self.secrets.replace(keys, tls)?;
+        self.use_present_keys();
+        self.context
+            .peers
+            .all()
+            .iter()
+            .filter_map(|peer| peer.link())
+            .for_each(|link| self.end_if_revoked(&link));
+        Ok(())
+    }
+
+    /// Ends a link if the certificate of its peer is revoked.
+    pub(super) fn end_if_revoked(&self, link: &Link) {
+        let credentials = self.secrets.credentials();
+        if credentials.tls.as_ref().is_some_and(|tls| tls.revoked.has_any(&link.certificates)) {
+            tracing::warn!(
+                peer = %link.replica,
+                "link ended: the certificate of the peer is revoked; replace the cookie, which the peer still has, or give it \
+                 a new certificate"
+            );
+            link.closed.notify_one();
+        }
+    }
+
+    /// Makes the membership protocol use the current keys. If it was started during a replacement, it may have begun
+    /// with the old ones.
+    pub(crate) fn use_present_keys(&self) {
+        let membership = self.membership.read();
+        if let (Some(membership), Some(keys)) = (&*membership, self.secrets.keys()) {
+            membership.replace_keys(&keys);
+        }
+    }
+}

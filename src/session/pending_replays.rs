@@ -1,0 +1,657 @@
+//! Tracks which origins still owe publishes to a session that has moved.
+//!
+//! A session takes along everything that was published for it, as far as nodes can reach each other. An origin that
+//! cannot be reached at that moment continues to send to the former owner. The session remembers this as a
+//! [`SessionPart`]: the publishes that the former owner would have got after a position in the origin's stream. As soon
+//! as the current owner reaches the origin, it asks for a replay of them. The origin *covers* the session when it has
+//! replayed all of them.
+//!
+//! Until then the session keeps the publishes that the origin replays, and those that it sends directly, apart from its
+//! queue. So a request can be repeated, the publishes stay in order, and a publish that arrives both ways counts once.
+//!
+//! A stale session may also turn up on a node that could not be reached. It may have publishes that the newer session
+//! has had, so that one notes these. If the stale session has notes, too, they tell which publishes the client has got
+//! from it. These are not sent again. The stale session has also sent publishes under packet identifiers of its own. The
+//! client still holds the identifiers of those with QoS 2. Until they are released, it would take a new publish under
+//! such an identifier for the old one.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+
+use super::portable::{Accept, PortableQueued};
+use super::seen_publishes::SeenPublishes;
+use super::{Delivered, Delivery, Frames, Session, SessionLimits};
+use crate::codec::packet::{PacketId, QoS, ReasonCode};
+use crate::message::{PublishId, QueuedMessage};
+
+/// The number of publishes that a session notes, unless two of its queues can hold more.
+const NOTED_MAX: usize = 1 << 16;
+/// The maximum number of parts of one session. If there are more, the oldest is dropped.
+const PARTS_MAX: usize = 64;
+/// How long direct publishes of an origin wait for its replay. Then they are delivered out of order.
+const WAIT_MAX: Duration = Duration::from_secs(10);
+
+/// The publishes that a former owner of a session would still have got for it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionPart {
+    /// The former owner's name.
+    pub former: String,
+    /// The stamp of the claim with which it had the session.
+    pub claim: u64,
+    /// The filters of the session's subscriptions there, without shared ones.
+    pub filters: Vec<String>,
+    /// The position in the stream of each origin that the session has reached. The key is [`PublishId::origin`].
+    pub after: BTreeMap<u64, StreamPosition>,
+}
+
+/// The part of an origin's stream to a former owner that a session has had.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StreamPosition {
+    /// The session has had everything up to this position in the stream.
+    pub sequence: u64,
+    /// It has also had all publishes with lower numbers than this one, wherever they are in the stream.
+    pub from: u64,
+}
+
+/// The publishes that are still to come, and how they arrive.
+#[derive(Debug, Default)]
+pub(super) struct PendingReplays {
+    parts: Vec<SessionPart>,
+    /// The origins that do not cover the session.
+    uncovered: BTreeMap<u64, Uncovered>,
+    /// The publishes that the session has had. They are noted while a stale session may turn up.
+    rest: Option<SeenPublishes<PublishId>>,
+    /// The identifiers under which a stale session has sent QoS 2 publishes. PUBREL is sent, and PUBCOMP is awaited.
+    unreleased: BTreeSet<PacketId>,
+}
+
+/// An origin that does not cover the session.
+#[derive(Debug, Default)]
+struct Uncovered {
+    /// The last request for a replay. Answers to earlier requests do not count.
+    request: u64,
+    replayed: Vec<QueuedMessage>,
+    /// The messages that the origin has sent directly, while they wait for the replay.
+    direct: Vec<QueuedMessage>,
+    waits: bool,
+    waits_since: Option<Instant>,
+    /// Direct publishes with lower numbers than this one are ignored. The session has had them, or gets them by a
+    /// replay.
+    from: u64,
+    /// The numbers of the origin's publishes that the session has had.
+    noted: SeenPublishes<u64>,
+}
+
+/// The part of the coverage that moves with a session.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PendingReplaysState {
+    parts: Vec<SessionPart>,
+    /// See [`Uncovered::from`].
+    from: Vec<(u64, u64)>,
+    /// The numbers of publishes that the session has had, by origin.
+    noted: Vec<(u64, Vec<u64>)>,
+    /// See [`Session::avoid_ids`].
+    avoids_ids: bool,
+}
+
+/// The state that moves with a session in a form that nodes of version 3 know.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SuccessionState {
+    /// Always empty if a node of this version writes it.
+    lines: Vec<LineState>,
+    /// See [`Session::release_elsewhere`].
+    unreleased: Vec<PacketId>,
+}
+
+/// The state of an origin, as nodes of version 3 know it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct LineState {
+    origin: u64,
+    owners: Vec<(u64, u64, Option<u64>)>,
+    /// Waiting messages, each with the node that had received it from the origin.
+    held: Vec<(u64, PortableQueued)>,
+    noted: Vec<u64>,
+}
+
+/// The way by which a message arrives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MessageSource {
+    /// The stream of its origin to this node, or a publisher on this node.
+    Route,
+    /// Its origin, which replays it to answer this request.
+    Replay(u64),
+    /// A stale session, or a former owner of version 3.
+    StaleSession,
+}
+
+/// The publishes that an origin is asked to replay.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Wanted {
+    /// The origin, as in [`PublishId::origin`].
+    pub origin: u64,
+    /// The streams that the origin searches.
+    pub streams: Vec<ReplayStream>,
+}
+
+/// The part of an origin's stream to a former owner that may have publishes for a session.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReplayStream {
+    /// The former owner's name.
+    pub former: String,
+    /// The position up to which the session has had the stream.
+    pub position: StreamPosition,
+    /// The filters of the session's subscriptions.
+    pub filters: Vec<String>,
+}
+
+/// A part that the session no longer needs from one origin.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NotNeeded {
+    /// The former owner's name.
+    pub former: String,
+    /// The stamp of the claim with which it had the session.
+    pub claim: u64,
+    /// The origin, as in [`PublishId::origin`].
+    pub origin: u64,
+}
+
+impl SessionPart {
+    /// Returns the part of an owner that reaches all origins.
+    pub fn none() -> SessionPart {
+        SessionPart { former: String::new(), claim: 0, filters: Vec::new(), after: BTreeMap::new() }
+    }
+}
+
+impl Uncovered {
+    fn had(&self, number: u64) -> bool {
+        self.noted.contains(number)
+    }
+
+    fn note(&mut self, number: u64) {
+        self.noted.insert(number, NOTED_MAX);
+    }
+
+    /// Ends the wait, and returns the direct messages.
+    fn end_wait(&mut self) -> Vec<QueuedMessage> {
+        (self.waits, self.waits_since) = (false, None);
+        std::mem::take(&mut self.direct)
+    }
+
+    fn messages(&self) -> impl Iterator<Item = &QueuedMessage> {
+        self.replayed.iter().chain(&self.direct)
+    }
+}
+
+impl PendingReplays {
+    fn is_over(&self) -> bool {
+        self.rest.is_none()
+            && self.parts.is_empty()
+            && self.uncovered.is_empty()
+            && self.unreleased.is_empty()
+    }
+
+    fn is_waited_for(&self, origin: u64) -> bool {
+        self.parts.iter().any(|part| part.after.contains_key(&origin))
+    }
+}
+
+impl Session {
+    // A stale session.
+
+    /// Notes that a node that cannot be reached may have a stale session. From now on, the session notes the names of
+    /// the publishes that it has and gets, because the stale session may have them, too. If there is no room for all,
+    /// the first ones are noted.
+    pub fn note_publishes(&mut self) {
+        if self.coverage.as_ref().is_none_or(|coverage| coverage.rest.is_none()) {
+            let had: Vec<PublishId> = self.publishes().collect();
+            self.set_noted(had);
+        }
+    }
+
+    /// Notes that there is no stale session.
+    pub fn forget_publishes(&mut self) {
+        if let Some(coverage) = &mut self.coverage {
+            coverage.rest = None;
+        }
+        self.end_pending_replays();
+    }
+
+    /// Notes publishes that the client has got from a stale session. They are not sent again.
+    pub fn note_delivered(&mut self, publishes: HashSet<PublishId>) {
+        // A message for a shared subscription came to this session alone.
+        self.take_queued_if(|queued| {
+            queued.token.is_none()
+                && queued.message.publish.is_some_and(|publish| publishes.contains(&publish))
+        });
+        publishes.into_iter().for_each(|publish| self.note(Some(publish)));
+    }
+
+    /// Returns whether there may be a stale session.
+    pub fn expects_stale_session(&self) -> bool {
+        self.noted().is_some()
+    }
+
+    /// Returns the noted names if a stale session may turn up.
+    pub(super) fn noted(&self) -> Option<&SeenPublishes<PublishId>> {
+        self.coverage.as_ref()?.rest.as_ref()
+    }
+
+    /// Notes the names that came with the session.
+    pub(super) fn set_noted(&mut self, names: Vec<PublishId>) {
+        let max = noted_max(&self.limits);
+        self.coverage.get_or_insert_default().rest.insert(SeenPublishes::default()).extend(names, max);
+    }
+
+    /// Releases identifiers under which a stale session has sent QoS 2 publishes, because the client may hold them.
+    /// Identifiers that this session uses already are its own, and stay.
+    pub fn release_elsewhere(&mut self, ids: Vec<PacketId>) {
+        for id in ids {
+            if self.window.get(id).is_none() {
+                self.coverage.get_or_insert_default().unreleased.insert(id);
+                self.send_pubrel(id, ReasonCode::Success);
+            }
+        }
+    }
+
+    /// Avoids the packet identifiers that another node may have used since this session was there, because that node
+    /// cannot be asked.
+    pub fn avoid_ids(&mut self) {
+        self.window.leap();
+    }
+
+    pub(super) fn unreleased_elsewhere(&self) -> impl Iterator<Item = PacketId> {
+        self.coverage.iter().flat_map(|coverage| &coverage.unreleased).copied()
+    }
+
+    /// Releases the identifiers of other copies again, because a connection has opened.
+    pub(super) fn release_again(&mut self) {
+        let ids: Vec<PacketId> = self.unreleased_elsewhere().collect();
+        ids.into_iter().for_each(|id| self.send_pubrel(id, ReasonCode::Success));
+    }
+
+    /// Forgets an identifier of a stale session. The client has released it, or this session sends its next message
+    /// under it.
+    pub(super) fn forget_elsewhere(&mut self, id: PacketId) {
+        if let Some(coverage) = &mut self.coverage
+            && coverage.unreleased.remove(&id)
+        {
+            self.end_pending_replays();
+        }
+    }
+
+    // Messages.
+
+    /// Notes that the session has had a publish.
+    pub(super) fn note(&mut self, publish: Option<PublishId>) {
+        let (Some(coverage), Some(publish)) = (&mut self.coverage, publish) else { return };
+        if let Some(rest) = &mut coverage.rest {
+            rest.insert(publish, noted_max(&self.limits));
+        }
+        self.note_number(publish);
+    }
+
+    /// Notes a publish that a replay would repeat.
+    fn note_number(&mut self, publish: PublishId) {
+        let uncovered = self.coverage.as_mut().and_then(|it| it.uncovered.get_mut(&publish.origin));
+        if let Some(uncovered) = uncovered {
+            uncovered.note(publish.number);
+        }
+    }
+
+    /// Handles a message that the session has had already or that has to wait. Returns `None` if the session gets it
+    /// now.
+    #[cold]
+    pub(super) fn intercept(
+        &mut self,
+        source: MessageSource,
+        frames: &mut Frames<'_>,
+        qos: QoS,
+        delivery: &Delivery<'_>,
+    ) -> Option<Delivered> {
+        // A message for a group came to this session alone, so the session cannot have had it through another
+        // subscription.
+        if frames.application().qos == QoS::AtMostOnce || delivery.token.is_some() {
+            return None;
+        }
+        let publish = frames.publish()?;
+        if self.has_had(publish) || source == MessageSource::Route && self.is_late(publish) {
+            return Some(Delivered::Known);
+        }
+        if qos == QoS::AtMostOnce {
+            // A QoS 0 message is not sent again, so it need not wait either. The client may not get it at all.
+            self.note_number(publish);
+            return None;
+        }
+        let is_kept_apart = match (source, self.uncovered(publish.origin)) {
+            (MessageSource::Replay(request), Some(uncovered)) if uncovered.request == request => true,
+            (MessageSource::Replay(_), _) => return Some(Delivered::Known),
+            (MessageSource::Route, Some(uncovered)) => uncovered.waits,
+            _ => false,
+        };
+        if !is_kept_apart {
+            return None;
+        }
+        let queued = QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);
+        self.keep_apart(source, publish.origin, queued, frames.now()).ok().map(|()| Delivered::Queued)
+    }
+
+    fn uncovered(&self, origin: u64) -> Option<&Uncovered> {
+        self.coverage.as_ref()?.uncovered.get(&origin)
+    }
+
+    fn has_had(&self, publish: PublishId) -> bool {
+        let Some(coverage) = &self.coverage else { return false };
+        coverage.rest.as_ref().is_some_and(|rest| rest.contains(publish))
+            || coverage.uncovered.get(&publish.origin).is_some_and(|uncovered| uncovered.had(publish.number))
+    }
+
+    /// Returns whether a publish that its origin has sent directly has arrived another way, or will.
+    fn is_late(&self, publish: PublishId) -> bool {
+        self.uncovered(publish.origin).is_some_and(|uncovered| publish.number < uncovered.from)
+    }
+
+    /// Keeps a message apart until its origin covers the session. If there is no room, the direct messages stop
+    /// waiting, and this message is returned to the caller. Delivering it matters more than its order.
+    fn keep_apart(
+        &mut self,
+        source: MessageSource,
+        origin: u64,
+        queued: QueuedMessage,
+        now: Instant,
+    ) -> Result<(), QueuedMessage> {
+        if !self.has_room_apart(queued.size()) {
+            self.end_wait(origin, now);
+            return Err(queued);
+        }
+        let uncovered = self.coverage.as_mut().and_then(|coverage| coverage.uncovered.get_mut(&origin));
+        match (uncovered, source) {
+            (None, _) => return Err(queued),
+            (Some(uncovered), MessageSource::Replay(_)) => uncovered.replayed.push(queued),
+            (Some(uncovered), _) => {
+                uncovered.waits_since.get_or_insert(now);
+                uncovered.direct.push(queued);
+            }
+        }
+        Ok(())
+    }
+
+    fn has_room_apart(&self, size: usize) -> bool {
+        let bytes: usize = self.held_messages().map(QueuedMessage::size).sum();
+        self.held() + self.queue.len() < self.limits.max_queued_messages
+            && bytes + self.queue.bytes() + size <= self.limits.max_queued_bytes
+    }
+
+    /// Returns the number of messages that wait for origins.
+    pub fn held(&self) -> usize {
+        let uncovered = self.coverage.iter().flat_map(|coverage| coverage.uncovered.values());
+        uncovered.map(|uncovered| uncovered.replayed.len() + uncovered.direct.len()).sum()
+    }
+
+    /// Returns the waiting messages that will not be replayed, because their origins have sent them directly.
+    pub(super) fn held_directly(&self) -> impl Iterator<Item = &QueuedMessage> {
+        let uncovered = self.coverage.iter().flat_map(|coverage| coverage.uncovered.values());
+        uncovered.flat_map(|uncovered| &uncovered.direct)
+    }
+
+    /// Returns the messages that wait for origins.
+    pub(super) fn held_messages(&self) -> impl Iterator<Item = &QueuedMessage> {
+        let uncovered = self.coverage.iter().flat_map(|coverage| coverage.uncovered.values());
+        uncovered.flat_map(Uncovered::messages)
+    }
+
+    /// Adds a message that arrived while the session was moving here, unless the session has it. See
+    /// [`Session::absorb`].
+    pub(super) fn absorb_one(&mut self, queued: QueuedMessage, now: Instant) {
+        let named = queued.message.publish.filter(|_| queued.token.is_none());
+        if named.is_some_and(|publish| self.has_had(publish) || self.is_late(publish)) {
+            return;
+        }
+        let waiting = named.filter(|publish| self.uncovered(publish.origin).is_some_and(|from| from.waits));
+        let kept = match waiting {
+            Some(publish) => self.keep_apart(MessageSource::Route, publish.origin, queued, now),
+            None => Err(queued),
+        };
+        if let Err(queued) = kept {
+            self.note(named);
+            // Until now the message belonged to another session, so its number on disk does not count.
+            self.queue.allocate().push(queued.saved_as(0));
+        }
+    }
+
+    // Origins.
+
+    /// Returns whether all origins cover the session.
+    pub fn is_covered(&self) -> bool {
+        self.coverage.as_ref().is_none_or(|coverage| coverage.uncovered.is_empty())
+    }
+
+    /// Completes the session's arrival. The session has [absorbed](Session::absorb) everything that the origins had
+    /// sent here, except those in `missing`. Messages that are still on their way from these may have reached the
+    /// session elsewhere.
+    pub fn finish_arrival(&mut self, missing: &[u64]) {
+        let kept: Vec<PublishId> = self.publishes().collect();
+        for &origin in missing {
+            let uncovered = self.coverage.get_or_insert_default().uncovered.entry(origin).or_default();
+            let numbers = kept.iter().filter(|publish| publish.origin == origin);
+            numbers.for_each(|publish| uncovered.note(publish.number));
+        }
+        if let Some(coverage) = &mut self.coverage {
+            let PendingReplays { parts, uncovered, .. } = &mut **coverage;
+            let is_waited_for = |origin: &u64| parts.iter().any(|part| part.after.contains_key(origin));
+            uncovered.retain(|origin, _| missing.contains(origin) || is_waited_for(origin));
+        }
+        self.end_pending_replays();
+    }
+
+    /// Returns whether the session still needs the publishes that the origin has for this former owner.
+    pub fn needs(&self, former: &str, claim: u64, origin: u64) -> bool {
+        let mut parts = self.coverage.iter().flat_map(|coverage| &coverage.parts);
+        parts.any(|part| part.former == former && part.claim == claim && part.after.contains_key(&origin))
+    }
+
+    /// Returns the publishes that origins have to replay. Messages that have waited for too long stop waiting.
+    pub fn poll_pending_replays(&mut self, now: Instant) -> Vec<Wanted> {
+        let Some(coverage) = &self.coverage else { return Vec::new() };
+        let has_waited_long = |uncovered: &Uncovered| {
+            uncovered.waits_since.is_some_and(|since| now.saturating_duration_since(since) >= WAIT_MAX)
+        };
+        let late = coverage.uncovered.iter().filter(|(_, uncovered)| has_waited_long(uncovered));
+        let late: Vec<u64> = late.map(|(origin, _)| *origin).collect();
+        let wanted = coverage.uncovered.keys().map(|&origin| {
+            let of_part = |part: &SessionPart| {
+                let position = *part.after.get(&origin)?;
+                Some(ReplayStream { former: part.former.clone(), position, filters: part.filters.clone() })
+            };
+            Wanted { origin, streams: coverage.parts.iter().filter_map(of_part).collect() }
+        });
+        let wanted = wanted.collect();
+        late.into_iter().for_each(|origin| self.end_wait(origin, now));
+        wanted
+    }
+
+    /// Notes that the origin is asked for a replay. Answers to earlier requests do not count any more.
+    pub fn begin_replay(&mut self, origin: u64, request: u64) {
+        let uncovered = self.coverage.as_mut().and_then(|coverage| coverage.uncovered.get_mut(&origin));
+        if let Some(uncovered) = uncovered {
+            uncovered.request = request;
+            uncovered.replayed.clear();
+        }
+    }
+
+    /// Notes that the origin has replayed everything that `request` asked for. Without a request, the origin has
+    /// nothing to replay. Returns the parts that are not_needed, or `None` if the answer does not count.
+    pub fn cover(&mut self, origin: u64, request: Option<u64>, now: Instant) -> Option<Vec<NotNeeded>> {
+        let coverage = self.coverage.as_mut()?;
+        let answers = |uncovered: &Uncovered| request.is_none_or(|request| request == uncovered.request);
+        let mut uncovered = match coverage.uncovered.get(&origin).is_some_and(answers) {
+            true => coverage.uncovered.remove(&origin)?,
+            false => return None,
+        };
+        let mut not_needed = Vec::new();
+        for part in &mut coverage.parts {
+            if part.after.remove(&origin).is_some() {
+                not_needed.push(NotNeeded { former: part.former.clone(), claim: part.claim, origin });
+            }
+        }
+        coverage.parts.retain(|part| !part.after.is_empty());
+        let mut had: HashSet<u64> = HashSet::new();
+        let mut messages = std::mem::take(&mut uncovered.replayed);
+        messages.extend(uncovered.end_wait());
+        // The origin does not replay what it has sent here directly and need not keep.
+        messages.sort_by_key(|queued| queued.message.publish.map(|publish| publish.number));
+        for queued in messages {
+            let is_new = queued.message.publish.is_none_or(|publish| {
+                !uncovered.had(publish.number) && !self.has_had(publish) && had.insert(publish.number)
+            });
+            if is_new {
+                self.note(queued.message.publish);
+                self.queue.allocate().push(queued);
+            }
+        }
+        self.end_pending_replays();
+        self.pump(now);
+        Some(not_needed)
+    }
+
+    /// Delivers the direct messages of an origin, which wait no longer.
+    fn end_wait(&mut self, origin: u64, now: Instant) {
+        let uncovered = self.coverage.as_mut().and_then(|coverage| coverage.uncovered.get_mut(&origin));
+        for queued in uncovered.map(Uncovered::end_wait).unwrap_or_default() {
+            if !queued.message.publish.is_some_and(|publish| self.has_had(publish)) {
+                self.note(queued.message.publish);
+                self.queue.allocate().push(queued);
+            }
+        }
+        self.pump(now);
+    }
+
+    /// Forgets a filter, because the client has unsubscribed. Its publishes are not replayed.
+    pub fn forget_filter(&mut self, filter: &str) {
+        for part in self.coverage.iter_mut().flat_map(|coverage| &mut coverage.parts) {
+            part.filters.retain(|other| other != filter);
+        }
+    }
+
+    fn end_pending_replays(&mut self) {
+        if self.coverage.as_ref().is_some_and(|coverage| coverage.is_over()) {
+            self.coverage = None;
+        }
+    }
+
+    // Moving.
+
+    /// Returns the coverage for the next owner. `own` is the part of this owner: the origins that it cannot reach, with
+    /// its positions in their streams. Origins that the session waits for already are removed from it. The other
+    /// origins are in `reached`, each with the number below which this owner has received everything.
+    pub fn export_pending_replays(
+        &self,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+    ) -> PendingReplaysState {
+        let nothing = PendingReplays::default();
+        let coverage = self.coverage.as_deref().unwrap_or(&nothing);
+        own.after.retain(|origin, _| !coverage.is_waited_for(*origin));
+        let mut from: BTreeMap<u64, u64> =
+            coverage.uncovered.iter().map(|(origin, uncovered)| (*origin, uncovered.from)).collect();
+        for (origin, position) in &mut own.after {
+            // The session may have had a part of this owner's stream before it came here.
+            let had = from.entry(*origin).or_default();
+            (position.from, *had) = (*had, position.from.max(*had));
+        }
+        let reached = reached.iter().filter(|(origin, _)| !coverage.is_waited_for(*origin));
+        from.extend(reached.copied());
+        let mut parts = coverage.parts.clone();
+        parts.extend((!own.after.is_empty()).then(|| own.clone()));
+        let noted = coverage.uncovered.iter();
+        let noted = noted.map(|(origin, uncovered)| (*origin, uncovered.noted.iter().collect()));
+        let (from, noted) = (from.into_iter().collect(), noted.collect());
+        PendingReplaysState { parts, from, noted, avoids_ids: self.window.leaps() }
+    }
+
+    /// Returns the coverage that this owner needs after a restart. Returns `None` if it needs nothing.
+    pub(super) fn saved_pending_replays(&self) -> Option<PendingReplaysState> {
+        let is_needed = |coverage: &&PendingReplays| !coverage.uncovered.is_empty();
+        self.coverage
+            .as_deref()
+            .filter(is_needed)
+            .map(|_| self.export_pending_replays(&mut SessionPart::none(), &[]))
+    }
+
+    /// Restores the coverage after a restart. The messages in `held` had waited for replays of their origins. They do
+    /// not wait any more.
+    pub(super) fn restore_pending_replays(
+        &mut self,
+        coverage: Option<PendingReplaysState>,
+        held: Vec<QueuedMessage>,
+    ) {
+        self.inherit(coverage.unwrap_or_default(), false);
+        for queued in held {
+            self.note(queued.message.publish);
+            self.queue.allocate().push(queued);
+        }
+    }
+
+    /// Returns the packet identifiers of other copies for the next owner, in a form that nodes of version 3 know, too.
+    pub fn bequeath_unreleased(&self) -> SuccessionState {
+        SuccessionState { lines: Vec::new(), unreleased: self.unreleased_elsewhere().collect() }
+    }
+
+    /// Adds the coverage that came with the session, or with a stale session if `is_rest` is set. Then
+    /// direct messages need not wait, because there is no order between the two sessions.
+    pub fn inherit(&mut self, state: PendingReplaysState, is_rest: bool) {
+        let PendingReplaysState { parts, from, noted, avoids_ids } = state;
+        if avoids_ids && !is_rest {
+            self.avoid_ids();
+        }
+        let uncovered = &mut self.coverage.get_or_insert_default().uncovered;
+        if !is_rest {
+            for (origin, from) in from {
+                uncovered.entry(origin).or_default().from = from;
+            }
+            for (origin, numbers) in noted {
+                uncovered.entry(origin).or_default().noted.extend(numbers, NOTED_MAX);
+            }
+        }
+        for origin in parts.iter().flat_map(|part| part.after.keys()) {
+            uncovered.entry(*origin).or_default().waits |= !is_rest;
+        }
+        parts.into_iter().for_each(|part| self.add_part(part));
+        self.end_pending_replays();
+    }
+
+    /// Adds a part. If two copies have a part of the same former owner, the higher position counts.
+    fn add_part(&mut self, part: SessionPart) {
+        let parts = &mut self.coverage.get_or_insert_default().parts;
+        match parts.iter_mut().find(|own| (&own.former, own.claim) == (&part.former, part.claim)) {
+            Some(own) => {
+                for (origin, position) in part.after {
+                    let own = own.after.entry(origin).or_insert(position);
+                    own.sequence = own.sequence.max(position.sequence);
+                }
+            }
+            None => parts.push(part),
+        }
+        if parts.len() > PARTS_MAX {
+            parts.remove(0);
+        }
+    }
+}
+
+fn noted_max(limits: &SessionLimits) -> usize {
+    NOTED_MAX.max(2 * limits.max_queued_messages)
+}
+
+impl SuccessionState {
+    /// Takes the identifiers for [`Session::release_elsewhere`].
+    pub fn take_unreleased(&mut self) -> Vec<PacketId> {
+        std::mem::take(&mut self.unreleased)
+    }
+
+    /// Returns the messages that waited on a node of version 3, oldest first.
+    pub fn into_held(self, accept: &dyn Accept, now: Instant) -> Vec<QueuedMessage> {
+        let held = self.lines.into_iter().flat_map(|line| line.held);
+        held.filter_map(|(_, queued)| queued.into_queued(accept, now)).collect()
+    }
+}
