@@ -1,4 +1,4 @@
-//! A SUBSCRIBE or UNSUBSCRIBE with more filters than one turn handles. A thousand filters take milliseconds, in which no
+//! Spreads a SUBSCRIBE or UNSUBSCRIBE over as many turns as it needs. A thousand filters take milliseconds, in which no
 //! other client should have to wait. The client's next packets wait until the last filter is handled.
 
 use std::sync::Arc;
@@ -10,11 +10,58 @@ use super::subscription::{Requested, Subscribed};
 use super::unsubscription::Unsubscribed;
 use crate::broker::Broker;
 use crate::broker::batch::{Batch, CHANGES_A_TURN};
+use crate::broker::client::Client;
+use crate::codec::packet::{Subscribe, Unsubscribe};
 
 /// The answer so far, and the filters that are left.
 pub(crate) enum LongRequest {
     Subscribe(Subscribed, vec::IntoIter<Requested<SmolStr>>),
     Unsubscribe(Unsubscribed, vec::IntoIter<SmolStr>),
+}
+
+impl Broker {
+    /// Adds subscriptions. When they are routed, SUBACK is sent, followed by the matching retained messages. Filters
+    /// that the operator's service forbids are refused. Returns the rest of the request if it needs further turns.
+    pub(crate) fn subscribe(
+        self: &Arc<Self>,
+        client: &Arc<Client>,
+        epoch: u64,
+        subscribe: &Subscribe<'_>,
+        is_forbidden: &dyn Fn(&str) -> bool,
+        batch: &mut Batch,
+    ) -> Option<LongRequest> {
+        let taken = subscribe.filters.iter().take(self.context.limits().max_filters_per_subscribe);
+        let mut filters =
+            taken.map(|&(text, options)| Requested { text, options, is_forbidden: is_forbidden(text) });
+        let subscribed = Subscribed {
+            identifier: subscribe.properties.subscription_identifiers.first().copied(),
+            surplus: subscribe.filters.len() - filters.len(),
+            ..Subscribed::new(client, epoch, Some(subscribe.packet_id))
+        };
+        let subscribed = self.add_subscriptions(subscribed, &mut filters, CHANGES_A_TURN, batch)?;
+        let rest = filters.map(|Requested { text, options, is_forbidden }| Requested {
+            text: text.into(),
+            options,
+            is_forbidden,
+        });
+        Some(LongRequest::Subscribe(subscribed, rest.collect::<Vec<_>>().into_iter()))
+    }
+
+    /// Removes subscriptions and answers with UNSUBACK. Returns the rest of the request if it needs further turns.
+    pub(crate) fn unsubscribe(
+        &self,
+        client: &Arc<Client>,
+        epoch: u64,
+        unsubscribe: &Unsubscribe<'_>,
+        batch: &mut Batch,
+    ) -> Option<LongRequest> {
+        let mut filters = unsubscribe.filters.iter();
+        let reasons = Vec::with_capacity(filters.len());
+        let answer =
+            Unsubscribed { client: client.clone(), epoch, packet_id: unsubscribe.packet_id, reasons };
+        let answer = self.remove_subscriptions(answer, &mut filters, batch)?;
+        Some(LongRequest::Unsubscribe(answer, filters.map(SmolStr::new).collect::<Vec<_>>().into_iter()))
+    }
 }
 
 impl LongRequest {

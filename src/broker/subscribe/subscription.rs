@@ -5,51 +5,49 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::exclusive::Held;
-use super::long_request::LongRequest;
 use crate::access::acl::Refusal;
-use crate::broker::batch::{Batch, CHANGES_A_TURN};
+use crate::broker::batch::Batch;
 use crate::broker::client::{Client, Close};
 use crate::broker::publish::{Names, Rewritten, Subscriber, mounted_filter};
 use crate::broker::sessions::granted;
 use crate::broker::{Broker, Limits, Routing, observe};
 use crate::codec::packet::{
-    Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, Subscribe,
-    SubscriptionOptions,
+    Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, SubscriptionOptions,
 };
 use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
 
 /// A filter of a SUBSCRIBE.
 pub(crate) struct Requested<Text> {
-    text: Text,
-    options: SubscriptionOptions,
+    pub(super) text: Text,
+    pub(super) options: SubscriptionOptions,
     /// Whether the operator's service forbids it.
-    is_forbidden: bool,
+    pub(super) is_forbidden: bool,
 }
 
 /// A SUBSCRIBE, as far as its filters are handled. Its SUBACK waits until other nodes know of the subscriptions. If the
 /// session is stored, SUBACK then waits for that, too, like all output.
 pub(crate) struct Subscribed {
-    client: Arc<Client>,
-    epoch: u64,
+    pub(super) client: Arc<Client>,
+    pub(super) epoch: u64,
     /// `None` for automatic subscriptions, which get no SUBACK.
-    packet_id: Option<PacketId>,
-    identifier: Option<NonZeroU32>,
-    reasons: Vec<ReasonCode>,
+    pub(super) packet_id: Option<PacketId>,
+    pub(super) identifier: Option<NonZeroU32>,
+    pub(super) reasons: Vec<ReasonCode>,
     /// Filters that the client had not subscribed to before, until the cluster is told of them.
-    new: Vec<SubscriptionFilter>,
+    pub(super) new: Vec<SubscriptionFilter>,
     /// All granted filters, new or not.
-    granted: Vec<SubscriptionFilter>,
+    pub(super) granted: Vec<SubscriptionFilter>,
     /// Filters for which retained messages are sent after SUBACK.
-    retained: Vec<TopicFilter>,
+    pub(super) retained: Vec<TopicFilter>,
     /// Number of filters that were refused because of `max_subscriptions`.
-    too_many: u64,
+    pub(super) too_many: u64,
     /// Number of filters beyond `max_filters_per_subscribe`.
-    surplus: usize,
+    pub(super) surplus: usize,
 }
 
 impl Subscribed {
-    fn new(client: &Arc<Client>, epoch: u64, packet_id: Option<PacketId>) -> Subscribed {
+    pub(super) fn new(client: &Arc<Client>, epoch: u64, packet_id: Option<PacketId>) -> Subscribed {
         Subscribed {
             client: client.clone(),
             epoch,
@@ -66,33 +64,6 @@ impl Subscribed {
 }
 
 impl Broker {
-    /// Adds subscriptions. When they are routed, SUBACK is sent, followed by the matching retained messages. Filters
-    /// that the operator's service forbids are refused. Returns the rest of the request if it needs further turns.
-    pub(crate) fn subscribe(
-        self: &Arc<Self>,
-        client: &Arc<Client>,
-        epoch: u64,
-        subscribe: &Subscribe<'_>,
-        is_forbidden: &dyn Fn(&str) -> bool,
-        batch: &mut Batch,
-    ) -> Option<LongRequest> {
-        let taken = subscribe.filters.iter().take(self.context.limits().max_filters_per_subscribe);
-        let mut filters =
-            taken.map(|&(text, options)| Requested { text, options, is_forbidden: is_forbidden(text) });
-        let subscribed = Subscribed {
-            identifier: subscribe.properties.subscription_identifiers.first().copied(),
-            surplus: subscribe.filters.len() - filters.len(),
-            ..Subscribed::new(client, epoch, Some(subscribe.packet_id))
-        };
-        let subscribed = self.add_subscriptions(subscribed, &mut filters, CHANGES_A_TURN, batch)?;
-        let rest = filters.map(|Requested { text, options, is_forbidden }| Requested {
-            text: text.into(),
-            options,
-            is_forbidden,
-        });
-        Some(LongRequest::Subscribe(subscribed, rest.collect::<Vec<_>>().into_iter()))
-    }
-
     /// Adds the automatic subscriptions of a client that has just connected. Bridges get none: they would not pass the
     /// messages on, and as members of a group they would take them from others.
     pub(crate) fn auto_subscribe(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
@@ -353,10 +324,11 @@ impl Routing {
 mod tests {
     use super::*;
     use crate::broker::Limits;
+    use crate::broker::batch::CHANGES_A_TURN;
     use crate::broker::connection::ClientConnection;
     use crate::broker::tests::connect_with;
     use crate::codec;
-    use crate::codec::packet::ProtocolVersion;
+    use crate::codec::packet::{ProtocolVersion, Subscribe};
 
     fn connect(broker: &Broker, problem_information: Option<bool>) -> ClientConnection {
         let set = PropertySet { request_problem_information: problem_information, ..PropertySet::EMPTY };

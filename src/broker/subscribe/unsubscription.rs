@@ -3,41 +3,22 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use smol_str::SmolStr;
-
-use super::long_request::LongRequest;
 use crate::broker::batch::{Batch, CHANGES_A_TURN};
 use crate::broker::client::Client;
 use crate::broker::publish::Subscriber;
 use crate::broker::{Broker, Routing};
-use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes, Unsubscribe};
+use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
 
 /// An UNSUBSCRIBE, as far as its filters are handled.
 pub(crate) struct Unsubscribed {
-    client: Arc<Client>,
-    epoch: u64,
-    packet_id: PacketId,
-    reasons: Vec<ReasonCode>,
+    pub(super) client: Arc<Client>,
+    pub(super) epoch: u64,
+    pub(super) packet_id: PacketId,
+    pub(super) reasons: Vec<ReasonCode>,
 }
 
 impl Broker {
-    /// Removes subscriptions and answers with UNSUBACK. Returns the rest of the request if it needs further turns.
-    pub(crate) fn unsubscribe(
-        &self,
-        client: &Arc<Client>,
-        epoch: u64,
-        unsubscribe: &Unsubscribe<'_>,
-        batch: &mut Batch,
-    ) -> Option<LongRequest> {
-        let mut filters = unsubscribe.filters.iter();
-        let reasons = Vec::with_capacity(filters.len());
-        let answer =
-            Unsubscribed { client: client.clone(), epoch, packet_id: unsubscribe.packet_id, reasons };
-        let answer = self.remove_subscriptions(answer, &mut filters, batch)?;
-        Some(LongRequest::Unsubscribe(answer, filters.map(SmolStr::new).collect::<Vec<_>>().into_iter()))
-    }
-
     /// Handles the next `filters`. Returns `unsubscribed` if some are left, and sends UNSUBACK otherwise.
     pub(super) fn remove_subscriptions(
         &self,

@@ -3,14 +3,15 @@
 //! The publisher's node keeps a copy of each QoS 1 or 2 message until a member has acknowledged it, and gives it to another
 //! member if that one is lost. The broker chooses the members; this folder knows only nodes.
 
+mod message;
 mod share_reports;
 mod shares;
 mod unacknowledged_shares;
 mod waiting_shares;
 
+pub use message::SharedMessage;
 pub use share_reports::ShareReport;
 pub(super) use share_reports::{ShareReportAck, ShareReports};
 pub(super) use shares::{Destinations, identity_of};
-pub use unacknowledged_shares::SharedMessage;
 pub(super) use unacknowledged_shares::UnacknowledgedShares;
 pub use waiting_shares::UntilConfirmed;

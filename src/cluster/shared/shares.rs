@@ -7,8 +7,8 @@ use std::time::Instant;
 use rumormq_gossip::{MemberState, ReplicaId};
 use smallvec::SmallVec;
 
+use super::SharedMessage;
 use super::share_reports::ShareReport;
-use super::unacknowledged_shares::SharedMessage;
 use crate::cluster::forward::wire::{Share, Shares};
 use crate::cluster::membership::{Peer, PeerOrigin};
 use crate::cluster::{Cluster, ClusterContext, Sets, Streams};

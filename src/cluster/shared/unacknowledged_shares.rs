@@ -2,31 +2,13 @@
 //! member has acknowledged the message. If the member or its node is gone, another member is chosen.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 
+use super::SharedMessage;
 use super::waiting_shares::WaitingShares;
-use crate::message::{Message, OnDisk, ShareOutcome};
+use crate::message::ShareOutcome;
 use crate::topic::SubscriptionFilter;
-
-/// A message with the shared subscription that it is for.
-#[derive(Clone, Debug)]
-pub struct SharedMessage {
-    /// The message.
-    pub message: Arc<Message>,
-    /// The shared subscription.
-    pub share: Arc<SubscriptionFilter>,
-    /// The key for the strategies that choose a member by hash.
-    pub key: u64,
-    /// Its position among the waiting messages, if it has waited.
-    pub waits_as: Option<u64>,
-    /// Its number on disk, if it has waited there.
-    pub on_disk: OnDisk,
-    /// The node was restarted. Until then, a group that it does not know may still have members on other nodes.
-    pub group_unknown_until: Option<Instant>,
-}
 
 /// All copies of this node in the order of publishing, by the replica that has the message. Beyond the limit, the
 /// oldest copies are dropped. Such a message is lost if the node that has it fails.
@@ -154,25 +136,15 @@ impl UnacknowledgedShares {
     }
 }
 
-impl SharedMessage {
-    /// Returns a message for which a member has to be chosen.
-    pub fn new(message: Arc<Message>, share: Arc<SubscriptionFilter>, key: u64) -> SharedMessage {
-        let on_disk = OnDisk::default();
-        SharedMessage { message, share, key, waits_as: None, on_disk, group_unknown_until: None }
-    }
-
-    /// Returns the memory that the copy counts for: the message, which others may share, and its entry.
-    fn size(&self) -> usize {
-        self.message.size() + size_of::<SharedMessage>() + size_of::<u64>()
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use rumormq_gossip::{Incarnation, NodeName};
 
     use super::*;
     use crate::cluster::shared::waiting_shares::UntilConfirmed;
+    use crate::message::Message;
     use crate::topic::Topic;
 
     fn replica(name: &str) -> ReplicaId {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::unacknowledged_shares::SharedMessage;
+use super::SharedMessage;
 use crate::cluster::Streams;
 use crate::cluster::host::{Confirm, Receipt};
 use crate::message::{OnDisk, Unneeded};
