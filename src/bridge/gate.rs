@@ -59,7 +59,7 @@ pub struct GateWindow {
 /// The description of a message or a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GateSubject {
-    /// The same on every connection on which the packet is sent.
+    /// A number that is equal on every connection on which the packet is sent.
     pub key: u64,
     /// The topic of a message, or the filter of a request.
     pub name: String,
@@ -77,7 +77,7 @@ pub struct GateSubject {
     pub bytes: usize,
 }
 
-/// What has become of a message or a request.
+/// The outcome of a message or a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GateOutcome {
     /// The other broker has answered with this reason code.

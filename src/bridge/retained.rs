@@ -117,7 +117,7 @@ pub enum RetainedOrigin {
     Either,
 }
 
-/// What has become of an incoming message.
+/// The outcome of an incoming message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     /// It is passed on.

@@ -77,7 +77,7 @@ pub enum AclFault {
 /// The rule that decides if several match.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum RuleOrder {
-    /// One that denies, wherever it stands.
+    /// A rule that denies, wherever it stands.
     #[default]
     DenialWins,
     /// The first one in the file.

@@ -1,7 +1,7 @@
 //! Decides who a client is and what it may do: users, tokens, rules, bans and revoked certificates.
 //!
-//! Whatever is not understood allows nothing. The decisions themselves are in `access`; this folder applies them to
-//! clients that connect or are connected. It does not know where messages go.
+//! A key or rule that is not understood allows nothing. The decisions themselves are in `access`; this folder
+//! applies them to clients that connect or are connected. It does not know where messages go.
 
 mod acl_cache;
 mod acl_denials;

@@ -1,4 +1,4 @@
-//! What operators see of the broker: metrics, traces, reasons for disconnects, and the topics below `$SYS`.
+//! Shows the broker to operators: metrics, traces, reasons for disconnects, and the topics below `$SYS`.
 //!
 //! Nothing here changes what happens to a client or to its messages, and it costs almost nothing while it is off.
 

@@ -178,7 +178,7 @@ pub(super) enum ReadError {
     EmptyLines(usize),
 }
 
-/// What is known of the lines that were read.
+/// The facts about the lines that were read.
 #[derive(Debug, Default)]
 pub(super) struct BackupSummary {
     pub entries: Entries,

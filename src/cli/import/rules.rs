@@ -33,7 +33,7 @@ const COMPARED_MAX: usize = 1000;
 pub(super) struct Translation {
     /// The lines of the ACL file.
     pub acl: String,
-    /// What is no longer allowed.
+    /// Notes on the actions that are no longer allowed.
     pub notes: Notes,
 }
 

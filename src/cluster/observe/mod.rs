@@ -1,4 +1,4 @@
-//! What operators see of the cluster: counters, events, the status, and questions to all nodes.
+//! Shows the cluster to operators: counters, events, the status, and questions to all nodes.
 //!
 //! Nothing here changes a route, a message or a session, except at an operator's request.
 
