@@ -21,6 +21,8 @@ use crate::topic::{Topic, TopicFilter};
 
 /// Longest time for this node to take the last packets of a connection.
 const CLOSE_MAX: Duration = Duration::from_secs(1);
+/// Longest wait for the messages that other nodes have for the session of a removed bridge.
+const REPLAY_MAX: Duration = Duration::from_secs(10);
 
 /// The session of one bridge.
 #[derive(Clone)]
@@ -41,6 +43,9 @@ pub enum LocalError {
     /// The connection has ended.
     #[error("the connection to this node is lost: {0}")]
     Lost(#[from] io::Error),
+    /// Another node has not replayed its messages for the session.
+    #[error("a node that cannot be reached may have messages for it")]
+    Incomplete,
 }
 
 impl LocalSession {
@@ -126,6 +131,15 @@ impl LocalSession {
         // The session may be on another node. A connection brings it here, but its expiry begins again.
         if self.broker.sessions.client(&self.id).is_none() {
             self.connect(NonZeroU16::MIN).await?;
+        }
+        // After a move, other nodes may still have acknowledged messages for it. They need its subscriptions.
+        let deadline = Instant::now() + REPLAY_MAX;
+        while self.broker.sessions.client(&self.id).is_some_and(|client| !client.lock().session.is_covered())
+        {
+            if Instant::now() >= deadline {
+                return Err(LocalError::Incomplete);
+            }
+            tokio::time::sleep(REPLAY_MAX / 200).await;
         }
         self.broker.keep_subscriptions(&self.id, &[], Instant::now());
         match self.backlog() {
