@@ -52,6 +52,7 @@
 //   http_client  requests to services that the operator names
 //   pki          certificates and keys, from files
 //   text_file    files that people give; limits          sparse   state that is allocated at its first change
+//   expiring_map a table with a limit and deadlines      log_throttle   one log line in a given time
 //
 //   gossip       (crate rumormq_gossip) replicated OR-set, membership, anti-entropy; it does not know MQTT
 //
@@ -77,11 +78,15 @@ pub mod cli;
 pub mod cluster;
 pub mod codec;
 pub mod config;
+#[doc(hidden)]
+pub mod expiring_map;
 #[cfg(any(test, fuzzing))]
 #[doc(hidden)]
 pub mod fuzz;
 #[doc(hidden)]
 pub mod http_client;
+#[doc(hidden)]
+pub mod log_throttle;
 #[doc(hidden)]
 pub mod message;
 #[doc(hidden)]

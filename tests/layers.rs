@@ -5,7 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 22] = [
+const LAYERS: [&str; 24] = [
+    "expiring_map",
+    "log_throttle",
     "sparse",
     "text_file",
     "pki",

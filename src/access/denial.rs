@@ -1,11 +1,12 @@
 //! The reasons for which clients are refused, and the rate at which refusals are logged.
 
 use std::fmt;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use parking_lot::Mutex;
 
 use super::jwt::TokenFault;
+use crate::log_throttle::LogThrottle;
 
 /// The reason why a client is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -131,30 +132,23 @@ impl fmt::Display for Denial {
 
 /// Limits the log to one line a second for each reason, so that clients that guess passwords cannot fill disks.
 #[derive(Debug, Default)]
-pub struct DenialLog {
-    /// For each reason, the time of the last line and the number of refusals since then.
-    causes: Mutex<[(Option<Instant>, u64); Denial::ALL.len()]>,
-}
-
-const INTERVAL: Duration = Duration::from_secs(1);
+pub struct DenialLog(Mutex<[LogThrottle<1>; Denial::ALL.len()]>);
 
 impl DenialLog {
     /// Returns whether to log a refusal now. If so, the value is the number of refusals for the same reason that were
     /// not logged since the last line.
     pub fn may_log(&self, denial: Denial, now: Instant) -> Option<u64> {
-        let (last, suppressed) = &mut self.causes.lock()[denial.index()];
-        if last.is_some_and(|last| now < last + INTERVAL) {
-            *suppressed += 1;
-            return None;
-        }
-        *last = Some(now);
-        Some(std::mem::take(suppressed))
+        self.0.lock()[denial.index()].admit(now)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
+
+    const INTERVAL: Duration = Duration::from_secs(1);
 
     #[test]
     fn a_flood_leaves_a_line_a_second() {

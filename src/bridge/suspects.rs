@@ -19,6 +19,7 @@ use std::time::{Duration, Instant};
 
 use super::gate::GateSubject;
 use crate::codec::packet::ReasonCode;
+use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// One of this many trials begins with a line test.
 const ROUND: u32 = 3;
@@ -32,22 +33,34 @@ const LINE_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_
 const PAUSE: (Duration, Duration) = (Duration::from_secs(10), Duration::from_secs(600));
 /// How long a topic's messages go without the retain flag, before the flag is tried again.
 const STRIPPED_FOR: Duration = Duration::from_secs(3600);
-/// Most suspects, and most topics without the retain flag. Beyond it, all are forgotten.
+/// Most suspects, and most topics without the retain flag. Beyond it, all suspects or the oldest topic are forgotten.
 const ENTRIES_MAX: usize = 65_536;
 
 /// The suspects of a bridge. They outlast its connections.
-#[derive(Default)]
 pub struct Suspects {
     stages: HashMap<u64, Stage>,
     /// The packets without an answer when the last connection ended.
     unanswered: HashSet<u64>,
     /// The topics that the other broker accepts only without the retain flag, and until when that is assumed.
-    stripped: HashMap<String, Instant>,
+    stripped: ExpiringMap<String, ()>,
     /// Until when that is assumed for all topics.
     all_stripped: Option<Instant>,
     has_accepted_retained: bool,
     /// Whether a suspect may be a `Held` message.
     holds_messages: bool,
+}
+
+impl Default for Suspects {
+    fn default() -> Suspects {
+        Suspects {
+            stages: HashMap::new(),
+            unanswered: HashSet::new(),
+            stripped: ExpiringMap::new(ENTRIES_MAX, WhenFull::ReplaceEarliest),
+            all_stripped: None,
+            has_accepted_retained: false,
+            holds_messages: false,
+        }
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -112,7 +125,8 @@ impl Suspects {
     pub fn strips_retain(&self, subject: &GateSubject, now: Instant) -> bool {
         subject.retained.is_some()
             && (matches!(self.stages.get(&subject.key), Some(Stage::Stripped))
-                || self.stripped.get(&subject.name).copied().max(self.all_stripped) > Some(now))
+                || self.stripped.get(&subject.name, now).is_some()
+                || self.all_stripped > Some(now))
     }
 
     /// Handles the answer to a packet.
@@ -202,11 +216,8 @@ impl Suspects {
 
     /// Notes that the other broker accepts a topic only without the retain flag.
     fn strip(&mut self, topic: &str, now: Instant) {
-        if self.stripped.len() >= ENTRIES_MAX {
-            self.stripped.clear();
-        }
-        self.stripped.insert(topic.to_owned(), now + STRIPPED_FOR);
-        let is_general = self.stripped.len() > 1 && !self.has_accepted_retained;
+        self.stripped.insert(topic.to_owned(), (), now + STRIPPED_FOR, now);
+        let is_general = self.stripped.count() > 1 && !self.has_accepted_retained;
         self.all_stripped = is_general.then_some(now + STRIPPED_FOR);
         tracing::warn!(
             topic,

@@ -15,6 +15,7 @@ use super::proxy::TrustedProxies;
 use super::token_bucket::TokenBucket;
 use crate::broker::Broker;
 use crate::cluster::transport::Handshakes;
+use crate::log_throttle::LogThrottle;
 
 /// Most handshakes of clients that run at a time, on all listeners.
 const HANDSHAKES_MAX: usize = 4096;
@@ -22,8 +23,6 @@ const HANDSHAKES_MAX: usize = 4096;
 const REFUSALS_MAX: usize = 256;
 /// Most sockets that are closed between two looks of the runtime at the others. A listener accepts one in that time.
 const CLOSES_A_TURN: usize = 8;
-/// Least time between two log messages about failed handshakes.
-const REPORT_EVERY: Duration = Duration::from_secs(1);
 
 /// The port of a listener, for the permits of its connections.
 #[derive(Debug)]
@@ -50,7 +49,7 @@ pub struct Admission {
     pub(super) handshakes: Handshakes,
     pub(super) proxies: TrustedProxies,
     /// The lock guards only the rate of log messages.
-    reports: Mutex<Reports>,
+    reports: Mutex<LogThrottle<1>>,
 }
 
 /// The permit of an open connection.
@@ -89,26 +88,6 @@ impl Drop for UsedPermit {
         for in_use in &self.0 {
             in_use.fetch_sub(1, Ordering::Relaxed);
         }
-    }
-}
-
-#[derive(Debug, Default)]
-struct Reports {
-    last: Option<Instant>,
-    /// Number of failures since then that were not logged.
-    unreported: u64,
-}
-
-impl Reports {
-    /// Returns whether to log an event now. If so, the value is the number of events since the last one that were not
-    /// logged.
-    fn begin(&mut self, now: Instant) -> Option<u64> {
-        if self.last.is_some_and(|last| now.saturating_duration_since(last) < REPORT_EVERY) {
-            self.unreported += 1;
-            return None;
-        }
-        self.last = Some(now);
-        Some(std::mem::take(&mut self.unreported))
     }
 }
 
@@ -173,7 +152,7 @@ impl Admission {
     /// Counts a connection for which there is no room, and logs one in each second.
     fn report_full(&self, listener: &str) {
         self.broker.context.metrics.connects.with_label_values(&["full"]).inc();
-        let Some(unreported) = self.reports.lock().begin(Instant::now()) else { return };
+        let Some(unreported) = self.reports.lock().admit(Instant::now()) else { return };
         tracing::warn!(
             listener,
             others_since_last = unreported,
@@ -210,7 +189,7 @@ impl Admission {
             Ok(address) => Some(ConnectionPermit { _address: address.map(Box::new), ..permit }),
             Err(limit) => {
                 self.broker.context.metrics.limits_reached.with_label_values(&[limit]).inc();
-                if let Some(unreported) = self.reports.lock().begin(now) {
+                if let Some(unreported) = self.reports.lock().admit(now) {
                     let address = tracing::field::display(peer.ip());
                     tracing::warn!(
                         address,
@@ -227,7 +206,7 @@ impl Admission {
     /// Counts a failed handshake, and logs one in each second.
     pub(super) fn handle_failure(&self, listener: &str, error: &OpeningError, now: Instant) {
         self.broker.context.metrics.handshake_failures.with_label_values(&[listener, error.reason()]).inc();
-        let Some(unreported) = self.reports.lock().begin(now) else { return };
+        let Some(unreported) = self.reports.lock().admit(now) else { return };
         tracing::warn!(listener, %error, others_since_last = unreported, "a client's handshake failed: check its protocol and its certificates");
     }
 }

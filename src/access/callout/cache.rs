@@ -1,11 +1,11 @@
 //! Remembers the answers of a service for as long as it allows.
 
-use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 use ring::digest;
 
 use super::ServiceVerdict;
+use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Most answers that are remembered.
 const ANSWERS_MAX: usize = 100_000;
@@ -13,35 +13,25 @@ const ANSWERS_MAX: usize = 100_000;
 /// Longest time for which an answer is remembered.
 const AGE_MAX: Duration = Duration::from_secs(3600);
 
-/// Least time between two searches for answers that are out of date.
-const TIDY_INTERVAL: Duration = Duration::from_secs(10);
-
 /// Answers by the hash of the question, which has a password.
-#[derive(Default)]
-pub(super) struct Cache {
-    answers: HashMap<[u8; 32], (Instant, ServiceVerdict)>,
-    tidied: Option<Instant>,
+pub(super) struct Cache(ExpiringMap<[u8; 32], ServiceVerdict>);
+
+impl Default for Cache {
+    fn default() -> Cache {
+        Cache(ExpiringMap::new(ANSWERS_MAX, WhenFull::ReplaceExpired))
+    }
 }
 
 impl Cache {
     /// Returns the answer to a question, if it still counts.
     pub fn find(&self, question: &[u8], now: Instant) -> Option<ServiceVerdict> {
-        if self.answers.is_empty() {
-            return None;
-        }
-        let (until, opinion) = self.answers.get(&hash(question))?;
-        (now < *until).then(|| opinion.clone())
+        if self.0.count() == 0 { None } else { self.0.get(&hash(question), now).cloned() }
     }
 
     /// Remembers an answer, unless there are too many.
-    pub fn insert(&mut self, question: &[u8], opinion: ServiceVerdict, max_age: Duration, now: Instant) {
-        if self.answers.len() >= ANSWERS_MAX && self.tidied.is_none_or(|tidied| now >= tidied + TIDY_INTERVAL)
-        {
-            self.tidied = Some(now);
-            self.answers.retain(|_, (until, _)| now < *until);
-        }
-        if self.answers.len() < ANSWERS_MAX && !max_age.is_zero() {
-            self.answers.insert(hash(question), (now + max_age.min(AGE_MAX), opinion));
+    pub fn insert(&mut self, question: &[u8], verdict: ServiceVerdict, max_age: Duration, now: Instant) {
+        if !max_age.is_zero() {
+            self.0.insert(hash(question), verdict, now + max_age.min(AGE_MAX), now);
         }
     }
 }
@@ -69,9 +59,9 @@ mod tests {
         assert_eq!([&b"never"[..], b"one too many"].map(|it| cache.find(it, now)), [None, None]);
         assert_eq!(cache.find(&1_usize.to_le_bytes(), now), Some(ServiceVerdict::Ignore));
         assert_eq!(cache.find(&1_usize.to_le_bytes(), now + second), None);
-        let later = now + TIDY_INTERVAL;
+        let later = now + second;
         cache.insert(b"later", ServiceVerdict::Ignore, second, later);
-        assert_eq!((cache.answers.len(), cache.find(b"later", later)), (2, Some(ServiceVerdict::Ignore)));
+        assert_eq!(cache.find(b"later", later), Some(ServiceVerdict::Ignore));
         assert_eq!(
             [later, now + AGE_MAX].map(|at| cache.find(b"long", at)),
             [Some(ServiceVerdict::Deny), None]

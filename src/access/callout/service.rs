@@ -9,15 +9,13 @@ use parking_lot::Mutex;
 use super::breaker::Breaker;
 use crate::access::password::fair_queue::{FairQueue, QueuePlace};
 use crate::http_client::{HttpAnswer, HttpClient, HttpError, RequestLimits, ServiceEndpoint};
+use crate::log_throttle::LogThrottle;
 
 /// Most requests at a time. More clients wait for their turn.
 const PARALLEL_MAX: usize = 64;
 
 /// Longest answer in bytes.
 const LENGTH_MAX: usize = 64 << 10;
-
-/// The time between two log lines about answers that cannot be used.
-const COMPLAINT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The way to a service.
 pub(super) struct Service {
@@ -31,8 +29,8 @@ pub(super) struct Service {
     /// The clients that wait for their turn or for an answer.
     queue: FairQueue,
     breaker: Mutex<Breaker>,
-    /// The time of the last log line about an answer that cannot be used.
-    complained: Mutex<Option<Instant>>,
+    /// The log lines about answers that cannot be used.
+    complaints: Mutex<LogThrottle<1>>,
     /// The log line about the first status that says nothing about the client.
     first_status: Once,
 }
@@ -51,7 +49,7 @@ impl Service {
             client: HttpClient::new(),
             queue: FairQueue::new(PARALLEL_MAX),
             breaker: Mutex::default(),
-            complained: Mutex::default(),
+            complaints: Mutex::default(),
             first_status: Once::new(),
         }
     }
@@ -98,13 +96,7 @@ impl Service {
 
     /// Logs that an answer about a client cannot be used, but not too often.
     pub fn complain(&self, client: &str, error: &str) {
-        let now = Instant::now();
-        let mut complained = self.complained.lock();
-        if complained.is_some_and(|last| now < last + COMPLAINT_INTERVAL) {
-            return;
-        }
-        *complained = Some(now);
-        drop(complained);
+        let Some(_) = self.complaints.lock().admit(Instant::now()) else { return };
         let setting = self.setting;
         tracing::warn!(
             url = %self.endpoint.url,

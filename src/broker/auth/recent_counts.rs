@@ -1,48 +1,36 @@
 //! Counts what clients have done lately, for a limited number of them.
 
-use std::collections::HashMap;
+use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+
+use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Counts events by name. The counts of a name begin anew when the window since its first event is over.
 #[derive(Debug)]
 pub(crate) struct RecentCounts {
     window: Duration,
-    counts: Mutex<HashMap<Box<str>, Count>>,
+    counts: Mutex<ExpiringMap<Box<str>, Cell<u32>>>,
 }
 
-#[derive(Debug)]
-struct Count {
-    since: Instant,
-    events: u32,
-}
-
-/// Most names that are remembered. Others are not counted meanwhile.
+/// Most names that are remembered. Others are not counted meanwhile, so that a flood of names resets no count.
 const MAX: usize = 1000;
 
 impl RecentCounts {
     /// Creates counts without events.
     pub fn new(window: Duration) -> RecentCounts {
-        RecentCounts { window, counts: Mutex::default() }
+        RecentCounts { window, counts: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceExpired)) }
     }
 
     /// Counts an event. Returns the number of events in the window, or 0 if this name is not counted.
     pub fn note(&self, name: &str, now: Instant) -> u32 {
         let mut counts = self.counts.lock();
-        let is_over = |count: &Count| now.saturating_duration_since(count.since) >= self.window;
-        if let Some(count) = counts.get_mut(name).filter(|count| !is_over(count)) {
-            count.events = count.events.saturating_add(1);
-            return count.events;
-        }
-        if counts.len() >= MAX {
-            counts.retain(|_, count| !is_over(count));
-        }
-        if counts.len() >= MAX && !counts.contains_key(name) {
-            return 0;
-        }
-        counts.insert(name.into(), Count { since: now, events: 1 });
-        1
+        let Some(events) = counts.get(name, now) else {
+            return counts.insert(name.into(), Cell::new(1), now + self.window, now).into();
+        };
+        events.set(events.get().saturating_add(1));
+        events.get()
     }
 
     /// Forgets the events of a name.
@@ -73,8 +61,8 @@ mod tests {
             assert_eq!(counts.note(&number.to_string(), begin), u32::from(number < MAX));
         }
         assert_eq!(counts.note("0", begin), 2);
-        assert_eq!(counts.counts.lock().len(), MAX);
+        assert_eq!(counts.counts.lock().count(), MAX);
         assert_eq!(counts.note("later", begin + WINDOW), 1);
-        assert_eq!(counts.counts.lock().len(), 1);
+        assert_eq!(counts.counts.lock().count(), MAX);
     }
 }

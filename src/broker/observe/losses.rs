@@ -1,21 +1,14 @@
 //! Tells the operator which clients lose messages because they are too slow, or accept only small packets.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use crate::broker::sessions::SessionRecord;
 use crate::session::{Delivered, DropReason};
 
-/// The time between two log lines about messages that a client does not get.
-const INTERVAL: Duration = Duration::from_secs(60);
-
 impl SessionRecord {
     /// Notes that the client does not get a message. Returns whether the log is to say so, which it does now and then.
     pub fn begins_loss(&mut self, now: Instant) -> bool {
-        let begins = self.loss_logged.is_none_or(|last| now >= last + INTERVAL);
-        if begins {
-            self.loss_logged = Some(now);
-        }
-        begins
+        self.loss_log.get_or_insert_default().admit(now).is_some()
     }
 
     /// Notes what has become of a message for the client. Returns the reason for its loss if that is to be

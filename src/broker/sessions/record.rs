@@ -10,6 +10,7 @@ use super::timers::TimerKey;
 use crate::access::Identity;
 use crate::broker::retained::OwedRetained;
 use crate::codec::packet::{ProtocolVersion, QoS, ReasonCode, Will};
+use crate::log_throttle::LogThrottle;
 use crate::message::{ApplicationMessage, Message};
 use crate::router::MatchOptions;
 use crate::sparse::{Empty, Sparse};
@@ -24,8 +25,8 @@ pub struct SessionRecord {
     pub subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
     /// Retained messages still to be sent to new subscriptions.
     pub owed_retained: OwedRetained,
-    /// When the log last reported that the client does not get messages.
-    pub(crate) loss_logged: Option<Instant>,
+    /// The log lines about messages that the client does not get. Most sessions have none.
+    pub(crate) loss_log: Option<Box<LogThrottle<60>>>,
     /// The will, which is published if the connection is lost.
     pub will: Option<Box<PendingWill>>,
     /// When the CONNECT arrived that opened the current connection, or the last one.

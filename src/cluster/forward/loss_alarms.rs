@@ -1,16 +1,16 @@
 //! Decides which losses of forwarded messages are logged.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-/// Time between two warnings with the same reason.
-const WARN_EVERY: Duration = Duration::from_secs(10);
+use crate::log_throttle::LogThrottle;
 
 /// The losses that were logged, so that each is logged once, and not too often.
 #[derive(Debug, Default)]
 pub struct LossAlarms {
-    told: BTreeMap<&'static str, (u64, Instant)>,
-    polled: Option<Instant>,
+    /// By reason: the count at the last warning, and the limit of warnings.
+    logged: BTreeMap<&'static str, (u64, LogThrottle<10>)>,
+    polls: LogThrottle<1>,
 }
 
 /// The number of messages that were dropped for one reason since the last warning.
@@ -24,21 +24,15 @@ impl LossAlarms {
     /// Returns the losses to log now. `dropped` returns the counts from the start, by reason. It is called once a
     /// second.
     pub fn poll(&mut self, now: Instant, dropped: impl FnOnce() -> BTreeMap<&'static str, u64>) -> Vec<Loss> {
-        if self.polled.is_some_and(|polled| now.saturating_duration_since(polled) < Duration::from_secs(1)) {
-            return Vec::new();
-        }
-        self.polled = Some(now);
+        let Some(_) = self.polls.admit(now) else { return Vec::new() };
         let mut losses = Vec::new();
         for (reason, count) in dropped() {
-            let told = self.told.get(reason).copied();
+            let (logged, throttle) = self.logged.entry(reason).or_default();
             // If a peer is gone, its counts are gone as well, so the sum can fall.
-            let last = told.map_or(0, |(last, _)| last.min(count));
-            let due = told.is_none_or(|(_, when)| now.saturating_duration_since(when) >= WARN_EVERY);
-            if count > last && due {
-                self.told.insert(reason, (count, now));
-                losses.push(Loss { reason, dropped: count - last });
-            } else if let Some((told, _)) = self.told.get_mut(reason) {
-                *told = last;
+            *logged = count.min(*logged);
+            if count > *logged && throttle.admit(now).is_some() {
+                losses.push(Loss { reason, dropped: count - *logged });
+                *logged = count;
             }
         }
         losses
@@ -47,6 +41,8 @@ impl LossAlarms {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[test]

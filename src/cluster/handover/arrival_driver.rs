@@ -219,7 +219,7 @@ impl Transfer<'_> {
             false => cluster.handovers.await_replays(id),
         }
         let holder = &self.offer.holder;
-        cluster.handovers.taken.lock().insert(id, &holder.replica, holder.claim);
+        cluster.handovers.taken.lock().insert(id, &holder.replica, holder.claim, Instant::now());
         self.offer.confirm();
         cluster.handovers.arrivals.handle_arrived(id);
         cluster.context.counters.takeovers_arrived.inc();

@@ -2,7 +2,6 @@
 //! session when it can be reached, and the newer session gets the messages that the client may not have. So no stale
 //! session is expected once every node has been reachable for a while.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -15,40 +14,39 @@ use super::{Holder, STALE_SESSION_PATIENCE};
 use crate::cluster::host::{ClientAwareness, Merged};
 use crate::cluster::observe::Move;
 use crate::cluster::{Cluster, ClusterContext, Handovers};
+use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// The maximum number of sessions that are remembered. For others, a stale session is merged without notes of the
 /// publishes that the newer one had.
 const MAX: usize = 100_000;
 /// Every node has to be reachable for this time. Within it, a link that has just broken is noticed.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// How often the sessions are checked.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
 
 /// The sessions. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
 pub(super) struct StaleSessions(Mutex<Table>);
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct Table {
-    /// Clients, with the time when their session arrived or was resumed.
-    clients: HashMap<Box<str>, Instant>,
+    /// Clients, until some time after their session arrived or was resumed.
+    clients: ExpiringMap<Box<str>, ()>,
     /// Since when every node has been reachable.
     together: Option<Instant>,
-    looked: Option<Instant>,
+}
+
+impl Default for Table {
+    fn default() -> Table {
+        Table { clients: ExpiringMap::new(MAX, WhenFull::Refuse), together: None }
+    }
 }
 
 impl StaleSessions {
     fn insert(&self, client: &str, now: Instant) -> bool {
-        let mut table = self.0.lock();
-        let has_room = table.clients.len() < MAX || table.clients.contains_key(client);
-        if has_room {
-            table.clients.insert(client.into(), now);
-        }
-        has_room
+        self.0.lock().clients.insert(client.into(), (), now + PATIENCE, now)
     }
 
     fn contains(&self, client: &str) -> bool {
-        self.0.lock().clients.contains_key(client)
+        self.0.lock().clients.peek(client).is_some()
     }
 
     /// Removes and returns the clients for which no stale session is expected any more.
@@ -58,13 +56,10 @@ impl StaleSessions {
             table.together = None;
             return Vec::new();
         }
-        let passed = |since| now.saturating_duration_since(since);
-        let together = *table.together.get_or_insert(now);
-        if passed(together) < PATIENCE || table.looked.is_some_and(|looked| passed(looked) < CHECK_EVERY) {
+        if now < *table.together.get_or_insert(now) + PATIENCE {
             return Vec::new();
         }
-        table.looked = Some(now);
-        table.clients.extract_if(|_, since| passed(*since) >= PATIENCE).map(|(client, _)| client).collect()
+        std::iter::from_fn(|| table.clients.pop_expired(now)).collect()
     }
 }
 
@@ -129,7 +124,7 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
         }
         Ok(Ok(Merged::All)) => {
             cluster.handovers.await_replays(id);
-            cluster.handovers.taken.lock().insert(id, &holder.replica, holder.claim);
+            cluster.handovers.taken.lock().insert(id, &holder.replica, holder.claim, Instant::now());
             cluster.context.counters.takeovers_merged.inc();
             cluster.context.events.note_move(Move::Merged, id, &holder.replica.name);
             offer.confirm();

@@ -1,26 +1,26 @@
 //! Limits the warnings about refused peers. They try again every few seconds. The log gets one warning a minute, and
 //! the counter counts every attempt.
 
-use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+
+use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Time between two warnings about the same peer and reason.
 const INTERVAL: Duration = Duration::from_secs(60);
 /// Most warnings that are remembered. Beyond that, the oldest is forgotten and can be repeated sooner.
 const MAX: usize = 256;
 
-/// The latest warnings, the oldest first. No other lock is taken while this one is held.
-#[derive(Debug, Default)]
-pub(crate) struct RefusalLog(Mutex<VecDeque<Complaint>>);
-
+/// The latest warnings, by peer and reason. No other lock is taken while this one is held.
 #[derive(Debug)]
-struct Complaint {
-    peer: SocketAddr,
-    reason: &'static str,
-    told: Instant,
+pub(crate) struct RefusalLog(Mutex<ExpiringMap<(SocketAddr, &'static str), ()>>);
+
+impl Default for RefusalLog {
+    fn default() -> RefusalLog {
+        RefusalLog(Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)))
+    }
 }
 
 impl RefusalLog {
@@ -34,18 +34,8 @@ impl RefusalLog {
     ) -> bool {
         // A peer that connects to this node has another port each time.
         let peer = if dialled { address } else { SocketAddr::new(address.ip(), 0) };
-        let mut told = self.0.lock();
-        while told.front().is_some_and(|oldest| now.saturating_duration_since(oldest.told) >= INTERVAL) {
-            told.pop_front();
-        }
-        if told.iter().any(|complaint| complaint.peer == peer && complaint.reason == reason) {
-            return false;
-        }
-        if told.len() >= MAX {
-            told.pop_front();
-        }
-        told.push_back(Complaint { peer, reason, told: now });
-        true
+        let mut logged = self.0.lock();
+        logged.get(&(peer, reason), now).is_none() && logged.insert((peer, reason), (), now + INTERVAL, now)
     }
 }
 
@@ -88,6 +78,6 @@ mod tests {
         for port in 0..1000 {
             complaints.is_news(at(port), true, "c", start + INTERVAL);
         }
-        assert_eq!(complaints.0.lock().len(), MAX);
+        assert_eq!(complaints.0.lock().count(), MAX);
     }
 }
