@@ -156,7 +156,7 @@ impl PortableMessage {
     }
 
     /// Returns the owned message. Returns `None` if the topic or response topic is invalid, or has a character that
-    /// makes some subscribers treat the packet as malformed. An older node may have accepted such a topic.
+    /// makes some subscribers treat the packet as malformed. The first release accepted such topics.
     pub fn into_message(self, now: Instant) -> Option<Message> {
         let response_topic =
             self.properties.as_ref().and_then(|properties| properties.response_topic.as_deref());

@@ -22,10 +22,9 @@ pub enum Message {
     Pull(Pull),
     /// The sender's state, sent periodically.
     Digest(Arc<Digest>),
-    /// The changes of the sender's links. In a large cluster most periodic messages are beats instead of digests. Since
-    /// version 2 of the protocol.
+    /// The changes of the sender's links. In a large cluster most periodic messages are beats instead of digests.
     Beat(Beat),
-    /// Asks for a digest. Since version 2 of the protocol.
+    /// Asks for a digest.
     Ask(Ask),
 }
 

@@ -336,7 +336,7 @@ impl Node {
         self.merge_digest(&peer, &hello, now);
         self.begin_pushes(&peer, &hello, now);
         self.greet(&peer, now);
-        self.note_greeting(&peer, &hello);
+        self.complete_greeting(&peer, &hello);
         true
     }
 

@@ -13,14 +13,14 @@ use super::connection::ClientConnection;
 use super::persistence::FullSync;
 use super::retained::value;
 use super::{Broker, ConnectProgress, Ending, Limits, Request};
-use crate::cluster::forward::wire::{Addressees, ForwardedShare};
+use crate::cluster::forward::wire::Addressees;
 use crate::cluster::host::{Departing, HybridTime, Portion, Purpose, RetainedSource};
 use crate::codec;
 use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
     RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
 };
-use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId, ShareOutcome};
+use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId};
 use crate::session::pending_replays::SessionPart;
 use crate::store::Changes;
 use crate::topic::Topic;
@@ -504,16 +504,12 @@ fn a_session_that_stays_after_all_still_awaits_replays() {
     assert_eq!(awaited(), Some(vec![]));
 }
 
-/// An older node accepts control characters in topics. It forwards such a message, has one as a retained message, and a
-/// session with one in its queue. None of them reaches a client, and the sender gets its acknowledgement.
+/// The first release accepted control characters in topics. Such a retained or queued message can outlive the upgrades
+/// of its cluster, and reaches no client.
 #[test]
-fn topics_that_only_an_older_node_accepts_reach_no_client() {
-    let older = OtherNode::new();
+fn topics_that_only_the_first_release_accepted_reach_no_client() {
     let (broker, now) = (broker(), Instant::now());
     let host = broker.cluster_host();
-    let mut member = connect_as(&broker, "m", true, PropertySet::EMPTY);
-    handle(&broker, &mut member, subscribe_to("$share/g/+"));
-    let mut inbound = host.open_inbound(older.clone());
     let none = PropertySet::EMPTY;
     let application = |topic: &'static str| ApplicationMessage {
         topic: Topic::new(topic).expect("a topic for the link"),
@@ -524,25 +520,6 @@ fn topics_that_only_an_older_node_accepts_reach_no_client() {
         properties: &none,
         expires_at: None,
     };
-    let mut plain = connect_as(&broker, "p", true, PropertySet::EMPTY);
-    handle(&broker, &mut plain, subscribe_to("+"));
-    written(&plain.client);
-    written(&member.client);
-    for (copy, topic) in [(1, "a\u{1}"), (2, "a")] {
-        let shares = [ForwardedShare { name: "g", filter: "+", key: 0, copy }];
-        let publish = PublishId { origin: 1, number: copy };
-        inbound.begin(now);
-        inbound.deliver(
-            publish,
-            &application(topic),
-            None,
-            Addressees { plain: true, shares: &shares, one: None },
-        );
-        inbound.finish();
-    }
-    assert_eq!((written(&plain.client), written(&member.client)), (vec!["PUBLISH"], vec!["PUBLISH"]));
-    assert_eq!(*older.heard.lock(), [(1, ShareOutcome::Consumed)]);
-
     let topic = "b\u{1}";
     let entry = Entry::new(topic.as_bytes(), Some(&value::write(&application(topic), now)), Stamp(1));
     host.show_retained(&entry, RetainedSource::Learned, HybridTime { now, stamp_ms: 0 });

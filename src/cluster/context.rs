@@ -8,13 +8,11 @@ use smallvec::SmallVec;
 use super::Peer;
 use super::config::ClusterConfig;
 use super::host::Host;
+use super::link::SPOKEN;
 use super::membership::{Members, Peers};
 use super::observe::{ClusterCounters, Events};
 use super::shared::identity_of;
 use crate::router::PeerSet;
-
-/// The first protocol version whose nodes announce their [process](super::membership::announced::PROCESS).
-const PROCESS_SINCE: u16 = 4;
 
 /// The settings, the broker, the other nodes, the counters and the events.
 pub struct ClusterContext {
@@ -78,10 +76,11 @@ impl ClusterContext {
         self.peers.all()
     }
 
-    /// Returns the protocol version that a peer speaks, or 0 if it is not known. A peer without a link is reached
-    /// through a third node, which may speak a later version. Then only the peer's announcements tell.
-    pub(super) fn protocol_of(&self, peer: &Peer) -> u16 {
-        let announced = || self.members.process_of(&peer.destination()?).map(|_| PROCESS_SINCE);
-        peer.protocol().or_else(announced).unwrap_or(0)
+    /// Returns the protocol version that a peer is known to speak. For a peer that is reached through a third node,
+    /// this is the oldest version that this node speaks, once the peer's announcements have arrived. A node that is too
+    /// old for a link announces no process.
+    pub(super) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {
+        let linked = self.peers.find(&replica.name)?.protocol();
+        linked.or_else(|| self.members.process_of(replica).map(|_| SPOKEN.min))
     }
 }

@@ -15,7 +15,7 @@ use tokio::task::AbortHandle;
 
 use super::link::{frame, kind};
 use super::membership::{self, Observations, Peer};
-use super::sets::{self, Replication};
+use super::sets::Replication;
 use super::transport::{self, Endpoint};
 use super::{Cluster, ClusterStatus, ClusterTransport, Sets, handover, tick};
 
@@ -307,15 +307,10 @@ impl Sets {
     /// Returns whether all linked peers have applied everything that this node has written.
     pub(super) fn is_followed(&self) -> bool {
         let ClusterStatus { heads, members, .. } = self.status(Instant::now());
-        let mut linked = members.iter().filter(|member| member.link == LinkState::Direct);
-        linked.all(|member| {
-            let peer = self.context.peer(&member.replica.name);
-            let protocol = peer.map_or(u16::MAX, |peer| self.context.protocol_of(&peer));
-            let mut lanes = member.lanes.iter().filter(|lane| sets::knows(protocol, lane.set));
-            lanes.all(|lane| {
-                let own = heads.iter().find(|(set, _)| *set == lane.set);
-                own.is_none_or(|(_, head)| lane.acked_seq >= head.seq)
-            })
+        let linked = members.iter().filter(|member| member.link == LinkState::Direct);
+        linked.flat_map(|member| &member.lanes).all(|lane| {
+            let own = heads.iter().find(|(set, _)| *set == lane.set);
+            own.is_none_or(|(_, head)| lane.acked_seq >= head.seq)
         })
     }
 }

@@ -20,7 +20,6 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::portable::{Accept, PortableQueued};
 use super::seen_publishes::SeenPublishes;
 use super::{Delivered, Delivery, Frames, Session, SessionLimits};
 use crate::codec::packet::{PacketId, QoS, ReasonCode};
@@ -96,25 +95,6 @@ pub struct PendingReplaysState {
     avoids_ids: bool,
 }
 
-/// The state that moves with a session in a form that nodes of version 3 know.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SuccessionState {
-    /// Always empty if a node of this version writes it.
-    lines: Vec<LineState>,
-    /// See [`Session::release_elsewhere`].
-    unreleased: Vec<PacketId>,
-}
-
-/// The state of an origin, as nodes of version 3 know it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct LineState {
-    origin: u64,
-    owners: Vec<(u64, u64, Option<u64>)>,
-    /// Waiting messages, each with the node that had received it from the origin.
-    held: Vec<(u64, PortableQueued)>,
-    noted: Vec<u64>,
-}
-
 /// The way by which a message arrives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MessageSource {
@@ -122,7 +102,7 @@ pub enum MessageSource {
     Route,
     /// Its origin, which replays it to answer this request.
     Replay(u64),
-    /// A stale session, or a former owner of version 3.
+    /// A stale session.
     StaleSession,
 }
 
@@ -261,7 +241,7 @@ impl Session {
         self.window.leap();
     }
 
-    pub(super) fn unreleased_elsewhere(&self) -> impl Iterator<Item = PacketId> {
+    pub fn unreleased_elsewhere(&self) -> impl Iterator<Item = PacketId> {
         self.coverage.iter().flat_map(|coverage| &coverage.unreleased).copied()
     }
 
@@ -593,11 +573,6 @@ impl Session {
         }
     }
 
-    /// Returns the packet identifiers of other copies for the next owner, in a form that nodes of version 3 know, too.
-    pub fn bequeath_unreleased(&self) -> SuccessionState {
-        SuccessionState { lines: Vec::new(), unreleased: self.unreleased_elsewhere().collect() }
-    }
-
     /// Adds the coverage that came with the session, or with a stale session if `is_rest` is set. Then
     /// direct messages need not wait, because there is no order between the two sessions.
     pub fn inherit(&mut self, state: PendingReplaysState, is_rest: bool) {
@@ -641,17 +616,4 @@ impl Session {
 
 fn noted_max(limits: &SessionLimits) -> usize {
     NOTED_MAX.max(2 * limits.max_queued_messages)
-}
-
-impl SuccessionState {
-    /// Takes the identifiers for [`Session::release_elsewhere`].
-    pub fn take_unreleased(&mut self) -> Vec<PacketId> {
-        std::mem::take(&mut self.unreleased)
-    }
-
-    /// Returns the messages that waited on a node of version 3, oldest first.
-    pub fn into_held(self, accept: &dyn Accept, now: Instant) -> Vec<QueuedMessage> {
-        let held = self.lines.into_iter().flat_map(|line| line.held);
-        held.filter_map(|(_, queued)| queued.into_queued(accept, now)).collect()
-    }
 }

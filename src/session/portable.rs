@@ -105,11 +105,10 @@ impl Session {
     }
 
     /// Adds the messages that arrived here while the session was moving, and that it does not have. They are in the
-    /// queue of `other`. `waited` has messages that waited on another node, and comes first. The queue may then have up
-    /// to twice the messages and bytes that the limits allow.
-    pub fn absorb(&mut self, mut other: Session, waited: Vec<QueuedMessage>, now: Instant) {
+    /// queue of `other`. The queue may then have up to twice the messages and bytes that the limits allow.
+    pub fn absorb(&mut self, mut other: Session, now: Instant) {
         let known: HashSet<PublishId> = self.publishes().collect();
-        for queued in waited.into_iter().chain(other.queue.take().into_messages()) {
+        for queued in other.queue.take().into_messages() {
             // A message for a shared subscription went to this session only, even if its other subscriptions match it
             // as well.
             let publish = queued.message.publish.filter(|_| queued.token.is_none());

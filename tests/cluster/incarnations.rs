@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::link::{Addresses, Established, Hello, LinkCredentials, ProtocolRange, shake_hands};
+use rumormq::cluster::link::{Addresses, Established, Hello, LinkCredentials, SPOKEN, shake_hands};
 use rumormq_gossip::{Digest, Incarnation, NodeName, ReplicaId};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Runtime;
@@ -22,7 +22,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) ->
     };
     let hello = Hello {
         cluster: "rumormq".to_owned(),
-        protocol: ProtocolRange { min: 3, max: 3 },
+        protocol: SPOKEN,
         replica: replica("peer@127.0.0.1", 1),
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&gossip).expect("it can be written"),

@@ -5,7 +5,7 @@ use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
 use rumormq::cluster::link::{
-    Addresses, HANDSHAKE_LEN, Hello, Initiator, Preamble, ProtocolRange, SecureChannel, frame, kind, prologue,
+    Addresses, HANDSHAKE_LEN, Hello, Initiator, Preamble, SPOKEN, SecureChannel, frame, kind, prologue,
 };
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
@@ -65,7 +65,7 @@ fn keys(cluster: &str, cookie: &str) -> ClusterKeys {
 fn hello(name: &str, cluster: &str) -> Hello {
     Hello {
         cluster: cluster.to_owned(),
-        protocol: ProtocolRange { min: 3, max: 3 },
+        protocol: SPOKEN,
         replica: ReplicaId {
             name: NodeName::parse(name).expect("a name"),
             incarnation: Incarnation(u64::MAX / 2),

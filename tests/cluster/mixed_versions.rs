@@ -1,4 +1,4 @@
-//! A cluster during an upgrade: nodes of this version with one of the first released version, which is built from the
+//! A cluster during an upgrade: nodes of this version with one of the release before, which is built from the
 //! history.
 //!
 //! `RUMORMQ_RELEASED` is the command of that build; `.ci/run` creates it with `tests/cluster/released`. Without it
@@ -8,7 +8,6 @@
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange, frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
@@ -21,6 +20,7 @@ use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 use crate::retained::found;
 use crate::support::client::{Client, Q0, Q1, Q2, ack, lasting, options, publish};
 use crate::takeover::open;
+use crate::users;
 
 const COOKIE: &str = "a secret for tests only";
 
@@ -40,55 +40,18 @@ fn released() -> Option<String> {
     command
 }
 
-/// Starts a node of the released version. If two links to a peer cross, that version may take its own answers for those
-/// of another node with its name, and end. Its operator would start it again.
-fn persistently<R>(mut start: impl FnMut() -> R) -> R {
-    for _ in 0..2 {
-        if let Ok(started) = catch_unwind(AssertUnwindSafe(&mut start)) {
-            return started;
-        }
-    }
-    start()
+fn launch(name: &str) -> Launch {
+    Launch::new(name).cookie(COOKIE)
 }
 
 /// Starts two nodes of this version, as the first and the last, and one of the released version.
 fn start_mixed(command: &str) -> [Process; 3] {
-    let one = Launch::new("n1").cookie(COOKIE).start();
-    let old = Launch::new("n2").cookie(COOKIE).command(command).join(one.cluster_addr());
-    let old = persistently(|| old.clone().start());
-    let three = Launch::new("n3").cookie(COOKIE).join(old.cluster_addr()).start();
+    let one = launch("n1").start();
+    let old = launch("n2").command(command).join(one.cluster_addr()).start();
+    let three = launch("n3").join(old.cluster_addr()).start();
     await_converged(&[&one, &old, &three]);
-    assert!(
-        one.has_logged(&["link up", "n2@", "protocol=3"])
-            && one.has_logged(&["link up", "n3@", "protocol=4"])
-    );
+    assert!(one.has_logged(&["link up", "n2@", "protocol=4"]));
     [one, old, three]
-}
-
-/// An older node takes a comment in the cookie file for its cookie, and newer nodes do not accept that one. But the
-/// older nodes accept the cookie of the newer ones, which is enough for a link. So all nodes can be upgraded one after
-/// the other without changing the file.
-#[test]
-fn a_comment_in_the_cookie_file_is_no_obstacle_to_an_upgrade() {
-    let Some(command) = released() else { return };
-    let file =
-        std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("comment-{}", std::process::id()));
-    std::fs::write(&file, format!("# cookie of plant 7\n{COOKIE}\n")).expect("a writable directory");
-    let launch = |name: &str| Launch::new(name).flag("--cookie-file", file.to_str().expect("text"));
-    let one = persistently(|| launch("n1").command(&command).start());
-    let two = persistently(|| launch("n2").command(&command).join(one.cluster_addr()).start());
-    await_converged(&[&one, &two]);
-    drop(two);
-    let two = launch("n2").join(one.cluster_addr()).start();
-    let three = launch("n3").join(two.cluster_addr()).start();
-    await_converged(&[&one, &two, &three]);
-    forwards_run(&[&one, &two, &three]);
-    // The first node may be reached through the second one, which speaks a later version.
-    assert!(!one.has_logged(&["malformed frame"]), "it gets nothing that it does not know");
-    drop(one);
-    let one = launch("n1").join(three.cluster_addr()).start();
-    await_converged(&[&one, &two, &three]);
-    std::fs::remove_file(&file).expect("removed");
 }
 
 /// Each node publishes with each QoS to a subscriber on each other node.
@@ -174,11 +137,13 @@ fn mixed_versions_do_everything_together() {
     };
     everything(&one, &old, &three, "first");
 
-    // An older node knows nothing of bans.
-    ban(&one, &json!({"client": "banned"}));
-    awaits("the newer nodes know the ban", PATIENCE, || banned(&three) == ["banned"]);
-    is_refused(&three, "banned");
-    crate::bans::connect(&old, "banned").disconnects();
+    for (on, client) in [(&one, "banned"), (&old, "banned too")] {
+        ban(on, &json!({"client": client}));
+        for node in [&one, &old, &three] {
+            awaits("all nodes know the ban", PATIENCE, || banned(node).iter().any(|it| it == client));
+            is_refused(node, client);
+        }
+    }
     await_converged(&[&one, &old, &three]);
 
     // These messages wait for the old node while it is away, and for others when it is back.
@@ -187,7 +152,7 @@ fn mixed_versions_do_everything_together() {
     let mut client = subscriber(&three, "c", &["while/away"], Q1);
     time_of_puback(&mut publisher, "while/away", "x");
     assert_eq!(message(&mut client), "x");
-    persistently(|| old.restart());
+    old.restart();
     await_converged(&[&one, &old, &three]);
     everything(&one, &old, &three, "second");
 
@@ -202,7 +167,6 @@ fn mixed_versions_do_everything_together() {
     assert!(old.wait().success());
     old.restart_with(Launch::present_command);
     await_converged(&[&one, &old, &three]);
-    awaits("it speaks version 4", PATIENCE, || one.has_logged(&["link up", "n2@", "protocol=4"]));
     is_refused(&old, "banned");
     time_of_puback(&mut connect(&old, "p"), "moves", "after");
     assert_eq!(message(&mut x), "after");
@@ -212,6 +176,52 @@ fn mixed_versions_do_everything_together() {
         }
         assert_eq!(node.metric("divergence_detected_total", &[]), 0.0, "on {}", node.name());
     }
+}
+
+/// Starts a node of each version.
+fn start_pair(command: &str, settings: impl Fn(Launch) -> Launch) -> [Process; 2] {
+    let new = settings(launch("n1")).start();
+    let old = settings(launch("n2")).command(command).join(new.cluster_addr()).start();
+    await_converged(&[&new, &old]);
+    [new, old]
+}
+
+#[test]
+fn a_keeper_of_the_other_version_continues_the_sessions_of_a_lost_node() {
+    let Some(command) = released() else { return };
+    for is_old_lost in [false, true] {
+        let [new, old] = start_pair(&command, |launch| launch);
+        let (mut owner, keeper) = if is_old_lost { (old, new) } else { (new, old) };
+        awaits("the keeper knows that it has the copy", PATIENCE, || {
+            let members = keeper.cluster().members;
+            members.iter().any(|member| member.name == owner.name() && member.copy.is_some())
+        });
+        let mut x = open(&owner, lasting("x", 1000), false);
+        x.subscribes(&[("t", options(Q1))], "0x01");
+        x.disconnects();
+        time_of_puback(&mut connect(&owner, "p"), "t", "queued");
+        owner.kill();
+        let mut x = open(&keeper, lasting("x", 1000), true);
+        assert_eq!(message(&mut x), "queued");
+        time_of_puback(&mut connect(&keeper, "q"), "t", "later");
+        assert_eq!(message(&mut x), "later");
+    }
+}
+
+#[test]
+fn users_of_either_version_log_in_on_the_other() {
+    let Some(command) = released() else { return };
+    let file =
+        std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("users-{}", std::process::id()));
+    std::fs::write(&file, "").expect("a writable directory");
+    let [new, old] =
+        start_pair(&command, |launch| launch.flag("--password-file", file.to_str().expect("text")));
+    for (on, other, user) in [(&new, &old, "alice"), (&old, &new, "bob")] {
+        users::add(on, user, "a-secret");
+        awaits("the user logs in", PATIENCE, || users::logs_in(other, user, "a-secret"));
+        assert!(!users::logs_in(other, user, "guess"));
+    }
+    std::fs::remove_file(&file).expect("removed");
 }
 
 /// Connects as a peer with these protocol versions, and sends a greeting.
@@ -272,16 +282,22 @@ fn both_nodes_report_that_they_have_no_common_version() {
     let one = Launch::new("n1").start();
     let two = Launch::new("n2").join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
-    let mut stream = greet(&one, ProtocolRange { min: 5, max: 9 });
-    // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
-    let mut answer = Vec::new();
-    stream.read_to_end(&mut answer).expect("it closes");
-    let (frame, _) = frame::Frame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
-    assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, ProtocolRange { min: 3, max: 4 });
-    awaits("it is counted", PATIENCE, || one.rejected("link_no_common_protocol") == 1.0);
-    awaits("it is told", PATIENCE, || {
-        one.has_logged(&["WARN", "the peer speaks protocol 5 to 9, this node 3 to 4"])
-    });
+    for (node, min, max) in [(&one, 5, 9), (&two, 3, 3)] {
+        let mut stream = greet(node, ProtocolRange { min, max });
+        // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
+        let mut answer = Vec::new();
+        stream.read_to_end(&mut answer).expect("it closes");
+        let (frame, _) =
+            frame::Frame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
+        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, ProtocolRange { min: 4, max: 4 });
+        awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
+    }
+    one.logs(&["WARN", "the peer speaks protocol 5 to 9, this node 4 to 4"]);
+    assert!(!one.has_logged(&["a0e3e2a"]));
+    two.logs(&[
+        "WARN",
+        "protocol 3 to 3, this node 4 to 4; upgrade the peer through the release a0e3e2a first",
+    ]);
     await_converged(&[&one, &two]);
     let mut client = subscriber(&two, "c", &["t"], Q1);
     time_of_puback(&mut connect(&one, "p"), "t", "x");

@@ -8,14 +8,14 @@ use crate::processes::{Process, await_converged, start_cluster_with};
 use crate::support::client::{self, Client};
 
 #[track_caller]
-fn add(node: &Process, name: &str, password: &str) {
+pub fn add(node: &Process, name: &str, password: &str) {
     let body = json!({"name": name, "password": password}).to_string();
     let (status, answer) = node.call("POST", "/api/v1/users", &body);
     assert_eq!(status, 200, "{answer}");
 }
 
 /// Returns whether the user can log in with this password.
-fn logs_in(node: &Process, name: &str, password: &str) -> bool {
+pub fn logs_in(node: &Process, name: &str, password: &str) -> bool {
     let credentials = (Some(name), Some(password.as_bytes()));
     let connect = Connect { username: credentials.0, password: credentials.1, ..client::connect(name) };
     let mut client = Client::start(node.mqtt_addr(), connect);

@@ -78,12 +78,8 @@ fn has_converged(node: &Process, nodes: &[&Process]) -> bool {
             let member = view.members.iter().find(|member| {
                 member.name == other.name() && member.incarnation == own.incarnation && member.is_linked()
             });
-            // A node of an earlier version does not know all sets.
-            let known =
-                |name: &String| own.sets.contains_key(name) && view.members[0].sets.contains_key(name);
             let applied = |member: &MemberView| {
-                let sets = member.sets.iter().filter(|(name, _)| known(name));
-                sets.map(|(name, set)| (name.clone(), set.applied.clone())).collect::<Vec<_>>()
+                member.sets.iter().map(|(name, set)| (name.clone(), set.applied.clone())).collect::<Vec<_>>()
             };
             // Compare all replicated sets. The routes are one of them.
             let named = ["retained", "routes", "sessions"].iter().all(|set| own.sets.contains_key(*set));

@@ -39,10 +39,6 @@ pub(super) struct BeatState {
 /// The state of the exchange on one link.
 #[derive(Debug)]
 pub(super) struct Exchange {
-    /// Whether the peer understands beats.
-    beats: bool,
-    /// Whether its greeting left out lanes.
-    greeted_briefly: bool,
     /// Whether the next message must name all links, not only changes.
     needs_report: bool,
     /// The last round in which this node sent it a digest.
@@ -60,8 +56,6 @@ pub(super) struct Exchange {
 impl Exchange {
     pub fn new(round: u64) -> Exchange {
         Exchange {
-            beats: false,
-            greeted_briefly: false,
             needs_report: true,
             told_round: round,
             heard_round: round,
@@ -82,11 +76,13 @@ impl Exchange {
 }
 
 impl Node {
-    /// Notes that the new link to `peer` speaks version 2 of the protocol.
-    pub fn allow_beats(&mut self, peer: &ReplicaId) {
-        let Some(link) = self.links.get_mut(peer) else { return };
-        link.exchange.beats = true;
-        if !link.exchange.greeted_briefly {
+    /// Does nothing, because every peer gets beats. Programs of earlier releases call it.
+    #[doc(hidden)]
+    pub fn allow_beats(&mut self, _peer: &ReplicaId) {}
+
+    /// Requests the lanes that the greeting of a new link has left out, if this node may lack them.
+    pub(super) fn complete_greeting(&mut self, peer: &ReplicaId, hello: &Hello) {
+        if is_complete(hello) {
             return;
         }
         // A newcomer asks for all lanes. A node that meets a member that was away does so, too.
@@ -108,15 +104,8 @@ impl Node {
             self.beat_state.full_partner.clone_from(&full_partner);
         }
         let beat = self.beat_state.beat(&report);
-        let needed = |is_for: fn(&Exchange) -> bool| self.links.values().any(|link| is_for(&link.exchange));
-        let brief =
-            needed(|exchange| exchange.needs_report).then(|| Arc::new(self.digest(u64::MAX, report.clone())));
-        // Peers that do not understand beats get the digests of a small cluster.
-        let recent = needed(|exchange| !exchange.beats).then(|| {
-            let all = round.is_multiple_of(self.config.full_digest_every.max(1));
-            let since = if all { 0 } else { self.recent_round() };
-            Arc::new(self.digest(since, report.clone()))
-        });
+        let needs_report = self.links.values().any(|link| link.exchange.needs_report);
+        let brief = needs_report.then(|| Arc::new(self.digest(u64::MAX, report.clone())));
         let told =
             partner.as_ref().and_then(|peer| self.links.get(peer)).map(|link| link.exchange.told_round);
         let changed = Arc::new(self.digest(told.unwrap_or(round).saturating_sub(1), report.clone()));
@@ -130,10 +119,6 @@ impl Node {
             } else if partner.as_ref() == Some(peer) {
                 link.exchange.told_round = round;
                 &changed
-            } else if let Some(recent) = &recent
-                && !link.exchange.beats
-            {
-                recent
             } else if let Some(brief) = &brief
                 && link.exchange.needs_report
             {
@@ -170,8 +155,7 @@ impl Node {
         }
         let may_be_asked = |peer: &&ReplicaId| {
             self.links.get(*peer).is_some_and(|link| {
-                link.exchange.beats
-                    && link.exchange.asked_round.is_none_or(|asked| asked + ASKED_AGAIN <= round)
+                link.exchange.asked_round.is_none_or(|asked| asked + ASKED_AGAIN <= round)
             })
         };
         if let Some(peer) = silent.iter().find(may_be_asked) {
@@ -221,12 +205,6 @@ impl Node {
         };
         let digest = Arc::new(self.digest(since, links));
         self.outbox.push_back((from.clone(), Outgoing::Message(Message::Digest(digest))));
-    }
-
-    pub(super) fn note_greeting(&mut self, peer: &ReplicaId, hello: &Hello) {
-        if let Some(link) = self.links.get_mut(peer) {
-            link.exchange.greeted_briefly = !is_complete(hello);
-        }
     }
 
     fn ask_everything(&mut self, peer: &ReplicaId) {
@@ -292,7 +270,6 @@ mod tests {
         for peer in (1..=peers).map(replica) {
             let hello = Hello { applied: vec![(peer.clone(), Vec::new())], ..Hello::default() };
             assert!(node.handle_link_up(peer.clone(), hello, now));
-            node.allow_beats(&peer);
         }
         node.review_links(now);
         assert!(!node.is_full_mesh());

@@ -474,7 +474,6 @@ impl World {
             self.hosts[host].links.insert(peer, Link { id, clear_at });
             let entry = &mut self.hosts[host];
             assert!(entry.node.handle_link_up(replica.clone(), hellos[theirs].clone(), now));
-            entry.node.allow_beats(&replica);
         }
         for (host, _) in ends {
             self.carry_out(host);

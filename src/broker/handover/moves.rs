@@ -175,7 +175,7 @@ impl Broker {
         if self.sessions.registry.find(client.id()).is_some_and(|former| !is_older(&former)) {
             return Err(MalformedSession);
         }
-        let PortableSession { state, mut succession, will, coverage, .. } = PortableSession::read(state)?;
+        let PortableSession { state, unreleased, will, coverage, .. } = PortableSession::read(state)?;
         let is_noted = state.is_noted();
         let session = Session::import(state, self.context.limits().session.clone(), &**self, now)
             .map_err(|_| MalformedSession)?;
@@ -190,10 +190,9 @@ impl Broker {
         {
             locked.session.note_publishes();
         }
-        locked.session.release_elsewhere(succession.take_unreleased());
+        locked.session.release_elsewhere(unreleased);
         locked.session.inherit(coverage, false);
-        let waited = succession.into_held(&**self, now);
-        locked.session.absorb(held, waited, now);
+        locked.session.absorb(held, now);
         locked.session.finish_arrival(missing);
         // The session has had a connection, although not on this node. So it counts as present.
         locked.detach();

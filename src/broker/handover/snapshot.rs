@@ -9,12 +9,16 @@ use serde::{Deserialize, Serialize};
 use crate::access::{Identity, ListenerScope};
 use crate::broker::sessions::{Lineage, PendingWill, SessionRecord};
 use crate::cluster::host::MalformedSession;
+use crate::codec::packet::PacketId;
 use crate::message::PortableMessage;
 use crate::router::MatchOptions;
 use crate::session::Session;
-use crate::session::pending_replays::{PendingReplaysState, SessionPart, SuccessionState};
+use crate::session::pending_replays::{PendingReplaysState, SessionPart};
 use crate::session::portable::SessionState;
 use crate::topic::{SubscriptionFilter, TopicFilter};
+
+/// A list between the state and the packet identifiers. It is always empty, and nodes of protocol 4 expect it.
+const EMPTY_LIST: u8 = 0;
 
 /// The part of a session that its new owner needs before the state.
 #[derive(Debug, Serialize, Deserialize)]
@@ -48,12 +52,12 @@ struct PortableLineage {
 pub struct PortableSession {
     pub state: SessionState,
     /// The packet identifiers that other copies of the session use.
-    pub succession: SuccessionState,
+    pub unreleased: Vec<PacketId>,
     /// Only for a node that has a newer session of the client.
     pub stale_session: Option<PortableStaleSession>,
     /// The will that is published if the client does not connect in time.
     pub will: Option<PortableWill>,
-    /// The publishes that origins still have to send. Since version 4.
+    /// The publishes that origins still have to send.
     pub coverage: PendingReplaysState,
 }
 
@@ -164,7 +168,7 @@ impl PortableSession {
     ) -> PortableSession {
         PortableSession {
             state: session.export(now),
-            succession: session.bequeath_unreleased(),
+            unreleased: session.unreleased_elsewhere().collect(),
             stale_session: None,
             will: None,
             coverage: session.export_pending_replays(own, reached),
@@ -174,7 +178,7 @@ impl PortableSession {
     /// Returns the session as bytes.
     pub fn write(&self) -> postcard::Result<Vec<u8>> {
         let bytes = postcard::to_stdvec(&self.state)?;
-        let bytes = postcard::to_extend(&self.succession, bytes)?;
+        let bytes = postcard::to_extend(&(EMPTY_LIST, &self.unreleased), bytes)?;
         let bytes = postcard::to_extend(&(&self.stale_session, &self.will, &self.coverage), bytes)?;
         match self.stale_session.as_ref().and_then(|stale| stale.scope.as_ref()) {
             None => Ok(bytes),
@@ -186,22 +190,15 @@ impl PortableSession {
     pub fn read(bytes: &[u8]) -> Result<PortableSession, MalformedSession> {
         let malformed = |_| MalformedSession;
         let (state, bytes) = postcard::take_from_bytes(bytes).map_err(malformed)?;
-        let (succession, bytes) = match bytes {
-            [] => (SuccessionState::default(), bytes),
-            _ => postcard::take_from_bytes(bytes).map_err(malformed)?,
-        };
-        let ((mut stale_session, will), bytes): ((Option<PortableStaleSession>, _), _) = match bytes {
-            [] => ((None, None), bytes),
-            _ => postcard::take_from_bytes(bytes).map_err(malformed)?,
-        };
-        let (coverage, bytes) = match bytes {
-            [] => (PendingReplaysState::default(), bytes),
-            _ => postcard::take_from_bytes(bytes).map_err(malformed)?,
-        };
+        let bytes = bytes.strip_prefix(&[EMPTY_LIST]).ok_or(MalformedSession)?;
+        let ((unreleased, mut stale_session, will, coverage), bytes): (
+            (_, Option<PortableStaleSession>, _, _),
+            _,
+        ) = postcard::take_from_bytes(bytes).map_err(malformed)?;
         if let Some(stale) = stale_session.as_mut().filter(|_| !bytes.is_empty()) {
             stale.scope = Some(postcard::from_bytes(bytes).map_err(malformed)?);
         }
-        Ok(PortableSession { state, succession, stale_session, will, coverage })
+        Ok(PortableSession { state, unreleased, stale_session, will, coverage })
     }
 }
 
@@ -244,7 +241,7 @@ pub fn subscriptions(
 pub(crate) fn fuzz(data: &[u8]) {
     use crate::message::{DeliveryToken, PortableToken};
     let _ = PortableRecord::read(data).map(|(record, _)| subscriptions(record.subscriptions));
-    let Ok(PortableSession { state, succession, coverage, will, .. }) = PortableSession::read(data) else {
+    let Ok(PortableSession { state, unreleased, coverage, will, .. }) = PortableSession::read(data) else {
         return;
     };
     let (limits, now) = (std::sync::Arc::default(), Instant::now());
@@ -252,7 +249,8 @@ pub(crate) fn fuzz(data: &[u8]) {
     let _ = will.and_then(|will| will.into_pending(now));
     if let Ok(mut session) = Session::import(state, limits, &accept, now) {
         session.inherit(coverage, false);
-        session.absorb(Session::new(std::sync::Arc::default()), succession.into_held(&accept, now), now);
+        session.release_elsewhere(unreleased);
+        session.absorb(Session::new(std::sync::Arc::default()), now);
         session.finish_arrival(&[1]);
         let _ = session.export(now);
     }

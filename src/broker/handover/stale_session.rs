@@ -59,7 +59,7 @@ impl Broker {
         session: PortableSession,
         batch: &mut Batch,
     ) -> Result<(), MalformedSession> {
-        let PortableSession { state: older, mut succession, coverage, .. } = session;
+        let PortableSession { state: older, unreleased, coverage, .. } = session;
         let (now, delivered) = (batch.now, older.delivered());
         {
             let mut state = client.lock();
@@ -68,13 +68,12 @@ impl Broker {
             if state.record.lineage.goes_on_from(claim) {
                 state.session.release_elsewhere(older.unreleased());
             }
-            state.session.release_elsewhere(succession.take_unreleased());
+            state.session.release_elsewhere(unreleased);
             state.session.inherit(coverage, true);
             state.session.note_delivered(delivered);
             state.note_unsaved();
         }
-        let held = succession.into_held(self, now);
-        for queued in older.into_undelivered(self, now).chain(held) {
+        for queued in older.into_undelivered(self, now) {
             let state = client.lock();
             if !state.record.is_here() {
                 return Err(MalformedSession); // The next owner knows which messages this session had.

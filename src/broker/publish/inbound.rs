@@ -10,7 +10,7 @@ use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::cluster::forward::wire::{Addressed, Addressees};
 use crate::cluster::host::Inbound;
-use crate::message::{ApplicationMessage, PublishId, ShareOutcome, TokenOrigin};
+use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
 use crate::router::MatchCache;
 use crate::session::Session;
 use crate::session::pending_replays::{MessageSource, NotNeeded};
@@ -40,20 +40,6 @@ impl Inbound for LinkInbound {
         let Some(broker) = self.broker.upgrade() else { return };
         if let Some(stamp) = retained {
             broker.routing.retain_ahead(application, stamp, self.batch.now);
-        }
-        if let Some(character) = application.discouraged_character() {
-            // An older node has accepted it. It is delivered to no client, and its publisher gets an acknowledgement.
-            broker.context.metrics.messages_dropped.with_label_values(&["topic_invalid"]).inc();
-            let peer = self.origin.replica().name.as_str();
-            tracing::info!(
-                peer,
-                topic = ?application.topic.as_str(),
-                "message from an older node dropped: its topic contains {character:?}, which newer nodes refuse"
-            );
-            for share in addressees.shares.iter().filter(|share| share.copy > 0) {
-                self.origin.report(share.copy, ShareOutcome::Consumed);
-            }
-            return;
         }
         if let Some(one) = addressees.one {
             return self.deliver_to_one(&broker, publish, application, one);
@@ -123,17 +109,12 @@ impl LinkInbound {
         application: &ApplicationMessage<'_>,
         one: Addressed<'_>,
     ) {
-        let (client, publish, source) = match one {
-            Addressed::Replay { client, request, is_end: true } => {
-                let not_needed = broker.sessions.cover(client, publish.origin, Some(request));
-                return self.not_needed.push((client.into(), not_needed));
-            }
-            Addressed::Replay { client, request, .. } => (client, publish, MessageSource::Replay(request)),
-            Addressed::PassedOn { client, origin } => {
-                (client, PublishId { origin, ..publish }, MessageSource::StaleSession)
-            }
-        };
+        let Addressed { client, request, is_end } = one;
+        if is_end {
+            let not_needed = broker.sessions.cover(client, publish.origin, Some(request));
+            return self.not_needed.push((client.into(), not_needed));
+        }
         let message = Arc::new(application.to_message().named(Some(publish)));
-        broker.deliver_late(client, &message, source, &mut self.batch);
+        broker.deliver_late(client, &message, MessageSource::Replay(request), &mut self.batch);
     }
 }

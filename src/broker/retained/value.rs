@@ -86,7 +86,7 @@ pub fn with_application<R>(
         properties: &properties,
         expires_at,
     };
-    // An older node may have accepted it. It stays in the set, which is the same on all nodes, and can be cleared.
+    // The first release accepted such topics. The message stays in the set, which all nodes share, and can be cleared.
     application.discouraged_character().is_none().then(|| deliver(&application))
 }
 

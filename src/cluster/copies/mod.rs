@@ -33,8 +33,6 @@ use super::membership::{KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
 use super::transport::pieces_of;
 use super::{Cluster, ClusterContext, ClusterTransport};
 
-/// The first protocol version that knows [`HandoverMessage::Copy`].
-const COPIES_SINCE: u16 = 4;
 /// A batch that is not acknowledged is sent again after this time.
 const RETRY: Duration = Duration::from_millis(500);
 /// A keeper that does not answer for this time is replaced. Clients wait for their acknowledgements meanwhile.
@@ -189,11 +187,7 @@ impl Cluster {
         own.silent = silent.clone();
         able.retain(|target| {
             silent.as_ref().is_none_or(|(silent, _)| *silent != target.replica)
-                && self
-                    .context
-                    .peers
-                    .find(&target.replica.name)
-                    .is_some_and(|peer| self.context.protocol_of(&peer) >= COPIES_SINCE)
+                && self.context.protocol_of(&target.replica).is_some()
         });
         let chosen =
             preferred_node(&able, self.context.name_of_node().as_str()).map(|target| target.replica.clone());

@@ -92,39 +92,27 @@ pub struct Addressees<'a> {
     pub one: Option<Addressed<'a>>,
 }
 
-/// The only session that a forward is for.
+/// A [`ReplayAddress`] as it is read from a forward.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Addressed<'a> {
-    /// See [`ReplayAddress`].
-    Replay {
-        /// The client identifier.
-        client: &'a str,
-        /// The request that this answers.
-        request: u64,
-        /// Whether this is not a publish, but the message that everything has been replayed.
-        is_end: bool,
-    },
-    /// A publish of another origin that arrived late at a node of version 3. That node has had the session, and passes
-    /// the publish on.
-    PassedOn {
-        /// The client identifier.
-        client: &'a str,
-        /// See [`PublishId::origin`](crate::message::PublishId::origin).
-        origin: u64,
-    },
+pub struct Addressed<'a> {
+    /// The client identifier.
+    pub client: &'a str,
+    /// The request that this answers.
+    pub request: u64,
+    /// Whether this is not a publish, but the message that everything has been replayed.
+    pub is_end: bool,
 }
 
 /// Group names that stand for one session. No real group can have them.
 const REPLAY: &str = "+";
 const END_OF_REPLAY: &str = "#";
-const PASSED_ON: &str = "";
 
 /// An acknowledgement for forwards of a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ForwardAck {
     /// The sessions of the destination have all forwards up to this one.
     pub sequence: u64,
-    /// The origin may forget all forwards up to this one. Nodes before version 4 release everything that they accept.
+    /// The origin may forget all forwards up to this one. It is sent only if it differs from `sequence`.
     pub released: u64,
 }
 
@@ -192,14 +180,12 @@ impl Shares {
 
 impl<'a> Addressed<'a> {
     fn of(share: &ForwardedShare<'a>) -> Option<Addressed<'a>> {
-        let client = share.filter;
-        match share.name {
-            REPLAY | END_OF_REPLAY => {
-                Some(Addressed::Replay { client, request: share.key, is_end: share.name == END_OF_REPLAY })
-            }
-            PASSED_ON => Some(Addressed::PassedOn { client, origin: share.key }),
-            _ => None,
-        }
+        let is_end = share.name == END_OF_REPLAY;
+        (is_end || share.name == REPLAY).then_some(Addressed {
+            client: share.filter,
+            request: share.key,
+            is_end,
+        })
     }
 }
 
@@ -396,7 +382,7 @@ mod tests {
                 }).collect();
                 assert_eq!((addressees.plain, &read_groups), (groups.is_empty() || !retain, &groups));
                 let sent = replay.as_ref().filter(|_| !groups.is_empty());
-                assert_eq!(addressees.one, sent.map(|(client, request, is_end)| Addressed::Replay { client, request: *request, is_end: *is_end }));
+                assert_eq!(addressees.one, sent.map(|(client, request, is_end)| Addressed { client, request: *request, is_end: *is_end }));
                 assert_eq!((read.properties, read.expires_at), (&set, application.expires_at));
             }).expect("it is read back");
         }
@@ -408,7 +394,6 @@ mod tests {
             ack.append(&mut out);
             let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
             assert_eq!(ForwardAck::read(frame.body), Ok(ack));
-            assert_eq!(postcard::from_bytes(frame.body), Ok(sequence), "as nodes before version 4 read it");
         }
 
         #[test]

@@ -19,12 +19,12 @@ pub struct ClaimValue {
     pub adopts: bool,
     /// The wills of sessions with older claims than this must not be published. The client has been connected since, so
     /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
-    /// last of them. Since version 4.
+    /// last of them.
     pub void_wills_below: Stamp,
 }
 
 impl ClaimValue {
-    /// Reads the content of a claim, which an older version may have written.
+    /// Reads the content of a claim, which may lack the last fields: claims outlive the versions that wrote them.
     fn read(bytes: &[u8]) -> ClaimValue {
         let Ok((discard_below, rest)) = postcard::take_from_bytes(bytes) else {
             return ClaimValue::default();

@@ -10,7 +10,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::send;
-use super::wire::{HandoverMessage, ROUTES_MAX};
+use super::wire::HandoverMessage;
 use crate::cluster::sets::{RETAINED, ROUTES};
 use crate::cluster::{Cluster, Handovers, Sets, Streams, forward, origin_of};
 
@@ -83,24 +83,16 @@ impl Cluster {
 
     /// Answers when this node knows the routes of the new owner `to`, if there is one, and when all publishes that it
     /// matched before are in its streams.
-    pub(super) fn answer_fence(
-        self: &Arc<Self>,
-        asker: ReplicaId,
-        token: u64,
-        to: Option<(ReplicaId, Vec<u64>)>,
-    ) {
-        if to.as_ref().is_some_and(|(_, routes)| routes.len() > ROUTES_MAX) {
-            return;
-        }
+    pub(super) fn answer_fence(self: &Arc<Self>, asker: ReplicaId, token: u64, to: Option<(ReplicaId, u64)>) {
         let Some(answers) = self.handovers.enter_answer() else { return };
         let cluster = self.clone();
         tokio::spawn(async move {
-            if let Some((owner, routes)) = &to {
-                let last = routes.iter().copied().max().unwrap_or(0);
-                // The owner has announced its routes, but they may not arrive in time.
-                if *owner != cluster.sets.me() && !cluster.sets.learns_routes(owner, last).await {
-                    return;
-                }
+            // The owner has announced its routes, but they may not arrive in time.
+            if let Some((owner, routes)) = &to
+                && *owner != cluster.sets.me()
+                && !cluster.sets.learns_routes(owner, *routes).await
+            {
+                return;
             }
             let publishes = cluster.streams.publications.count();
             forward::wait().await;
@@ -109,11 +101,7 @@ impl Cluster {
             let sequence = peer.last_forward();
             let answer = match to {
                 None => HandoverMessage::Fenced { token, sequence },
-                Some((_, routes)) => {
-                    // Only nodes of version 3 use these numbers. 0 means unknown.
-                    let next_from = vec![0; routes.len()];
-                    HandoverMessage::FencedAfter { token, sequence, publishes, next_from }
-                }
+                Some(_) => HandoverMessage::FencedAfter { token, sequence, publishes, unused: Vec::new() },
             };
             send(&cluster.context.peers, &asker, &answer);
         });

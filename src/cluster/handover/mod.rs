@@ -30,8 +30,6 @@
 //! - *A node leaves*: it asks others to claim its sessions (`Adopt`, see `drain`). These claims give way to a client
 //!   that connects elsewhere.
 //! - *The client wants a new session*: nothing moves. Its node only waits until the old session has ended.
-//! - *A node has an older version*, with protocol 3 between nodes: it answers without positions, and is not asked for
-//!   replays.
 //!
 //! `departure` and `arrival` decide what a holder and an owner do next. They are state machines without sockets,
 //! clocks and tasks. Their drivers carry out the steps, one task for each session that moves.
@@ -75,7 +73,7 @@ pub use pending_session::{PendingSession, Superseded};
 use pins::Pins;
 use replays::{ReplayRequest, Replays};
 use stale_sessions::StaleSessions;
-use wire::{HandoverMessage, OfferMessage, PINS_MAX, PassedOn};
+use wire::{HandoverMessage, OfferMessage};
 
 use super::copies::copy_of_lost;
 use super::host::Host;
@@ -314,7 +312,7 @@ impl Cluster {
                     let task = handovers.offers.lock().get(&(from.clone(), offer)).cloned();
                     let _ = task.map(|task| task.try_send(step));
                 }
-                OfferMessage::Former1 | OfferMessage::Former2 => {}
+                OfferMessage::Unused1 | OfferMessage::Unused2 => {}
             },
             HandoverMessage::Adopt { id } => self.adopt(from, &id),
             HandoverMessage::Delayed { due_ms, message } => self.context.host.delay(due_ms, message),
@@ -323,20 +321,12 @@ impl Cluster {
                 self.handovers.handle_fenced(token, Fenced { sequence, publishes: 0 });
             }
             HandoverMessage::FenceAfter { token, owner, routes } => {
-                self.answer_fence(from.clone(), token, Some((owner, routes)));
+                self.answer_fence(from.clone(), token, Some((owner, routes.into_iter().max().unwrap_or(0))));
             }
             HandoverMessage::FencedAfter { token, sequence, publishes, .. } => {
                 self.handovers.handle_fenced(token, Fenced { sequence, publishes });
             }
-            // A node of version 3 waits for publishes that would be passed on. Publishes that arrived late here are
-            // replayed by their origin instead.
-            HandoverMessage::AskPassedOn { mut pins } => {
-                pins.truncate(PINS_MAX);
-                let pins = pins.into_iter().map(|pin| PassedOn { pin, next_from: 0 }).collect();
-                let sequence = self.context.peers.find(&from.name).map_or(0, |peer| peer.last_forward());
-                send(&self.context.peers, from, &HandoverMessage::PassedOn { pins, sequence });
-            }
-            HandoverMessage::PassedOn { .. } => {}
+            HandoverMessage::Unused1 | HandoverMessage::Unused2 => {}
             HandoverMessage::Replay { client, request, routes, streams } => {
                 self.handle_replay(from.clone(), ReplayRequest { client, request, routes, streams });
             }

@@ -32,8 +32,6 @@ use crate::message::{ApplicationMessage, Message};
 use crate::session::pending_replays::{NotNeeded, ReplayStream, Wanted};
 use crate::topic::{Topic, TopicFilter};
 
-/// The first protocol version that knows [`HandoverMessage::Replay`].
-const REPLAYS_SINCE: u16 = 4;
 /// The time between two checks of the sessions if there are few of them.
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 const CHECK_EVERY_OF_MANY: Duration = Duration::from_secs(1);
@@ -243,10 +241,7 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
             }
             let replica =
                 presence.replicas.get(&origin).filter(|replica| cluster.context.has_way_to(replica));
-            let peer = replica.and_then(|replica| cluster.context.peers.find(&replica.name));
-            let is_old =
-                peer.is_some_and(|peer| (1..REPLAYS_SINCE).contains(&cluster.context.protocol_of(&peer)));
-            if presence.is_gone(origin) || is_old {
+            if presence.is_gone(origin) {
                 // It replays nothing.
                 let not_needed = cluster.context.host.cover(&client, origin, None);
                 cluster.tell_not_needed(&client, not_needed);

@@ -75,7 +75,7 @@ pub enum HandoverMessage {
         token: u64,
         /// The node that sessions have moved to.
         owner: ReplicaId,
-        /// Its sequence numbers in the set of routes by which the sessions are routed there, at most [`ROUTES_MAX`].
+        /// Its sequence numbers in the set of routes by which the sessions are routed there. The highest counts.
         routes: Vec<u64>,
     },
     /// The answer to [`HandoverMessage::FenceAfter`].
@@ -87,23 +87,15 @@ pub enum HandoverMessage {
         /// How many publishes the sender had numbered when it knew the routes. Those of them that are for the asking
         /// node are all in the stream now.
         publishes: u64,
-        /// For each of the routes, the sender's first publish that may have been matched with it.
-        next_from: Vec<u64>,
+        /// An empty list. Nodes of protocol 4 expect it, and ignore its content.
+        unused: Vec<u64>,
     },
-    /// Asks a former owner of sessions whether it has passed on all publishes that arrived there from these origins.
-    AskPassedOn {
-        /// The pins that the question is about, at most [`PINS_MAX`].
-        pins: Vec<PinId>,
-    },
-    /// The answer to [`HandoverMessage::AskPassedOn`].
-    PassedOn {
-        /// The pins whose publishes have all been passed on.
-        pins: Vec<PassedOn>,
-        /// The last forward in the stream to the asking node. Everything has been passed on up to there.
-        sequence: u64,
-    },
+    /// Never sent, like [`HandoverMessage::Unused2`]. They keep the numbers of the other messages.
+    Unused1,
+    /// See [`HandoverMessage::Unused1`].
+    Unused2,
     /// The owner of a session asks an origin to replay the publishes that it has for the session's former owners. See
-    /// `replays`. This message and all that follow exist since version 4.
+    /// `replays`.
     Replay {
         /// The client identifier.
         client: Box<str>,
@@ -161,17 +153,6 @@ pub struct PinId {
     pub claim: u64,
 }
 
-/// Reports that everything has been passed on that the origin had sent to the former owner for the session.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PassedOn {
-    /// The pin.
-    pub pin: PinId,
-    /// The origin's first publish that was not for this former owner alone.
-    pub next_from: u64,
-}
-
-/// The maximum number of routes in one question.
-pub const ROUTES_MAX: usize = 1000;
 /// The maximum number of pins in one question.
 pub const PINS_MAX: usize = 1000;
 
@@ -183,11 +164,10 @@ pub enum OfferMessage {
         /// Whether the new owner wants the whole session with its subscriptions.
         whole: bool,
     },
-    /// Not used since before the first release, like [`OfferMessage::Former2`]. They keep the numbers of the other
-    /// messages.
-    Former1,
-    /// See [`OfferMessage::Former1`].
-    Former2,
+    /// Never sent, like [`OfferMessage::Unused2`]. They keep the numbers of the other messages.
+    Unused1,
+    /// See [`OfferMessage::Unused1`].
+    Unused2,
     /// The new owner has the session. The holder can forget it.
     Installed,
     /// The holder does not have the session, or not for this node.
@@ -220,9 +200,9 @@ pub enum OfferMessage {
 mod tests {
     use super::*;
 
-    /// Version 3 of the protocol writes these bytes. Later steps and messages are added at the end.
+    /// Version 4 of the protocol writes these bytes. Later steps and messages are added at the end.
     #[test]
-    fn messages_of_version_3_are_what_they_were() {
+    fn messages_of_version_4_are_what_they_were() {
         let id: Box<str> = "c".into();
         let session = |step| HandoverMessage::Session { id: "c".into(), offer: 300, step };
         for (message, written) in [
@@ -240,6 +220,14 @@ mod tests {
             (session(OfferMessage::ShipAfter { sequence: 4, routes: 5, next_from: 6 }), "030163ac0207040506"),
             (HandoverMessage::Fence { token: 6 }, "0406"),
             (HandoverMessage::Fenced { token: 6, sequence: 7 }, "050607"),
+            (
+                HandoverMessage::FencedAfter { token: 6, sequence: 7, publishes: 8, unused: vec![] },
+                "0906070800",
+            ),
+            (HandoverMessage::NotNeeded { pins: vec![] }, "0e00"),
+            (HandoverMessage::Copy { series: 1, number: 2, bytes: vec![3], is_last: true }, "0f0102010301"),
+            (HandoverMessage::Copied { series: 1, pieces: 2 }, "100102"),
+            (HandoverMessage::WillsTaken { of_sessions: true }, "1101"),
         ] {
             let bytes = postcard::to_stdvec(&message).unwrap();
             let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();

@@ -1,6 +1,6 @@
 //! Links with TLS. Both ends show a certificate of an authority that the other end trusts.
 //!
-//! Only TLS 1.3 is used, because there are no older nodes. Sessions are not resumed, so that each link is checked
+//! Only TLS 1.3 is used, because all nodes know it. Sessions are not resumed, so that each link is checked
 //! against the files as they were last read.
 
 use std::io;

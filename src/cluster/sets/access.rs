@@ -6,20 +6,11 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{ReplicaId, SetId, Stamp};
+use rumormq_gossip::{ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::interest::ACCESS;
 use crate::cluster::{Cluster, Sets, wall_clock_ms};
-
-/// The first protocol version whose nodes know the set.
-const ACCESS_SINCE: u16 = 4;
-
-/// Returns whether a peer with this protocol version knows the replicated set. It never acknowledges a set that it does
-/// not know.
-pub(crate) fn knows(protocol: u16, set: SetId) -> bool {
-    set != ACCESS || protocol >= ACCESS_SINCE
-}
 
 /// Longest time that an operator waits for a decision to reach other nodes.
 const SPREAD_MAX: Duration = Duration::from_secs(3);

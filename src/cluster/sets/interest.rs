@@ -29,7 +29,7 @@ pub const RETAINED: SetId = SetId(2);
 pub const EXCLUSIVE: SetId = SetId(3);
 
 /// Decisions of operators about clients while the nodes run. Keys and values belong to the broker. They stay when
-/// the node that wrote them is gone. Nodes of the first released version do not know this set, and ignore it.
+/// the node that wrote them is gone.
 pub const ACCESS: SetId = SetId(4);
 
 /// The replicated sets of a cluster, in the order of their [`SetId`]s.

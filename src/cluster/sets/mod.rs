@@ -23,7 +23,6 @@ use tokio::sync::Notify;
 
 use super::context::ClusterContext;
 pub use access::AccessWatermark;
-pub(super) use access::knows;
 pub(super) use interest::{RETAINED, SESSIONS, member_count};
 pub use interest::{ROUTES, SETS};
 pub use replication::state_label;

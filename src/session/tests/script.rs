@@ -180,10 +180,10 @@ impl Script {
         self.session.handle_disconnected();
         let bytes = postcard::to_stdvec(&self.session.export(self.now)).expect("it can be written");
         let state: SessionState = postcard::from_bytes(&bytes).expect("it can be read");
-        let mut unreleased = self.session.bequeath_unreleased();
+        let unreleased = self.session.unreleased_elsewhere().collect();
         let (limits, accept) = (self.session.limits.clone(), &|_| unreachable!("no groups here"));
         self.session = Session::import(state, limits, accept, self.now).expect("it is one");
-        self.session.release_elsewhere(unreleased.take_unreleased());
+        self.session.release_elsewhere(unreleased);
     }
 
     fn absorb(&mut self, words: &[&str]) {
@@ -199,7 +199,7 @@ impl Script {
             held.message(&["message", words[1], payload]);
         }
         self.published = held.published;
-        self.session.absorb(held.session, Vec::new(), self.now);
+        self.session.absorb(held.session, self.now);
     }
 
     fn connect(&mut self, words: &[&str]) {

@@ -138,7 +138,6 @@ impl World {
         }
         let Some(process) = &mut self.hosts[to].process else { return };
         assert!(process.node.handle_link_up(peer.clone(), hello, instant), "there is room for all");
-        process.node.allow_beats(&peer);
         process.connections.insert(from, Connection { id, peer, since: now, last_pong: now });
         self.drain(to);
     }
