@@ -43,7 +43,13 @@ pub struct ApplicationMessage<'a> {
     pub expires_at: Option<Instant>,
 }
 
-impl ApplicationMessage<'_> {
+impl<'a> ApplicationMessage<'a> {
+    /// Creates a message without properties or retain flag, which never expires.
+    pub fn plain(topic: Topic<'a>, payload: &'a [u8], qos: QoS) -> ApplicationMessage<'a> {
+        let properties = const { &PropertySet::EMPTY };
+        ApplicationMessage { topic, payload, backing: None, qos, retain: false, properties, expires_at: None }
+    }
+
     /// Returns the first character of the topic or response topic that makes some subscribers treat the packet as
     /// malformed.
     #[inline]

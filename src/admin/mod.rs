@@ -55,7 +55,7 @@ use tokio::sync::watch;
 pub use crate::access::bans::{Ban, BanTarget};
 pub use crate::broker::UserRefused;
 pub use crate::broker::{BansFull, Kick};
-use crate::broker::{Published, Unpublished};
+use crate::broker::{NotPublished, Published, Unpublished};
 use crate::cluster::AccessWatermark;
 pub use crate::cluster::observe::Newest;
 use crate::message::Message;
@@ -162,6 +162,12 @@ pub trait NodeView: Send + Sync + 'static {
     fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<TracePart, TracerFull>;
     /// Publishes a message. Access rules do not apply.
     fn publish(&self, message: Message) -> Later<Result<Published, Unpublished>>;
+    /// Like [`NodeView::publish`], with the exact reason for a refusal.
+    #[doc(hidden)]
+    fn publish_for_api(&self, message: Message) -> Later<Result<Published, NotPublished>> {
+        let published = self.publish(message);
+        Box::pin(async move { Ok(published.await?) })
+    }
     /// Sends a question to all other nodes, which [`answer`] answers there.
     #[doc(hidden)]
     fn ask_members(&self, question: Vec<u8>) -> Later<Answers>;

@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 
 use super::view::ErrorView;
-use crate::broker::Unpublished;
+use crate::broker::{NotPublished, Unpublished};
 
 /// The reason why a request is not fulfilled.
 #[derive(Debug)]
@@ -42,9 +42,9 @@ impl From<PathRejection> for ApiError {
     }
 }
 
-impl From<Unpublished> for ApiError {
-    fn from(error: Unpublished) -> ApiError {
-        let status = match error {
+impl From<NotPublished> for ApiError {
+    fn from(error: NotPublished) -> ApiError {
+        let status = match Unpublished::from(error) {
             Unpublished::QoS(_) | Unpublished::Retain | Unpublished::PayloadFormat | Unpublished::Topic => {
                 StatusCode::BAD_REQUEST
             }

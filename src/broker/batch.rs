@@ -244,6 +244,12 @@ impl Batch {
         while !self.flush_some() {}
     }
 
+    /// Flushes all touched clients, and adds the counts to the node's metrics.
+    pub fn finish(&mut self, metrics: &Metrics) {
+        self.flush();
+        self.report(metrics);
+    }
+
     /// Adds the counts to the node's metrics.
     pub fn report(&mut self, metrics: &Metrics) {
         take_into(&mut self.bytes_in, &metrics.bytes_in);

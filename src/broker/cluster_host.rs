@@ -106,8 +106,7 @@ impl ForwardHost for ClusterHost {
         for kept in kept {
             broker.share(kept, except, &mut batch);
         }
-        batch.flush();
-        batch.report(&broker.context.metrics);
+        batch.finish(&broker.context.metrics);
     }
 
     fn handle_caught_up(&self) {

@@ -2,22 +2,22 @@
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::auth::{self, AuthzCallout, ReAuthentication, auth};
+use super::auth::{Authorizer, Decision, ReAuthentication, Target, auth};
 use super::batch::Batch;
 use super::client::Client;
 use super::connect::{Connected, Ending};
-use super::publish::{PublishRules, Publisher, Unrouted, acknowledge};
+use super::publish::{Publisher, RecentTopics, Rejection, Source, acknowledge};
 use super::subscribe::LongRequest;
-use super::{Broker, Limits, observe};
+use super::{Broker, Limits};
 use crate::access::ListenerScope;
-use crate::access::acl::Refusal;
 use crate::access::callout::actions::Action;
 use crate::codec::packet::{Disconnect, Packet, Properties, Publish, QoS, ReasonCode, Subscribe};
 use crate::codec::{AckKind, PlainAck};
+use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening, TraceEvent};
 use crate::session::Session;
 use crate::session::ack_ring::Owed;
@@ -31,10 +31,9 @@ pub struct ClientConnection {
     /// The number that distinguishes the client's connections.
     pub epoch: u64,
     aliases: TopicAliases,
-    /// The rules for the client's publishes.
-    rules: PublishRules,
-    /// The opinions of the operator's service about the client's packets.
-    opinions: AuthzCallout,
+    authorizer: Authorizer,
+    /// `None` while the client does not publish.
+    recent: Option<Box<RecentTopics>>,
     /// The limits that the client was told.
     limits: Arc<Limits>,
     /// The state of re-authentication. `None` if the client used no Authentication Method.
@@ -71,8 +70,8 @@ impl ClientConnection {
         let scope = client.lock().record.identity.scope().cloned();
         let mounted = scope.filter(|scope| !scope.mountpoint.is_empty());
         ClientConnection {
-            rules: PublishRules::default(),
-            opinions: AuthzCallout::default(),
+            authorizer: Authorizer::default(),
+            recent: None,
             client,
             epoch,
             aliases: TopicAliases::default(),
@@ -87,10 +86,14 @@ impl ClientConnection {
     /// Creates the state of a connection that was just accepted, with the rules for its client.
     pub fn of(broker: &Broker, connected: Connected) -> ClientConnection {
         let reauthentication = connected.method.map(|method| Box::new(ReAuthentication::new(method)));
-        let is_bridge = connected.is_bridge;
-        let mut connection = ClientConnection::new(connected.client, connected.epoch, connected.limits);
-        connection.rules.update(broker, &connection.client);
-        ClientConnection { reauthentication, is_bridge, ..connection }
+        let Connected { client, epoch, limits, is_bridge, .. } = connected;
+        let authorizer = Authorizer::new(&broker.permissions, &client);
+        ClientConnection {
+            authorizer,
+            reauthentication,
+            is_bridge,
+            ..ClientConnection::new(client, epoch, limits)
+        }
     }
 
     /// Gives the client its automatic subscriptions. Call this when the connection is open and its CONNACK has been
@@ -104,7 +107,8 @@ impl ClientConnection {
     /// ready.
     #[inline]
     pub fn awaits_authorization(&mut self, broker: &Broker, packet: &Packet<'_>, now: Instant) -> bool {
-        self.opinions.are_needed(broker, &self.client) && self.request_authorization(broker, packet, now)
+        self.authorizer.has_service(&broker.permissions, &self.client)
+            && self.request_authorization(broker, packet, now)
     }
 
     #[cold]
@@ -114,25 +118,22 @@ impl ClientConnection {
                 let of_alias = || topic_of_alias(&self.aliases, self.mounted.as_deref(), publish);
                 let topic = publish.topic.map(|topic| topic.as_str()).or_else(of_alias);
                 let Some(topic) = topic else { return false }; // It is a violation.
-                if is_own_state(topic, &self.client, self.mounted.as_deref()) {
-                    return false;
-                }
-                let question = (topic, auth::publish(publish.qos as u8, publish.retain));
-                self.opinions.request(std::iter::once(question), now)
+                let action = Action::Publish { qos: publish.qos as u8, retain: publish.retain };
+                self.authorizer.request(std::iter::once((action, topic)), now)
             }
             Packet::Subscribe(subscribe) => {
                 let filters = subscribe.filters.iter().take(self.limits.max_filters_per_subscribe);
                 let questions =
-                    filters.map(|(filter, _)| (broker.routing.asked_filter(filter), Action::Subscribe));
-                self.opinions.request(questions, now)
+                    filters.map(|(filter, _)| (Action::Subscribe, broker.routing.asked_filter(filter)));
+                self.authorizer.request(questions, now)
             }
             _ => false,
         }
     }
 
-    /// Returns whether the opinions that a packet waits for are there. The task is woken when they are.
+    /// Returns whether the verdicts that a packet waits for are there. The task is woken when they are.
     pub fn poll_authorization(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        self.opinions.poll(cx)
+        self.authorizer.poll(cx)
     }
 
     /// Handles a packet. `backing` has the bytes that the packet borrows from, if they can be kept.
@@ -209,13 +210,16 @@ impl ClientConnection {
                 if self.was_told() {
                     self.limits.capabilities.check_subscribe(subscribe)?;
                 }
-                let is_forbidden = |filter: &str| {
-                    self.opinions.forbid(broker.routing.asked_filter(filter), Action::Subscribe)
+                let mut is_forbidden = |filter: &str| {
+                    let target = Target { written: broker.routing.asked_filter(filter), resolved: None };
+                    self.authorizer.authorize(&broker.permissions, &self.client, Action::Subscribe, target)
+                        != Decision::Allow
                 };
                 let of_bridge = self.is_bridge.then(|| of_bridge(subscribe));
                 let subscribe = of_bridge.as_ref().unwrap_or(subscribe);
-                self.long_request =
-                    broker.subscribe(&self.client, self.epoch, subscribe, &is_forbidden, batch).map(Box::new);
+                self.long_request = broker
+                    .subscribe(&self.client, self.epoch, subscribe, &mut is_forbidden, batch)
+                    .map(Box::new);
                 batch.touch(&self.client);
             }
             Packet::Unsubscribe(unsubscribe) => {
@@ -236,8 +240,7 @@ impl ClientConnection {
                 if let Some(identity) = reply.proved
                     && broker.renew_token(&self.client, self.epoch, identity)
                 {
-                    self.rules.update(broker, &self.client);
-                    self.opinions.forget();
+                    self.authorizer = Authorizer::new(&broker.permissions, &self.client);
                 }
                 let answer = auth(reply.reason, state.method(), &reply.data);
                 let mut client = self.client.lock();
@@ -285,12 +288,13 @@ impl ClientConnection {
 
     /// Returns whether matches of the client's publishes are cached.
     pub fn remembers_matches(&self) -> bool {
-        self.rules.remembers_matches()
+        self.recent.is_some()
     }
 
     /// Clears the caches for the client's next publish. Call this when the client has not published for a while.
     pub fn forget_matches(&mut self) {
-        self.rules.forget();
+        self.recent = None;
+        self.authorizer.clear_cache();
     }
 
     /// Lets `handle` change the session, and flushes its output. Does nothing if another connection has the session by
@@ -393,55 +397,51 @@ impl ClientConnection {
         {
             return Ok(());
         }
-        let action = auth::publish(publish.qos as u8, publish.retain);
-        let named = without_mountpoint(topic.as_str(), self.mounted.as_deref());
-        let is_forbidden = self.opinions.forbid(named, action)
-            && !is_own_state(named, &self.client, self.mounted.as_deref());
-        let result = match is_forbidden {
-            true => Err(broker.permissions.refuse_publish(&self.client, topic, Refusal::Service)),
-            false => self.rules.apply(broker, topic, publish, backing, &self.client, publisher, batch),
+        let properties = &*publish.properties;
+        let expiry = properties.message_expiry_interval_secs.map(|secs| Duration::from_secs(secs.into()));
+        let Publish { payload, qos, retain, .. } = *publish;
+        let expires_at = expiry.map(|expiry| batch.now + expiry);
+        let message = ApplicationMessage { topic, payload, backing, qos, retain, properties, expires_at };
+        let source = Source::Connection {
+            client: &self.client,
+            publisher,
+            written: without_mountpoint(topic.as_str(), self.mounted.as_deref()),
+            authorizer: &mut self.authorizer,
+            recent: self.recent.get_or_insert_with(|| RecentTopics::new(&self.client)),
         };
-        let reason = match result {
-            Ok(()) => return Ok(()), // It is acknowledged when other nodes have it.
-            Err(Unrouted::Delayed) => ReasonCode::Success,
-            Err(Unrouted::Refused(ReasonCode::PayloadFormatInvalid)) if publisher.is_none() => {
-                return Err(End::Violation(ReasonCode::PayloadFormatInvalid));
-            }
-            Err(Unrouted::Refused(reason)) => reason,
-            Err(Unrouted::Forbidden) => {
-                acknowledge(publisher, publish.qos, ReasonCode::NotAuthorized, batch);
-                return Err(End::Violation(ReasonCode::NotAuthorized));
-            }
-            Err(Unrouted::NoRoom(why)) => {
-                return self.refuse(broker, publisher, publish.qos, why, batch);
-            }
-        };
-        acknowledge(publisher, publish.qos, reason, batch);
-        Ok(())
+        match broker.submit(source, message, batch) {
+            Ok(_) => Ok(()),
+            Err(rejection) => self.reject(rejection, publisher, qos, batch),
+        }
     }
 
-    /// Refuses a publish because there is no room, and counts it with the reason `why`. A client of 3.1.1 is
-    /// disconnected: the only answer to its publish is an acknowledgement, which would promise delivery [MQTT-3.3.5-2
-    /// of 3.1.1].
+    /// Answers a publish that is not accepted.
     #[cold]
-    fn refuse(
+    fn reject(
         &self,
-        broker: &Broker,
+        rejection: Rejection,
         publisher: Option<&Publisher<'_>>,
         qos: QoS,
-        why: &str,
         batch: &mut Batch,
     ) -> Result<(), End> {
-        let reason = ReasonCode::QuotaExceeded;
-        broker.context.metrics.messages_dropped.with_label_values(&[why]).inc();
-        let Some(publisher) = publisher.filter(|_| !self.was_told()) else {
-            acknowledge(publisher, qos, reason, batch);
-            return Ok(());
+        let (reason, disconnects) = match rejection {
+            Rejection::Refused(reason) => {
+                (reason, reason == ReasonCode::PayloadFormatInvalid && publisher.is_none())
+            }
+            Rejection::Forbidden => (ReasonCode::NotAuthorized, true),
+            Rejection::DiskFull | Rejection::ForwardFull => {
+                let reason = ReasonCode::QuotaExceeded;
+                // A client of 3.1.1 is disconnected: the only answer to its publish is an acknowledgement, which would
+                // promise delivery [MQTT-3.3.5-2 of 3.1.1]. It may send the publish again with the same identifier.
+                if let Some(&Publisher { packet_id, .. }) = publisher.filter(|_| !self.was_told()) {
+                    self.client.lock().session.acknowledge_former(Owed { packet_id, qos, reason }, 0);
+                    return Err(End::Violation(reason));
+                }
+                (reason, false)
+            }
         };
-        // The client may send it again with the same identifier.
-        let owed = Owed { packet_id: publisher.packet_id, qos, reason };
-        self.client.lock().session.acknowledge_former(owed, 0);
-        Err(End::Violation(reason))
+        acknowledge(publisher, qos, reason, batch);
+        if disconnects { Err(End::Violation(reason)) } else { Ok(()) }
     }
 
     fn handle_disconnect(&self, disconnect: &Disconnect<'_>) -> End {
@@ -469,11 +469,6 @@ fn topic_of_alias<'a>(
 ) -> Option<&'a str> {
     let topic = aliases.topic(publish.properties.topic_alias?)?;
     Some(without_mountpoint(topic, mounted))
-}
-
-/// Returns whether a client reports its own state as a bridge on this topic. No service is asked about that.
-fn is_own_state(topic: &str, client: &Client, mounted: Option<&ListenerScope>) -> bool {
-    mounted.is_none() && observe::is_own_bridge_state(topic, client.own_id())
 }
 
 /// Returns the topic as the client writes it.

@@ -56,7 +56,7 @@ pub use observe::{Census, DisconnectReason, Disconnected, Lag};
 pub use persistence::{
     FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, write_changes,
 };
-pub use publish::{Published, RewriteRule, Routing, Unpublished};
+pub use publish::{NotPublished, Published, RewriteRule, Routing, Unpublished};
 pub use sessions::{ClientSummary, ConnectionRecord, Kick, Sessions};
 pub use subscribe::AutoSubscription;
 
@@ -132,7 +132,6 @@ impl Broker {
         self.reassign_held_shares(&mut batch);
         self.publish_delayed(&mut batch);
         self.publish_system(&mut batch);
-        batch.flush();
-        batch.report(&self.context.metrics);
+        batch.finish(&self.context.metrics);
     }
 }

@@ -1,6 +1,7 @@
 //! Tests of the broker without sockets, so that the packets of two connections can be put in any order.
 
 mod instructions;
+mod operator;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

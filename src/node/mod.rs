@@ -377,7 +377,7 @@ impl Node {
         let topic = Topic::new(topic).map_err(|_| Unpublished::Topic)?;
         let mut message = Message::new(topic, payload);
         message.qos = message.qos.min(self.broker.context.limits().capabilities.max_qos);
-        self.broker.publish_for_operator(message).await
+        Ok(self.broker.publish_for_operator(message).await?)
     }
 
     /// Subscribes to a topic filter. Access rules do not apply. Returns when every live node has the route.

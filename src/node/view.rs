@@ -26,7 +26,7 @@ use crate::admin::{
     Answers, ClientsQuery, FirstEntries, Later, LeaveRefused, LeaveRequest, NodeView, PageRange, Readiness,
     RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, answer,
 };
-use crate::broker::{BansFull, Broker, Kick, Published, Unpublished, UserRefused};
+use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, Occurrence};
 use crate::cluster::sets::SETS;
 use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
@@ -284,6 +284,11 @@ impl NodeView for View {
     }
 
     fn publish(&self, message: Message) -> Later<Result<Published, Unpublished>> {
+        let broker = self.broker.clone();
+        Box::pin(async move { Ok(broker.publish_for_operator(message).await?) })
+    }
+
+    fn publish_for_api(&self, message: Message) -> Later<Result<Published, NotPublished>> {
         let broker = self.broker.clone();
         Box::pin(async move { broker.publish_for_operator(message).await })
     }

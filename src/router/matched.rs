@@ -25,6 +25,14 @@ pub struct Match<S> {
     pub(super) stamp: CacheStamp,
 }
 
+impl<S> Match<S> {
+    /// Returns whether the topic has no subscriber on any node.
+    #[inline]
+    pub fn is_empty(&self) -> bool {
+        self.locals.is_empty() && self.peers.is_empty() && self.groups.is_empty()
+    }
+}
+
 /// A local subscriber with the combined options of its matching subscriptions. It gets one copy (3.3.4).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Local<S> {

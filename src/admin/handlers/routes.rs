@@ -68,7 +68,7 @@ pub(in crate::admin) async fn publish(
     let request: PublishRequest =
         serde_json::from_slice(&body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
     let message = message(&request, Instant::now())?;
-    let Published { matched, acknowledged } = shared.view.publish(message).await?;
+    let Published { matched, acknowledged } = shared.view.publish_for_api(message).await?;
     Ok(Json(PublishedView { topic: request.topic, matched, acknowledged }))
 }
 

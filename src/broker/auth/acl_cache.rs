@@ -3,17 +3,18 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use super::authorizer::Decision;
 use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
 use crate::access::rules::Rules;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, Client, ClientState};
-use crate::broker::publish::{self, Names, Remembered, Rewritten, TopicMemo};
+use crate::broker::publish::{Names, Remembered, Rewritten, TopicMemo};
 use crate::broker::sessions::SessionRecord;
 use crate::broker::{Broker, Permissions, observe};
 use crate::codec::packet::QoS;
-use crate::topic::{SubscriptionFilter, Topic};
+use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// Most rules that are checked to see whether a client may read everything that a subscription matches. If there are
 /// more, each message of the subscription is checked instead.
@@ -21,7 +22,7 @@ const LOOKS_MAX: usize = 1000;
 
 /// The rules for the publishes of one connection, and their results for its recent topics. A repeated topic costs one
 /// string comparison. When the rules change, they are replaced.
-pub(crate) struct AclCache {
+pub(super) struct AclCache {
     acl: Option<Arc<Acl>>,
     identity: Identity,
     /// The topic of the last publish, and the ways in which the client may publish to it.
@@ -29,17 +30,46 @@ pub(crate) struct AclCache {
     decisions: TopicMemo<Actions, { 64 << 10 }>,
 }
 
+/// Something that the rules decide about. Topics and filters are those after mountpoint and renaming.
+#[derive(Clone, Copy)]
+pub(crate) enum Operation<'a> {
+    /// To publish in this way.
+    Publish(Topic<'a>, Actions),
+    /// To read everything that a subscription with this QoS matches.
+    Subscribe(&'a TopicFilter, QoS),
+    /// To get a message through the subscriptions of this session.
+    Receive(Topic<'a>, &'a SessionRecord),
+}
+
 impl Remembered for Actions {}
 
 impl AclCache {
-    /// Returns the reason why the client with this identifier may not publish to the topic in this way, or `None` if it
-    /// may.
-    pub fn refusal(&self, client_id: &str, topic: Topic<'_>, publish: Actions) -> Option<Refusal> {
-        Rules::of(self.acl.as_deref(), &self.identity)?.check_publish(client_id, topic, publish).err()
+    /// Returns the rules for a connection of this client, or `None` if everything is allowed.
+    pub fn of(permissions: &Permissions, client: &Client) -> Option<Box<AclCache>> {
+        let identity = permissions.identity_for_rules(client);
+        let acl = permissions.access_of(&identity).acl().cloned();
+        Rules::of(acl.as_deref(), &identity)?;
+        Some(Box::new(AclCache { acl, identity, last: None, decisions: TopicMemo::default() }))
+    }
+
+    /// Decides about a publish. The cache only allows: the rules give the reason for a denial, and its exception.
+    #[inline]
+    pub fn decide(
+        &mut self,
+        permissions: &Permissions,
+        id: &str,
+        topic: Topic<'_>,
+        publish: Actions,
+    ) -> Decision {
+        if self.may_publish(id, topic, publish) {
+            return Decision::Allow;
+        }
+        let checked = permissions.check(&self.identity, id, Operation::Publish(topic, publish));
+        checked.map_or_else(Decision::Deny, |()| Decision::Allow)
     }
 
     /// Returns whether the client with this identifier may publish to the topic in this way.
-    pub fn may_publish(&mut self, client_id: &str, topic: Topic<'_>, publish: Actions) -> bool {
+    fn may_publish(&mut self, client_id: &str, topic: Topic<'_>, publish: Actions) -> bool {
         if let Some((last, allowed)) = &self.last
             && **last == *topic.as_str()
         {
@@ -61,14 +91,6 @@ impl AclCache {
 }
 
 impl Permissions {
-    /// Returns the rules for a connection of this client, or `None` if everything is allowed.
-    pub(crate) fn permits(&self, client: &Client) -> Option<Box<AclCache>> {
-        let identity = self.identity_for_rules(client);
-        let acl = self.access_of(&identity).acl().cloned();
-        Rules::of(acl.as_deref(), &identity)?;
-        Some(Box::new(AclCache { acl, identity, last: None, decisions: TopicMemo::default() }))
-    }
-
     /// Returns the client's identity, with the rules that apply to its connection by the current ACL file.
     pub(super) fn identity_for_rules(&self, client: &Client) -> Identity {
         let mut state = client.lock();
@@ -79,38 +101,48 @@ impl Permissions {
         record.identity.clone()
     }
 
+    /// Applies the ACL file and the rules in the client's token.
+    pub(crate) fn check(
+        &self,
+        identity: &Identity,
+        id: &str,
+        operation: Operation<'_>,
+    ) -> Result<(), Refusal> {
+        let access = self.access_of(identity);
+        let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), identity) else { return Ok(()) };
+        match operation {
+            Operation::Publish(topic, _) if observe::is_own_bridge_state(topic.as_str(), id) => Ok(()),
+            Operation::Publish(topic, publish) => rules.check_publish(id, topic, publish),
+            Operation::Subscribe(filter, qos) => {
+                // If the subscription would be refused for it, the result must be exact.
+                let looks_max = if access.refuses_wide_subscriptions() { usize::MAX } else { LOOKS_MAX };
+                rules.check_subscribe(id, filter, qos as u8, looks_max)
+            }
+            Operation::Receive(topic, record) if rules.depend_on_subscription() => {
+                let mut refusal = None;
+                for (it, subscription) in
+                    record.subscriptions.iter().filter(|(it, _)| it.filter.matches(topic))
+                {
+                    match rules.check_delivery(id, topic, &it.filter, subscription.qos as u8) {
+                        Ok(()) => return Ok(()),
+                        Err(reason) => refusal = Some(reason),
+                    }
+                }
+                refusal.map_or_else(|| rules.check_read(id, topic), Err)
+            }
+            Operation::Receive(topic, _) => rules.check_read(id, topic),
+        }
+    }
+
     /// Checks that a message with this topic may be delivered to the client with this session.
+    #[cold]
     pub(crate) fn check_read(
         &self,
         record: &SessionRecord,
-        client_id: &str,
+        id: &str,
         topic: Topic<'_>,
     ) -> Result<(), Refusal> {
-        let access = self.access_of(&record.identity);
-        let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), &record.identity) else { return Ok(()) };
-        let mut refusal = None;
-        if rules.depend_on_subscription() {
-            for (filter, subscription) in
-                record.subscriptions.iter().filter(|(it, _)| it.filter.matches(topic))
-            {
-                match rules.check_delivery(client_id, topic, &filter.filter, subscription.qos as u8) {
-                    Ok(()) => return Ok(()),
-                    Err(reason) => refusal = Some(reason),
-                }
-            }
-        }
-        refusal.map_or_else(|| rules.check_read(client_id, topic), Err)
-    }
-
-    /// Returns whether a client may get a message with this topic, if only restricted subscriptions match.
-    #[cold]
-    #[inline(never)]
-    pub(crate) fn may_receive(&self, client: &Client, topic: Topic<'_>) -> bool {
-        let checked = self.check_read(&client.lock().record, client.own_id(), topic);
-        if let Err(refusal) = checked {
-            self.report_withheld(client, topic, refusal);
-        }
-        checked.is_ok()
+        self.check(&record.identity, id, Operation::Receive(topic, record))
     }
 }
 
@@ -124,11 +156,8 @@ impl Broker {
         qos: QoS,
     ) -> Option<Refusal> {
         let identity = self.permissions.identity_for_rules(client);
-        let access = self.permissions.access_of(&identity);
-        let rules = Rules::of(access.acl().map(Arc::as_ref), &identity)?;
-        // If the subscription would be refused for it, the result must be exact.
-        let looks_max = if access.refuses_wide_subscriptions() { usize::MAX } else { LOOKS_MAX };
-        let refusal = rules.check_subscribe(client.own_id(), &filter.filter, qos as u8, looks_max).err()?;
+        let subscribe = Operation::Subscribe(&filter.filter, qos);
+        let refusal = self.permissions.check(&identity, client.own_id(), subscribe).err()?;
         (!self.routing.given_filters(client).contains(filter)).then_some(refusal)
     }
 
@@ -154,8 +183,7 @@ impl Broker {
         if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
             let mut batch = Batch::new(now);
             self.withhold_queued(client, &mut batch);
-            batch.flush();
-            batch.report(&self.context.metrics);
+            batch.finish(&self.context.metrics);
         }
     }
 
@@ -169,20 +197,16 @@ impl Broker {
         topic: Topic<'_>,
         publish: Actions,
     ) -> Result<(), Refusal> {
+        let check = |topic| self.permissions.check(identity, client_id, Operation::Publish(topic, publish));
         let access = self.permissions.access_of(identity);
-        let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), identity) else { return Ok(()) };
-        let names = Names { client_id, user_name: identity.username() };
-        let topic = match self.routing.delayed.is_on() {
-            true => publish::split(topic).map_or(topic, |(_, named)| named),
-            false => topic,
-        };
-        match self.routing.rewrite.topic(topic, names) {
-            Rewritten::Same if observe::is_own_bridge_state(topic.as_str(), client_id) => Ok(()),
-            Rewritten::Same => rules.check_publish(client_id, topic, publish),
-            Rewritten::To(text) => {
-                let topic = Topic::new(&text).map_err(|_| Refusal::NotAllowed)?;
-                rules.check_publish(client_id, topic, publish)
-            }
+        if Rules::of(access.acl().map(Arc::as_ref), identity).is_none() {
+            return Ok(());
+        }
+        let topic = self.routing.without_delay(topic).unwrap_or(topic);
+        let renamed = self.routing.rewrite.topic(topic, Names { client_id, user_name: identity.username() });
+        match &renamed {
+            Rewritten::Same => check(topic),
+            Rewritten::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
             Rewritten::Unfit => Err(Refusal::NotAllowed),
         }
     }

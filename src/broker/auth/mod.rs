@@ -6,6 +6,7 @@
 mod acl_cache;
 mod acl_denials;
 mod authentication;
+mod authorizer;
 mod authz_callout;
 mod auto_ban;
 mod bans;
@@ -17,16 +18,15 @@ mod tokens;
 mod users;
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::RwLock;
 
 use super::context::BrokerContext;
 use crate::access::{Access, DenialLog, Identity};
 use crate::pki::revocation::Revoked;
-pub(super) use acl_cache::AclCache;
 pub(super) use authentication::{AuthAnswer, Authentication, Proof, answer, auth};
-pub(super) use authz_callout::{AuthzCallout, publish};
+pub(super) use authorizer::{Authorizer, Decision, Target};
 use auto_ban::AutoBan;
 pub(super) use reauthentication::ReAuthentication;
 pub(super) use recent_counts::RecentCounts;
@@ -60,6 +60,12 @@ impl Permissions {
             offences: AutoBan::default(),
             denials: DenialLog::default(),
         }
+    }
+
+    /// Returns a number that changes with the users and rules.
+    #[inline(always)]
+    pub(super) fn generation(&self) -> u64 {
+        self.rules.load(Ordering::Acquire)
     }
 
     pub(super) fn access(&self) -> Arc<Access> {

@@ -61,8 +61,7 @@ impl Broker {
             let mut batch = Batch::new(Instant::now());
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             self.apply_rules_to(client, refuses, &mut batch);
-            batch.flush();
-            batch.report(&self.context.metrics);
+            batch.finish(&self.context.metrics);
         }
         true
     }

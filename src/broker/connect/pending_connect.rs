@@ -149,7 +149,7 @@ impl Broker {
         }
         if id.is_empty() {
             // The client gets a new identifier.
-            return Ok(after_will(self.ask_about_will(connect, identity, attachment), None));
+            return Ok(after_will(self.permissions.ask_about_will(connect, identity, attachment), None));
         }
         let identity = self.permissions.scoped(identity, id, connect, attachment)?;
         let whole_id = self.permissions.whole_id(&identity, id)?;
@@ -157,7 +157,7 @@ impl Broker {
             self.permissions.check_bans(connect, &whole_id, &identity, *peer)?;
         }
         self.check_will(connect, id, &identity, *peer)?;
-        let will = self.ask_about_will(connect, &identity, attachment);
+        let will = self.permissions.ask_about_will(connect, &identity, attachment);
         let (cluster, clean_start) = (self.context.cluster.get().cloned(), connect.clean_start);
         let ask = move |id: &str| cluster?.ask_for_session(id, clean_start, Instant::now());
         let awaited: Option<Wait<Awaited>> = match self.follow(&whole_id, signal) {

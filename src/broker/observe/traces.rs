@@ -139,17 +139,20 @@ impl BrokerContext {
         }
     }
 
-    /// Reports a publish before it is routed. `from` is its client, if it has one.
+    /// Counts and traces a publish before it is routed. `from` is its client, if it has one.
     #[cold]
-    pub(crate) fn trace_published(
+    pub(crate) fn watch_published(
         &self,
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,
         batch: &Batch,
-    ) -> TracedPublish {
+    ) -> Option<TracedPublish> {
+        if self.top_topics.is_on() {
+            self.top_topics.add(application.topic.as_str(), application.payload.len());
+        }
         let client = from.map(Client::id).filter(|id| !id.is_empty());
         let told = |payload_max| message(Happening::Published, client, application, payload_max);
-        self.begin_traced(application.topic, told, batch)
+        self.tracer.is_on_topics().then(|| self.begin_traced(application.topic, told, batch))
     }
 
     /// Reports a publish from another node before it is routed on this one.

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use super::subscriber::Subscriber;
+use super::submit::Source;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
 use crate::broker::{Broker, Routing};
@@ -203,12 +203,9 @@ impl Broker {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
                 continue;
             }
-            let publisher = publisher.upgrade().map(Subscriber);
-            message.with_application(|application| {
-                let retained = self.routing.retain(application, publisher.as_deref(), batch.now);
-                let matches = self.routing.router.matches(application.topic, publisher.as_ref());
-                self.publish(application, &matches, publisher.as_deref(), retained, None, batch);
-            });
+            let publisher = publisher.upgrade();
+            let source = Source::Delayed(publisher.as_ref());
+            message.with_application(|application| self.submit(source, *application, batch));
         }
     }
 }

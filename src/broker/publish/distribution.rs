@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use rumormq_gossip::Stamp;
 
-use super::resolved_topic::ResolvedTopic;
-use super::rewrite::RewriteCache;
-use super::subscriber::Subscriber;
+use super::submit::Source;
+use super::subscriber::{Occasion, Subscriber, deliver_copy};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::sessions::PendingWill;
@@ -17,9 +16,9 @@ use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
 use crate::message::{ApplicationMessage, Message, PublishId};
 use crate::observation::trace::{self, Happening};
 use crate::router::Match;
+use crate::session::Incoming;
 use crate::session::ack_ring::{Owed, Slot};
 use crate::session::frames::Frames;
-use crate::session::{Delivery, Incoming};
 
 /// A publisher that has to get a PUBACK or PUBREC.
 pub(crate) struct Publisher<'a> {
@@ -31,8 +30,8 @@ pub(crate) struct Publisher<'a> {
 impl Broker {
     /// Delivers the message to every subscriber on this node, to every node with a matching route, and to one member of
     /// each shared subscription. It is acknowledged when all of them have it safely, and if it is `retained`, when all
-    /// nodes have it. `from` is the client that published it.
-    pub(crate) fn publish(
+    /// nodes have it. `from` is the client that published it. Returns whether there is a subscriber.
+    pub(super) fn distribute(
         &self,
         application: &ApplicationMessage<'_>,
         matches: &Match<Subscriber>,
@@ -40,55 +39,10 @@ impl Broker {
         retained: Option<Retained>,
         publisher: Option<&Publisher<'_>>,
         batch: &mut Batch,
-    ) {
-        if self.context.tracer.is_on_topics() | self.context.top_topics.is_on() {
-            return self.publish_watched(application, matches, from, retained, publisher, batch);
-        }
-        self.distribute(application, matches, from, retained, publisher, batch);
-    }
-
-    /// Publishes a message while there are traces or counts of topics.
-    #[cold]
-    #[inline(never)]
-    fn publish_watched(
-        &self,
-        application: &ApplicationMessage<'_>,
-        matches: &Match<Subscriber>,
-        from: Option<&Client>,
-        retained: Option<Retained>,
-        publisher: Option<&Publisher<'_>>,
-        batch: &mut Batch,
-    ) {
-        if self.context.top_topics.is_on() {
-            self.context.top_topics.add(application.topic.as_str(), application.payload.len());
-        }
-        let traced = self
-            .context
-            .tracer
-            .is_on_topics()
-            .then(|| self.context.trace_published(application, from, batch));
-        self.distribute(application, matches, from, retained, publisher, batch);
-        if let Some(traced) = traced {
-            self.context.trace_routed(&traced, application.topic, matches, true, batch);
-        }
-    }
-
-    /// Inlined in both callers, which saves a call for each publish.
-    #[inline(always)]
-    fn distribute(
-        &self,
-        application: &ApplicationMessage<'_>,
-        matches: &Match<Subscriber>,
-        from: Option<&Client>,
-        retained: Option<Retained>,
-        publisher: Option<&Publisher<'_>>,
-        batch: &mut Batch,
-    ) {
+    ) -> bool {
         let peers = &matches.peers;
-        let reason = match matches.locals.is_empty() && peers.is_empty() && matches.groups.is_empty() {
-            true => ReasonCode::NoMatchingSubscribers,
-            false => ReasonCode::Success,
-        };
+        let is_matched = !matches.is_empty();
+        let reason = if is_matched { ReasonCode::Success } else { ReasonCode::NoMatchingSubscribers };
         // The message gets its identity before it is delivered, if it also goes to other nodes: its subscribers may
         // move there.
         let mut publication = None;
@@ -108,11 +62,15 @@ impl Broker {
         }
         let cluster = match self.context.cluster.get() {
             Some(cluster) if !(peers.is_empty() && shares.is_empty()) || retained.is_some() => cluster,
-            _ => return acknowledge(publisher, application.qos, reason, batch),
+            _ => {
+                acknowledge(publisher, application.qos, reason, batch);
+                return is_matched;
+            }
         };
         let destinations = cluster.streams.destinations_of(peers, shares);
         if application.qos == QoS::AtMostOnce {
-            return cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);
+            cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);
+            return is_matched;
         }
         let waits = destinations.len() as u32 + u32::from(retained.is_some());
         let slot = publisher.and_then(|publisher| {
@@ -135,25 +93,7 @@ impl Broker {
         if let Some(publisher) = publisher {
             batch.touch(publisher.client);
         }
-    }
-
-    /// Returns whether any publishes may have to be refused.
-    #[inline]
-    pub(super) fn may_refuse(&self) -> bool {
-        self.storage.is_disk_failing()
-            || self.context.cluster.get().is_some_and(|cluster| cluster.streams.may_refuse())
-    }
-
-    /// Returns the reason why a QoS 1 or 2 publish with these matches is refused, as in `messages_dropped_total`.
-    /// `forward_full`: a node with a subscriber cannot be reached, and its buffer is full. `disk_full`: the state
-    /// cannot be saved, which the acknowledgement would promise.
-    pub(super) fn refuses(&self, retain: bool, matches: &Match<Subscriber>) -> Option<&'static str> {
-        if self.storage.refuses_unsavable(retain, matches) {
-            return Some("disk_full");
-        }
-        let is_full =
-            self.context.cluster.get().is_some_and(|cluster| cluster.streams.refuses(&matches.peers));
-        is_full.then_some("forward_full")
+        is_matched
     }
 
     /// Publishes a client's will, as if the client had published it [MQTT-3.8.3-3]. Nothing happens if the client has
@@ -166,19 +106,8 @@ impl Broker {
             client.tell(|payload_max| {
                 trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
             });
-            let cache = &mut RewriteCache::default();
-            let detour = self.routing.resolve_topic(client, application.topic, application.properties, cache);
-            let Ok(detour) = detour else { return };
-            let topic = detour.as_ref().and_then(ResolvedTopic::topic).unwrap_or(application.topic);
-            let application = &ApplicationMessage { topic, ..*application };
-            if let Some(ResolvedTopic { delay: Some(delay), .. }) = detour {
-                // If it is refused, there is no client left to tell.
-                let _ = self.routing.delay(application, delay, client, batch.now);
-                return;
-            }
-            let retained = self.routing.retain(application, Some(client), batch.now);
-            let matches = self.routing.router.matches(topic, Some(&Subscriber(client.clone())));
-            self.publish(application, &matches, Some(client), retained, None, batch);
+            // If it is refused, there is no client left to tell.
+            let _ = self.submit(Source::Will(client), *application, batch);
         });
     }
 
@@ -198,16 +127,16 @@ impl Broker {
             frames.set_publish(publish);
         }
         for local in &matches.locals {
-            if local.restricted && !self.permissions.may_receive(&local.subscriber, application.topic) {
-                continue;
-            }
-            let delivery = Delivery {
-                qos: local.qos,
-                retain: application.retain && local.retain_as_published,
-                identifiers: &local.identifiers,
-                token: None,
-            };
-            local.subscriber.deliver(&mut frames, delivery, batch);
+            let client = &local.subscriber.0;
+            let _ = deliver_copy(
+                &self.permissions,
+                client,
+                client.lock(),
+                local,
+                Occasion::Live,
+                &mut frames,
+                batch,
+            );
         }
         frames.take_message()
     }

@@ -33,13 +33,14 @@ impl Routing {
         Ok(then(topic.as_deref().map(Topic::new).transpose()?, properties))
     }
 
+    /// Returns the topic without `$delayed/SECONDS/`, if delayed publishes are on.
+    pub(crate) fn without_delay<'a>(&self, topic: Topic<'a>) -> Result<Topic<'a>, TopicError> {
+        if self.delayed.is_on() { Ok(delayed::split(topic)?.1) } else { Ok(topic) }
+    }
+
     fn mounted_topic(&self, mountpoint: &str, topic: Topic<'_>) -> String {
         let text = topic.as_str();
-        let named = match self.delayed.is_on() {
-            true => delayed::split(topic).map(|(_, named)| named),
-            false => Ok(topic),
-        };
-        match named {
+        match self.without_delay(topic) {
             Ok(named) if named.levels().next() != Some(observe::ROOT) => {
                 let (before, named) = text.split_at(text.len() - named.as_str().len());
                 format!("{before}{mountpoint}{named}")

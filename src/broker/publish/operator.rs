@@ -1,16 +1,12 @@
 //! Publishes of an operator. They are like those of a client, but the ACL does not apply.
 
 use std::future::poll_fn;
-use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use super::delayed::DelayedFull;
 use super::distribution::Publisher;
-use super::resolved_topic::ResolvedTopic;
-use super::rewrite::RewriteCache;
-use super::subscriber::Subscriber;
+use super::submit::{Rejection, Source};
 use crate::access::Identity;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
@@ -18,9 +14,8 @@ use crate::broker::client::{Attachment, Client, Signal};
 use crate::broker::sessions::SessionRecord;
 use crate::codec;
 use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
-use crate::message::{ApplicationMessage, Message};
+use crate::message::Message;
 use crate::session::Session;
-use crate::topic::discouraged_character;
 
 /// Longest time to wait for the acknowledgement.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -60,6 +55,24 @@ pub enum Unpublished {
         "there are as many delayed messages as the limits allow (max_delayed_messages, max_delayed_bytes)"
     )]
     DelayedFull,
+    /// The node cannot keep the message for its receivers: its disk fails, or a node with a subscriber cannot be reached
+    /// and its buffer is full. The metric `messages_dropped_total` counts it as `disk_full` or `forward_full`.
+    #[error(
+        "the node cannot keep it: its disk fails, or its buffer for a node that cannot be reached is full"
+    )]
+    ForwardFull,
+}
+
+/// Like [`Unpublished`], but with both causes of [`Unpublished::ForwardFull`]. Programs match that type, so it cannot
+/// get another variant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NotPublished {
+    /// Any other reason.
+    #[error(transparent)]
+    Other(#[from] Unpublished),
+    /// The message is retained, delayed or for a stored session, and the disk fails.
+    #[error("the node's disk is full or fails, and the message would have to be stored")]
+    DiskFull,
     /// A node with a subscriber cannot be reached.
     #[error(
         "a node that wants it cannot be reached, and its buffer here is full (forward_overflow = \"refuse\")"
@@ -67,13 +80,21 @@ pub enum Unpublished {
     ForwardFull,
 }
 
+impl From<NotPublished> for Unpublished {
+    fn from(error: NotPublished) -> Unpublished {
+        if let NotPublished::Other(other) = error { other } else { Unpublished::ForwardFull }
+    }
+}
+
 impl Broker {
     /// Publishes a message for an operator. Waits until a client would get its acknowledgement.
-    pub async fn publish_for_operator(&self, message: Message) -> Result<Published, Unpublished> {
+    pub async fn publish_for_operator(&self, message: Message) -> Result<Published, NotPublished> {
         self.check(&message)?;
-        let client = self.operator();
+        // This client belongs to no connection, and is not in the registry.
+        let record = SessionRecord { identity: Identity::NODE, ..SessionRecord::default() };
+        let client = Arc::new(Client::new("", Session::new(self.context.limits().session.clone()), record));
         let signal = Arc::new(Signal::default());
-        client.lock().attach(Attachment {
+        let epoch = client.lock().attach(Attachment {
             direct: None,
             signal: signal.clone(),
             peer: None,
@@ -91,15 +112,20 @@ impl Broker {
             // This takes at most as long as clients wait.
             let _ = tokio::time::timeout_at(deadline, caught_up).await;
         }
-        let matched = self.publish_as(&client, &message)?;
+        let matched = self.submit_as(&client, epoch, &message)?;
         let acknowledged = poll_fn(|cx| {
             signal.waker.register(cx.waker());
             let mut state = client.lock();
-            // With this flag, the task that confirms the last publish wakes this one.
+            // With this flag, the task that confirms or stores the publish wakes this one.
             state.throttled = true;
-            if state.session.unacknowledged() == 0 { Poll::Ready(()) } else { Poll::Pending }
+            match state.session.unacknowledged() == 0 && state.withheld.is_none() {
+                // A write has failed. A client would be disconnected without its acknowledgement.
+                _ if signal.closing().is_some() => Poll::Ready(false),
+                true => Poll::Ready(true),
+                false => Poll::Pending,
+            }
         });
-        let acknowledged = tokio::time::timeout_at(deadline, acknowledged).await.is_ok();
+        let acknowledged = tokio::time::timeout_at(deadline, acknowledged).await.unwrap_or(false);
         Ok(Published { matched, acknowledged })
     }
 
@@ -113,20 +139,6 @@ impl Broker {
         if message.retain && !capabilities.retain_available {
             return Err(Unpublished::Retain);
         }
-        let properties = message.properties();
-        let response_topic = properties.response_topic.map(|topic| topic.as_str());
-        if [Some(message.topic()), response_topic]
-            .into_iter()
-            .flatten()
-            .any(|it| discouraged_character(it).is_some())
-        {
-            return Err(Unpublished::Topic);
-        }
-        if properties.payload_format_indicator == Some(true)
-            && std::str::from_utf8(message.payload()).is_err()
-        {
-            return Err(Unpublished::PayloadFormat);
-        }
         let max_packet_size = limits.max_packet_size;
         let packet = Publish {
             dup: false,
@@ -134,7 +146,7 @@ impl Broker {
             retain: message.retain,
             topic: crate::topic::Topic::new(message.topic()).ok(),
             packet_id: None,
-            properties,
+            properties: message.properties(),
             payload: message.payload(),
         };
         let head = codec::encode_publish_head(&packet, ProtocolVersion::V500, &mut Vec::new());
@@ -144,52 +156,21 @@ impl Broker {
         }
     }
 
-    /// Returns a client that belongs to no connection and is not in the registry.
-    fn operator(&self) -> Arc<Client> {
-        let record = SessionRecord { identity: Identity::NODE, ..SessionRecord::default() };
-        Arc::new(Client::new("", Session::new(self.context.limits().session.clone()), record))
-    }
-
-    /// Publishes the message. Returns whether there is a subscriber.
-    fn publish_as(&self, client: &Arc<Client>, message: &Message) -> Result<bool, Unpublished> {
+    /// Submits the message. Returns whether there is a subscriber.
+    fn submit_as(&self, client: &Arc<Client>, epoch: u64, message: &Message) -> Result<bool, NotPublished> {
         let mut batch = Batch::new(Instant::now());
-        let epoch = client.lock().epoch;
-        let publisher = (message.qos > QoS::AtMostOnce).then(|| Publisher {
-            client,
-            epoch,
-            packet_id: PacketId::from(NonZeroU16::MIN),
-        });
-        let result = message.with_application(|application| {
-            let cache = &mut RewriteCache::default();
-            let detour = self.routing.resolve_topic(client, application.topic, application.properties, cache);
-            let detour = detour.map_err(|reason| match reason {
-                ReasonCode::NotAuthorized => Unpublished::SystemTopic,
-                _ => Unpublished::Topic,
-            })?;
-            let topic = detour.as_ref().and_then(ResolvedTopic::topic).unwrap_or(application.topic);
-            let application = &ApplicationMessage { topic, ..*application };
-            let matches = self.routing.router.matches(topic, Some(&Subscriber(client.clone())));
-            let matched =
-                !(matches.locals.is_empty() && matches.peers.is_empty() && matches.groups.is_empty());
-            if let Some(ResolvedTopic { delay: Some(delay), .. }) = detour {
-                let kept = self.routing.delay(application, delay, client, batch.now);
-                return kept.map(|()| matched).map_err(|DelayedFull| Unpublished::DelayedFull);
-            }
-            if publisher.is_some()
-                && self.may_refuse()
-                && let Some(why) = self.refuses(application.retain, &matches)
-            {
-                self.context.metrics.messages_dropped.with_label_values(&[why]).inc();
-                return Err(Unpublished::ForwardFull);
-            }
-            let retained = self.routing.retain(application, Some(client), batch.now);
-            // A client that has subscribed since the first match gets the message as a retained or as a live one.
-            let matches = self.routing.router.matches(topic, Some(&Subscriber(client.clone())));
-            self.publish(application, &matches, Some(client), retained, publisher.as_ref(), &mut batch);
-            Ok(matched)
-        });
-        batch.flush();
-        batch.report(&self.context.metrics);
-        result.unwrap_or(Err(Unpublished::Topic))
+        let publisher = Publisher { client, epoch, packet_id: PacketId::MIN };
+        let source =
+            Source::Operator { client, publisher: (message.qos > QoS::AtMostOnce).then_some(&publisher) };
+        let result = message.with_application(|application| self.submit(source, *application, &mut batch));
+        batch.finish(&self.context.metrics);
+        result.ok_or(Unpublished::Topic)?.map_err(|rejection| match rejection {
+            Rejection::DiskFull => NotPublished::DiskFull,
+            Rejection::ForwardFull => NotPublished::ForwardFull,
+            Rejection::Refused(ReasonCode::NotAuthorized) => Unpublished::SystemTopic.into(),
+            Rejection::Refused(ReasonCode::PayloadFormatInvalid) => Unpublished::PayloadFormat.into(),
+            Rejection::Refused(ReasonCode::QuotaExceeded) => Unpublished::DelayedFull.into(),
+            Rejection::Refused(_) | Rejection::Forbidden => Unpublished::Topic.into(),
+        })
     }
 }

@@ -1,55 +1,126 @@
 //! Gives a client its copy of a message.
 
 use std::hash::{Hash, Hasher};
+use std::num::NonZeroU32;
 use std::ops::Deref;
 use std::sync::Arc;
 
+use parking_lot::MutexGuard;
+
 use crate::broker::batch::Batch;
-use crate::broker::client::Client;
-use crate::broker::observe;
+use crate::broker::client::{Client, ClientState};
+use crate::broker::{Permissions, observe};
 use crate::codec::packet::QoS;
+use crate::message::DeliveryToken;
+use crate::router::{Local, MatchOptions};
 use crate::session::frames::Frames;
-use crate::session::{Delivered, Delivery};
+use crate::session::{Delivered, Delivery, Session};
 
 /// A client as a key of the router. It is equal only to itself.
 #[derive(Clone)]
 pub struct Subscriber(pub Arc<Client>);
 
-impl Subscriber {
-    /// Gives the client its copy of a message, and notes that its outbox has to be flushed.
-    pub fn deliver(&self, frames: &mut Frames<'_>, delivery: Delivery<'_>, batch: &mut Batch) {
-        let qos = frames.application().qos.min(delivery.qos);
-        let mut state = self.0.lock();
-        if state.record.ended {
-            return;
-        }
-        if qos > QoS::AtMostOnce {
-            batch.note_unsaved(&mut state);
-        }
-        let delivered = state.session.deliver(frames, delivery);
-        let mut begins_to_lose = None;
-        let (touch, crowded) = match delivered {
-            Delivered::Sent => (state.touch(), false),
-            unsent => {
-                begins_to_lose = state.record.note_outcome(unsent, batch.now);
-                if state.tap.is_some() {
-                    state.trace_unsent(self.id(), frames, unsent);
-                }
-                (false, batch.notes_crowd && state.attachment.is_some())
-            }
-        };
-        drop(state);
-        if let Some(reason) = begins_to_lose {
-            observe::report(self.id(), reason);
-        }
-        if crowded {
-            batch.note_crowded(&self.0);
-        }
-        batch.count_delivered(delivered, qos);
-        if touch {
-            batch.touched.push(self.0.clone());
-        }
+/// The reason why a client gets a message.
+#[derive(Clone, Copy)]
+pub(crate) enum Occasion<'a> {
+    /// The message is being published.
+    Live,
+    /// The message was there before the subscription. It is sent with the retain flag ([MQTT-3.3.1-8] of 3.1.1).
+    Retained,
+    /// The client is chosen for a shared subscription, if the function accepts its session for the copy's QoS.
+    Shared(&'a Arc<DeliveryToken>, fn(&Session, QoS) -> bool),
+}
+
+/// The reason why a session is not given a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Skipped {
+    /// The client may not read the topic.
+    Denied,
+    /// The session has ended, or does not suit the occasion.
+    Unfit,
+}
+
+/// One subscription, or all of a client's subscriptions that match a topic.
+pub(crate) trait Subscription {
+    /// Returns the granted QoS, Retain As Published, the identifiers, and whether each message needs a check.
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool);
+}
+
+impl Subscription for MatchOptions {
+    #[inline(always)]
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
+        (self.qos, self.retain_as_published, self.identifier.as_slice(), self.restricted)
     }
+}
+
+impl Subscription for Local<Subscriber> {
+    #[inline(always)]
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
+        (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
+    }
+}
+
+/// Gives a client its copy of a message if it may read it, counts it, and notes that its outbox has to be flushed.
+/// `guard` is the client's locked state. A shared message that is dropped is not counted: it goes to another member.
+#[inline(always)]
+pub(crate) fn deliver_copy(
+    permissions: &Permissions,
+    client: &Arc<Client>,
+    mut guard: MutexGuard<'_, ClientState>,
+    subscription: &impl Subscription,
+    occasion: Occasion<'_>,
+    frames: &mut Frames<'_>,
+    batch: &mut Batch,
+) -> Result<Delivered, Skipped> {
+    let (state, application) = (&mut *guard, frames.application());
+    let (granted, retain_as_published, identifiers, restricted) = subscription.options();
+    if restricted
+        && let Err(refusal) = permissions.check_read(&state.record, client.own_id(), application.topic)
+    {
+        drop(guard);
+        permissions.report_withheld(client, application.topic, refusal);
+        return Err(Skipped::Denied);
+    }
+    let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]
+    let retain = application.retain && retain_as_published;
+    let (retain, token) = match occasion {
+        Occasion::Live if !state.record.ended => (retain, None),
+        Occasion::Retained => (true, None),
+        Occasion::Shared(token, is_fit) if state.record.is_here() && is_fit(&state.session, qos) => {
+            (retain, Some(token))
+        }
+        Occasion::Live | Occasion::Shared(..) => return Err(Skipped::Unfit),
+    };
+    if qos > QoS::AtMostOnce {
+        batch.note_unsaved(state);
+    }
+    let delivered = state.session.deliver(frames, Delivery { qos: granted, retain, identifiers, token });
+    let mut begins_to_lose = None;
+    let (touch, crowded) = match delivered {
+        Delivered::Sent => (state.touch(), false),
+        unsent => {
+            if state.tap.is_some() {
+                state.trace_unsent(client.id(), frames, unsent);
+            }
+            if token.is_some() && matches!(unsent, Delivered::Dropped(_)) {
+                return Ok(unsent);
+            }
+            begins_to_lose = state.record.note_outcome(unsent, batch.now);
+            (false, batch.notes_crowd && token.is_none() && state.attachment.is_some())
+        }
+    };
+    drop(guard);
+    if let Some(reason) = begins_to_lose {
+        observe::report(client.id(), reason);
+    }
+    if crowded {
+        batch.note_crowded(client);
+    }
+    batch.count_delivered(delivered, qos);
+    if touch {
+        batch.touched.push(client.clone());
+    }
+    Ok(delivered)
 }
 
 impl Deref for Subscriber {

@@ -7,11 +7,11 @@
 use std::sync::Arc;
 
 use super::{OwedRetained, RetainedSearch, value};
+use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::{Broker, observe};
+use crate::broker::publish::{Occasion, deliver_copy};
 use crate::session::frames::Frames;
-use crate::session::{Delivered, Delivery};
 use crate::topic::TopicFilter;
 
 /// Number of filters without a wildcard that are handled at once. Each matches one message at most.
@@ -88,7 +88,7 @@ impl Broker {
         batch: &mut Batch,
     ) {
         loop {
-            let mut state = client.lock();
+            let state = client.lock();
             if state.epoch != epoch || !state.session.is_idle() {
                 return;
             }
@@ -98,44 +98,18 @@ impl Broker {
             // The message is looked up and sent under the same lock. A newer message is stored before it is delivered,
             // so the client gets it after this one.
             let Some(found) = self.routing.retained.take_found(search, batch.now) else { return };
-            let mut denied = None;
-            let delivered = value::with_application(&found.entry, found.expires_at, |application| {
-                if subscription.restricted
-                    && let Err(refusal) =
-                        self.permissions.check_read(&state.record, client.own_id(), application.topic)
-                {
-                    denied = Some(refusal);
-                    return None;
-                }
-                let mut frames = Frames::new(application, batch.now);
-                let delivery = Delivery {
-                    qos: subscription.qos,
-                    retain: true, // [MQTT-3.3.1-8] of 3.1.1
-                    identifiers: subscription.identifier.as_slice(),
-                    token: None,
-                };
-                let qos = application.qos.min(subscription.qos);
-                Some((state.session.deliver(&mut frames, delivery), qos))
+            value::with_application(&found.entry, found.expires_at, |application| {
+                let frames = &mut Frames::new(application, batch.now);
+                deliver_copy(
+                    &self.permissions,
+                    client,
+                    state,
+                    &subscription,
+                    Occasion::Retained,
+                    frames,
+                    batch,
+                )
             });
-            if let Some(refusal) = denied {
-                drop(state);
-                if let Some(topic) = value::topic(&found.entry) {
-                    self.permissions.report_withheld(client, topic, refusal);
-                }
-                continue;
-            }
-            let Some((delivered, qos)) = delivered.flatten() else { continue };
-            let touch = delivered == Delivered::Sent && state.touch();
-            state.note_unsaved();
-            let begins_to_lose = state.record.note_outcome(delivered, batch.now);
-            drop(state);
-            if let Some(reason) = begins_to_lose {
-                observe::report(client.id(), reason);
-            }
-            batch.count_delivered(delivered, qos);
-            if touch {
-                batch.touched.push(client.clone());
-            }
         }
     }
 }

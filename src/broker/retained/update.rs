@@ -13,21 +13,10 @@ use crate::message::ApplicationMessage;
 use crate::topic::{Topic, TopicFilter};
 
 impl Routing {
-    /// Stores the message as the retained one of its topic if its retain flag is set, or clears that one if the payload
-    /// is empty [MQTT-3.3.1-5, MQTT-3.3.1-6]. Call this before the subscribers are looked up. Then a client that
-    /// subscribes in between gets the message as a retained or as a live one. `from` is the client that published it.
-    #[inline]
-    pub(crate) fn retain(
-        &self,
-        application: &ApplicationMessage<'_>,
-        from: Option<&Client>,
-        now: Instant,
-    ) -> Option<Retained> {
-        if application.retain { self.set_retained(application, from, now) } else { None }
-    }
-
+    /// Stores the message as the retained one of its topic, or clears that one if the payload is empty [MQTT-3.3.1-5,
+    /// MQTT-3.3.1-6]. `from` is the client that published it.
     #[cold]
-    fn set_retained(
+    pub(crate) fn retain(
         &self,
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,

@@ -5,12 +5,13 @@ use std::time::Instant;
 
 use crate::broker::batch::Batch;
 use crate::broker::connect::BRIDGE_CLIENTS;
+use crate::broker::publish::{Occasion, deliver_copy};
 use crate::broker::retained::value;
 use crate::broker::{Broker, Routing};
-use crate::codec::packet::{PropertySet, QoS};
+use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
+use crate::router::MatchOptions;
 use crate::session::frames::Frames;
-use crate::session::{Delivered, Delivery};
 use crate::topic::Topic;
 
 impl Broker {
@@ -51,37 +52,37 @@ impl Broker {
     /// `false` if the session cannot send a message at once.
     pub fn offer_retained(&self, id: &str, topic: Topic<'_>, qos: QoS, now: Instant) -> bool {
         let Some(client) = self.sessions.client(id) else { return false };
-        let mut state = client.lock();
+        let state = client.lock();
         if !state.session.is_idle() {
             return false;
         }
-        let mut deliver = |application: &ApplicationMessage<'_>| {
-            let delivery = Delivery { qos, retain: true, identifiers: &[], token: None };
-            (state.session.deliver(&mut Frames::new(application, now), delivery), application.qos.min(qos))
+        let mut batch = Batch::new(now);
+        let options = MatchOptions {
+            qos,
+            no_local: false,
+            retain_as_published: true,
+            identifier: None,
+            restricted: false,
+        };
+        let deliver = |application: &ApplicationMessage<'_>| {
+            let frames = &mut Frames::new(application, now);
+            let _ = deliver_copy(
+                &self.permissions,
+                &client,
+                state,
+                &options,
+                Occasion::Retained,
+                frames,
+                &mut batch,
+            );
         };
         // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so
         // the session gets it after this one.
-        let outcome = match self.routing.retained.find(topic, now) {
-            Some(found) => value::with_application(&found.entry, found.expires_at, deliver),
-            None => Some(deliver(&ApplicationMessage {
-                topic,
-                payload: &[],
-                backing: None,
-                qos,
-                retain: true,
-                properties: &PropertySet::EMPTY,
-                expires_at: None,
-            })),
-        };
-        let Some((delivered, qos)) = outcome else { return true };
-        let touch = delivered == Delivered::Sent && state.touch();
-        state.note_unsaved();
-        drop(state);
-        let mut batch = Batch::new(now);
-        batch.count_delivered(delivered, qos);
-        batch.touched.extend(touch.then_some(client));
-        batch.flush();
-        batch.report(&self.context.metrics);
+        match self.routing.retained.find(topic, now) {
+            Some(found) => value::with_application(&found.entry, found.expires_at, deliver).unwrap_or(()),
+            None => deliver(&ApplicationMessage::plain(topic, &[], qos)),
+        }
+        batch.finish(&self.context.metrics);
         true
     }
 }

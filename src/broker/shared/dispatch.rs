@@ -14,7 +14,7 @@ use rumormq_gossip::ReplicaId;
 
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::publish::Subscriber;
+use crate::broker::publish::{Occasion, Skipped, Subscriber, deliver_copy};
 use crate::broker::{Broker, Routing};
 use crate::cluster::forward::wire::{ForwardedShare, Share};
 use crate::cluster::shared::{SharedMessage, UntilConfirmed};
@@ -25,7 +25,7 @@ use crate::router::{
     Choice, Match, MatchOptions, MemberCount, ShareGroup, ShareMember, ShareTarget, Strategy,
 };
 use crate::session::frames::Frames;
-use crate::session::{Delivered, Delivery, DropReason, Session};
+use crate::session::{Delivered, DropReason, Session};
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// A message for one group.
@@ -432,96 +432,55 @@ impl<'a, 'f> Offer<'a, 'f> {
     /// with one of them. If the strategy names a certain member, it waits there at once.
     fn give_connected(&mut self, group: &ShareGroup<Subscriber>) -> Result<(), DropReason> {
         let members = &group.connected;
-        let mut reason = DropReason::Offline;
         if members.is_empty() {
-            return Err(reason);
+            return Err(DropReason::Offline);
         }
         let first = group.choose_member(self.choice, members);
         let in_turn = || members[first..].iter().chain(&members[..first]);
+        let mut result = Err(DropReason::Offline);
         if !self.choice.is_firm() {
-            for member in in_turn() {
-                match self.give(member, Session::is_ready_for) {
-                    Some(Ok(())) => return Ok(()),
-                    Some(Err(why)) => reason = why,
-                    None => {}
-                }
-            }
+            result = self.give(in_turn(), Session::is_ready_for, DropReason::Offline);
         }
-        for member in in_turn() {
-            match self.give(member, |session, _| session.negotiated().is_some()) {
-                Some(Ok(())) => return Ok(()),
-                Some(Err(why)) => reason = why,
-                None => {}
-            }
-        }
-        Err(reason)
+        result.or_else(|reason| self.give(in_turn(), |session, _| session.negotiated().is_some(), reason))
     }
 
     /// Queues the message in a session without a connection. This is the session that was disconnected last, which may
     /// have older messages, unless the strategy names another.
     fn give_offline(&mut self, group: &ShareGroup<Subscriber>) -> Result<(), DropReason> {
         let members = &group.offline;
-        let mut reason = DropReason::Offline;
         if members.is_empty() {
-            return Err(reason);
+            return Err(DropReason::Offline);
         }
         let first =
             if self.choice.is_firm() { group.choose_member(self.choice, members) } else { members.len() - 1 };
-        for member in members[..=first].iter().rev().chain(members[first + 1..].iter().rev()) {
-            match self.give(member, |_, qos| qos > QoS::AtMostOnce) {
-                Some(Ok(())) => return Ok(()),
-                Some(Err(why)) => reason = why,
-                None => {}
+        let in_turn = members[..=first].iter().rev().chain(members[first + 1..].iter().rev());
+        self.give(in_turn, |_, qos| qos > QoS::AtMostOnce, DropReason::Offline)
+    }
+
+    /// Gives the message to the first of these members that `is_fit` accepts and that has room for it. The error is the
+    /// reason of the last member that dropped it, or else `reason`.
+    fn give<'m>(
+        &mut self,
+        members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
+        is_fit: fn(&Session, QoS) -> bool,
+        mut reason: DropReason,
+    ) -> Result<(), DropReason> {
+        let (permissions, occasion) = (&self.broker.permissions, Occasion::Shared(self.token, is_fit));
+        for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
+            match deliver_copy(
+                permissions,
+                client,
+                client.lock(),
+                subscription,
+                occasion,
+                self.frames,
+                self.batch,
+            ) {
+                Ok(Delivered::Dropped(why)) => reason = why,
+                Ok(_) => return Ok(()),
+                Err(skipped) => self.is_denied |= skipped == Skipped::Denied,
             }
         }
         Err(reason)
-    }
-
-    /// Gives the message to this member, if `is_fit` accepts it.
-    fn give(
-        &mut self,
-        member: &ShareMember<Subscriber>,
-        is_fit: impl FnOnce(&Session, QoS) -> bool,
-    ) -> Option<Result<(), DropReason>> {
-        let application = self.frames.application();
-        let subscription = &member.subscription;
-        if subscription.restricted
-            && !self.broker.permissions.may_receive(&member.subscriber, application.topic)
-        {
-            self.is_denied = true;
-            return None;
-        }
-        let qos = application.qos.min(subscription.qos); // [MQTT-4.8.2-3]
-        let delivery = Delivery {
-            qos: subscription.qos,
-            retain: application.retain && subscription.retain_as_published,
-            identifiers: subscription.identifier.as_slice(),
-            token: Some(self.token),
-        };
-        let mut state = member.subscriber.lock();
-        let closed = !state.record.is_here();
-        if closed || !is_fit(&state.session, qos) {
-            return None;
-        }
-        if qos > QoS::AtMostOnce {
-            self.batch.note_unsaved(&mut state);
-        }
-        let delivered = state.session.deliver(self.frames, delivery);
-        let touch = match delivered {
-            Delivered::Sent => state.touch(),
-            unsent => {
-                state.trace_unsent(member.subscriber.id(), self.frames, unsent);
-                false
-            }
-        };
-        drop(state);
-        if let Delivered::Dropped(reason) = delivered {
-            return Some(Err(reason));
-        }
-        self.batch.count_delivered(delivered, qos);
-        if touch {
-            self.batch.touched.push(member.subscriber.0.clone());
-        }
-        Some(Ok(()))
     }
 }

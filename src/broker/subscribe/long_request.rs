@@ -27,7 +27,7 @@ impl Broker {
         client: &Arc<Client>,
         epoch: u64,
         subscribe: &Subscribe<'_>,
-        is_forbidden: &dyn Fn(&str) -> bool,
+        is_forbidden: &mut dyn FnMut(&str) -> bool,
         batch: &mut Batch,
     ) -> Option<LongRequest> {
         let taken = subscribe.filters.iter().take(self.context.limits().max_filters_per_subscribe);

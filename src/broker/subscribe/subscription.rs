@@ -288,8 +288,7 @@ impl Broker {
         for filter in system {
             self.send_system(&client, epoch, &filter, &mut batch);
         }
-        batch.flush();
-        batch.report(&self.context.metrics);
+        batch.finish(&self.context.metrics);
     }
 }
 
@@ -385,7 +384,7 @@ mod tests {
             filters: vec![("#", options); CHANGES_A_TURN],
             properties: Properties::NONE,
         };
-        assert!(broker.subscribe(&client, epoch, &subscribe, &|_| false, &mut Batch::new(now)).is_none());
+        assert!(broker.subscribe(&client, epoch, &subscribe, &mut |_| false, &mut Batch::new(now)).is_none());
         let taken = client.lock().session.outbox().len();
         let mut batch = Batch::new(now);
         assert!(client.lock().owes_retained);

@@ -90,8 +90,7 @@ impl Broker {
                 payload
             });
         }
-        batch.flush();
-        batch.report(&self.context.metrics);
+        batch.finish(&self.context.metrics);
     }
 
     fn announce(&self, client_id: &str, event: &str, batch: &mut Batch, payload: impl FnOnce() -> Value) {
@@ -104,10 +103,7 @@ impl Broker {
         if let Some((mountpoint, _)) = split_id(client_id) {
             payload["mountpoint"] = mountpoint.into();
         }
-        self.routing.say(&topic, &payload.to_string(), batch, |application, batch| {
-            let matches = self.routing.router.matches(application.topic, None);
-            self.publish(application, &matches, None, None, None, batch);
-        });
+        self.submit_system((&topic, &payload.to_string()), batch);
     }
 }
 

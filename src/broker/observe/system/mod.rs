@@ -17,13 +17,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
+use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
-use crate::broker::{Broker, Routing};
-use crate::codec::packet::{PropertySet, QoS};
+use crate::broker::publish::{Occasion, Source, deliver_copy};
+use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::session::frames::Frames;
-use crate::session::{Delivered, Delivery};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 use load::Loads;
 use values::Values;
@@ -91,18 +91,16 @@ impl Broker {
         }
         let values = self.look_up_values(&mut state, counts, batch.now);
         drop(state);
-        for (topic, value) in values.of_node() {
-            self.routing.say(topic, value, batch, |application, batch| {
-                let matches = self.routing.router.matches(application.topic, None);
-                self.deliver(application, None, &matches, batch);
-            });
+        for message in values.of_node().filter_map(message) {
+            self.deliver(&message, None, &self.routing.router.matches(message.topic, None), batch);
         }
-        for (topic, value) in values.of_cluster() {
-            self.routing.say(topic, value, batch, |application, batch| {
-                let matches = self.routing.router.matches(application.topic, None);
-                self.publish(application, &matches, None, None, None, batch);
-            });
-        }
+        values.of_cluster().for_each(|value| self.submit_system(value, batch));
+    }
+
+    /// Publishes a topic and its value for subscribers on all nodes.
+    fn submit_system(&self, value: (&str, &str), batch: &mut Batch) {
+        // Messages of the broker are never refused.
+        let _ = message(value).map(|message| self.submit(Source::System, message, batch));
     }
 
     /// Sends the matching values to a new subscription, like retained messages [MQTT-3.3.1-9].
@@ -127,32 +125,21 @@ impl Broker {
         };
         drop(state);
         let key = SubscriptionFilter { share: None, filter: filter.clone() };
-        let restricted = client.lock().record.subscriptions.get(&key).is_some_and(|with| with.restricted);
-        let is_for_client = |topic: Topic<'_>| {
-            filter.matches(topic) && (!restricted || self.permissions.may_receive(client, topic))
-        };
-        for (topic, value) in values.of_node().chain(values.of_cluster()) {
-            if !Topic::new(topic).is_ok_and(is_for_client) {
-                continue;
-            }
-            self.routing.say(topic, value, batch, |application, batch| {
-                let mut state = client.lock();
-                let Some(subscription) =
-                    state.record.subscriptions.get(&key).copied().filter(|_| state.epoch == epoch)
-                else {
-                    return;
-                };
-                let mut frames = Frames::new(application, batch.now);
-                let identifiers = subscription.identifier.as_slice();
-                let delivery = Delivery { qos: subscription.qos, retain: true, identifiers, token: None };
-                let delivered = state.session.deliver(&mut frames, delivery);
-                let touch = delivered == Delivered::Sent && state.touch();
-                drop(state);
-                batch.count_delivered(delivered, QoS::AtMostOnce);
-                if touch {
-                    batch.touched.push(client.clone());
-                }
-            });
+        let messages = values.of_node().chain(values.of_cluster()).filter_map(message);
+        for message in messages.filter(|message| filter.matches(message.topic)) {
+            let state = client.lock();
+            let subscription = state.record.subscriptions.get(&key).copied();
+            let Some(subscription) = subscription.filter(|_| state.epoch == epoch) else { return };
+            let frames = &mut Frames::new(&message, batch.now);
+            let _ = deliver_copy(
+                &self.permissions,
+                client,
+                state,
+                &subscription,
+                Occasion::Retained,
+                frames,
+                batch,
+            );
         }
     }
 
@@ -165,25 +152,7 @@ impl Broker {
     }
 }
 
-impl Routing {
-    /// Calls `deliver` with a message of the broker.
-    fn say(
-        &self,
-        topic: &str,
-        payload: &str,
-        batch: &mut Batch,
-        deliver: impl FnOnce(&ApplicationMessage<'_>, &mut Batch),
-    ) {
-        let Ok(topic) = Topic::new(topic) else { return };
-        let application = ApplicationMessage {
-            topic,
-            payload: payload.as_bytes(),
-            backing: None,
-            qos: QoS::AtMostOnce,
-            retain: false,
-            properties: &PropertySet::EMPTY,
-            expires_at: None,
-        };
-        deliver(&application, batch);
-    }
+/// Returns the message for a topic and its value, or `None` if the topic is not valid.
+fn message<'a>((topic, value): (&'a str, &'a str)) -> Option<ApplicationMessage<'a>> {
+    Some(ApplicationMessage::plain(Topic::new(topic).ok()?, value.as_bytes(), QoS::AtMostOnce))
 }

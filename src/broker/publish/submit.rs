@@ -1,0 +1,247 @@
+//! The one way into a publish. Every new message passes [`Broker::submit`] on the node of its source.
+
+use std::sync::Arc;
+
+use super::distribution::{Publisher, acknowledge};
+use super::resolved_topic::ResolvedTopic;
+use super::rewrite::RewriteCache;
+use super::subscriber::Subscriber;
+use crate::access::acl::Refusal;
+use crate::access::callout::actions::Action;
+use crate::broker::Broker;
+use crate::broker::auth::{Authorizer, Decision, Target};
+use crate::broker::batch::Batch;
+use crate::broker::client::Client;
+use crate::codec::packet::ReasonCode;
+use crate::message::ApplicationMessage;
+use crate::router::{Match, MatchCache, Router};
+use crate::topic::Topic;
+
+/// The source of a message. Its client has the identifier, and the user in its record.
+pub(crate) enum Source<'a> {
+    /// A client or a bridge has sent a PUBLISH.
+    Connection {
+        client: &'a Arc<Client>,
+        publisher: Option<&'a Publisher<'a>>,
+        /// The topic as the client has written it.
+        written: &'a str,
+        authorizer: &'a mut Authorizer,
+        recent: &'a mut RecentTopics,
+    },
+    /// The HTTP API, or a program that embeds the node. Access rules do not apply.
+    Operator { client: &'a Arc<Client>, publisher: Option<&'a Publisher<'a>> },
+    /// The will of a client. It was authorized when the client connected.
+    Will(&'a Arc<Client>),
+    /// A delayed message that is due, with its publisher if that is still here. It was submitted once before, so its
+    /// topic is final.
+    Delayed(Option<&'a Arc<Client>>),
+    /// The broker itself, below `$SYS`.
+    System,
+}
+
+/// The results for the recent topics of a connection.
+pub(crate) struct RecentTopics {
+    /// It has only topics that may be delivered to.
+    matches: MatchCache<Subscriber>,
+    rewrites: RewriteCache,
+}
+
+/// The reason why a message is not accepted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rejection {
+    /// Its acknowledgement has this reason code.
+    Refused(ReasonCode),
+    /// The rules deny it, and disconnect the client.
+    Forbidden,
+    /// The state cannot be saved, which the acknowledgement would promise.
+    DiskFull,
+    /// A node with a subscriber cannot be reached, and its buffer is full.
+    ForwardFull,
+}
+
+impl Broker {
+    /// Renames, authorizes, delays, retains and distributes a message. Returns whether it has a subscriber now. The
+    /// source's publisher gets its acknowledgement as soon as the message is safe. After an error, the caller answers.
+    ///
+    /// Inlined, so that each caller has only the steps of its source.
+    #[inline(always)]
+    pub(crate) fn submit(
+        &self,
+        mut source: Source<'_>,
+        message: ApplicationMessage<'_>,
+        batch: &mut Batch,
+    ) -> Result<bool, Rejection> {
+        let (client, publisher) = source.client_and_publisher();
+        let (from, router) = (client.map(|client| &**client), &self.routing.router);
+        let mut cached = source.cache_position(message.topic);
+        let resolved;
+        let (mut message, mut delay) = (message, None);
+        if cached.is_none() || self.routing.may_resolve_otherwise(message.topic, message.properties) {
+            std::hint::cold_path();
+            resolved = source.resolve(self, &message).or_else(|reason| {
+                // A client that may not publish to the topic learns no more about it.
+                source.check(self, &message)?;
+                Err(Rejection::Refused(reason))
+            })?;
+            if let Some(resolved) = &resolved {
+                (message.topic, delay) = (resolved.topic().unwrap_or(message.topic), resolved.delay);
+                cached = source.cache_position(message.topic);
+            }
+        }
+        source.check(self, &message)?;
+        let mut uncached = None;
+        if publisher.is_some() && (delay.is_some() || self.may_refuse()) {
+            let matches = source.matches(router, message.topic, cached, &mut uncached);
+            self.check_room(message.retain, delay.is_some(), matches)?;
+            cached = source.cache_position(message.topic);
+        }
+        if publisher.is_some() && (message.retain || delay.is_some()) {
+            batch.note_change(&self.storage.withheld);
+        }
+        if let Some((delay, client)) = delay.zip(client) {
+            let kept = self.routing.delay(&message, delay, client, batch.now);
+            kept.map_err(|_| Rejection::Refused(ReasonCode::QuotaExceeded))?;
+            acknowledge(publisher, message.qos, ReasonCode::Success, batch);
+            return Ok(!source.matches(router, message.topic, cached, &mut uncached).is_empty());
+        }
+        let mut retained = None;
+        if message.retain {
+            batch.count_change();
+            retained = self.routing.retain(&message, from, batch.now);
+        }
+        // The match follows the change of the retained message. So a client that subscribes meanwhile gets the message
+        // as a retained or as a live one.
+        let matches = source.matches(router, message.topic, cached, &mut uncached);
+        let is_watched = self.context.tracer.is_on_topics() | self.context.top_topics.is_on();
+        let traced = if is_watched { self.context.watch_published(&message, from, batch) } else { None };
+        let is_matched = self.distribute(&message, matches, from, retained, publisher, batch);
+        if let Some(traced) = traced {
+            self.context.trace_routed(&traced, message.topic, matches, true, batch);
+        }
+        Ok(is_matched)
+    }
+
+    /// Returns whether any publishes may have to be refused.
+    #[inline]
+    fn may_refuse(&self) -> bool {
+        self.storage.is_disk_failing()
+            || self.context.cluster.get().is_some_and(|cluster| cluster.streams.may_refuse())
+    }
+
+    /// Checks that the node can keep the promise of an acknowledgement. Counts the message if it cannot.
+    #[cold]
+    fn check_room(
+        &self,
+        retain: bool,
+        is_delayed: bool,
+        matches: &Match<Subscriber>,
+    ) -> Result<(), Rejection> {
+        let cluster = self.context.cluster.get().filter(|_| !is_delayed);
+        let (label, rejection) = if self.storage.refuses_unsavable(retain || is_delayed, matches) {
+            ("disk_full", Rejection::DiskFull)
+        } else if cluster.is_some_and(|cluster| cluster.streams.refuses(&matches.peers)) {
+            ("forward_full", Rejection::ForwardFull)
+        } else {
+            return Ok(());
+        };
+        self.context.metrics.messages_dropped.with_label_values(&[label]).inc();
+        Err(rejection)
+    }
+}
+
+impl<'a> Source<'a> {
+    #[inline(always)]
+    fn client_and_publisher(&self) -> (Option<&'a Arc<Client>>, Option<&'a Publisher<'a>>) {
+        match *self {
+            Source::Connection { client, publisher, .. } | Source::Operator { client, publisher } => {
+                (Some(client), publisher)
+            }
+            Source::Will(client) => (Some(client), None),
+            Source::Delayed(client) => (client, None),
+            Source::System => (None, None),
+        }
+    }
+
+    /// Returns how the message is renamed or delayed, or `None` if it is not.
+    #[inline(always)]
+    fn resolve(
+        &mut self,
+        broker: &Broker,
+        message: &ApplicationMessage<'_>,
+    ) -> Result<Option<ResolvedTopic>, ReasonCode> {
+        let (client, cache) = match self {
+            Source::Connection { client, recent, .. } => (client, &mut recent.rewrites),
+            Source::Operator { client, .. } | Source::Will(client) => (client, &mut RewriteCache::default()),
+            Source::Delayed(_) | Source::System => return Ok(None),
+        };
+        broker.routing.resolve_topic(client, message.topic, message.properties, cache)
+    }
+
+    /// Checks that the source may publish to the message's topic, and that the payload is what the message says.
+    #[inline(always)]
+    fn check(&mut self, broker: &Broker, message: &ApplicationMessage<'_>) -> Result<(), Rejection> {
+        match self {
+            Source::Connection { client, authorizer, written, .. } => {
+                let action = Action::Publish { qos: message.qos as u8, retain: message.retain };
+                let target = Target { written, resolved: Some(message.topic) };
+                match authorizer.authorize(&broker.permissions, client, action, target) {
+                    Decision::Allow => {}
+                    denial => return Err(deny(broker, client, message.topic, denial)),
+                }
+            }
+            Source::Operator { .. } => {}
+            Source::Will(_) | Source::Delayed(_) | Source::System => return Ok(()),
+        }
+        let is_text = message.properties.payload_format_indicator == Some(true);
+        match is_text && std::str::from_utf8(message.payload).is_err() {
+            true => Err(Rejection::Refused(ReasonCode::PayloadFormatInvalid)),
+            false => Ok(()),
+        }
+    }
+
+    #[inline(always)]
+    fn cache_position(&self, topic: Topic<'_>) -> Option<usize> {
+        let Source::Connection { recent, .. } = self else { return None };
+        recent.matches.position(topic)
+    }
+
+    /// Returns the receivers of a topic, without the source's subscriptions with No Local. A source without a cache
+    /// keeps them in `uncached`.
+    #[inline(always)]
+    fn matches<'m>(
+        &'m mut self,
+        router: &Router<Subscriber>,
+        topic: Topic<'_>,
+        position: Option<usize>,
+        uncached: &'m mut Option<Match<Subscriber>>,
+    ) -> &'m Match<Subscriber> {
+        match self {
+            Source::Connection { recent, .. } => recent.matches.look_up_at(position, router, topic),
+            other => {
+                let subscriber = other.client_and_publisher().0.cloned().map(Subscriber);
+                uncached.insert(router.matches(topic, subscriber.as_ref()))
+            }
+        }
+    }
+}
+
+impl RecentTopics {
+    #[cold]
+    pub fn new(client: &Arc<Client>) -> Box<RecentTopics> {
+        let subscriber = Some(Subscriber(client.clone()));
+        let matches = MatchCache::new(subscriber, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES);
+        Box::new(RecentTopics { matches, rewrites: RewriteCache::default() })
+    }
+}
+
+/// Reports and counts a publish that the client may not send. It is too late to wait for the operator's service.
+#[cold]
+fn deny(broker: &Broker, client: &Client, topic: Topic<'_>, decision: Decision) -> Rejection {
+    let refusal = if let Decision::Deny(refusal) = decision { refusal } else { Refusal::Service };
+    broker.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
+    broker.permissions.report_denied(client, "publish", topic.as_str(), refusal);
+    match refusal {
+        Refusal::Disconnected(_) => Rejection::Forbidden,
+        _ => Rejection::Refused(ReasonCode::NotAuthorized),
+    }
+}
