@@ -13,7 +13,8 @@ use bytes::Bytes;
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::Incoming;
 use hyper::header::{ACCEPT, CACHE_CONTROL, CONTENT_TYPE, HeaderValue, LOCATION, USER_AGENT};
-use hyper::{Method, Request, Response, Uri};
+use hyper::{HeaderMap, Method, Request, Response, Uri};
+use hyper_rustls::builderstates::WantsSchemes;
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -29,6 +30,8 @@ const IDLE_MAX: Duration = Duration::from_secs(60);
 
 /// Most redirects that a request follows.
 const REDIRECTS_MAX: usize = 5;
+/// Longest body of a redirect that is read, in bytes.
+const REDIRECT_LENGTH_MAX: usize = 64 << 10;
 
 /// The firewalls of many providers refuse requests without a User-Agent.
 const AGENT: &str = concat!("rumormq/", env!("CARGO_PKG_VERSION"));
@@ -107,11 +110,21 @@ impl HttpClient {
                 "the system has no certificates of authorities, so that no service is trusted by https: give it the package \
                  ca-certificates, or name a file with SSL_CERT_FILE"
             );
-            let config = ClientConfig::builder_with_provider(tls_cryptography());
-            let config = config.with_safe_default_protocol_versions().expect("ring has them");
-            let config = config.with_root_certificates(RootCertStore::empty()).with_no_client_auth();
-            HttpsConnectorBuilder::new().with_tls_config(config)
+            trusting_nobody()
         });
+        HttpClient::with(connector)
+    }
+
+    /// Creates a client for one address. It reads the authorities of the system only if the address needs them.
+    pub fn for_url(url: &ServiceUrl) -> HttpClient {
+        if url.0.scheme_str() == Some("https") {
+            HttpClient::new()
+        } else {
+            HttpClient::with(trusting_nobody())
+        }
+    }
+
+    fn with(connector: HttpsConnectorBuilder<WantsSchemes>) -> HttpClient {
         let mut builder = Client::builder(TokioExecutor::new());
         builder.pool_idle_timeout(IDLE_MAX).pool_timer(TokioTimer::new());
         HttpClient(builder.build(connector.https_or_http().enable_http1().build()))
@@ -123,8 +136,7 @@ impl HttpClient {
         service: &ServiceEndpoint,
         limits: RequestLimits,
     ) -> Result<HttpAnswer, HttpError> {
-        let answer = self.request(Method::GET, service, Bytes::new(), limits.length);
-        timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
+        self.request(Method::GET, service, Bytes::new(), limits).await
     }
 
     /// Sends a JSON document.
@@ -134,35 +146,47 @@ impl HttpClient {
         json: Vec<u8>,
         limits: RequestLimits,
     ) -> Result<HttpAnswer, HttpError> {
-        let answer = self.request(Method::POST, service, json.into(), limits.length);
-        timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
+        self.request(Method::POST, service, json.into(), limits).await
     }
 
-    /// Sends a request, and follows its redirects.
     async fn request(
         &self,
         method: Method,
         service: &ServiceEndpoint,
         body: Bytes,
-        length_max: usize,
+        limits: RequestLimits,
     ) -> Result<HttpAnswer, HttpError> {
-        let (mut url, mut credentials) = (service.url.clone(), Some(&service.headers));
+        let response = self.send(method, &service.url, &service.headers.0, body);
+        let answer = async { read(response.await?, limits.length).await };
+        timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
+    }
+
+    /// Sends a request, and follows its redirects. Returns the response with any other status, before its body has
+    /// arrived. The caller limits the time.
+    pub async fn send(
+        &self,
+        method: Method,
+        first_url: &ServiceUrl,
+        credentials: &HeaderMap,
+        body: Bytes,
+    ) -> Result<Response<Incoming>, HttpError> {
+        let (mut url, mut credentials) = (first_url.clone(), Some(credentials));
         for _ in 0..=REDIRECTS_MAX {
             let mut request = Request::new(Full::new(body.clone()));
             (*request.method_mut(), *request.uri_mut()) = (method.clone(), url.0.clone());
             let headers = request.headers_mut();
             headers.insert(USER_AGENT, HeaderValue::from_static(AGENT));
             headers.insert(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.1"));
-            if !body.is_empty() {
+            if method != Method::GET {
                 headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
             }
-            headers.extend(credentials.map(|credentials| credentials.0.clone()).unwrap_or_default());
+            headers.extend(credentials.cloned().unwrap_or_default());
             let response = self.0.request(request).await.map_err(|error| failure(&error))?;
             let (status, location) = (response.status(), response.headers().get(LOCATION).cloned());
-            let answer = read(response, length_max).await;
-            let Some(location) = location.filter(|_| status.is_redirection()) else { return answer };
+            let Some(location) = location.filter(|_| status.is_redirection()) else { return Ok(response) };
+            let _ = read_body(response.into_body(), REDIRECT_LENGTH_MAX).await; // This keeps the connection.
             url = redirect::follow(&method, &url, status, &String::from_utf8_lossy(location.as_bytes()))?;
-            credentials = credentials.filter(|_| url.has_origin_of(&service.url));
+            credentials = credentials.filter(|_| url.has_origin_of(first_url));
         }
         Err(HttpError::Redirect("again and again"))
     }
@@ -171,18 +195,30 @@ impl HttpClient {
 /// Reads an answer. The body is read with every status, because the connection can only be kept then.
 async fn read(response: Response<Incoming>, length_max: usize) -> Result<HttpAnswer, HttpError> {
     let (head, body) = response.into_parts();
-    let body = Limited::new(body, length_max).collect().await;
+    let body = read_body(body, length_max).await;
     if !head.status.is_success() {
         return Err(HttpError::Status(head.status.as_u16()));
     }
-    let body = body.map_err(|error| match error.is::<LengthLimitError>() {
-        true => HttpError::TooLong,
-        false => failure(&*error),
-    })?;
     let header = |name| head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let media_type = header(CONTENT_TYPE).split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
     let max_age = max_age(header(CACHE_CONTROL));
-    Ok(HttpAnswer { status: head.status.as_u16(), body: body.to_bytes(), media_type, max_age })
+    Ok(HttpAnswer { status: head.status.as_u16(), body: body?, media_type, max_age })
+}
+
+/// Reads a body of at most `length_max` bytes.
+pub async fn read_body(body: Incoming, length_max: usize) -> Result<Bytes, HttpError> {
+    match Limited::new(body, length_max).collect().await {
+        Ok(body) => Ok(body.to_bytes()),
+        Err(error) if error.is::<LengthLimitError>() => Err(HttpError::TooLong),
+        Err(error) => Err(failure(&*error)),
+    }
+}
+
+fn trusting_nobody() -> HttpsConnectorBuilder<WantsSchemes> {
+    let config = ClientConfig::builder_with_provider(tls_cryptography());
+    let config = config.with_safe_default_protocol_versions().expect("ring has them");
+    let config = config.with_root_certificates(RootCertStore::empty()).with_no_client_auth();
+    HttpsConnectorBuilder::new().with_tls_config(config)
 }
 
 impl Default for HttpClient {

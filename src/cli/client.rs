@@ -1,13 +1,20 @@
 //! Sends requests to a node over HTTP.
 
-use std::io::Read;
-use std::path::{Path, PathBuf};
+use std::io::{self, Read};
+use std::path::PathBuf;
+use std::sync::LazyLock;
 use std::time::Duration;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
+use bytes::{Buf, Bytes};
 use clap::Args;
+use http_body_util::BodyExt;
+use hyper::body::Incoming;
+use hyper::header::AUTHORIZATION;
+use hyper::{HeaderMap, Method, Response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use ureq::typestate::WithoutBody;
+use tokio::runtime::{Builder, Runtime};
 
 use super::failure::Failure;
 use crate::admin::MAX_LIMIT;
@@ -15,6 +22,7 @@ use crate::admin::view::{
     BansPage, ClientsPage, ErrorView, Missing, RoutesPage, SlowSubscribersPage, SubscriptionsPage, UsersPage,
 };
 use crate::config::unquoted;
+use crate::http_client::{HttpClient, HttpError, ServiceUrl, read_body};
 use crate::text_file::{self, Kind};
 
 /// The node that is asked, and the format of the output.
@@ -59,7 +67,7 @@ impl AskedNodes {
 /// Longest time for an answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 /// Longest answer, in bytes.
-const MAX_BODY: u64 = 512 << 20;
+const MAX_BODY: usize = 512 << 20;
 /// Longest parameters of a request, in bytes. A URL has less than 64 KiB.
 const MAX_PARAMETERS: usize = 64_000;
 
@@ -91,8 +99,7 @@ impl ApiClient {
 impl AskedNode {
     /// Requests a path with parameters. Returns the answer unchanged.
     pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
-        let request = with_parameters(agent().get(self.url(path)), parameters)?;
-        self.body(self.with_token(request)?.call())
+        self.ask_after(Duration::ZERO, path, parameters)
     }
 
     /// Like `ask`, for an answer that takes some time.
@@ -102,83 +109,100 @@ impl AskedNode {
         path: &str,
         parameters: &[(&str, &str)],
     ) -> Result<String, Failure> {
-        let request = with_parameters(agent().get(self.url(path)), parameters)?;
-        let request = request.config().timeout_global(Some(ANSWER_MAX + time)).build();
-        self.body(self.with_token(request)?.call())
+        self.request(Method::GET, &with_parameters(path, parameters)?, "", time)
     }
 
     /// Requests a change. Returns the answer unchanged.
     pub(super) fn post(&self, path: &str, body: &str) -> Result<String, Failure> {
-        let request = agent().post(self.url(path)).header("content-type", "application/json");
-        self.body(self.with_token(request)?.send(body))
+        self.post_for(path, body, Duration::ZERO)
     }
 
     /// Like `post`, for an answer that takes some time.
     pub(super) fn post_for(&self, path: &str, body: &str, time: Duration) -> Result<String, Failure> {
-        let request = agent().post(self.url(path)).header("content-type", "application/json");
-        let request = request.config().timeout_global(Some(ANSWER_MAX + time)).build();
-        self.body(self.with_token(request)?.send(body))
+        self.request(Method::POST, path, body, time)
     }
 
     /// Requests an answer that comes as a stream. This needs permission to make changes.
     pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, Failure> {
-        let request = agent().post(self.url(path)).header("content-type", "application/json");
-        let request = request.config().timeout_global(None).timeout_recv_response(Some(ANSWER_MAX)).build();
-        let answer = self.with_token(request)?.send(body);
-        match answer {
-            Ok(answer) if answer.status().is_success() => Ok(answer.into_body().into_reader()),
-            refused => Err(self.body(refused).err().unwrap_or_else(|| {
-                Failure::Answer(format!("{} answers nothing that can be used", self.base()))
-            })),
-        }
+        let body = self.wait(ANSWER_MAX, self.accepted(Method::POST, path, body))?;
+        Ok(AnswerStream { runtime: runtime()?, body, unread: Bytes::new() })
     }
 
     /// Requests a removal. Returns the answer unchanged.
     pub(super) fn delete(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
-        let request = agent().delete(self.url(path)).header("content-type", "application/json");
-        self.body(self.with_token(with_parameters(request, parameters)?)?.call())
+        self.request(Method::DELETE, &with_parameters(path, parameters)?, "", Duration::ZERO)
     }
 
     /// Returns whether the node answers.
     pub(super) fn is_answered(&self) -> bool {
-        agent().get(self.url("/healthz")).call().is_ok()
+        self.wait(ANSWER_MAX, self.send(Method::GET, "/healthz", "", None)).is_ok()
     }
 
-    fn with_token<B>(&self, request: ureq::RequestBuilder<B>) -> Result<ureq::RequestBuilder<B>, Failure> {
+    fn request(&self, method: Method, path: &str, body: &str, time: Duration) -> Result<String, Failure> {
+        self.wait(ANSWER_MAX + time, async { self.text(self.accepted(method, path, body).await?).await })
+    }
+
+    fn wait<T>(
+        &self,
+        time: Duration,
+        answer: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<T, Failure> {
+        let answer = runtime()?.block_on(async { tokio::time::timeout(time, answer).await });
+        answer.map_err(|_| self.no_answer(HttpError::Timeout))?
+    }
+
+    /// Sends a request with the token. Returns the body of a success, and the reason of a refusal as an error.
+    async fn accepted(&self, method: Method, path: &str, body: &str) -> Result<Incoming, Failure> {
+        let (head, body) = self.send(method, path, body, self.token()?).await?.into_parts();
+        if head.status.is_success() {
+            return Ok(body);
+        }
+        let body = self.text(body).await?;
+        let reason = serde_json::from_str::<ErrorView>(&body).map_or(body, |view| view.error);
+        Err(Failure::Answer(format!("{} answers {}: {reason}", self.base(), head.status)))
+    }
+
+    async fn send(
+        &self,
+        method: Method,
+        path: &str,
+        body: &str,
+        token: Option<String>,
+    ) -> Result<Response<Incoming>, Failure> {
+        let unusable = |reason| {
+            let (base, advice) =
+                (self.base(), "check --http, and that the name you ask about is not too long");
+            Failure::Usage(format!("{base} cannot be asked for this: {reason}; {advice}"))
+        };
+        let (base, basic) = without_user(self.base());
+        let url: ServiceUrl = format!("{base}{path}").parse().map_err(|_| unusable("it is no valid URL"))?;
+        let mut headers = HeaderMap::new();
+        if let Some(value) = token.map(|token| format!("Bearer {token}")).or(basic) {
+            headers.insert(AUTHORIZATION, value.parse().map_err(|_| unusable("the token is not one line"))?);
+        }
+        let response = HttpClient::for_url(&url).send(method, &url, &headers, body.to_owned().into()).await;
+        response.map_err(|error| self.no_answer(error))
+    }
+
+    async fn text(&self, body: Incoming) -> Result<String, Failure> {
+        let body = read_body(body, MAX_BODY).await.map_err(|error| self.no_answer(error))?;
+        Ok(String::from_utf8(body.into())
+            .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into()))
+    }
+
+    fn no_answer(&self, error: HttpError) -> Failure {
+        let advice = "is the node running, and is this its HTTP address (--http)?";
+        Failure::Answer(format!("no answer from {}: {error}; {advice}", self.base()))
+    }
+
+    fn token(&self) -> Result<Option<String>, Failure> {
         let from_environment = || {
             let file = std::env::var("RUMORMQ_HTTP_TOKEN_FILE").ok()?;
             Some(PathBuf::from(unquoted(&file))).filter(|file| !file.as_os_str().is_empty())
         };
-        match self.http_token_file.clone().or_else(from_environment) {
-            None => Ok(request),
-            Some(file) => {
-                let token = read_token(&file)?;
-                Ok(request.header("authorization", format!("Bearer {token}")))
-            }
-        }
-    }
-
-    fn body(&self, answer: Result<ureq::http::Response<ureq::Body>, ureq::Error>) -> Result<String, Failure> {
-        let base = self.base();
-        let failed = |error: ureq::Error| match error {
-            ureq::Error::Http(error) => Failure::Usage(format!(
-                "{base} cannot be asked for this: {error}; check --http, and that the name you ask about is not too long"
-            )),
-            error => Failure::Answer(format!(
-                "no answer from {base}: {error}; is the node running, and is this its HTTP address (--http)?"
-            )),
-        };
-        let mut answer = answer.map_err(failed)?;
-        let body = answer.body_mut().with_config().limit(MAX_BODY).read_to_string().map_err(failed)?;
-        if answer.status().is_success() {
-            return Ok(body);
-        }
-        let reason = serde_json::from_str::<ErrorView>(&body).map_or(body, |view| view.error);
-        Err(Failure::Answer(format!("{base} answers {}: {reason}", answer.status())))
-    }
-
-    fn url(&self, path: &str) -> String {
-        format!("{}{path}", self.base())
+        let Some(path) = self.http_token_file.clone().or_else(from_environment) else { return Ok(None) };
+        let token = text_file::read(&path, Kind::SECRET).map_err(|error| Failure::File { path, error })?;
+        Ok(Some(token.trim().to_owned()))
     }
 
     /// Returns the URL of the node. An address without a scheme is accepted, too.
@@ -188,35 +212,51 @@ impl AskedNode {
     }
 }
 
-/// Adds parameters to the path. Returns an error if they are too long for a URL.
-fn with_parameters(
-    request: ureq::RequestBuilder<WithoutBody>,
-    parameters: &[(&str, &str)],
-) -> Result<ureq::RequestBuilder<WithoutBody>, Failure> {
-    let length =
-        |text: &str| text.bytes().map(|byte| if byte.is_ascii_alphanumeric() { 1 } else { 3 }).sum::<usize>();
-    let lengths = parameters.iter().map(|(name, value)| length(name) + length(value) + 2);
-    if lengths.sum::<usize>() > MAX_PARAMETERS {
-        return Err(Failure::Usage(format!(
-            "this is too long to ask for: with {MAX_PARAMETERS} bytes a URL is full, where most characters count three times"
-        )));
+/// The body of an answer, which is read as it arrives.
+struct AnswerStream {
+    runtime: &'static Runtime,
+    body: Incoming,
+    unread: Bytes,
+}
+
+impl Read for AnswerStream {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        while self.unread.is_empty() {
+            let Some(frame) = self.runtime.block_on(self.body.frame()) else { break };
+            self.unread = frame.map_err(io::Error::other)?.into_data().unwrap_or_default();
+        }
+        (&mut self.unread).reader().read(buffer)
     }
-    Ok(request.query_pairs(parameters.iter().copied()))
 }
 
-fn read_token(path: &Path) -> Result<String, Failure> {
-    let token = text_file::read(path, Kind::SECRET)
-        .map_err(|error| Failure::File { path: path.to_owned(), error })?;
-    Ok(token.trim().to_owned())
+/// Returns the runtime for requests. It is never dropped, because that would wait for a name lookup that hangs.
+fn runtime() -> Result<&'static Runtime, Failure> {
+    static RUNTIME: LazyLock<io::Result<Runtime>> =
+        LazyLock::new(|| Builder::new_current_thread().enable_all().build());
+    RUNTIME.as_ref().map_err(|error| Failure::System("cannot send requests", error.kind().into()))
 }
 
-fn agent() -> ureq::Agent {
-    ureq::Agent::config_builder()
-        .timeout_global(Some(ANSWER_MAX))
-        .http_status_as_error(false)
-        .proxy(None)
-        .build()
-        .new_agent()
+/// Splits `user:password@` off a URL, as the value of an Authorization header for a proxy in front of the node.
+fn without_user(url: String) -> (String, Option<String>) {
+    let (scheme, rest) = url.split_once("://").unwrap_or_default();
+    let Some(at) = rest.split('/').next().and_then(|authority| authority.rfind('@')) else {
+        return (url, None);
+    };
+    let (user, password) = rest[..at].split_once(':').unwrap_or((&rest[..at], ""));
+    let basic = format!("Basic {}", BASE64_STANDARD.encode(format!("{user}:{password}")));
+    (format!("{scheme}://{}", &rest[at + 1..]), Some(basic))
+}
+
+/// Adds parameters to the path. Returns an error if they are too long for a URL.
+fn with_parameters(path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
+    let pairs = parameters.iter().map(|(name, value)| format!("{name}={}", percent_encoded(value)));
+    match pairs.collect::<Vec<_>>().join("&") {
+        query if query.is_empty() => Ok(path.to_owned()),
+        query if query.len() <= MAX_PARAMETERS => Ok(format!("{path}?{query}")),
+        _ => Err(Failure::Usage(format!(
+            "this is too long to ask for: with {MAX_PARAMETERS} bytes a URL is full, where most characters count three times"
+        ))),
+    }
 }
 
 /// Parses an answer.
@@ -324,4 +364,30 @@ fn add_missing(missing: &mut Vec<Missing>, more: Vec<Missing>) {
         }
     }
     missing.sort();
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{BufRead, BufReader, Write};
+    use std::net::TcpListener;
+
+    use super::*;
+
+    #[test]
+    fn a_user_in_the_address_becomes_a_header_and_parameters_are_encoded() {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let http = format!("ann:secret@{}/a@b/", listener.local_addr().expect("bound"));
+        let proxy = std::thread::spawn(move || {
+            let (mut stream, _) = listener.accept().expect("a client");
+            let lines = BufReader::new(&stream).lines().map_while(Result::ok);
+            let head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
+            stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}").expect("written");
+            head
+        });
+        let answer = AskedNode { http, http_token_file: None }.ask("/x", &[("filter", "a/+ &")]);
+        assert_eq!(answer.expect("an answer"), "{}");
+        let head = proxy.join().expect("no panic");
+        assert_eq!(head[0], "GET /a@b/x?filter=a%2F%2B%20%26 HTTP/1.1");
+        assert!(head.contains(&"authorization: Basic YW5uOnNlY3JldA==".to_owned()), "{head:?}");
+    }
 }

@@ -1,5 +1,8 @@
 //! Reports the state of the node to the service manager, as `sd_notify(3)` describes: it sends a text as a datagram to
 //! the socket that the environment names. Without such a socket it does nothing.
+//!
+//! The socket is our own: `sd_notify::notify` blocks if the manager does not read, knows no abstract names, and needs a
+//! new file descriptor for each message, which a full node does not have.
 
 use std::io;
 use std::os::linux::net::SocketAddrExt;
@@ -7,7 +10,7 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
-use rustix::time::{ClockId, clock_gettime};
+use sd_notify::NotifyState;
 use tokio::time::{Interval, MissedTickBehavior, interval};
 
 /// The time that each request for more time asks for. Requests come six times as often.
@@ -33,14 +36,12 @@ impl ServiceManager {
     pub(super) fn of_this_process() -> ServiceManager {
         let named = std::env::var("NOTIFY_SOCKET").ok();
         let socket = named.and_then(|name| open(&name).inspect_err(complain).ok()).map(Arc::new);
-        let micros = std::env::var("WATCHDOG_USEC").ok().and_then(|text| text.parse().ok());
-        let mine = std::env::var("WATCHDOG_PID").ok().is_none_or(|pid| pid == std::process::id().to_string());
-        let signs_of_life =
-            micros.filter(|micros| *micros > 1 && mine && socket.is_some()).map(|micros: u64| {
-                let mut ticks = interval(Duration::from_micros(micros / 2));
-                ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-                ticks
-            });
+        let watchdog = sd_notify::watchdog_enabled().filter(|time| !time.is_zero() && socket.is_some());
+        let signs_of_life = watchdog.map(|time| {
+            let mut ticks = interval(time / 2);
+            ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+            ticks
+        });
         ServiceManager { socket, signs_of_life }
     }
 
@@ -49,13 +50,12 @@ impl ServiceManager {
     pub(super) fn extend_timeout(&self) -> MoreTime {
         let (sender, dropped) = mpsc::channel();
         if let Some(socket) = self.socket.clone() {
-            let request = format!("EXTEND_TIMEOUT_USEC={}", EXTENSION.as_micros());
             let began = Instant::now();
             std::thread::spawn(move || {
                 while began.elapsed() < EXTENDED_MAX
                     && dropped.recv_timeout(EXTENSION / 6) == Err(mpsc::RecvTimeoutError::Timeout)
                 {
-                    socket.say(&request);
+                    socket.send(&[NotifyState::ExtendTimeoutUsec(EXTENSION.as_micros() as u32)]);
                 }
             });
         }
@@ -64,20 +64,20 @@ impl ServiceManager {
 
     /// Reports that clients may connect.
     pub(super) fn ready(&self, status: &str) {
-        self.say(&format!("READY=1\nSTATUS={status}"));
+        self.send(&[NotifyState::Ready, NotifyState::Status(status)]);
     }
 
     /// Reports that the configuration is being read again, until [`ServiceManager::ready`]. From the time the manager
     /// sees whether this answers its signal (`Type=notify-reload`).
     pub(super) fn reloading(&self) {
-        let now = clock_gettime(ClockId::Monotonic);
-        let micros = now.tv_sec * 1_000_000 + now.tv_nsec / 1000;
-        self.say(&format!("RELOADING=1\nMONOTONIC_USEC={micros}"));
+        if let Ok(now) = NotifyState::monotonic_usec_now().inspect_err(complain) {
+            self.send(&[NotifyState::Reloading, now]);
+        }
     }
 
     /// Reports that the node stops or leaves.
     pub(super) fn stopping(&self, status: &str) {
-        self.say(&format!("STOPPING=1\nSTATUS={status}"));
+        self.send(&[NotifyState::Stopping, NotifyState::Status(status)]);
     }
 
     /// Reports regularly that the node is alive. Never returns. It must be polled by the task that serves, so that it
@@ -85,20 +85,21 @@ impl ServiceManager {
     pub(super) async fn keep_alive(&mut self) {
         while let Some(ticks) = &mut self.signs_of_life {
             ticks.tick().await;
-            self.say("WATCHDOG=1");
+            self.send(&[NotifyState::Watchdog]);
         }
         std::future::pending().await
     }
 
-    fn say(&self, text: &str) {
+    fn send(&self, states: &[NotifyState<'_>]) {
         if let Some(socket) = &self.socket {
-            socket.say(text);
+            socket.send(states);
         }
     }
 }
 
 impl Socket {
-    fn say(&self, text: &str) {
+    fn send(&self, states: &[NotifyState<'_>]) {
+        let text = states.iter().map(NotifyState::to_string).collect::<Vec<_>>().join("\n");
         if let Err(error) = self.0.send_to_addr(text.as_bytes(), &self.1) {
             complain(&error);
         }
