@@ -4,7 +4,7 @@ use std::any::Any;
 use std::fmt::Display;
 use std::net::{IpAddr, SocketAddr};
 use std::num::NonZeroU16;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -58,8 +58,65 @@ pub(super) trait Number: FieldValue {
     fn set(&mut self, value: u64);
 }
 
+/// Implements [`Text`] for each type from two functions: one reads a text, and one shows a value.
+macro_rules! texts {
+    ($($type:ty: $read:expr, $show:expr;)*) => {$(
+        impl Text for $type {
+            fn read(&mut self, text: &str) -> Result<(), String> {
+                let read: fn(&str) -> Result<$type, String> = $read;
+                read(text).map(|value| *self = value)
+            }
+
+            fn show(&self) -> String {
+                let show: fn(&$type) -> String = $show;
+                show(self)
+            }
+        }
+    )*};
+}
+
+texts! {
+    bool: |text| parse_word(text, "true or false"), ToString::to_string;
+    f64: |text| parse(text, "a number, such as 12"), ToString::to_string;
+    String: |text| Ok(text.to_owned()), ToString::to_string;
+    SocketAddr: socket_address, ToString::to_string;
+    ClientCertificates: |text| parse_word(text, "required or optional"), ToString::to_string;
+    LogFilter: parse_explained, ToString::to_string;
+    LogFormat: |text| parse_word(text, "text or json"), ToString::to_string;
+    Strategy: |text| one_of(text, Strategy::ALL, Strategy::name), |it| it.name().to_owned();
+    ForwardOverflow: |text| one_of(text, ForwardOverflow::ALL, ForwardOverflow::name), |it| it.name().to_owned();
+    Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
+
+    Option<String>: |text| Ok((!text.is_empty()).then(|| text.to_owned())), |it| show_all(it);
+    Option<PathBuf>: |text| Ok(Some(text.into())), |path| show_all(&path.as_deref().map(Path::display));
+    Option<SocketAddr>: |text| socket_address(text).map(Some), |it| show_all(it);
+    Option<HostPort>: |text| parse_explained(text).map(Some), |it| show_all(it);
+    Option<NodeName>: |text| NodeName::parse(text).map(Some).map_err(|error| error.to_string()), |it| show_all(it);
+    Option<ServiceUrl>: |text| service_url(text).map(Some), |it| show_all(it);
+    Option<ResponseTopic>: |text| parse_explained(text).map(Some), |it| show_all(it);
+    Option<ServerReference>: |text| parse_explained(text).map(Some), |it| show_all(it);
+
+    Vec<HostPort>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
+    Vec<PageOrigin>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
+    Vec<IpNet>: |text| items(text).map(network).collect(), |it| show_all(it);
+    Vec<Authenticator>: authenticators, |it| show_all(it);
+
+    // The text is the path of a file. The content may be secret, and is never shown.
+    Vec<Cookie>: |path| read_binary_file(path, Kind::SECRET, Cookie::parse_file), hide;
+    Option<AdminToken>: |path| read_file(path, Kind::SECRET, |it| AdminToken::parse_file(it.as_bytes())).map(Some), hide;
+    Option<ServiceHeaders>: |path| read_file(path, Kind::SECRET, ServiceHeaders::parse).map(Some), hide;
+    Option<Arc<PasswordFile>>: |path| read_file(path, Kind::PASSWORDS, PasswordFile::parse).map(shared), hide;
+    Option<Arc<Acl>>: |path| read_file(path, Kind::ACL, Acl::parse).map(shared), hide;
+    Option<Arc<JwtKeys>>: |path| read_binary_file(path, Kind::TOKEN_KEYS, JwtKeys::parse).map(shared), hide;
+}
+
 fn parse<T: FromStr>(text: &str, expected: &str) -> Result<T, String> {
     text.parse().map_err(|_| format!("{text:?} is not {expected}"))
+}
+
+/// Like [`parse`], for a type whose error says what is wrong.
+fn parse_explained<T: FromStr<Err: Display>>(text: &str) -> Result<T, String> {
+    text.parse().map_err(|error| format!("{text:?} is {error}"))
 }
 
 /// Reads one of a few words, in any letter case.
@@ -67,236 +124,39 @@ fn parse_word<T: FromStr>(text: &str, expected: &str) -> Result<T, String> {
     text.to_ascii_lowercase().parse().map_err(|_| format!("{text:?} is not {expected}"))
 }
 
-impl Text for Strategy {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let named = Strategy::ALL.into_iter().find(|strategy| strategy.name().eq_ignore_ascii_case(text));
-        *self = named.ok_or_else(|| {
-            let names: Vec<&str> = Strategy::ALL.into_iter().map(Strategy::name).collect();
-            format!("{text:?} is not one of {}", names.join(", "))
-        })?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.name().to_owned()
-    }
+/// Returns the value with this name, in any letter case.
+fn one_of<T: Copy, const N: usize>(
+    text: &str,
+    all: [T; N],
+    name: fn(T) -> &'static str,
+) -> Result<T, String> {
+    let named = all.into_iter().find(|value| name(*value).eq_ignore_ascii_case(text));
+    named.ok_or_else(|| format!("{text:?} is not one of {}", all.map(name).join(", ")))
 }
 
-impl Text for ForwardOverflow {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let named = ForwardOverflow::ALL.into_iter().find(|policy| policy.name().eq_ignore_ascii_case(text));
-        *self = named.ok_or_else(|| {
-            let names = ForwardOverflow::ALL.map(ForwardOverflow::name);
-            format!("{text:?} is not one of {}", names.join(", "))
-        })?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.name().to_owned()
-    }
+/// Returns the items of a list, which are separated by commas.
+fn items(text: &str) -> impl Iterator<Item = &str> {
+    text.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
-impl Text for Fsync {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let named = Fsync::ALL.into_iter().find(|fsync| fsync.name() == text);
-        *self = named.ok_or_else(|| {
-            let names = Fsync::ALL.map(Fsync::name);
-            format!("{text:?} is not one of {}", names.join(", "))
-        })?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.name().to_owned()
-    }
+/// Shows a list, or an optional value.
+fn show_all(values: impl IntoIterator<Item: Display>) -> String {
+    values.into_iter().map(|value| value.to_string()).collect::<Vec<_>>().join(",")
 }
 
-impl Text for bool {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = parse_word(text, "true or false")?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.to_string()
-    }
+fn hide<T>(_: &T) -> String {
+    String::new()
 }
 
-impl Text for String {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        text.clone_into(self);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.clone()
-    }
+fn shared<T>(value: T) -> Option<Arc<T>> {
+    Some(Arc::new(value))
 }
 
-impl Text for f64 {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = parse(text, "a number, such as 12")?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.to_string()
-    }
+fn socket_address(text: &str) -> Result<SocketAddr, String> {
+    parse(text, "an address with a port, such as 127.0.0.1:1883, 0.0.0.0:1883 or [::]:1883")
 }
 
-impl Text for SocketAddr {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = parse(text, "an address with a port, such as 127.0.0.1:1883, 0.0.0.0:1883 or [::]:1883")?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.to_string()
-    }
-}
-
-impl Text for Option<SocketAddr> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let mut address = SocketAddr::from(([0, 0, 0, 0], 0));
-        address.read(text)?;
-        *self = Some(address);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.as_ref().map(Text::show).unwrap_or_default()
-    }
-}
-
-impl Text for Option<PathBuf> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(PathBuf::from(text));
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.as_ref().map(|path| path.display().to_string()).unwrap_or_default()
-    }
-}
-
-impl Text for ClientCertificates {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = parse_word(text, "required or optional")?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.to_string()
-    }
-}
-
-impl Text for LogFilter {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = text.parse().map_err(|error| format!("{text:?} is {error}"))?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.to_string()
-    }
-}
-
-impl Text for LogFormat {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = parse_word(text, "text or json")?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.to_string()
-    }
-}
-
-impl Text for Option<NodeName> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(NodeName::parse(text).map_err(|error| error.to_string())?);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.as_ref().map(NodeName::to_string).unwrap_or_default()
-    }
-}
-
-impl Text for Option<HostPort> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(host_port(text)?);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.as_ref().map(HostPort::to_string).unwrap_or_default()
-    }
-}
-
-/// The addresses are separated by commas.
-impl Text for Vec<HostPort> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let addresses = text.split(',').map(str::trim).filter(|address| !address.is_empty());
-        *self = addresses.map(host_port).collect::<Result<_, _>>()?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.iter().map(HostPort::to_string).collect::<Vec<_>>().join(",")
-    }
-}
-
-/// The networks are separated by commas. A single address is a network, too.
-impl Text for Vec<IpNet> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let networks = text.split(',').map(str::trim).filter(|network| !network.is_empty());
-        *self = networks.map(network).collect::<Result<_, _>>()?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.iter().map(IpNet::to_string).collect::<Vec<_>>().join(",")
-    }
-}
-
-/// The origins are separated by commas.
-impl Text for Vec<PageOrigin> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let origins = text.split(',').map(str::trim).filter(|origin| !origin.is_empty());
-        let origin = |text: &str| text.parse().map_err(|error| format!("{text:?} is {error}"));
-        *self = origins.map(origin).collect::<Result<_, _>>()?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.iter().map(PageOrigin::to_string).collect::<Vec<_>>().join(",")
-    }
-}
-
-/// Separated by commas, each at most once.
-impl Text for Vec<Authenticator> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let mut read = Vec::new();
-        for name in text.split(',').map(str::trim).filter(|name| !name.is_empty()) {
-            let names = Authenticator::ALL.map(Authenticator::name);
-            let authenticator: Authenticator =
-                name.parse().map_err(|()| format!("{name:?} is not one of {}", names.join(", ")))?;
-            if read.contains(&authenticator) {
-                return Err(format!("{authenticator} is listed twice"));
-            }
-            read.push(authenticator);
-        }
-        *self = read;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.iter().map(Authenticator::to_string).collect::<Vec<_>>().join(",")
-    }
-}
-
+/// Reads a network. A single address is a network, too.
 fn network(text: &str) -> Result<IpNet, String> {
     match text.parse::<IpAddr>() {
         Ok(address) => Ok(address.into()),
@@ -304,145 +164,43 @@ fn network(text: &str) -> Result<IpNet, String> {
     }
 }
 
-fn host_port(text: &str) -> Result<HostPort, String> {
-    text.parse().map_err(|error| format!("{text:?} is {error}"))
+/// Reads a list that has each authenticator at most once.
+fn authenticators(text: &str) -> Result<Vec<Authenticator>, String> {
+    let mut read = Vec::new();
+    for name in items(text) {
+        let authenticator = one_of(name, Authenticator::ALL, Authenticator::name)?;
+        if read.contains(&authenticator) {
+            return Err(format!("{authenticator} is listed twice"));
+        }
+        read.push(authenticator);
+    }
+    Ok(read)
 }
 
-/// The text is the path of the file. A secret is never shown.
-impl Text for Vec<Cookie> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let content = text_file::read_bytes(text.as_ref(), Kind::SECRET)
-            .map_err(|error| format!("cannot read {text}: {error}"))?;
-        *self = Cookie::parse_file(&content).map_err(|error| format!("{text}: {error}"))?;
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        String::new()
-    }
+fn service_url(text: &str) -> Result<ServiceUrl, String> {
+    text.parse().map_err(|error| match text.contains('@') {
+        true => format!(
+            "the value, which may have a password, {error}: a credential belongs in jwt_key_header_file, \
+             auth_header_file or acl_header_file"
+        ),
+        false => format!("{text:?} {error}"),
+    })
 }
 
-/// The text is the path of the file. An error names the line.
-impl Text for Option<Arc<PasswordFile>> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(Arc::new(read_file(text, Kind::PASSWORDS, PasswordFile::parse)?));
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        String::new()
-    }
-}
-
-/// The text is the path of the file.
-impl Text for Option<Arc<JwtKeys>> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let content = text_file::read_bytes(text.as_ref(), Kind::TOKEN_KEYS)
-            .map_err(|error| format!("cannot read {text}: {error}"))?;
-        *self = Some(Arc::new(JwtKeys::parse(&content).map_err(|error| format!("{text}: {error}"))?));
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        String::new()
-    }
-}
-
-impl Text for Option<ServiceUrl> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        let refusal = |error| match text.contains('@') {
-            true => format!(
-                "the value, which may have a password, {error}: a credential belongs in jwt_key_header_file, \
-                 auth_header_file or acl_header_file"
-            ),
-            false => format!("{text:?} {error}"),
-        };
-        *self = Some(text.parse().map_err(refusal)?);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.as_ref().map(ServiceUrl::to_string).unwrap_or_default()
-    }
-}
-
-/// The text is the path of the file. The headers are never shown.
-impl Text for Option<ServiceHeaders> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(read_file(text, Kind::SECRET, ServiceHeaders::parse)?);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        String::new()
-    }
-}
-
-impl Text for Option<String> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(text.to_owned()).filter(|text| !text.is_empty());
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.clone().unwrap_or_default()
-    }
-}
-
-/// The text is the path of the file.
-impl Text for Option<AdminToken> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(read_file(text, Kind::SECRET, |content| AdminToken::parse_file(content.as_bytes()))?);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        String::new()
-    }
-}
-
-/// The text is the path of the file. An error names the line.
-impl Text for Option<Arc<Acl>> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(Arc::new(read_file(text, Kind::ACL, Acl::parse)?));
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        String::new()
-    }
-}
-
-fn read_file<T, E: Display>(
-    path: &str,
-    kind: Kind,
-    parse: impl Fn(&str) -> Result<T, E>,
-) -> Result<T, String> {
+fn read_file<T, E: Display>(path: &str, kind: Kind, parse: fn(&str) -> Result<T, E>) -> Result<T, String> {
     let content =
         text_file::read(path.as_ref(), kind).map_err(|error| format!("cannot read {path}: {error}"))?;
     parse(&content).map_err(|error| format!("{path}: {error}"))
 }
 
-impl Text for Option<ResponseTopic> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(text.parse().map_err(|error| format!("{text:?} is {error}"))?);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.as_ref().map(ResponseTopic::to_string).unwrap_or_default()
-    }
-}
-
-impl Text for Option<ServerReference> {
-    fn read(&mut self, text: &str) -> Result<(), String> {
-        *self = Some(text.parse().map_err(|error| format!("{text:?} is {error}"))?);
-        Ok(())
-    }
-
-    fn show(&self) -> String {
-        self.as_ref().map(ServerReference::to_string).unwrap_or_default()
-    }
+fn read_binary_file<T, E: Display>(
+    path: &str,
+    kind: Kind,
+    parse: fn(&[u8]) -> Result<T, E>,
+) -> Result<T, String> {
+    let content =
+        text_file::read_bytes(path.as_ref(), kind).map_err(|error| format!("cannot read {path}: {error}"))?;
+    parse(&content).map_err(|error| format!("{path}: {error}"))
 }
 
 impl Number for QoS {
@@ -455,25 +213,22 @@ impl Number for QoS {
     }
 }
 
-impl Number for u32 {
-    fn value(&self) -> u64 {
-        u64::from(*self)
-    }
+/// Implements [`Number`] for integers.
+macro_rules! integers {
+    ($($type:ty),*) => {$(
+        impl Number for $type {
+            fn value(&self) -> u64 {
+                *self as u64
+            }
 
-    fn set(&mut self, value: u64) {
-        *self = u32::try_from(value).unwrap_or(u32::MAX);
-    }
+            fn set(&mut self, value: u64) {
+                *self = value.try_into().unwrap_or(<$type>::MAX);
+            }
+        }
+    )*};
 }
 
-impl Number for u16 {
-    fn value(&self) -> u64 {
-        u64::from(*self)
-    }
-
-    fn set(&mut self, value: u64) {
-        *self = u16::try_from(value).unwrap_or(u16::MAX);
-    }
-}
+integers!(u16, u32, usize);
 
 impl Number for NonZeroU16 {
     fn value(&self) -> u64 {
@@ -482,16 +237,6 @@ impl Number for NonZeroU16 {
 
     fn set(&mut self, value: u64) {
         *self = NonZeroU16::new(u16::try_from(value).unwrap_or(u16::MAX)).unwrap_or(NonZeroU16::MIN);
-    }
-}
-
-impl Number for usize {
-    fn value(&self) -> u64 {
-        *self as u64
-    }
-
-    fn set(&mut self, value: u64) {
-        *self = usize::try_from(value).unwrap_or(usize::MAX);
     }
 }
 
