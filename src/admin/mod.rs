@@ -34,6 +34,7 @@ pub mod view;
 pub use api::router;
 #[doc(hidden)]
 pub use guard::Guard;
+pub(crate) use page::ListPage;
 pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
     SubscriptionsQuery,

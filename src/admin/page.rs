@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::cursor::Cursor;
 use super::view::{
-    BanView, BansPage, ClientView, ClientsPage, RetainedPage, RetainedView, RouteView, RoutesPage,
+    BanView, BansPage, ClientView, ClientsPage, Missing, RetainedPage, RetainedView, RouteView, RoutesPage,
     SlowSubscriberView, SlowSubscribersPage, SubscriptionView, SubscriptionsPage, UserView, UsersPage,
 };
 use crate::topic::TopicFilter;
@@ -99,6 +99,50 @@ impl<T> FirstEntries<T> {
     }
 }
 
+/// A page of one of the lists.
+pub(crate) trait ListPage {
+    /// An entry of the list.
+    type Entry;
+    /// Creates a page. The list of a single node has no place for `missing`.
+    fn from_parts(entries: Vec<Self::Entry>, next: Option<String>, missing: Vec<Missing>) -> Self;
+    /// Returns the entries, the cursor of the next page, and the nodes that have not answered.
+    fn into_parts(self) -> (Vec<Self::Entry>, Option<String>, Vec<Missing>);
+}
+
+/// Implements [`ListPage`] from the fields that a page has beside `next`.
+macro_rules! list_pages {
+    ($($page:ident { $entries:ident: $entry:ty $(, $missing:ident)? })*) => {$(
+        impl ListPage for $page {
+            type Entry = $entry;
+
+            fn from_parts($entries: Vec<$entry>, next: Option<String>, _missing: Vec<Missing>) -> $page {
+                $page { $entries, next, $($missing: _missing)? }
+            }
+
+            fn into_parts(self) -> (Vec<$entry>, Option<String>, Vec<Missing>) {
+                (self.$entries, self.next, None$(.or(Some(self.$missing)))?.unwrap_or_default())
+            }
+        }
+
+        impl From<FirstEntries<$entry>> for $page {
+            fn from(first: FirstEntries<$entry>) -> $page {
+                let (entries, next) = first.into_page();
+                $page::from_parts(entries, next, Vec::new())
+            }
+        }
+    )*};
+}
+
+list_pages! {
+    RoutesPage { routes: RouteView }
+    RetainedPage { retained: RetainedView }
+    BansPage { bans: BanView }
+    UsersPage { users: UserView }
+    ClientsPage { clients: ClientView, missing }
+    SubscriptionsPage { subscriptions: SubscriptionView, missing }
+    SlowSubscribersPage { slow_subscribers: SlowSubscriberView, missing }
+}
+
 /// The requested routes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RoutesQuery {
@@ -128,8 +172,7 @@ impl RoutesQuery {
                 first.insert(route.filter.clone(), route);
             }
         }
-        let (routes, next) = first.into_page();
-        RoutesPage { routes, next }
+        first.into()
     }
 }
 
@@ -140,27 +183,6 @@ pub struct RetainedQuery {
     pub filter: Option<TopicFilter>,
     /// The part of the list.
     pub part: PageRange,
-}
-
-impl From<FirstEntries<RetainedView>> for RetainedPage {
-    fn from(first: FirstEntries<RetainedView>) -> RetainedPage {
-        let (retained, next) = first.into_page();
-        RetainedPage { retained, next }
-    }
-}
-
-impl From<FirstEntries<BanView>> for BansPage {
-    fn from(first: FirstEntries<BanView>) -> BansPage {
-        let (bans, next) = first.into_page();
-        BansPage { bans, next }
-    }
-}
-
-impl From<FirstEntries<UserView>> for UsersPage {
-    fn from(first: FirstEntries<UserView>) -> UsersPage {
-        let (users, next) = first.into_page();
-        UsersPage { users, next }
-    }
 }
 
 /// The requested clients.
@@ -176,13 +198,6 @@ pub struct ClientsQuery {
     pub part: PageRange,
 }
 
-impl From<FirstEntries<ClientView>> for ClientsPage {
-    fn from(first: FirstEntries<ClientView>) -> ClientsPage {
-        let (clients, next) = first.into_page();
-        ClientsPage { clients, next, missing: Vec::new() }
-    }
-}
-
 /// The requested slow subscribers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SlowQuery {
@@ -190,13 +205,6 @@ pub struct SlowQuery {
     pub threshold_ms: Option<u64>,
     /// The part of the list.
     pub part: PageRange,
-}
-
-impl From<FirstEntries<SlowSubscriberView>> for SlowSubscribersPage {
-    fn from(first: FirstEntries<SlowSubscriberView>) -> SlowSubscribersPage {
-        let (slow_subscribers, next) = first.into_page();
-        SlowSubscribersPage { slow_subscribers, next, missing: Vec::new() }
-    }
 }
 
 /// The requested subscriptions. [`SubscriptionsQuery::key`] makes their keys.
@@ -219,12 +227,5 @@ impl SubscriptionsQuery {
     /// Returns the client in a key.
     pub fn client_of(key: &str) -> Option<&str> {
         key.split_once('\0').map(|(client, _)| client)
-    }
-}
-
-impl From<FirstEntries<SubscriptionView>> for SubscriptionsPage {
-    fn from(first: FirstEntries<SubscriptionView>) -> SubscriptionsPage {
-        let (subscriptions, next) = first.into_page();
-        SubscriptionsPage { subscriptions, next, missing: Vec::new() }
     }
 }

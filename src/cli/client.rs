@@ -17,10 +17,8 @@ use serde::de::DeserializeOwned;
 use tokio::runtime::{Builder, Runtime};
 
 use super::failure::Failure;
-use crate::admin::MAX_LIMIT;
-use crate::admin::view::{
-    BansPage, ClientsPage, ErrorView, Missing, RoutesPage, SlowSubscribersPage, SubscriptionsPage, UsersPage,
-};
+use crate::admin::view::{ErrorView, Missing};
+use crate::admin::{ListPage, MAX_LIMIT};
 use crate::config::unquoted;
 use crate::http_client::{HttpClient, HttpError, ServiceUrl, read_body};
 use crate::text_file::{self, Kind};
@@ -78,7 +76,7 @@ impl ApiClient {
     }
 
     /// Requests all pages of a list, and joins them.
-    pub(super) fn all<T: Paged>(
+    pub(super) fn all<T: ListPage + DeserializeOwned>(
         &self,
         path: &str,
         parameters: &[(&str, Option<&str>)],
@@ -86,13 +84,17 @@ impl ApiClient {
         let limit = MAX_LIMIT.to_string();
         let mut asked: Vec<(&str, &str)> = vec![("limit", &limit)];
         asked.extend(parameters.iter().filter_map(|(name, value)| Some((*name, (*value)?))));
-        let mut all: T = parse(&self.ask(path, &asked)?)?;
-        while let Some(cursor) = all.take_next() {
-            let mut asked = asked.clone();
-            asked.push(("cursor", &cursor));
-            all.append(parse(&self.ask(path, &asked)?)?);
+        let (mut entries, mut next, mut missing) = parse::<T>(&self.ask(path, &asked)?)?.into_parts();
+        while let Some(cursor) = next {
+            let page: T = parse(&self.ask(path, &[&asked[..], &[("cursor", &cursor)]].concat())?)?;
+            let (more, after, missed) = page.into_parts();
+            entries.extend(more);
+            missing.extend(missed);
+            next = after;
         }
-        Ok(all)
+        missing.sort();
+        missing.dedup_by(|one: &mut Missing, other| one.node == other.node);
+        Ok(T::from_parts(entries, None, missing))
     }
 }
 
@@ -277,93 +279,6 @@ pub(super) fn percent_encoded(text: &str) -> String {
         _ => format!("%{byte:02X}"),
     };
     text.bytes().map(encode).collect()
-}
-
-/// A list that comes in pages.
-pub(super) trait Paged: DeserializeOwned + Serialize {
-    /// Removes and returns the position of the next page.
-    fn take_next(&mut self) -> Option<String>;
-    /// Appends the next page.
-    fn append(&mut self, next: Self);
-}
-
-impl Paged for RoutesPage {
-    fn take_next(&mut self) -> Option<String> {
-        self.next.take()
-    }
-
-    fn append(&mut self, next: RoutesPage) {
-        self.routes.extend(next.routes);
-        self.next = next.next;
-    }
-}
-
-impl Paged for BansPage {
-    fn take_next(&mut self) -> Option<String> {
-        self.next.take()
-    }
-
-    fn append(&mut self, next: BansPage) {
-        self.bans.extend(next.bans);
-        self.next = next.next;
-    }
-}
-
-impl Paged for UsersPage {
-    fn take_next(&mut self) -> Option<String> {
-        self.next.take()
-    }
-
-    fn append(&mut self, next: UsersPage) {
-        self.users.extend(next.users);
-        self.next = next.next;
-    }
-}
-
-impl Paged for ClientsPage {
-    fn take_next(&mut self) -> Option<String> {
-        self.next.take()
-    }
-
-    fn append(&mut self, next: ClientsPage) {
-        self.clients.extend(next.clients);
-        self.next = next.next;
-        add_missing(&mut self.missing, next.missing);
-    }
-}
-
-impl Paged for SubscriptionsPage {
-    fn take_next(&mut self) -> Option<String> {
-        self.next.take()
-    }
-
-    fn append(&mut self, next: SubscriptionsPage) {
-        self.subscriptions.extend(next.subscriptions);
-        self.next = next.next;
-        add_missing(&mut self.missing, next.missing);
-    }
-}
-
-impl Paged for SlowSubscribersPage {
-    fn take_next(&mut self) -> Option<String> {
-        self.next.take()
-    }
-
-    fn append(&mut self, next: SlowSubscribersPage) {
-        self.slow_subscribers.extend(next.slow_subscribers);
-        self.next = next.next;
-        add_missing(&mut self.missing, next.missing);
-    }
-}
-
-/// Adds the nodes that are missing on one of the pages.
-fn add_missing(missing: &mut Vec<Missing>, more: Vec<Missing>) {
-    for missed in more {
-        if !missing.iter().any(|known| known.node == missed.node) {
-            missing.push(missed);
-        }
-    }
-    missing.sort();
 }
 
 #[cfg(test)]
