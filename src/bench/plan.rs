@@ -11,19 +11,19 @@ use crate::pki::tls_cryptography;
 use crate::topic::Topic;
 
 /// The senders and receivers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Shape {
-    /// Each publisher sends to its own subscriber.
+    /// Each publisher sends to its own subscriber
     Pairs,
-    /// Each publisher sends to all subscribers.
+    /// Each publisher sends to all subscribers
     FanOut,
-    /// All subscribers are one group, and each message goes to one of them.
+    /// The subscribers share the messages of all publishers
     Share,
-    /// Only publishers. It is not measured whether messages arrive.
+    /// Only publishers
     Publish,
-    /// Only subscribers, for messages from another process.
+    /// Only subscribers; start another run for the publishers
     Subscribe,
-    /// Connections without messages.
+    /// Idle connections
     Idle,
 }
 

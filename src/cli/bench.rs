@@ -6,7 +6,7 @@ use clap::{Args, ValueEnum};
 
 use super::failure::Failure;
 use super::remote::ask::{print, tell as tell_line};
-use super::run::StopSignals;
+use super::run::{StopSignals, runtime_with};
 use super::table::TextTable;
 use crate::bench::report::Times;
 use crate::bench::{self, Plan, Report, RunProgress, Shape};
@@ -20,7 +20,7 @@ use crate::text_file;
 pub(super) struct Bench {
     /// The senders and receivers
     #[arg(value_enum, default_value = "pairs")]
-    shape: ShapeName,
+    shape: Shape,
     /// Brokers to connect to, in turn; for subscribers as well, unless --subscribe-at is given
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', default_value = "127.0.0.1:1883")]
     at: Vec<String>,
@@ -101,22 +101,6 @@ The exit code is 1 if the broker broke a promise: an acknowledged message did no
 message arrived after a later one of its publisher, or a connection was lost. Lost QoS 0 messages are only reported.";
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum ShapeName {
-    /// Each publisher sends to its own subscriber
-    Pairs,
-    /// Each publisher sends to all subscribers
-    FanOut,
-    /// The subscribers share the messages of all publishers
-    Share,
-    /// Only publishers
-    Publish,
-    /// Only subscribers; start another run for the publishers
-    Subscribe,
-    /// Idle connections
-    Idle,
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
 enum Protocol {
     #[value(name = "3.1.1")]
     V311,
@@ -127,15 +111,7 @@ enum Protocol {
 impl Bench {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let plan = self.plan()?;
-        let mut builder = match self.threads {
-            1 => tokio::runtime::Builder::new_current_thread(),
-            _ => tokio::runtime::Builder::new_multi_thread(),
-        };
-        let runtime = builder
-            .worker_threads(self.threads as usize)
-            .enable_all()
-            .build()
-            .map_err(|error| Failure::System("cannot start the runtime", error))?;
+        let runtime = runtime_with(Some(self.threads as usize))?;
         let report = runtime.block_on(async {
             let mut stop = StopSignals::new(false)?;
             let tell = |progress: &RunProgress| {
@@ -158,14 +134,7 @@ impl Bench {
     }
 
     fn plan(&self) -> Result<Plan, Failure> {
-        let shape = match self.shape {
-            ShapeName::Pairs => Shape::Pairs,
-            ShapeName::FanOut => Shape::FanOut,
-            ShapeName::Share => Shape::Share,
-            ShapeName::Publish => Shape::Publish,
-            ShapeName::Subscribe => Shape::Subscribe,
-            ShapeName::Idle => Shape::Idle,
-        };
+        let shape = self.shape;
         let run = getrandom::u32()
             .map_err(|error| Failure::System("the system gives no random numbers", error.into()))?;
         let topic = match (&self.topic, shape) {

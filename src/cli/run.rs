@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use clap::Args;
+use tokio::runtime::{Builder, Runtime};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::oneshot;
 
@@ -38,7 +39,7 @@ impl Run {
         let log = logging::init(&config.log_level, config.log_format);
         open_files::warn_if_too_few(files, config.limits.max_connections);
         self.given.warn_of_misspelled();
-        runtime()?.block_on(async {
+        runtime_with(None)?.block_on(async {
             tokio::select! {
                 served = self.serve(config, &log) => served,
                 never = log.tell_missing() => match never {},
@@ -137,13 +138,15 @@ fn listen(kind: SignalKind) -> Result<Signal, Failure> {
     signal(kind).map_err(|error| Failure::System("cannot wait for signals", error))
 }
 
-/// Creates the runtime. On a single core it has no worker threads, which costs less.
-pub(super) fn runtime() -> Result<tokio::runtime::Runtime, Failure> {
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
-    let mut builder = match cores {
-        1 => tokio::runtime::Builder::new_current_thread(),
-        _ => tokio::runtime::Builder::new_multi_thread(),
-    };
+/// Creates a runtime with this number of threads, by default one for each core. With one thread it has no workers, which
+/// costs less.
+pub(super) fn runtime_with(threads: Option<usize>) -> Result<Runtime, Failure> {
+    let is_single =
+        threads.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from)) == 1;
+    let mut builder = if is_single { Builder::new_current_thread() } else { Builder::new_multi_thread() };
+    if let Some(threads) = threads {
+        builder.worker_threads(threads);
+    }
     builder.enable_all().build().map_err(|error| Failure::System("cannot start the runtime", error))
 }
 

@@ -23,7 +23,7 @@ use self::console::ConsoleCommand;
 use self::data::DataDirs;
 use self::ports::Ports;
 use super::failure::Failure;
-use super::run::{StopSignals, runtime};
+use super::run::{StopSignals, runtime_with};
 
 /// Arguments of `rumormq dev`.
 #[derive(Debug, Args)]
@@ -50,7 +50,7 @@ impl Dev {
                  from it, cluster ports from 6000 above, HTTP ports from 16200 above)"
             )));
         }
-        runtime()?.block_on(self.serve(ports))
+        runtime_with(None)?.block_on(self.serve(ports))
     }
 
     async fn serve(&self, ports: Ports) -> Result<(), Failure> {

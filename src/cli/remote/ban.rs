@@ -4,12 +4,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use clap::Args;
 
-use super::ask::print;
-use super::confirmed::report;
 use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
 use crate::cli::client::{ApiClient, unparse};
 use crate::cli::failure::Failure;
-use crate::cli::table::{TextTable, terminal_width};
+use crate::cli::table::TextTable;
 use crate::config::duration;
 
 /// The clients that a ban is for.
@@ -71,10 +69,7 @@ impl BanArgs {
         let seconds = self.lasts.map(|lasts| lasts.as_secs());
         let request = BanRequest { client: of, user, address, seconds, reason: self.reason };
         let body = self.client.target.post(BANS, &unparse(&request)?)?;
-        if self.client.json {
-            return print(&body);
-        }
-        report(&body, |ban: BanView| {
+        self.client.report(&body, |ban: BanView| {
             let (kind, name) = named(&ban);
             format!("{kind} {} is banned", name.escape_debug())
         })
@@ -88,10 +83,7 @@ impl Unban {
         let parameters: Vec<(&str, &str)> =
             all.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?))).collect();
         let body = self.client.target.delete(BANS, &parameters)?;
-        if self.client.json {
-            return print(&body);
-        }
-        report(&body, |UnbannedView { unbanned }| {
+        self.client.report(&body, |UnbannedView { unbanned }| {
             format!("{} may connect again", unbanned.replacen('/', " ", 1).escape_debug())
         })
     }
@@ -99,12 +91,8 @@ impl Unban {
 
 impl BansArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
-        let page: BansPage = self.client.all(BANS, &[])?;
-        if self.client.json {
-            return print(&unparse(&page)?);
-        }
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        print(&bans(&page.bans, now.as_millis() as u64).within(terminal_width()).to_string())
+        self.client.print_list::<BansPage>(BANS, &[], |all| bans(all, now.as_millis() as u64))
     }
 }
 

@@ -4,22 +4,28 @@ use serde::de::DeserializeOwned;
 
 use super::ask::{print, tell};
 use crate::admin::view::{Confirmed, Missing};
-use crate::cli::client::parse;
+use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::Failure;
 
-/// Prints the sentence that `describe` makes of the change in a node's answer, and where the change is in force.
-pub(in crate::cli) fn report<T: DeserializeOwned>(
-    body: &str,
-    describe: impl FnOnce(T) -> String,
-) -> Result<(), Failure> {
-    let Confirmed { change, missing } = parse(body)?;
-    let names: Vec<&str> = missing.iter().map(|missing| missing.node.as_str()).collect();
-    let but = if names.is_empty() { String::new() } else { format!(" but {}", names.join(", ")) };
-    print(&format!("{} on all nodes{but}", describe(change)))?;
-    for Missing { node, reason } in &missing {
-        tell(&format!(
-            "rumormq: {node} has not confirmed the change, and gets it as soon as it can: {reason}"
-        ));
+impl ApiClient {
+    /// Prints the sentence that `describe` makes of the change in a node's answer, and where the change is in force.
+    pub(super) fn report<T: DeserializeOwned>(
+        &self,
+        body: &str,
+        describe: impl FnOnce(T) -> String,
+    ) -> Result<(), Failure> {
+        if self.json {
+            return print(body);
+        }
+        let Confirmed { change, missing } = parse(body)?;
+        let names: Vec<&str> = missing.iter().map(|missing| missing.node.as_str()).collect();
+        let but = if names.is_empty() { String::new() } else { format!(" but {}", names.join(", ")) };
+        print(&format!("{} on all nodes{but}", describe(change)))?;
+        for Missing { node, reason } in &missing {
+            tell(&format!(
+                "rumormq: {node} has not confirmed the change, and gets it as soon as it can: {reason}"
+            ));
+        }
+        Ok(())
     }
-    Ok(())
 }

@@ -3,8 +3,11 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use super::ask::{print, tell};
+use crate::admin::ListPage;
 use crate::admin::view::{
     ClientView, ClientsPage, MatchView, Missing, RouteView, RoutesPage, SubscriptionView, SubscriptionsPage,
 };
@@ -94,13 +97,7 @@ impl ClientsArgs {
             ("connected", connected.as_deref()),
             ("scope", Some(self.scope.name())),
         ];
-        let page: ClientsPage = self.client.all("/api/v1/clients", &parameters)?;
-        if self.client.json {
-            return print(&unparse(&page)?);
-        }
-        print(&clients(&page.clients).within(terminal_width()).to_string())?;
-        name_missing(&page.missing);
-        Ok(())
+        self.client.print_list::<ClientsPage>("/api/v1/clients", &parameters, clients)
     }
 }
 
@@ -127,12 +124,25 @@ impl SubscriptionsArgs {
             ("filter", self.filter.as_deref()),
             ("scope", Some(self.scope.name())),
         ];
-        let page: SubscriptionsPage = self.client.all("/api/v1/subscriptions", &parameters)?;
-        if self.client.json {
+        self.client.print_list::<SubscriptionsPage>("/api/v1/subscriptions", &parameters, subscriptions)
+    }
+}
+
+impl ApiClient {
+    /// Requests all pages of a list, and prints them as JSON or as a table.
+    pub(super) fn print_list<P: ListPage + Serialize + DeserializeOwned>(
+        &self,
+        path: &str,
+        parameters: &[(&str, Option<&str>)],
+        table: impl FnOnce(&[P::Entry]) -> TextTable,
+    ) -> Result<(), Failure> {
+        let page: P = self.all(path, parameters)?;
+        if self.json {
             return print(&unparse(&page)?);
         }
-        print(&subscriptions(&page.subscriptions).within(terminal_width()).to_string())?;
-        name_missing(&page.missing);
+        let (entries, _, missing) = page.into_parts();
+        print(&table(&entries).within(terminal_width()).to_string())?;
+        name_missing(&missing);
         Ok(())
     }
 }

@@ -4,12 +4,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use clap::Args;
 
-use super::ask::print;
-use super::lists::name_missing;
 use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
-use crate::cli::client::{ApiClient, AskedNodes, unparse};
+use crate::cli::client::{ApiClient, AskedNodes};
 use crate::cli::failure::Failure;
-use crate::cli::table::{TextTable, terminal_width};
+use crate::cli::table::TextTable;
 use crate::config::duration;
 
 /// Arguments of `rumormq slow`.
@@ -34,14 +32,9 @@ impl Slow {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
         let threshold = self.threshold.map(|threshold| threshold.as_millis().to_string());
         let parameters = [("threshold_ms", threshold.as_deref()), ("scope", Some(self.scope.name()))];
-        let page: SlowSubscribersPage = self.client.all("/api/v1/slow-subscribers", &parameters)?;
-        if self.client.json {
-            return print(&unparse(&page)?);
-        }
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        print(&table(&page.slow_subscribers, now).within(terminal_width()).to_string())?;
-        name_missing(&page.missing);
-        Ok(())
+        let table = |all: &[SlowSubscriberView]| table(all, now);
+        self.client.print_list::<SlowSubscribersPage>("/api/v1/slow-subscribers", &parameters, table)
     }
 }
 

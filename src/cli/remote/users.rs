@@ -2,14 +2,12 @@
 
 use clap::{Args, Subcommand};
 
-use super::ask::print;
-use super::confirmed::report;
 use crate::access::password::file::check_name;
 use crate::admin::view::{RemovedUserView, UserRequest, UserView, UsersPage};
 use crate::cli::client::{ApiClient, percent_encoded, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::passwd::verifiers;
-use crate::cli::table::{TextTable, terminal_width};
+use crate::cli::table::TextTable;
 
 const USERS: &str = "/api/v1/users";
 
@@ -71,34 +69,28 @@ impl Add {
         check_name(&self.name).map_err(|error| Failure::Usage(error.to_string()))?;
         let request = UserRequest { name: self.name, password: None, verifiers: verifiers(self.scram)? };
         let body = self.client.target.post(USERS, &unparse(&request)?)?;
-        if self.client.json {
-            return print(&body);
-        }
-        report(&body, |user: UserView| format!("{} can log in", user.name.escape_debug()))
+        self.client.report(&body, |user: UserView| format!("{} can log in", user.name.escape_debug()))
     }
 }
 
 impl Remove {
     fn execute(self) -> Result<(), Failure> {
         let body = self.client.target.delete(&format!("{USERS}/{}", percent_encoded(&self.name)), &[])?;
-        if self.client.json {
-            return print(&body);
-        }
-        report(&body, |user: RemovedUserView| format!("{} is removed", user.name.escape_debug()))
+        self.client.report(&body, |user: RemovedUserView| format!("{} is removed", user.name.escape_debug()))
     }
 }
 
 impl List {
     fn execute(self) -> Result<(), Failure> {
-        let page: UsersPage = self.client.all(USERS, &[])?;
-        if self.client.json {
-            return print(&unparse(&page)?);
-        }
-        let mut table = TextTable::new(&["USER", "PASSWORD", "SCRAM"]);
-        for UserView { name, password, scram } in page.users {
-            let word = |is: bool| if is { "yes".to_owned() } else { "-".to_owned() };
-            table.push(vec![name, word(password), word(scram)]);
-        }
-        print(&table.within(terminal_width()).to_string())
+        self.client.print_list::<UsersPage>(USERS, &[], table)
     }
+}
+
+fn table(users: &[UserView]) -> TextTable {
+    let mut table = TextTable::new(&["USER", "PASSWORD", "SCRAM"]);
+    for user in users {
+        let word = |is: bool| if is { "yes".to_owned() } else { "-".to_owned() };
+        table.push(vec![user.name.clone(), word(user.password), word(user.scram)]);
+    }
+    table
 }

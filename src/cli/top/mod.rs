@@ -17,7 +17,7 @@ use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers
 
 use super::client::{AskedNode, parse};
 use super::failure::Failure;
-use super::run::StopSignals;
+use super::run::{StopSignals, runtime_with};
 use crate::admin::view::StatsView;
 use model::{Key, Model};
 
@@ -80,8 +80,7 @@ fn ask(target: AskedNode, interval: Duration) -> Receiver<Answer> {
 
 /// Returns a receiver that gets a value on SIGTERM or SIGINT, so that the terminal can be restored first.
 fn signals() -> Result<Receiver<()>, Failure> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| Failure::System("cannot wait for signals", error))?;
+    let runtime = runtime_with(Some(1))?;
     let mut stop = runtime.block_on(async { StopSignals::new(false) })?;
     let (came, end) = mpsc::channel();
     thread::spawn(move || {
