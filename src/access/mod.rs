@@ -318,11 +318,6 @@ impl Access {
         self.refuse_wide_subscriptions
     }
 
-    /// Adds a method of enhanced authentication.
-    pub fn add_method(&mut self, method: Box<dyn Method>) {
-        self.methods.push(method);
-    }
-
     /// Returns the method with this name.
     pub fn method(&self, name: &str) -> Option<&dyn Method> {
         self.methods.iter().map(Box::as_ref).find(|method| method.name() == name)

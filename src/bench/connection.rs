@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use bytes::{Buf, BytesMut};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadHalf, WriteHalf, split};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf, split};
 use tokio::net::TcpStream;
 use tokio::time::{Interval, MissedTickBehavior, interval, timeout};
 use tokio_rustls::rustls::pki_types::ServerName;
@@ -16,6 +16,7 @@ use crate::codec::packet::{
     RetainHandling, Subscribe, SubscriptionOptions,
 };
 use crate::codec::{self, DecodeError, EncodeError};
+use crate::net::packet_stream::Stream;
 
 /// Buffer space for one read.
 const READ: usize = 64 * 1024;
@@ -59,9 +60,6 @@ pub enum ClientError {
     #[error("no answer from {0} within 30 s")]
     Silent(String),
 }
-
-trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
-impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 
 /// A connection that the broker has accepted.
 pub struct BenchConnection {
