@@ -125,20 +125,20 @@ impl Callout {
         let _turn = timeout(self.service.timeout, place.wait()).await.map_err(|_| self.no_turn())?;
         let answer = self.service.ask(question.clone()).await.map_err(|Away| Denial::NoService)?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age);
-        let opinion =
-            ServiceReply::parse(answer).and_then(|reply| opinion(reply, credentials)).map_err(|error| {
+        let verdict =
+            ServiceReply::parse(answer).and_then(|reply| verdict(reply, credentials)).map_err(|error| {
                 self.service.complain(credentials.client_id, &error);
                 Denial::NoService
             })?;
         if let Some(max_age) = max_age {
-            self.cache.lock().insert(&question, opinion.clone(), max_age, Instant::now());
+            self.cache.lock().insert(&question, verdict.clone(), max_age, Instant::now());
         }
-        Ok(opinion)
+        Ok(verdict)
     }
 }
 
 /// Returns the decision about a client. The error says why the answer cannot be used.
-fn opinion(reply: ServiceReply, credentials: Credentials<'_>) -> Result<ServiceVerdict, String> {
+fn verdict(reply: ServiceReply, credentials: Credentials<'_>) -> Result<ServiceVerdict, String> {
     let ServiceReply { outcome, mut fields } = reply;
     match outcome {
         ServiceDecision::Allow => {}

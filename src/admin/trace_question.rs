@@ -50,11 +50,11 @@ impl TraceQuestion {
     /// Begins the trace unless it is running, and returns its events.
     pub(super) fn answer(&self, view: &dyn NodeView) -> TraceReply {
         let after = self.after.get(&view.name()).copied().unwrap_or(0);
-        let told = match self.order() {
+        let traced = match self.order() {
             Ok(order) => view.trace(order, after, self.bytes).map_err(|full| full.to_string()),
             Err(error) => Err(error.to_string()),
         };
-        match told {
+        match traced {
             Ok(part) => TraceReply { events: part.events, refused: None },
             Err(why) => TraceReply { events: Vec::new(), refused: Some(why) },
         }

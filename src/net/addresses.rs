@@ -20,7 +20,7 @@ pub(super) struct ConnectionsByAddress(Mutex<Known>);
 #[derive(Debug, Default)]
 struct Known {
     addresses: HashMap<IpNet, Address>,
-    tidied: Option<Instant>,
+    swept_at: Option<Instant>,
 }
 
 #[derive(Debug)]
@@ -59,9 +59,9 @@ impl ConnectionsByAddress {
         let network = network_of(address);
         let mut known = self.0.lock();
         if known.addresses.len() >= MAX
-            && known.tidied.is_none_or(|tidied| now.saturating_duration_since(tidied) >= TIDY_EVERY)
+            && known.swept_at.is_none_or(|swept_at| now.saturating_duration_since(swept_at) >= TIDY_EVERY)
         {
-            known.tidied = Some(now);
+            known.swept_at = Some(now);
             known.addresses.retain(|_, address| !address.is_idle(now));
         }
         if known.addresses.len() >= MAX && !known.addresses.contains_key(&network) {

@@ -16,10 +16,10 @@ const PAGE: usize = 4 << 20;
 const ENTRIES_MAX: usize = 50_000;
 
 /// Returns the sessions of the clients that follow `after`.
-pub(super) fn sessions(broker: &Broker, roll: &ClientPages, after: Option<String>) -> BackupPage {
+pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Option<String>) -> BackupPage {
     let mut backup = SessionsBackup::default();
     let mut next = None;
-    roll.walk(
+    client_pages.walk(
         &ClientsQuery::default(),
         after.as_deref(),
         || broker.sessions.clients(),

@@ -20,12 +20,17 @@ impl Named for Arc<Client> {
 }
 
 /// Returns a page of the clients of `node`.
-pub(super) fn list(broker: &Broker, roll: &ClientPages, node: &str, query: &ClientsQuery) -> ClientsPage {
+pub(super) fn list(
+    broker: &Broker,
+    client_pages: &ClientPages,
+    node: &str,
+    query: &ClientsQuery,
+) -> ClientsPage {
     let mut first = FirstEntries::of(&query.part);
-    let whole = ClientsQuery { part: PageRange::default(), ..query.clone() };
+    let all_pages = ClientsQuery { part: PageRange::default(), ..query.clone() };
     let (after, wanted) = (query.part.after.as_deref(), |client: &Arc<Client>| is_about(query, client, node));
-    roll.walk(
-        &whole,
+    client_pages.walk(
+        &all_pages,
         after,
         || broker.sessions.clients(),
         wanted,
@@ -61,7 +66,7 @@ pub(super) fn find(broker: &Broker, node: &str, id: &str) -> Option<ClientView> 
 /// Returns a page of the subscriptions of these clients.
 pub(super) fn subscriptions(
     broker: &Broker,
-    roll: &ClientPages,
+    client_pages: &ClientPages,
     node: &str,
     query: &SubscriptionsQuery,
 ) -> SubscriptionsPage {
@@ -90,7 +95,7 @@ pub(super) fn subscriptions(
     match query.client.as_deref().or(after).and_then(|id| broker.sessions.client(id)) {
         Some(client) if take(&client).is_break() => {}
         _ if query.client.is_some() => {}
-        _ => roll.walk(
+        _ => client_pages.walk(
             &ClientsQuery::default(),
             after,
             || broker.sessions.clients(),

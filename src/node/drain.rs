@@ -114,9 +114,9 @@ impl DrainDriver {
         loop {
             let now = ticks.tick().await.into_std();
             let drain_targets = self.cluster.handovers.drain_targets();
-            let told =
+            let references =
                 if self.names_nodes { drain_targets.clone() } else { without_addresses(&drain_targets) };
-            self.broker.intake.send_elsewhere(told);
+            self.broker.intake.send_elsewhere(references);
             if remaining.is_empty() {
                 remaining = self.find(now);
                 if remaining.is_empty() {

@@ -78,7 +78,7 @@ impl Saver {
             scope,
             has_ended: false,
             copying: None,
-            looked: None,
+            searched_at: None,
             early: Stored::default(),
             broker,
             cluster,
@@ -144,7 +144,7 @@ struct Collector {
     has_ended: bool,
     copying: Option<Copying>,
     /// When the last search for a node began.
-    looked: Option<Instant>,
+    searched_at: Option<Instant>,
     /// The progress that counts with the next batch, because the keeper does not have its changes yet.
     early: Stored,
     broker: Arc<Broker>,
@@ -276,11 +276,12 @@ impl Collector {
     /// Chooses the node that has the copy. If the former one is lost, the copy begins anew on another node.
     fn choose_keeper(&mut self) {
         if self.has_ended
-            || self.copying.is_none() && self.looked.is_some_and(|looked| looked.elapsed() < CHECK_EVERY)
+            || self.copying.is_none()
+                && self.searched_at.is_some_and(|searched_at| searched_at.elapsed() < CHECK_EVERY)
         {
             return;
         }
-        self.looked = Some(Instant::now());
+        self.searched_at = Some(Instant::now());
         match self.cluster.keeper(self.scope) {
             None => self.end_copying(),
             Some(Keeper { is_new: false, .. }) if self.copying.is_some() => {}

@@ -46,7 +46,7 @@ pub struct View {
     ready: AtomicBool,
     departure: Arc<NodeExit>,
     stats: Stats,
-    roll: ClientPages,
+    client_pages: ClientPages,
     /// The files for TLS. The node replaces them when it reads them again.
     pub(super) tls_files: Mutex<TlsFilesInUse>,
 }
@@ -59,8 +59,8 @@ impl View {
         departure: Arc<NodeExit>,
         tls_files: TlsFilesInUse,
     ) -> View {
-        let (ready, stats, roll) = (AtomicBool::new(false), Stats::new(), ClientPages::default());
-        View { broker, cluster, ready, departure, stats, roll, tls_files: Mutex::new(tls_files) }
+        let (ready, stats, client_pages) = (AtomicBool::new(false), Stats::new(), ClientPages::default());
+        View { broker, cluster, ready, departure, stats, client_pages, tls_files: Mutex::new(tls_files) }
     }
 
     /// Notes which node has a copy of these clients' sessions.
@@ -150,7 +150,7 @@ impl NodeView for View {
         match list {
             BackupList::Retained => backup::retained(&self.broker, after),
             BackupList::Access => backup::access(&self.broker, after),
-            BackupList::Sessions => backup::sessions(&self.broker, &self.roll, after),
+            BackupList::Sessions => backup::sessions(&self.broker, &self.client_pages, after),
         }
     }
 
@@ -187,7 +187,7 @@ impl NodeView for View {
     }
 
     fn clients(&self, query: &ClientsQuery) -> ClientsPage {
-        let mut page = clients::list(&self.broker, &self.roll, &self.name(), query);
+        let mut page = clients::list(&self.broker, &self.client_pages, &self.name(), query);
         self.note_copies(&mut page.clients);
         page
     }
@@ -252,7 +252,7 @@ impl NodeView for View {
     }
 
     fn subscriptions(&self, query: &SubscriptionsQuery) -> SubscriptionsPage {
-        clients::subscriptions(&self.broker, &self.roll, &self.name(), query)
+        clients::subscriptions(&self.broker, &self.client_pages, &self.name(), query)
     }
 
     fn slow_subscribers(&self, query: &SlowQuery) -> SlowSubscribersPage {

@@ -41,16 +41,16 @@ impl Log {
     /// Regularly logs how many lines were dropped or lost. Never returns.
     pub(super) async fn tell_missing(&self) -> Infallible {
         let mut ticks = tokio::time::interval(limiter::WINDOW);
-        let mut told = 0;
+        let mut reported = 0;
         loop {
             ticks.tick().await;
             let lost = self.lost.dropped_lines();
-            if lost > told {
+            if lost > reported {
                 tracing::warn!(
-                    lines = lost - told,
+                    lines = lost - reported,
                     "lines of the log are lost, because standard error is read too slowly: look at what collects the log"
                 );
-                told = lost;
+                reported = lost;
             }
             for Suppressed { lines, level, message } in self.limiter.poll(Instant::now()) {
                 // This has the level of the dropped lines. The level of an event must be constant.

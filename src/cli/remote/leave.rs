@@ -61,12 +61,12 @@ impl Leave {
     /// Prints the progress until the node leaves or no longer answers.
     fn await_drained(&self, node: &str, begun: DrainView) -> Result<(), Failure> {
         let mut last = begun;
-        let mut told = String::new();
+        let mut last_line = String::new();
         loop {
             let line = progress(&last);
-            if !self.client.json && line != told {
+            if !self.client.json && line != last_line {
                 tell(&format!("{node}: {line}"));
-                told = line;
+                last_line = line;
             }
             if last.stage == DrainStage::Leaving {
                 return Ok(());

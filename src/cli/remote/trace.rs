@@ -90,9 +90,9 @@ impl TraceArgs {
             let path = format!("/api/v1/trace?scope={}", self.scope.name());
             match self.client.target.stream(&path, &request) {
                 Ok(stream) => {
-                    let told = reader.read(BufReader::new(stream))?;
+                    let end = reader.read(BufReader::new(stream))?;
                     answered = Instant::now();
-                    if told == End::Over || answered >= ends {
+                    if end == End::Over || answered >= ends {
                         return Ok(());
                     }
                 }

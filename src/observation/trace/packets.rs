@@ -16,45 +16,45 @@ const FILTERS_MAX: usize = 32;
 /// Returns the event for a packet that was received from a client or sent to it. It has at most `payload_max` bytes of
 /// the payload.
 pub fn packet(event: Happening, client: &str, packet: &Packet<'_>, payload_max: usize) -> TraceEvent {
-    let mut told = TraceEvent::of(event, client);
-    told.packet = Some(name(packet).to_owned());
+    let mut event = TraceEvent::of(event, client);
+    event.packet = Some(name(packet).to_owned());
     match packet {
-        Packet::Connect(packet) => connect(told, packet, payload_max),
+        Packet::Connect(packet) => connect(event, packet, payload_max),
         Packet::ConnAck(packet) => {
-            let told = told.because(packet.reason).with("session_present", packet.session_present);
-            properties(told, &packet.properties, payload_max)
+            let event = event.because(packet.reason).with("session_present", packet.session_present);
+            properties(event, &packet.properties, payload_max)
         }
-        Packet::Publish(packet) => publish(told, packet, payload_max),
+        Packet::Publish(packet) => publish(event, packet, payload_max),
         Packet::PubAck(packet)
         | Packet::PubRec(packet)
         | Packet::PubRel(packet)
         | Packet::PubComp(packet) => {
             let Ack { packet_id, reason, properties: set } = packet;
-            told.packet_id = Some(packet_id.get());
-            properties(told.because(*reason), set, payload_max)
+            event.packet_id = Some(packet_id.get());
+            properties(event.because(*reason), set, payload_max)
         }
         Packet::Subscribe(packet) => {
-            told.packet_id = Some(packet.packet_id.get());
+            event.packet_id = Some(packet.packet_id.get());
             let filters = packet.filters.iter().map(|(filter, options)| subscription(filter, *options));
-            told.filters = filters.take(FILTERS_MAX).collect();
-            properties(told.with_more(packet.filters.len()), &packet.properties, payload_max)
+            event.filters = filters.take(FILTERS_MAX).collect();
+            properties(event.with_more(packet.filters.len()), &packet.properties, payload_max)
         }
         Packet::Unsubscribe(packet) => {
-            told.packet_id = Some(packet.packet_id.get());
-            told.filters = packet.filters.iter().take(FILTERS_MAX).map(|filter| cut(filter)).collect();
-            properties(told.with_more(packet.filters.len()), &packet.properties, payload_max)
+            event.packet_id = Some(packet.packet_id.get());
+            event.filters = packet.filters.iter().take(FILTERS_MAX).map(|filter| cut(filter)).collect();
+            properties(event.with_more(packet.filters.len()), &packet.properties, payload_max)
         }
         Packet::SubAck(packet) | Packet::UnsubAck(packet) => {
             let ReasonCodes { packet_id, reasons, properties: set } = packet;
-            told.packet_id = Some(packet_id.get());
-            told.reasons = reasons.iter().take(FILTERS_MAX).map(|reason| reason_text(*reason)).collect();
-            properties(told.with_more(reasons.len()), set, payload_max)
+            event.packet_id = Some(packet_id.get());
+            event.reasons = reasons.iter().take(FILTERS_MAX).map(|reason| reason_text(*reason)).collect();
+            properties(event.with_more(reasons.len()), set, payload_max)
         }
-        Packet::PingReq | Packet::PingResp => told,
+        Packet::PingReq | Packet::PingResp => event,
         Packet::Disconnect(packet) => {
-            properties(told.because(packet.reason), &packet.properties, payload_max)
+            properties(event.because(packet.reason), &packet.properties, payload_max)
         }
-        Packet::Auth(packet) => properties(told.because(packet.reason), &packet.properties, payload_max),
+        Packet::Auth(packet) => properties(event.because(packet.reason), &packet.properties, payload_max),
     }
 }
 
@@ -65,13 +65,13 @@ pub fn message(
     application: &ApplicationMessage<'_>,
     payload_max: usize,
 ) -> TraceEvent {
-    let mut told = TraceEvent { event, client: client.map(cut), ..TraceEvent::default() };
-    told.topic = Some(cut(application.topic.as_str()));
-    told.qos = Some(application.qos as u8);
-    told.retain = Some(application.retain);
-    told.payload_size = Some(application.payload.len());
-    told.payload = payload(application.payload, payload_max);
-    properties(told, application.properties, payload_max)
+    let mut event = TraceEvent { event, client: client.map(cut), ..TraceEvent::default() };
+    event.topic = Some(cut(application.topic.as_str()));
+    event.qos = Some(application.qos as u8);
+    event.retain = Some(application.retain);
+    event.payload_size = Some(application.payload.len());
+    event.payload = payload(application.payload, payload_max);
+    properties(event, application.properties, payload_max)
 }
 
 impl TraceEvent {
@@ -101,13 +101,13 @@ fn name(packet: &Packet<'_>) -> &'static str {
     }
 }
 
-fn connect(told: TraceEvent, connect: &Connect<'_>, payload_max: usize) -> TraceEvent {
+fn connect(event: TraceEvent, connect: &Connect<'_>, payload_max: usize) -> TraceEvent {
     let version = match connect.version {
         ProtocolVersion::V310 => "3.1",
         ProtocolVersion::V311 => "3.1.1",
         ProtocolVersion::V500 => "5.0",
     };
-    let mut told = told
+    let mut event = event
         .with("protocol", version)
         .with("clean_start", connect.clean_start)
         .with("keep_alive", connect.keep_alive_secs)
@@ -117,7 +117,7 @@ fn connect(told: TraceEvent, connect: &Connect<'_>, payload_max: usize) -> Trace
         )
         .with_some("password", connect.password.map(|_| "hidden"));
     if let Some(will) = &connect.will {
-        told = told
+        event = event
             .with("will_topic", will.topic.as_str())
             .with("will_qos", will.qos as u8)
             .with("will_retain", will.retain)
@@ -126,18 +126,18 @@ fn connect(told: TraceEvent, connect: &Connect<'_>, payload_max: usize) -> Trace
             .with_some("will_delay", will.properties.will_delay_interval_secs)
             .with_some("will_expiry", will.properties.message_expiry_interval_secs);
     }
-    properties(told, &connect.properties, payload_max)
+    properties(event, &connect.properties, payload_max)
 }
 
-fn publish(mut told: TraceEvent, publish: &Publish<'_>, payload_max: usize) -> TraceEvent {
-    told.topic = publish.topic.map(|topic| cut(topic.as_str()));
-    told.packet_id = publish.packet_id.map(|id| id.get());
-    told.qos = Some(publish.qos as u8);
-    told.retain = Some(publish.retain);
-    told.dup = (publish.qos > QoS::AtMostOnce).then_some(publish.dup);
-    told.payload_size = Some(publish.payload.len());
-    told.payload = payload(publish.payload, payload_max);
-    properties(told, &publish.properties, payload_max)
+fn publish(mut event: TraceEvent, publish: &Publish<'_>, payload_max: usize) -> TraceEvent {
+    event.topic = publish.topic.map(|topic| cut(topic.as_str()));
+    event.packet_id = publish.packet_id.map(|id| id.get());
+    event.qos = Some(publish.qos as u8);
+    event.retain = Some(publish.retain);
+    event.dup = (publish.qos > QoS::AtMostOnce).then_some(publish.dup);
+    event.payload_size = Some(publish.payload.len());
+    event.payload = payload(publish.payload, payload_max);
+    properties(event, &publish.properties, payload_max)
 }
 
 fn subscription(filter: &str, options: SubscriptionOptions) -> String {
@@ -164,7 +164,7 @@ fn payload(payload: &[u8], max: usize) -> Option<String> {
     })
 }
 
-fn properties(told: TraceEvent, set: &PropertySet<'_>, payload_max: usize) -> TraceEvent {
+fn properties(event: TraceEvent, set: &PropertySet<'_>, payload_max: usize) -> TraceEvent {
     let identifiers: Vec<String> = set.subscription_identifiers.iter().map(ToString::to_string).collect();
     let user = match set.user_properties.as_slice() {
         [] => None,
@@ -177,7 +177,8 @@ fn properties(told: TraceEvent, set: &PropertySet<'_>, payload_max: usize) -> Tr
             Some(pairs.join(" "))
         }
     };
-    told.with_some("payload_is_text", set.payload_format_indicator)
+    event
+        .with_some("payload_is_text", set.payload_format_indicator)
         .with_some("message_expiry", set.message_expiry_interval_secs)
         .with_some("content_type", set.content_type)
         .with_some("response_topic", set.response_topic.map(|topic| topic.as_str()))

@@ -71,8 +71,8 @@ impl Tap {
             let Ok(sent) = codec::decode(frame, version) else { return };
             let topic = self.resolve(&sent).map(cut);
             self.tell(at_ms, |payload_max| {
-                let told = packet(Happening::Sent, &self.client, &sent, payload_max);
-                TraceEvent { topic: told.topic.or_else(|| topic.clone()), ..told }
+                let event = packet(Happening::Sent, &self.client, &sent, payload_max);
+                TraceEvent { topic: event.topic.or_else(|| topic.clone()), ..event }
             });
         }
     }
