@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use axum::body::{Body, Bytes, to_bytes};
 use axum::http::StatusCode;
+use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use super::refusal::ApiError;
@@ -26,4 +27,9 @@ pub(super) async fn whole_of(body: Body, max: usize) -> Result<Bytes, ApiError> 
         ApiError(StatusCode::PAYLOAD_TOO_LARGE, why)
     };
     timeout(RECEIVE_MAX, to_bytes(body, max)).await.map_err(late)?.map_err(too_large)
+}
+
+/// Parses a body in JSON.
+pub(super) fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
+    serde_json::from_slice(body).map_err(|error| ApiError::bad_request(format!("body: {error}")))
 }

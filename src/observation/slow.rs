@@ -140,11 +140,7 @@ impl List {
 }
 
 fn cut(topic: &str) -> Box<str> {
-    let mut end = topic.len().min(TOPIC_MAX);
-    while !topic.is_char_boundary(end) {
-        end -= 1;
-    }
-    topic[..end].into()
+    topic[..topic.floor_char_boundary(TOPIC_MAX)].into()
 }
 
 #[cfg(test)]

@@ -85,10 +85,7 @@ impl TopTopics {
 
     /// Counts a publish with a payload of `payload` bytes.
     pub fn add(&self, topic: &str, payload: usize) {
-        let mut end = topic.len().min(TOPIC_MAX);
-        while !topic.is_char_boundary(end) {
-            end -= 1;
-        }
+        let end = topic.floor_char_boundary(TOPIC_MAX);
         let bytes = (topic.len() + payload) as u64;
         for count in self.counts.lock().iter_mut() {
             count.messages.add(&topic[..end], 1);

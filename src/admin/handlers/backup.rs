@@ -6,7 +6,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 
 use super::confirmation::confirm_access;
-use crate::admin::body::{whole, whole_of};
+use crate::admin::body::{json, whole, whole_of};
 use crate::admin::parameters::part;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -17,7 +17,7 @@ pub(in crate::admin) async fn back_up(
     State(shared): ApiView,
     body: Body,
 ) -> Result<Json<BackupPage>, ApiError> {
-    let request: BackupRequest = read(&whole(body).await?)?;
+    let request: BackupRequest = json(&whole(body).await?)?;
     let after = part(None, request.cursor)?.after;
     let page = tokio::task::spawn_blocking(move || shared.view.back_up(request.list, after)).await;
     // The task does not panic. If it did, there would be no answer that looks like a backup.
@@ -42,11 +42,7 @@ fn read_page(body: &[u8]) -> Result<BackupPage, ApiError> {
     let text = str::from_utf8(body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
     let too_large = |error| ApiError(StatusCode::PAYLOAD_TOO_LARGE, format!("body: {error}"));
     Kind::BACKUP_PAGE.check(text).map_err(too_large)?;
-    read(body)
-}
-
-fn read<T: serde::de::DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
-    serde_json::from_slice(body).map_err(|error| ApiError::bad_request(format!("body: {error}")))
+    json(body)
 }
 
 fn failed(error: tokio::task::JoinError) -> ApiError {

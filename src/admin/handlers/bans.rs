@@ -1,7 +1,5 @@
 //! Requests about bans.
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
 use axum::Json;
 use axum::body::Body;
 use axum::extract::State;
@@ -9,11 +7,12 @@ use axum::http::StatusCode;
 
 use super::confirmation::confirmed;
 use crate::access::bans::{Ban, BanTarget};
-use crate::admin::body::whole;
+use crate::admin::body::{json, whole};
 use crate::admin::parameters::{BanParameters, PageParameters, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BanRequest, BanView, BansPage, Confirmed, UnbannedView};
+use crate::cluster::wall_clock_ms;
 
 /// Longest reason, in bytes.
 const REASON_MAX: usize = 256;
@@ -31,15 +30,12 @@ pub(in crate::admin) async fn ban(
     State(shared): ApiView,
     body: Body,
 ) -> Result<Json<Confirmed<BanView>>, ApiError> {
-    let body = whole(body).await?;
-    let request: BanRequest =
-        serde_json::from_slice(&body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
+    let request: BanRequest = json(&whole(body).await?)?;
     if request.reason.as_ref().is_some_and(|reason| reason.len() > REASON_MAX) {
         return Err(ApiError::bad_request(format!("reason has at most {REASON_MAX} bytes")));
     }
     let target = target(request.client, request.user, request.address)?;
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    let since_ms = now.as_millis() as u64;
+    let since_ms = wall_clock_ms();
     let until_ms = request.seconds.map(|seconds| since_ms.saturating_add(seconds.saturating_mul(1000)));
     let ban = Ban { reason: request.reason, since_ms, until_ms };
     let banned = shared.view.ban(&target, &ban);

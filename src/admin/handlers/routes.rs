@@ -8,7 +8,7 @@ use axum::extract::State;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-use crate::admin::body::whole;
+use crate::admin::body::{json, whole};
 use crate::admin::page::{RetainedQuery, RoutesQuery};
 use crate::admin::parameters::{MatchParameters, RetainedParameters, RoutesParameters, TopicParameter, part};
 use crate::admin::refusal::ApiError;
@@ -64,9 +64,7 @@ pub(in crate::admin) async fn publish(
     State(shared): ApiView,
     body: Body,
 ) -> Result<Json<PublishedView>, ApiError> {
-    let body = whole(body).await?;
-    let request: PublishRequest =
-        serde_json::from_slice(&body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
+    let request: PublishRequest = json(&whole(body).await?)?;
     let message = message(&request, Instant::now())?;
     let Published { matched, acknowledged } = shared.view.publish_for_api(message).await?;
     Ok(Json(PublishedView { topic: request.topic, matched, acknowledged }))

@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use super::confirmation::confirmed;
 use crate::access::password::PasswordVerifier;
 use crate::access::password::scram::ScramVerifier;
-use crate::admin::body::whole;
+use crate::admin::body::{json, whole};
 use crate::admin::parameters::{PageParameters, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -28,9 +28,7 @@ pub(in crate::admin) async fn add(
     State(shared): ApiView,
     body: Body,
 ) -> Result<Json<Confirmed<UserView>>, ApiError> {
-    let body = whole(body).await?;
-    let UserRequest { name, password, verifiers } =
-        serde_json::from_slice(&body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
+    let UserRequest { name, password, verifiers } = json(&whole(body).await?)?;
     let verifiers = match (password.map(Zeroizing::new), verifiers.is_empty()) {
         (Some(password), true) if !password.is_empty() => vec![hash(password).await?],
         (None, false) => verifiers,

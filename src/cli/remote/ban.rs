@@ -1,6 +1,6 @@
 //! `rumormq ban`, `rumormq unban` and `rumormq bans`: keep clients out of the cluster.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use clap::Args;
 
@@ -8,6 +8,7 @@ use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
 use crate::cli::client::{ApiClient, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::TextTable;
+use crate::cluster::wall_clock_ms;
 use crate::config::duration;
 
 /// The clients that a ban is for.
@@ -91,8 +92,7 @@ impl Unban {
 
 impl BansArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        self.client.print_list::<BansPage>(BANS, &[], |all| bans(all, now.as_millis() as u64))
+        self.client.print_list::<BansPage>(BANS, &[], |all| bans(all, wall_clock_ms()))
     }
 }
 
