@@ -263,9 +263,15 @@ pub trait Departing: Send + Sync {
     /// Returns the stamp of the claim with which this node has the session.
     fn claim(&self) -> u64;
 
-    /// Returns a snapshot of its state. Returns `None` if the session has ended or is in use again. See
+    /// Returns its image for a node with this link protocol, or `None` if the session has ended or is in use again. See
     /// [`Session::export_pending_replays`](crate::session::Session::export_pending_replays).
-    fn state(&self, own: &mut SessionPart, reached: &[(u64, u64)], portion: Portion) -> Option<Vec<u8>>;
+    fn state(
+        &self,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+        portion: Portion,
+        protocol: u16,
+    ) -> Option<Vec<u8>>;
 
     /// Keeps the session here, because the new owner does not have it. New messages are for this copy again.
     fn keep(&self);

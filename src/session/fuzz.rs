@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 
 use super::ack_ring::{Owed, Slot};
 use super::frames::Frames;
+use super::image::AcceptLocal;
 use super::saved::SavedMessages;
 use super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use crate::codec::packet::{Ack, PacketId, PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::message::{ApplicationMessage, DeliveryToken, PortableToken, PublishId};
+use crate::message::{ApplicationMessage, PublishId};
 use crate::topic::Topic;
 
 const QUEUED_MAX: usize = 8;
@@ -27,7 +28,6 @@ pub(crate) fn fuzz(data: &[u8]) {
     });
     let (mut session, mut saved) = (Session::new(limits.clone()), SavedMessages::default());
     let (mut now, mut slots, mut published) = (Instant::now(), Vec::<Slot>::new(), 0);
-    let accept = |token: PortableToken| DeliveryToken::local(Arc::new(token.share));
     for input in data.chunks_exact(2) {
         let [kind, value] = [input[0], input[1]];
         let id = PacketId::new(u16::from(value % 8) + 1).expect("not zero");
@@ -85,8 +85,8 @@ pub(crate) fn fuzz(data: &[u8]) {
             13 => now += Duration::from_secs(1),
             14 => {
                 session.handle_disconnected();
-                let state = session.export(now);
-                session = Session::import(state, limits.clone(), &accept, now).expect("it was exported");
+                let image = session.image(now).into_portable(now).accept(&AcceptLocal, now);
+                session = Session::from_image(image, limits.clone(), now).expect("it is a session's image");
                 (saved, slots) = (SavedMessages::default(), Vec::new());
             }
             15 => drop(session.save(&mut saved, now)),

@@ -14,11 +14,11 @@ pub mod alias;
 pub mod frames;
 #[cfg(any(test, fuzzing))]
 pub(crate) mod fuzz;
+pub mod image;
 pub mod limits;
 mod outbound_alias;
 pub mod outbox;
 pub mod pending_replays;
-pub mod portable;
 mod queue;
 pub mod saved;
 mod seen_publishes;
@@ -46,7 +46,8 @@ use outbox::Outbox;
 use pending_replays::{MessageSource, PendingReplays};
 use queue::Queue;
 pub use sent::Sent;
-use window::{InFlight, Window};
+pub use window::InFlight;
+use window::Window;
 
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, ProtocolVersion, QoS, ReasonCode};
@@ -134,7 +135,7 @@ pub struct Session {
     /// written, and then the client may use the identifier for another publish.
     in_doubt: Sparse<Vec<PacketId>>,
     /// Set if messages may arrive from other sources than the session's routes.
-    coverage: Option<Box<PendingReplays>>,
+    replays: Option<Box<PendingReplays>>,
     window: Window,
     /// Messages of the window that were not sent on the current connection yet.
     resend: Sparse<VecDeque<PacketId>>,
@@ -158,7 +159,7 @@ impl Session {
             acks: Sparse::default(),
             unreleased: HashSet::new(),
             in_doubt: Sparse::default(),
-            coverage: None,
+            replays: None,
             window: Window::default(),
             resend: Sparse::default(),
             queue: Sparse::default(),
@@ -336,7 +337,7 @@ impl Session {
     /// Delivers a message that matches subscriptions of the client.
     #[inline]
     pub fn deliver(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>) -> Delivered {
-        match &self.coverage {
+        match &self.replays {
             None => self.take(frames, delivery),
             Some(_) => self.deliver_from(MessageSource::Route, frames, delivery),
         }

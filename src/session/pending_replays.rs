@@ -26,7 +26,7 @@ use crate::codec::packet::{PacketId, QoS, ReasonCode};
 use crate::message::{PublishId, QueuedMessage};
 
 /// The number of publishes that a session notes, unless two of its queues can hold more.
-const NOTED_MAX: usize = 1 << 16;
+const SEEN_MAX: usize = 1 << 16;
 /// The maximum number of parts of one session. If there are more, the oldest is dropped.
 const PARTS_MAX: usize = 64;
 /// How long direct publishes of an origin wait for its replay. Then they are delivered out of order.
@@ -61,7 +61,7 @@ pub(super) struct PendingReplays {
     /// The origins that do not cover the session.
     uncovered: BTreeMap<u64, Uncovered>,
     /// The publishes that the session has had. They are noted while a stale session may turn up.
-    rest: Option<SeenPublishes<PublishId>>,
+    seen: Option<SeenPublishes<PublishId>>,
     /// The identifiers under which a stale session has sent QoS 2 publishes. PUBREL is sent, and PUBCOMP is awaited.
     unreleased: BTreeSet<PacketId>,
 }
@@ -80,17 +80,17 @@ struct Uncovered {
     /// replay.
     from: u64,
     /// The numbers of the origin's publishes that the session has had.
-    noted: SeenPublishes<u64>,
+    seen: SeenPublishes<u64>,
 }
 
-/// The part of the coverage that moves with a session.
+/// The part of the pending replays that moves with a session.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PendingReplaysState {
     parts: Vec<SessionPart>,
     /// See [`Uncovered::from`].
     from: Vec<(u64, u64)>,
     /// The numbers of publishes that the session has had, by origin.
-    noted: Vec<(u64, Vec<u64>)>,
+    seen: Vec<(u64, Vec<u64>)>,
     /// See [`Session::avoid_ids`].
     avoids_ids: bool,
 }
@@ -146,11 +146,11 @@ impl SessionPart {
 
 impl Uncovered {
     fn had(&self, number: u64) -> bool {
-        self.noted.contains(number)
+        self.seen.contains(number)
     }
 
     fn note(&mut self, number: u64) {
-        self.noted.insert(number, NOTED_MAX);
+        self.seen.insert(number, SEEN_MAX);
     }
 
     /// Ends the wait, and returns the direct messages.
@@ -166,7 +166,7 @@ impl Uncovered {
 
 impl PendingReplays {
     fn is_over(&self) -> bool {
-        self.rest.is_none()
+        self.seen.is_none()
             && self.parts.is_empty()
             && self.uncovered.is_empty()
             && self.unreleased.is_empty()
@@ -184,16 +184,16 @@ impl Session {
     /// the publishes that it has and gets, because the stale session may have them, too. If there is no room for all,
     /// the first ones are noted.
     pub fn note_publishes(&mut self) {
-        if self.coverage.as_ref().is_none_or(|coverage| coverage.rest.is_none()) {
+        if self.replays.as_ref().is_none_or(|replays| replays.seen.is_none()) {
             let had: Vec<PublishId> = self.publishes().collect();
-            self.set_noted(had);
+            self.set_seen(had);
         }
     }
 
     /// Notes that there is no stale session.
     pub fn forget_publishes(&mut self) {
-        if let Some(coverage) = &mut self.coverage {
-            coverage.rest = None;
+        if let Some(replays) = &mut self.replays {
+            replays.seen = None;
         }
         self.end_pending_replays();
     }
@@ -210,18 +210,18 @@ impl Session {
 
     /// Returns whether there may be a stale session.
     pub fn expects_stale_session(&self) -> bool {
-        self.noted().is_some()
+        self.seen().is_some()
     }
 
     /// Returns the noted names if a stale session may turn up.
-    pub(super) fn noted(&self) -> Option<&SeenPublishes<PublishId>> {
-        self.coverage.as_ref()?.rest.as_ref()
+    pub(super) fn seen(&self) -> Option<&SeenPublishes<PublishId>> {
+        self.replays.as_ref()?.seen.as_ref()
     }
 
     /// Notes the names that came with the session.
-    pub(super) fn set_noted(&mut self, names: Vec<PublishId>) {
-        let max = noted_max(&self.limits);
-        self.coverage.get_or_insert_default().rest.insert(SeenPublishes::default()).extend(names, max);
+    pub(super) fn set_seen(&mut self, names: Vec<PublishId>) {
+        let max = seen_max(&self.limits);
+        self.replays.get_or_insert_default().seen.insert(SeenPublishes::default()).extend(names, max);
     }
 
     /// Releases identifiers under which a stale session has sent QoS 2 publishes, because the client may hold them.
@@ -229,7 +229,7 @@ impl Session {
     pub fn release_elsewhere(&mut self, ids: Vec<PacketId>) {
         for id in ids {
             if self.window.get(id).is_none() {
-                self.coverage.get_or_insert_default().unreleased.insert(id);
+                self.replays.get_or_insert_default().unreleased.insert(id);
                 self.send_pubrel(id, ReasonCode::Success);
             }
         }
@@ -241,8 +241,8 @@ impl Session {
         self.window.leap();
     }
 
-    pub fn unreleased_elsewhere(&self) -> impl Iterator<Item = PacketId> {
-        self.coverage.iter().flat_map(|coverage| &coverage.unreleased).copied()
+    pub(super) fn unreleased_elsewhere(&self) -> impl Iterator<Item = PacketId> {
+        self.replays.iter().flat_map(|replays| &replays.unreleased).copied()
     }
 
     /// Releases the identifiers of other copies again, because a connection has opened.
@@ -254,8 +254,8 @@ impl Session {
     /// Forgets an identifier of a stale session. The client has released it, or this session sends its next message
     /// under it.
     pub(super) fn forget_elsewhere(&mut self, id: PacketId) {
-        if let Some(coverage) = &mut self.coverage
-            && coverage.unreleased.remove(&id)
+        if let Some(replays) = &mut self.replays
+            && replays.unreleased.remove(&id)
         {
             self.end_pending_replays();
         }
@@ -265,16 +265,16 @@ impl Session {
 
     /// Notes that the session has had a publish.
     pub(super) fn note(&mut self, publish: Option<PublishId>) {
-        let (Some(coverage), Some(publish)) = (&mut self.coverage, publish) else { return };
-        if let Some(rest) = &mut coverage.rest {
-            rest.insert(publish, noted_max(&self.limits));
+        let (Some(replays), Some(publish)) = (&mut self.replays, publish) else { return };
+        if let Some(seen) = &mut replays.seen {
+            seen.insert(publish, seen_max(&self.limits));
         }
         self.note_number(publish);
     }
 
     /// Notes a publish that a replay would repeat.
     fn note_number(&mut self, publish: PublishId) {
-        let uncovered = self.coverage.as_mut().and_then(|it| it.uncovered.get_mut(&publish.origin));
+        let uncovered = self.replays.as_mut().and_then(|it| it.uncovered.get_mut(&publish.origin));
         if let Some(uncovered) = uncovered {
             uncovered.note(publish.number);
         }
@@ -318,13 +318,13 @@ impl Session {
     }
 
     fn uncovered(&self, origin: u64) -> Option<&Uncovered> {
-        self.coverage.as_ref()?.uncovered.get(&origin)
+        self.replays.as_ref()?.uncovered.get(&origin)
     }
 
     fn has_had(&self, publish: PublishId) -> bool {
-        let Some(coverage) = &self.coverage else { return false };
-        coverage.rest.as_ref().is_some_and(|rest| rest.contains(publish))
-            || coverage.uncovered.get(&publish.origin).is_some_and(|uncovered| uncovered.had(publish.number))
+        let Some(replays) = &self.replays else { return false };
+        replays.seen.as_ref().is_some_and(|seen| seen.contains(publish))
+            || replays.uncovered.get(&publish.origin).is_some_and(|uncovered| uncovered.had(publish.number))
     }
 
     /// Returns whether a publish that its origin has sent directly has arrived another way, or will.
@@ -345,7 +345,7 @@ impl Session {
             self.end_wait(origin, now);
             return Err(queued);
         }
-        let uncovered = self.coverage.as_mut().and_then(|coverage| coverage.uncovered.get_mut(&origin));
+        let uncovered = self.replays.as_mut().and_then(|replays| replays.uncovered.get_mut(&origin));
         match (uncovered, source) {
             (None, _) => return Err(queued),
             (Some(uncovered), MessageSource::Replay(_)) => uncovered.replayed.push(queued),
@@ -365,25 +365,48 @@ impl Session {
 
     /// Returns the number of messages that wait for origins.
     pub fn held(&self) -> usize {
-        let uncovered = self.coverage.iter().flat_map(|coverage| coverage.uncovered.values());
+        let uncovered = self.replays.iter().flat_map(|replays| replays.uncovered.values());
         uncovered.map(|uncovered| uncovered.replayed.len() + uncovered.direct.len()).sum()
     }
 
     /// Returns the waiting messages that will not be replayed, because their origins have sent them directly.
     pub(super) fn held_directly(&self) -> impl Iterator<Item = &QueuedMessage> {
-        let uncovered = self.coverage.iter().flat_map(|coverage| coverage.uncovered.values());
+        let uncovered = self.replays.iter().flat_map(|replays| replays.uncovered.values());
         uncovered.flat_map(|uncovered| &uncovered.direct)
     }
 
     /// Returns the messages that wait for origins.
     pub(super) fn held_messages(&self) -> impl Iterator<Item = &QueuedMessage> {
-        let uncovered = self.coverage.iter().flat_map(|coverage| coverage.uncovered.values());
+        let uncovered = self.replays.iter().flat_map(|replays| replays.uncovered.values());
         uncovered.flat_map(Uncovered::messages)
     }
 
-    /// Adds a message that arrived while the session was moving here, unless the session has it. See
-    /// [`Session::absorb`].
-    pub(super) fn absorb_one(&mut self, queued: QueuedMessage, now: Instant) {
+    /// Adds the messages that arrived here while the session was moving, and that it does not have. They are in the
+    /// queue of `other`. The queue may then have up to twice the messages and bytes that the limits allow.
+    pub fn absorb(&mut self, mut other: Session, now: Instant) {
+        let known: HashSet<PublishId> = self.publishes().collect();
+        for queued in other.queue.take().into_messages() {
+            // A message for a shared subscription went to this session only, even if its other subscriptions match it
+            // as well.
+            let publish = queued.message.publish.filter(|_| queued.token.is_none());
+            if publish.is_none_or(|publish| !known.contains(&publish)) {
+                self.absorb_one(queued, now);
+            }
+        }
+    }
+
+    /// Returns the identifiers of the messages that the session has, without those of shared subscriptions.
+    fn publishes(&self) -> impl Iterator<Item = PublishId> {
+        self.kept().filter(|queued| queued.token.is_none()).filter_map(|queued| queued.message.publish)
+    }
+
+    /// Queues a message that has waited, and notes that the session has had it.
+    pub(super) fn push_seen(&mut self, queued: QueuedMessage) {
+        self.note(queued.message.publish);
+        self.queue.allocate().push(queued);
+    }
+
+    fn absorb_one(&mut self, queued: QueuedMessage, now: Instant) {
         let named = queued.message.publish.filter(|_| queued.token.is_none());
         if named.is_some_and(|publish| self.has_had(publish) || self.is_late(publish)) {
             return;
@@ -404,7 +427,7 @@ impl Session {
 
     /// Returns whether all origins cover the session.
     pub fn is_covered(&self) -> bool {
-        self.coverage.as_ref().is_none_or(|coverage| coverage.uncovered.is_empty())
+        self.replays.as_ref().is_none_or(|replays| replays.uncovered.is_empty())
     }
 
     /// Completes the session's arrival. The session has [absorbed](Session::absorb) everything that the origins had
@@ -413,12 +436,12 @@ impl Session {
     pub fn finish_arrival(&mut self, missing: &[u64]) {
         let kept: Vec<PublishId> = self.publishes().collect();
         for &origin in missing {
-            let uncovered = self.coverage.get_or_insert_default().uncovered.entry(origin).or_default();
+            let uncovered = self.replays.get_or_insert_default().uncovered.entry(origin).or_default();
             let numbers = kept.iter().filter(|publish| publish.origin == origin);
             numbers.for_each(|publish| uncovered.note(publish.number));
         }
-        if let Some(coverage) = &mut self.coverage {
-            let PendingReplays { parts, uncovered, .. } = &mut **coverage;
+        if let Some(replays) = &mut self.replays {
+            let PendingReplays { parts, uncovered, .. } = &mut **replays;
             let is_waited_for = |origin: &u64| parts.iter().any(|part| part.after.contains_key(origin));
             uncovered.retain(|origin, _| missing.contains(origin) || is_waited_for(origin));
         }
@@ -427,24 +450,24 @@ impl Session {
 
     /// Returns whether the session still needs the publishes that the origin has for this former owner.
     pub fn needs(&self, former: &str, claim: u64, origin: u64) -> bool {
-        let mut parts = self.coverage.iter().flat_map(|coverage| &coverage.parts);
+        let mut parts = self.replays.iter().flat_map(|replays| &replays.parts);
         parts.any(|part| part.former == former && part.claim == claim && part.after.contains_key(&origin))
     }
 
     /// Returns the publishes that origins have to replay. Messages that have waited for too long stop waiting.
     pub fn poll_pending_replays(&mut self, now: Instant) -> Vec<Wanted> {
-        let Some(coverage) = &self.coverage else { return Vec::new() };
+        let Some(replays) = &self.replays else { return Vec::new() };
         let has_waited_long = |uncovered: &Uncovered| {
             uncovered.waits_since.is_some_and(|since| now.saturating_duration_since(since) >= WAIT_MAX)
         };
-        let late = coverage.uncovered.iter().filter(|(_, uncovered)| has_waited_long(uncovered));
+        let late = replays.uncovered.iter().filter(|(_, uncovered)| has_waited_long(uncovered));
         let late: Vec<u64> = late.map(|(origin, _)| *origin).collect();
-        let wanted = coverage.uncovered.keys().map(|&origin| {
+        let wanted = replays.uncovered.keys().map(|&origin| {
             let of_part = |part: &SessionPart| {
                 let position = *part.after.get(&origin)?;
                 Some(ReplayStream { former: part.former.clone(), position, filters: part.filters.clone() })
             };
-            Wanted { origin, streams: coverage.parts.iter().filter_map(of_part).collect() }
+            Wanted { origin, streams: replays.parts.iter().filter_map(of_part).collect() }
         });
         let wanted = wanted.collect();
         late.into_iter().for_each(|origin| self.end_wait(origin, now));
@@ -453,7 +476,7 @@ impl Session {
 
     /// Notes that the origin is asked for a replay. Answers to earlier requests do not count any more.
     pub fn begin_replay(&mut self, origin: u64, request: u64) {
-        let uncovered = self.coverage.as_mut().and_then(|coverage| coverage.uncovered.get_mut(&origin));
+        let uncovered = self.replays.as_mut().and_then(|replays| replays.uncovered.get_mut(&origin));
         if let Some(uncovered) = uncovered {
             uncovered.request = request;
             uncovered.replayed.clear();
@@ -461,21 +484,21 @@ impl Session {
     }
 
     /// Notes that the origin has replayed everything that `request` asked for. Without a request, the origin has
-    /// nothing to replay. Returns the parts that are not_needed, or `None` if the answer does not count.
+    /// nothing to replay. Returns the parts that are no longer needed, or `None` if the answer does not count.
     pub fn cover(&mut self, origin: u64, request: Option<u64>, now: Instant) -> Option<Vec<NotNeeded>> {
-        let coverage = self.coverage.as_mut()?;
+        let replays = self.replays.as_mut()?;
         let answers = |uncovered: &Uncovered| request.is_none_or(|request| request == uncovered.request);
-        let mut uncovered = match coverage.uncovered.get(&origin).is_some_and(answers) {
-            true => coverage.uncovered.remove(&origin)?,
+        let mut uncovered = match replays.uncovered.get(&origin).is_some_and(answers) {
+            true => replays.uncovered.remove(&origin)?,
             false => return None,
         };
         let mut not_needed = Vec::new();
-        for part in &mut coverage.parts {
+        for part in &mut replays.parts {
             if part.after.remove(&origin).is_some() {
                 not_needed.push(NotNeeded { former: part.former.clone(), claim: part.claim, origin });
             }
         }
-        coverage.parts.retain(|part| !part.after.is_empty());
+        replays.parts.retain(|part| !part.after.is_empty());
         let mut had: HashSet<u64> = HashSet::new();
         let mut messages = std::mem::take(&mut uncovered.replayed);
         messages.extend(uncovered.end_wait());
@@ -486,8 +509,7 @@ impl Session {
                 !uncovered.had(publish.number) && !self.has_had(publish) && had.insert(publish.number)
             });
             if is_new {
-                self.note(queued.message.publish);
-                self.queue.allocate().push(queued);
+                self.push_seen(queued);
             }
         }
         self.end_pending_replays();
@@ -497,11 +519,10 @@ impl Session {
 
     /// Delivers the direct messages of an origin, which wait no longer.
     fn end_wait(&mut self, origin: u64, now: Instant) {
-        let uncovered = self.coverage.as_mut().and_then(|coverage| coverage.uncovered.get_mut(&origin));
+        let uncovered = self.replays.as_mut().and_then(|replays| replays.uncovered.get_mut(&origin));
         for queued in uncovered.map(Uncovered::end_wait).unwrap_or_default() {
             if !queued.message.publish.is_some_and(|publish| self.has_had(publish)) {
-                self.note(queued.message.publish);
-                self.queue.allocate().push(queued);
+                self.push_seen(queued);
             }
         }
         self.pump(now);
@@ -509,20 +530,20 @@ impl Session {
 
     /// Forgets a filter, because the client has unsubscribed. Its publishes are not replayed.
     pub fn forget_filter(&mut self, filter: &str) {
-        for part in self.coverage.iter_mut().flat_map(|coverage| &mut coverage.parts) {
+        for part in self.replays.iter_mut().flat_map(|replays| &mut replays.parts) {
             part.filters.retain(|other| other != filter);
         }
     }
 
     fn end_pending_replays(&mut self) {
-        if self.coverage.as_ref().is_some_and(|coverage| coverage.is_over()) {
-            self.coverage = None;
+        if self.replays.as_ref().is_some_and(|replays| replays.is_over()) {
+            self.replays = None;
         }
     }
 
     // Moving.
 
-    /// Returns the coverage for the next owner. `own` is the part of this owner: the origins that it cannot reach, with
+    /// Returns the pending replays for the next owner. `own` is the part of this owner: the origins that it cannot reach, with
     /// its positions in their streams. Origins that the session waits for already are removed from it. The other
     /// origins are in `reached`, each with the number below which this owner has received everything.
     pub fn export_pending_replays(
@@ -531,66 +552,60 @@ impl Session {
         reached: &[(u64, u64)],
     ) -> PendingReplaysState {
         let nothing = PendingReplays::default();
-        let coverage = self.coverage.as_deref().unwrap_or(&nothing);
-        own.after.retain(|origin, _| !coverage.is_waited_for(*origin));
+        let replays = self.replays.as_deref().unwrap_or(&nothing);
+        own.after.retain(|origin, _| !replays.is_waited_for(*origin));
         let mut from: BTreeMap<u64, u64> =
-            coverage.uncovered.iter().map(|(origin, uncovered)| (*origin, uncovered.from)).collect();
+            replays.uncovered.iter().map(|(origin, uncovered)| (*origin, uncovered.from)).collect();
         for (origin, position) in &mut own.after {
             // The session may have had a part of this owner's stream before it came here.
             let had = from.entry(*origin).or_default();
             (position.from, *had) = (*had, position.from.max(*had));
         }
-        let reached = reached.iter().filter(|(origin, _)| !coverage.is_waited_for(*origin));
+        let reached = reached.iter().filter(|(origin, _)| !replays.is_waited_for(*origin));
         from.extend(reached.copied());
-        let mut parts = coverage.parts.clone();
+        let mut parts = replays.parts.clone();
         parts.extend((!own.after.is_empty()).then(|| own.clone()));
-        let noted = coverage.uncovered.iter();
-        let noted = noted.map(|(origin, uncovered)| (*origin, uncovered.noted.iter().collect()));
-        let (from, noted) = (from.into_iter().collect(), noted.collect());
-        PendingReplaysState { parts, from, noted, avoids_ids: self.window.leaps() }
+        let seen = replays.uncovered.iter();
+        let seen = seen.map(|(origin, uncovered)| (*origin, uncovered.seen.iter().collect()));
+        let (from, seen) = (from.into_iter().collect(), seen.collect());
+        PendingReplaysState { parts, from, seen, avoids_ids: self.window.leaps() }
     }
 
-    /// Returns the coverage that this owner needs after a restart. Returns `None` if it needs nothing.
+    /// Returns the pending replays that this owner needs after a restart. Returns `None` if it needs nothing.
     pub(super) fn saved_pending_replays(&self) -> Option<PendingReplaysState> {
-        let is_needed = |coverage: &&PendingReplays| !coverage.uncovered.is_empty();
-        self.coverage
+        let is_needed = |replays: &&PendingReplays| !replays.uncovered.is_empty();
+        self.replays
             .as_deref()
             .filter(is_needed)
             .map(|_| self.export_pending_replays(&mut SessionPart::none(), &[]))
     }
 
-    /// Restores the coverage after a restart. The messages in `held` had waited for replays of their origins. They do
-    /// not wait any more.
-    pub(super) fn restore_pending_replays(
-        &mut self,
-        coverage: Option<PendingReplaysState>,
-        held: Vec<QueuedMessage>,
-    ) {
-        self.inherit(coverage.unwrap_or_default(), false);
-        for queued in held {
-            self.note(queued.message.publish);
-            self.queue.allocate().push(queued);
-        }
+    /// Notes that the session continues from the copy of a lost node. `own` is the part of that node. It may have used
+    /// packet identifiers that the copy does not know.
+    pub fn continue_from_copy(&mut self, own: &mut SessionPart) {
+        self.avoid_ids();
+        let replays = self.export_pending_replays(own, &[]);
+        self.inherit(replays, false);
     }
 
-    /// Adds the coverage that came with the session, or with a stale session if `is_rest` is set. Then
+    /// Adds the pending replays that came with the session, or with a stale session if `is_stale` is set. Then
     /// direct messages need not wait, because there is no order between the two sessions.
-    pub fn inherit(&mut self, state: PendingReplaysState, is_rest: bool) {
-        let PendingReplaysState { parts, from, noted, avoids_ids } = state;
-        if avoids_ids && !is_rest {
+    pub fn inherit(&mut self, state: PendingReplaysState, is_stale: bool) {
+        let PendingReplaysState { parts, from, seen, avoids_ids } = state;
+        if avoids_ids && !is_stale {
             self.avoid_ids();
         }
-        let uncovered = &mut self.coverage.get_or_insert_default().uncovered;
-        if !is_rest {
+        let uncovered = &mut self.replays.get_or_insert_default().uncovered;
+        if !is_stale {
             for (origin, from) in from {
                 uncovered.entry(origin).or_default().from = from;
             }
-            for (origin, numbers) in noted {
-                uncovered.entry(origin).or_default().noted.extend(numbers, NOTED_MAX);
+            for (origin, numbers) in seen {
+                uncovered.entry(origin).or_default().seen.extend(numbers, SEEN_MAX);
             }
         }
         for origin in parts.iter().flat_map(|part| part.after.keys()) {
-            uncovered.entry(*origin).or_default().waits |= !is_rest;
+            uncovered.entry(*origin).or_default().waits |= !is_stale;
         }
         parts.into_iter().for_each(|part| self.add_part(part));
         self.end_pending_replays();
@@ -598,7 +613,7 @@ impl Session {
 
     /// Adds a part. If two copies have a part of the same former owner, the higher position counts.
     fn add_part(&mut self, part: SessionPart) {
-        let parts = &mut self.coverage.get_or_insert_default().parts;
+        let parts = &mut self.replays.get_or_insert_default().parts;
         match parts.iter_mut().find(|own| (&own.former, own.claim) == (&part.former, part.claim)) {
             Some(own) => {
                 for (origin, position) in part.after {
@@ -614,6 +629,6 @@ impl Session {
     }
 }
 
-fn noted_max(limits: &SessionLimits) -> usize {
-    NOTED_MAX.max(2 * limits.max_queued_messages)
+fn seen_max(limits: &SessionLimits) -> usize {
+    SEEN_MAX.max(2 * limits.max_queued_messages)
 }

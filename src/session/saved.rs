@@ -1,44 +1,20 @@
-//! A session's messages and packet identifiers, in the form in which they are on disk.
+//! Keeps the stored [image](super::image) of a session up to date.
 //!
-//! Each stored message has a number, which it keeps while it waits and while it is in flight. [`MessageProgress`] tells which
-//! messages wait and which are in flight. A message that arrives and is acknowledged between two saves never gets a
-//! number. So the cost of a save depends only on the number of changes and of messages in flight.
+//! A message that arrives and is acknowledged between two saves never gets a number. So the cost of a save depends only
+//! on the number of changes and of messages in flight.
 
-use std::collections::{BTreeMap, HashSet};
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::pending_replays::PendingReplaysState;
-use super::portable::{InvalidState, PortableQueued};
+use super::Session;
+use super::image::{MessageImage, MessageProgress};
 use super::queue::Queue;
-use super::window::{InFlight, Window};
-use super::{Session, SessionLimits};
-use crate::codec::packet::{PacketId, QoS};
-use crate::message::{DeliveryToken, Message, PortableToken, QueuedMessage};
+use crate::codec::packet::QoS;
+use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::topic::SubscriptionFilter;
-
-/// The progress of a session with its messages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MessageProgress {
-    /// The packet identifier of the first entry of `window`. If `window` is empty, that of the next message.
-    first: PacketId,
-    /// The numbers of the messages in flight.
-    window: Vec<InFlight<u64>>,
-    /// Messages with this number or a higher one wait to be sent.
-    queue_from: u64,
-    /// The client's QoS 2 publishes whose PUBREL is awaited. Publishes that wait for other nodes are not among them: if
-    /// this node crashes, these nodes may never get the message, so the client has to publish it again.
-    unreleased: Vec<PacketId>,
-    /// QoS 2 publishes that former copies of the session have sent and whose PUBCOMP is awaited.
-    unreleased_elsewhere: Vec<PacketId>,
-    /// The publishes that origins still owe the session. `held` has the messages that wait for that. Both exist only
-    /// after the session has moved, so they are stored here.
-    coverage: Option<PendingReplaysState>,
-    held: Vec<PortableQueued>,
-}
 
 /// How a session has a message. The message itself is stored once for all sessions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,6 +75,13 @@ impl SavedQueued {
 }
 
 impl SavedMessages {
+    /// Describes an image that was read from the disk.
+    pub fn of(image: &MessageImage) -> SavedMessages {
+        let last = image.messages.last_key_value().map_or(0, |(last, _)| *last);
+        let last = last.max(image.progress.queue_from.saturating_sub(1));
+        SavedMessages { progress: Some(image.progress.clone()), last }
+    }
+
     /// Returns the numbers of all messages that may be on disk.
     pub fn numbers(&self) -> impl Iterator<Item = u64> {
         let saved = self.progress.iter();
@@ -116,38 +99,6 @@ impl Session {
             progress: saved.progress.clone(),
             added: kept.map(|queued| (queued.saved, queued.clone())).collect(),
             removed: Vec::new(),
-        }
-    }
-
-    /// Returns the session as a disk would have it, with its messages and their numbers. The session does not change.
-    pub fn snapshot(&self, now: Instant) -> (MessageProgress, Vec<(u64, QueuedMessage)>) {
-        let messages: Vec<_> = (1..).zip(self.kept().cloned()).collect();
-        let mut numbers = 1..;
-        let queue_from = (messages.len() - self.queue.len() + 1) as u64;
-        (self.progress(|_| numbers.next().unwrap_or_default(), queue_from, now), messages)
-    }
-
-    /// Returns how far the session is with its messages. `number` returns the number of each message in flight.
-    fn progress(
-        &self,
-        mut number: impl FnMut(&QueuedMessage) -> u64,
-        queue_from: u64,
-        now: Instant,
-    ) -> MessageProgress {
-        let mut unreleased = self.received();
-        if !self.acks.is_empty() {
-            let unconfirmed: HashSet<PacketId> = self.acks.unconfirmed().collect();
-            unreleased.retain(|packet_id| !unconfirmed.contains(packet_id));
-        }
-        let (first, entries) = self.window.ring();
-        MessageProgress {
-            first,
-            window: entries.map(|entry| entry.as_ref().map(|queued| Some(number(queued)))).collect(),
-            queue_from,
-            unreleased,
-            unreleased_elsewhere: self.unreleased_elsewhere().collect(),
-            coverage: self.saved_pending_replays(),
-            held: self.held_directly().map(|queued| PortableQueued::of(queued, now)).collect(),
         }
     }
 
@@ -181,31 +132,10 @@ impl Session {
         difference
     }
 
-    /// Creates a session without a connection from its state on disk. Messages that are missing in `messages` count as
-    /// acknowledged.
-    ///
-    /// # Errors
-    /// The state is not one that a session can have.
-    pub fn restore(
-        progress: MessageProgress,
-        mut messages: BTreeMap<u64, QueuedMessage>,
-        limits: Arc<SessionLimits>,
-        now: Instant,
-    ) -> Result<(Session, SavedMessages), InvalidState> {
-        let last = messages.last_key_value().map_or(0, |(last, _)| *last).max(progress.queue_from - 1);
-        let waiting = messages.split_off(&progress.queue_from);
-        let entries = progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number)));
-        let mut session = Session {
-            window: Window::restore(progress.first, entries.collect()).ok_or(InvalidState)?,
-            queue: waiting.into_values().collect(),
-            in_doubt: progress.unreleased.iter().copied().collect(),
-            ..Session::new(limits)
-        };
-        session.release_elsewhere(progress.unreleased_elsewhere.clone());
-        let accept = |token: PortableToken| DeliveryToken::local(Arc::new(token.share));
-        // Messages that have expired are left out.
-        let held = progress.held.iter().filter_map(|held| held.clone().into_queued(&accept, now));
-        session.restore_pending_replays(progress.coverage.clone(), held.collect());
-        Ok((session, SavedMessages { progress: Some(progress), last }))
+    /// Notes that the session comes from a disk, which may have missed the last PUBRELs of its client.
+    pub fn doubt_unreleased(&mut self) {
+        let mut in_doubt: Vec<_> = self.unreleased.drain().collect();
+        in_doubt.sort_unstable();
+        self.in_doubt = in_doubt.into_iter().collect();
     }
 }

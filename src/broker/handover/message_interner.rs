@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 
 use crate::broker::Broker;
 use crate::message::{DeliveryToken, Message, PortableToken};
-use crate::session::portable::Accept;
+use crate::session::image::Accept;
 
 /// Messages of sessions that have arrived, by the hash of their content.
 #[derive(Debug, Default)]

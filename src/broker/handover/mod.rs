@@ -1,15 +1,20 @@
-//! The broker's part in moving sessions between nodes: it gives snapshots out and installs them.
+//! The broker's part in moving sessions between nodes: it gives their images out and installs them.
 //!
 //! A session that moves loses no message and gets none twice. `cluster::handover` decides which node owns a session and
-//! carries the snapshot; this folder knows no peers.
+//! carries the image; this folder knows no peers.
 
+mod image;
+mod install;
 mod message_interner;
 mod moves;
+mod protocol_4;
+mod record;
 mod replays;
-mod snapshot;
 mod stale_session;
 
-pub(super) use message_interner::MessageInterner;
 #[cfg(any(test, fuzzing))]
-pub(crate) use snapshot::fuzz;
-pub(super) use snapshot::{PortableRecord, PortableSession, PortableWill, subscriptions};
+pub(crate) use image::fuzz;
+pub(super) use image::{PortableWill, SessionHead, SessionImage};
+pub(super) use install::ImageSource;
+pub(super) use message_interner::MessageInterner;
+pub(super) use record::PortableRecord;

@@ -1,17 +1,16 @@
 //! The broker's part in moving sessions from and to other nodes.
 
 use std::sync::{Arc, Weak};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use parking_lot::MutexGuard;
 use rumormq_gossip::Stamp;
 
 use super::replays::with_session_here;
-use super::snapshot::{self, PortableRecord, PortableSession, PortableStaleSession, PortableWill};
+use super::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::publish::Subscriber;
-use crate::broker::sessions::{SessionRecord, TimerKey};
+use crate::broker::sessions::TimerKey;
 use crate::broker::{Broker, Sessions, observe};
 use crate::cluster::host::{
     Arriving, ClientAwareness, Departing, FinishArrival, MalformedSession, Portion, Purpose,
@@ -22,7 +21,7 @@ use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::frames::Frames;
 use crate::session::pending_replays::{MessageSource, SessionPart};
 use crate::session::{Delivered, Delivery, Session};
-use crate::topic::{SubscriptionFilter, Topic};
+use crate::topic::Topic;
 
 /// After this time on a connection, in milliseconds, a client has received its CONNACK.
 const HEARD_MS: u64 = 10_000;
@@ -119,102 +118,6 @@ impl Broker {
         Ok(Box::new(Expected { broker: Arc::downgrade(self), client: Some(client), routed_by }))
     }
 
-    /// Creates a client from `record` and subscribes it. Messages that arrive for it from now on wait in an empty
-    /// session. Also returns the sequence number that the last of its routes has in the set of routes.
-    pub(crate) fn create_from_record(
-        &self,
-        id: &str,
-        record: &[u8],
-        now: Instant,
-    ) -> Result<(Arc<Client>, u64), MalformedSession> {
-        let (record, lineage) = PortableRecord::read(record)?;
-        let mut subscriptions = snapshot::subscriptions(record.subscriptions)?;
-        let session = Session::new(self.context.limits().session.clone());
-        let client = Arc::new(Client::new(
-            id,
-            session,
-            SessionRecord {
-                identity: snapshot::identity(record.username, record.is_node)
-                    .within(record.scope.map(Arc::new)),
-                expiry: Duration::from_millis(record.expiry_ms).min(self.context.limits().max_session_expiry),
-                lineage,
-                ..SessionRecord::default()
-            },
-        ));
-        let changing = client.change_subscriptions();
-        for (filter, subscription) in &mut subscriptions {
-            subscription.restricted = self.restriction(&client, filter, subscription.qos).is_some();
-        }
-        let mut state = client.lock();
-        state.record.subscriptions = subscriptions.iter().cloned().collect();
-        state.owe_retained(record.owed_retained);
-        drop(state);
-        for (filter, subscription) in &subscriptions {
-            self.routing.route(filter, Subscriber(client.clone()), *subscription, false);
-        }
-        let filters: Vec<SubscriptionFilter> = subscriptions.into_iter().map(|(filter, _)| filter).collect();
-        let routed_by = match self.context.cluster.get() {
-            Some(cluster) => cluster.add_interest(&filters, &filters, now),
-            None => 0,
-        };
-        drop(changing);
-        Ok((client, routed_by))
-    }
-
-    fn install(
-        self: &Arc<Self>,
-        client: &Arc<Client>,
-        state: &[u8],
-        claim: Stamp,
-        missing: &[u64],
-    ) -> Result<(), MalformedSession> {
-        let now = Instant::now();
-        // If the client has made a clean start since, the session must not come back. A session that is being opened
-        // has no claim yet.
-        let is_older = |former: &Client| former.claim() > Stamp::default() && former.claim() < claim;
-        if self.sessions.registry.find(client.id()).is_some_and(|former| !is_older(&former)) {
-            return Err(MalformedSession);
-        }
-        let PortableSession { state, unreleased, will, coverage, .. } = PortableSession::read(state)?;
-        let is_noted = state.is_noted();
-        let session = Session::import(state, self.context.limits().session.clone(), &**self, now)
-            .map_err(|_| MalformedSession)?;
-        let mut locked = client.lock();
-        let held = std::mem::replace(&mut locked.session, session);
-        // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
-        if self
-            .context
-            .cluster
-            .get()
-            .is_some_and(|cluster| cluster.handovers.note_possible_stale_session(client.id(), now))
-        {
-            locked.session.note_publishes();
-        }
-        locked.session.release_elsewhere(unreleased);
-        locked.session.inherit(coverage, false);
-        locked.session.absorb(held, now);
-        locked.session.finish_arrival(missing);
-        // The session has had a connection, although not on this node. So it counts as present.
-        locked.detach();
-        self.sessions.set_expiry_timer(client, &mut locked, now);
-        self.storage.keep_stored(client, &mut locked);
-        if let Some(will) = will.and_then(|will| will.into_pending(now)) {
-            self.sessions.set_will_timer(client, &mut locked, now + will.delay);
-            locked.record.will = Some(Box::new(will));
-        }
-        client.set_claim(claim);
-        drop(locked);
-        let former =
-            self.sessions.registry.replace_if(client.clone(), is_older).map_err(|_| MalformedSession)?;
-        match former {
-            Some(former) => self.merge_former(client, &former, is_noted, now),
-            None => self.routing.adopt_exclusive(client, now),
-        }
-        self.withhold_moved(client, now);
-        self.context.trace_arrived(client);
-        Ok(())
-    }
-
     /// Delivers a message that another node had for the client whose lock is `state`, if the client is still
     /// subscribed. Returns whether the session has accepted it. If the message was not queued for the client on that
     /// node, the subscriptions decide whether it is marked as retained.
@@ -298,15 +201,11 @@ struct Kept {
 
 impl Departing for Kept {
     fn record(&self) -> Vec<u8> {
-        let state = self.client.lock();
-        // Serializing to memory does not fail.
-        PortableRecord::write(&state.record).unwrap_or_default()
+        PortableRecord::of(&self.client.lock().record).write()
     }
 
     fn filters(&self) -> Vec<String> {
-        let state = self.client.lock();
-        let plain = state.record.subscriptions.keys().filter(|filter| filter.share.is_none());
-        plain.map(|filter| filter.filter.as_str().to_owned()).collect()
+        self.client.lock().record.unshared_filters()
     }
 
     fn is_acknowledged(&self) -> bool {
@@ -329,7 +228,13 @@ impl Departing for Kept {
         }
     }
 
-    fn state(&self, own: &mut SessionPart, reached: &[(u64, u64)], portion: Portion) -> Option<Vec<u8>> {
+    fn state(
+        &self,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+        portion: Portion,
+        protocol: u16,
+    ) -> Option<Vec<u8>> {
         let mut state = self.client.lock();
         if state.record.ended || state.epoch != self.epoch {
             return None;
@@ -345,12 +250,10 @@ impl Departing for Kept {
             broker.sessions.timers.lock().cancel(timer);
         }
         state.record.timers.allocate().will_due = timer.map(TimerKey::at);
-        let will = state.record.will.as_ref().zip(state.record.timers.will_due);
-        let will = will.map(|(will, due)| PortableWill::of(will, due.saturating_duration_since(now), now));
-        let stale_session =
-            (portion == Portion::StaleSession).then(|| PortableStaleSession::of(&state.record, self.claim));
-        let session = PortableSession::of(&state.session, own, reached, now);
-        PortableSession { stale_session, will, ..session }.write().ok()
+        let mut head = SessionHead { claim: self.claim.0, ..SessionHead::of(&self.client, &state, now) };
+        head.will.take_if(|_| timer.is_none()); // Only a will that waits for its delay moves.
+        SessionImage { head, body: state.session.export(own, reached, now).into_portable(now) }
+            .write(protocol)
     }
 
     fn forget(&self) {
@@ -393,7 +296,11 @@ impl Arriving for Expected {
     ) -> Result<FinishArrival, MalformedSession> {
         let broker = self.broker.upgrade().ok_or(MalformedSession)?;
         let client = self.client.clone().ok_or(MalformedSession)?;
-        broker.install(&client, state, claim, missing)?;
+        // The origins of messages for groups are told when these are accepted.
+        broker.check_newest(client.id(), claim)?;
+        let SessionImage { head, body } = SessionImage::read(state)?;
+        let image = SessionImage { head, body: body.accept(&*broker, Instant::now()) };
+        broker.install(&client, image, claim, ImageSource::Move(missing))?;
         self.client = None;
         let client = Arc::downgrade(&client);
         Ok(Box::new(move |missing| {
@@ -410,11 +317,7 @@ impl Arriving for Expected {
 impl Drop for Expected {
     fn drop(&mut self) {
         if let (Some(client), Some(broker)) = (self.client.take(), self.broker.upgrade()) {
-            let mut batch = Batch::new(Instant::now());
-            broker.end_session(&client, client.lock(), &mut batch);
-            // The messages that it had for groups have gone to other members.
-            batch.flush();
-            batch.report(&broker.context.metrics);
+            broker.abandon(&client);
         }
     }
 }

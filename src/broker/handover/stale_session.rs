@@ -4,10 +4,11 @@
 //! that is itself older. The client cannot know that, because it was told that its session is present. Therefore its
 //! subscriptions in the stale session are added here as well.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::snapshot::{self, PortableSession, PortableStaleSession};
+use super::{PortableRecord, SessionImage};
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
@@ -15,32 +16,28 @@ use crate::broker::publish::Subscriber;
 use crate::cluster::host::{MalformedSession, Merged};
 use crate::router::MatchOptions;
 use crate::session::Session;
+use crate::session::image::MessageImage;
 use crate::session::pending_replays::{MessageSource, SessionPart};
 use crate::topic::SubscriptionFilter;
 
 impl Broker {
     /// Adds what a stale session has to the session here: first its subscriptions, and the next time its messages.
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
-        let mut session = PortableSession::read(bytes)?;
-        let stale_session = session.stale_session.take();
+        let SessionImage { head, body } = SessionImage::read(bytes)?;
+        let stale = PortableRecord::read(&head.record)?.into_record()?;
         let client = self.sessions.registry.find(id).ok_or(MalformedSession)?;
         if client.lock().record.shipped {
             return Err(MalformedSession); // The session's next owner is offered it.
         }
         let mut batch = Batch::new(Instant::now());
         let now = batch.now;
-        let claim = stale_session.as_ref().map_or(0, |stale| stale.claim);
-        if let Some(PortableStaleSession { username, is_node, subscriptions, scope, .. }) = stale_session {
-            let former = snapshot::identity(username, is_node).within(scope.map(Arc::new));
-            if client.lock().record.identity != former {
-                return Ok(Merged::All); // Another user never gets these messages.
-            }
-            let subscriptions = snapshot::subscriptions(subscriptions)?;
-            if let Some(routed_by) = self.merge_subscriptions(&client, claim, subscriptions, now) {
-                return Ok(Merged::Subscriptions { routed_by });
-            }
+        if client.lock().record.identity != stale.identity {
+            return Ok(Merged::All); // Another user never gets these messages.
         }
-        let merged = self.merge_messages(&client, claim, session, &mut batch);
+        if let Some(routed_by) = self.merge_subscriptions(&client, head.claim, stale.subscriptions, now) {
+            return Ok(Merged::Subscriptions { routed_by });
+        }
+        let merged = self.merge_messages(&client, head.claim, body.accept(self, now), &mut batch);
         if merged.is_ok() {
             self.routing.adopt_exclusive(&client, now);
         }
@@ -56,24 +53,23 @@ impl Broker {
         &self,
         client: &Arc<Client>,
         claim: u64,
-        session: PortableSession,
+        mut older: MessageImage,
         batch: &mut Batch,
     ) -> Result<(), MalformedSession> {
-        let PortableSession { state: older, unreleased, coverage, .. } = session;
-        let (now, delivered) = (batch.now, older.delivered());
+        let delivered = older.delivered();
         {
             let mut state = client.lock();
             // If the client has been told since then that it has no session, it has no packet identifiers of the older
             // one.
             if state.record.lineage.goes_on_from(claim) {
-                state.session.release_elsewhere(older.unreleased());
+                state.session.release_elsewhere(older.incomplete());
             }
-            state.session.release_elsewhere(unreleased);
-            state.session.inherit(coverage, true);
+            state.session.release_elsewhere(std::mem::take(&mut older.progress.unreleased_elsewhere));
+            state.session.inherit(older.progress.replays.take().unwrap_or_default(), true);
             state.session.note_delivered(delivered);
             state.note_unsaved();
         }
-        for queued in older.into_undelivered(self, now) {
+        for queued in older.into_undelivered() {
             let state = client.lock();
             if !state.record.is_here() {
                 return Err(MalformedSession); // The next owner knows which messages this session had.
@@ -91,27 +87,25 @@ impl Broker {
         &self,
         client: &Arc<Client>,
         former: &Arc<Client>,
-        is_noted: bool,
+        has_notes: bool,
         now: Instant,
     ) {
         let mut batch = Batch::new(now);
         let identity = client.lock().record.identity.clone();
         let mut state = former.lock();
         state.record.will = None;
-        if state.record.was_shipped && !is_noted || state.record.identity != identity {
+        if state.record.was_shipped && !has_notes || state.record.identity != identity {
             drop(state);
             self.routing.adopt_exclusive(client, now);
             self.end_session(former, former.lock(), &mut batch);
         } else {
-            let known = state.record.subscriptions.iter();
-            let subscriptions = known.map(|(filter, with)| (filter.clone(), *with)).collect();
+            let subscriptions = state.record.subscriptions.clone();
             drop(state);
             // The subscriptions are added before they end there, so that no message is missed in between.
             self.merge_subscriptions(client, former.claim().0, subscriptions, now);
             self.routing.adopt_exclusive(client, now);
             let mut state = former.lock();
-            let session = PortableSession::of(&state.session, &mut SessionPart::none(), &[], now);
-            state.session.release_tokens();
+            let session = state.session.export(&mut SessionPart::none(), &[], now);
             state.session = Session::new(self.context.limits().session.clone());
             self.end_session(former, state, &mut batch);
             // If the session moves or ends just now, these messages are lost.
@@ -128,7 +122,7 @@ impl Broker {
         &self,
         client: &Arc<Client>,
         other: u64,
-        subscriptions: Vec<(SubscriptionFilter, MatchOptions)>,
+        subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
         now: Instant,
     ) -> Option<u64> {
         let changing = client.change_subscriptions();

@@ -3,7 +3,7 @@
 //! Sessions are written as to the disk, but without their wills: these would be published when the backup is taken
 //! back. Messages that several sessions have are written once for each [`SessionsBackup`].
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -11,14 +11,13 @@ use rumormq_gossip::{Entry, Stamp};
 
 use super::{Clocks, SavedMessage, write};
 use crate::broker::client::Client;
-use crate::broker::handover::{PortableRecord, PortableSession};
+use crate::broker::handover::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::broker::retained::value;
 use crate::broker::{Broker, Routing};
 use crate::cluster::host::MalformedSession;
-use crate::message::{Message, QueuedMessage};
-use crate::session::Session;
-use crate::session::pending_replays::{PendingReplaysState, SessionPart};
-use crate::session::saved::{MessageProgress, SavedQueued};
+use crate::message::Message;
+use crate::session::image::{MessageImage, MessageProgress};
+use crate::session::saved::SavedQueued;
 use crate::topic::discouraged_character;
 
 /// A session's record, its progress, and its messages. Each message has its number in the session, its index in the
@@ -41,16 +40,15 @@ impl SessionsBackup {
     /// Adds a client's session, unless it ends with its connection, or belongs to a part of the node such as a bridge.
     pub fn add(&mut self, client: &Client) {
         let clocks = Clocks::read();
-        let (record, progress, queued) = {
+        let (record, MessageImage { progress, messages, .. }) = {
             let state = client.lock();
             let record = &state.record;
             if !record.is_here() || record.expiry.is_zero() || record.identity.is_node() {
                 return;
             }
-            let (progress, queued) = state.session.snapshot(clocks.now);
-            (PortableRecord::write(record).unwrap_or_default(), progress, queued)
+            (PortableRecord::of(record).write(), state.session.image(clocks.now))
         };
-        let queued = queued.into_iter().map(|(number, queued)| {
+        let queued = messages.into_iter().map(|(number, queued)| {
             let how = SavedQueued::of(&queued);
             (number, self.place(queued.message, clocks), how)
         });
@@ -127,12 +125,12 @@ impl Broker {
     /// # Errors
     /// The session is not created.
     pub fn restore_backup(
-        self: &Arc<Self>,
+        &self,
         id: &str,
         session: &[u8],
         messages: &RestoredMessages,
     ) -> Result<(), NotRestored> {
-        let (record, progress, queued): SavedSession =
+        let (record, mut progress, queued): SavedSession =
             postcard::from_bytes(session).map_err(|_| NotRestored::Malformed)?;
         if id.is_empty() || id.len() > usize::from(u16::MAX) || discouraged_character(id).is_some() {
             return Err(NotRestored::Malformed);
@@ -141,24 +139,18 @@ impl Broker {
         if self.sessions.registry.len() >= limits.max_sessions {
             return Err(NotRestored::Full);
         }
-        let now = Instant::now();
         let queued = queued.into_iter().filter_map(|(number, place, how)| {
             let message = messages.0.get(place)?.clone()?;
             Some((number, how.into_queued(0, message)?))
         });
-        let queued: BTreeMap<u64, QueuedMessage> = queued.collect();
-        let (session, _) = Session::restore(progress, queued, limits.session.clone(), now)
-            .map_err(|_| NotRestored::Malformed)?;
-        // The origins of the earlier cluster owe this session nothing any more.
-        let coverage = PendingReplaysState::default();
-        let session = PortableSession::of(&session, &mut SessionPart::none(), &[], now);
-        let state = PortableSession { coverage, ..session }.write().map_err(|_| NotRestored::Malformed)?;
+        progress.replays = None; // The origins of the earlier cluster owe this session nothing any more.
+        let body = MessageImage::new(progress, queued.collect());
         let cluster = self.context.cluster.get().ok_or(NotRestored::Malformed)?;
         // The record is checked before the claim, because other nodes learn of the claim.
-        PortableRecord::read(&record)?;
-        let claim = cluster.claim_missing(id, now).ok_or(NotRestored::Exists)?;
-        drop(self.admit(id, &record)?.finish(&state, claim, &[])?);
-        Ok(())
+        PortableRecord::read(&record)?.into_record()?;
+        let claim = cluster.claim_missing(id, Instant::now()).ok_or(NotRestored::Exists)?;
+        let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
+        Ok(self.create_from_image(SessionImage { head, body }, claim, ImageSource::Backup)?)
     }
 }
 

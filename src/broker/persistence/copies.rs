@@ -5,7 +5,6 @@
 //! it had handed them over.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -14,18 +13,18 @@ use serde::{Deserialize, Serialize};
 
 use super::entries::{read_number, write};
 use super::positions::POSITIONS;
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, SavedSession, read_queued_key};
+use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued_key};
 use super::wills::{SavedWill, WILLS};
 use super::{Clocks, DELAYED, SavedDelayed, SavedMessage};
 use crate::broker::Broker;
 use crate::broker::cluster_host::ClusterHost;
-use crate::broker::handover::{self, PortableRecord, PortableSession, PortableWill};
+use crate::broker::handover::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::cluster::copies::CopyScope;
 use crate::cluster::host::{Copied, CopyHost, MalformedSession};
-use crate::message::{PortableMessage, QueuedMessage};
-use crate::session::Session;
+use crate::message::PortableMessage;
+use crate::session::image::{Accept, MessageImage};
 use crate::session::pending_replays::{SessionPart, StreamPosition};
-use crate::session::saved::{MessageProgress, SavedQueued};
+use crate::session::saved::SavedQueued;
 use crate::store::{Changes, Table};
 
 /// The tables that are copied to another node. A change names its table by the index here. Retained messages are not
@@ -76,7 +75,7 @@ pub fn write_changes(changes: &Changes, scope: CopyScope) -> Vec<u8> {
 
 /// Returns the will of a saved session in the form of a will that is saved alone.
 fn will_of(session: &[u8]) -> Option<Vec<u8>> {
-    let SavedSession { client, claim, will, .. } = read_session(session)?;
+    let SessionHead { client, claim, will, .. } = read_session(session)?;
     Some(write(&SavedWill { client, claim, will: will? }))
 }
 
@@ -136,36 +135,32 @@ impl Copy {
         self.values(POSITIONS, &[]).filter_map(read).collect()
     }
 
-    /// Removes a session and returns it as it was.
-    fn take(
-        &mut self,
-        client: &str,
-        clocks: Clocks,
-    ) -> Option<(SavedSession, MessageProgress, BTreeMap<u64, QueuedMessage>)> {
-        let (number, _) = self.clients.remove(client)?;
-        let key = number.to_be_bytes();
-        let saved = self.value(SESSIONS, &key).and_then(read_session);
-        let progress = self.value(PROGRESS, &key).and_then(|value| postcard::from_bytes(value).ok());
+    /// Returns the image of a session. Its messages get new numbers when this node stores them with its own state.
+    fn image(&self, client: &str, accept: &dyn Accept, clocks: Clocks) -> Option<SessionImage> {
+        let key = self.clients.get(client)?.0.to_be_bytes();
         let messages = self.values(QUEUED, &key).filter_map(|(key, value)| {
             let (_, in_session) = read_queued_key(key)?;
             let (message, how): (u64, SavedQueued) = postcard::from_bytes(value).ok()?;
             let message: SavedMessage =
                 postcard::from_bytes(self.value(MESSAGES, &message.to_be_bytes())?).ok()?;
-            // The message gets a new number when this node stores it with its own state.
-            Some((in_session, how.into_queued(0, Arc::new(message.into_message(clocks)?))?))
+            Some((in_session, how.into_queued(0, accept.accept_message(message.into_message(clocks)?))?))
         });
-        let messages: BTreeMap<u64, QueuedMessage> = messages.collect();
-        let queued: Vec<_> = self.values(QUEUED, &key).map(|(key, _)| key.to_vec()).collect();
-        for key in queued {
-            self.values.remove(&(place_of(QUEUED), key.into()));
+        let progress = postcard::from_bytes(self.value(PROGRESS, &key)?).ok()?;
+        let head = read_session(self.value(SESSIONS, &key)?)?;
+        Some(SessionImage { head, body: MessageImage::new(progress, messages.collect()) })
+    }
+
+    /// Removes a session.
+    fn remove(&mut self, client: &str) {
+        let Some((number, _)) = self.clients.remove(client) else { return };
+        for table in [SESSIONS, PROGRESS, QUEUED] {
+            let key = |number: u64| (place_of(table), Box::from(number.to_be_bytes()));
+            self.values.extract_if(key(number)..key(number.saturating_add(1)), |_, _| true).for_each(drop);
         }
-        self.values.remove(&(place_of(SESSIONS), key.into()));
-        self.values.remove(&(place_of(PROGRESS), key.into()));
-        Some((saved?, progress?, messages))
     }
 }
 
-fn read_session(value: &[u8]) -> Option<SavedSession> {
+fn read_session(value: &[u8]) -> Option<SessionHead> {
     postcard::from_bytes(value).ok()
 }
 
@@ -249,7 +244,7 @@ impl CopyHost for ClusterHost {
     }
 
     fn forget_copied(&self, copied: &Copied, client: &str) {
-        self.with_copies(|copies| copies.get_mut(&copied.of)?.take(client, Clocks::read()).map(drop));
+        self.with_copies(|copies| copies.get_mut(&copied.of).map(|copy| copy.remove(client)));
     }
 
     fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<(), MalformedSession> {
@@ -259,47 +254,24 @@ impl CopyHost for ClusterHost {
 
 impl Broker {
     /// Continues a client's session from a copy, as if its node had handed it over.
-    fn revive(self: &Arc<Self>, copied: &Copied, claim: Stamp, id: &str) -> Result<(), MalformedSession> {
-        let clocks = Clocks::read();
-        let now = clocks.now;
-        let (taken, positions) = {
+    fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<(), MalformedSession> {
+        let cluster = self.context.cluster.get().ok_or(MalformedSession)?;
+        let (image, positions) = {
             let mut copies = self.storage.copies.0.lock();
             let copy = copies.get_mut(&copied.of).ok_or(MalformedSession)?;
-            (copy.take(id, clocks), copy.positions())
+            let image = copy.image(id, self, Clocks::read());
+            copy.remove(id);
+            (image.ok_or(MalformedSession)?, copy.positions())
         };
-        let (saved, progress, messages) = taken.ok_or(MalformedSession)?;
-        let cluster = self.context.cluster.get().ok_or(MalformedSession)?;
-        let limits = self.context.limits().session.clone();
-        let (mut session, _) =
-            Session::restore(progress, messages, limits, now).map_err(|_| MalformedSession)?;
-        session.avoid_ids();
-        let (record, _) = PortableRecord::read(&saved.record)?;
-        let subscriptions = handover::subscriptions(record.subscriptions)?;
-        let plain = subscriptions.iter().filter(|(filter, _)| filter.share.is_none());
+        let record = PortableRecord::read(&image.head.record)?.into_record()?;
         // Other nodes replay what they have sent to the lost node after its last batch.
-        let mut own = SessionPart {
+        let part = SessionPart {
             former: copied.of.name.as_str().to_owned(),
-            claim: saved.claim,
-            filters: plain.map(|(filter, _)| filter.filter.as_str().to_owned()).collect(),
+            claim: image.head.claim,
+            filters: record.unshared_filters(),
             after: cluster.origins_after(&positions, &copied.of),
         };
-        let expiry = Duration::from_millis(record.expiry_ms).min(self.context.limits().max_session_expiry);
-        let ends = saved.ends_ms.map_or(now + expiry, |at| clocks.to_instant(at));
-        let will = saved.will.and_then(|will| will.into_pending(now)).map(|will| {
-            let due = saved.will_due_ms.map_or(now + will.delay, |at| clocks.to_instant(at)).min(ends);
-            PortableWill::of(&will, due.saturating_duration_since(now), now)
-        });
-        let session = PortableSession { will, ..PortableSession::of(&session, &mut own, &[], now) };
-        let state = session.write().map_err(|_| MalformedSession)?;
-        let arriving = self.admit(id, &saved.record)?;
-        drop(arriving.finish(&state, claim, &[])?);
-        if let Some(client) = self.sessions.registry.find(id) {
-            let mut state = client.lock();
-            if let Some(timer) = state.record.timers.allocate().expiry.take() {
-                self.sessions.timers.lock().cancel(Some(timer));
-                self.sessions.set_expiry_timer_at(&client, &mut state, ends);
-            }
-        }
+        self.create_from_image(image, claim, ImageSource::Copy(part))?;
         cluster.handovers.await_replays(id);
         tracing::debug!(client = id, of = %copied.of, "the session goes on from its copy");
         Ok(())

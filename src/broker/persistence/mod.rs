@@ -158,8 +158,8 @@ struct SavedBuffered {
 /// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
 /// clock.
 #[derive(Clone, Copy)]
-struct Clocks {
-    now: Instant,
+pub(super) struct Clocks {
+    pub now: Instant,
     wall_ms: u64,
 }
 
@@ -374,7 +374,7 @@ impl SavedMessage {
 }
 
 impl Clocks {
-    fn read() -> Clocks {
+    pub fn read() -> Clocks {
         Clocks { now: Instant::now(), wall_ms: wall_clock_ms() }
     }
 
@@ -397,7 +397,7 @@ impl Clocks {
     }
 
     /// Returns when the wall clock will show `wall_ms`, or the present if that has passed.
-    fn to_instant(self, wall_ms: u64) -> Instant {
+    pub fn to_instant(self, wall_ms: u64) -> Instant {
         let left = Duration::from_millis(wall_ms.saturating_sub(self.wall_ms));
         self.now.checked_add(left).unwrap_or(self.now)
     }

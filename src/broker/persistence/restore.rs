@@ -3,18 +3,20 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Instant;
 
 use rumormq_gossip::{NodeName, Stamp};
 
 use super::entries::{for_each, read_number};
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, SavedSession, read_queued_key};
+use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued_key};
 use super::{ACCESS, BUFFERED, Clocks, DELAYED, RETAINED, SLOTS, SavedBuffered, SavedDelayed, SavedMessage};
+use crate::broker::handover::{ImageSource, SessionHead, SessionImage};
 use crate::broker::{Broker, Storage};
 use crate::cluster::forward::SavedForward;
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
-use crate::session::Session;
-use crate::session::saved::{MessageProgress, SavedQueued};
+use crate::session::image::{MessageImage, MessageProgress};
+use crate::session::saved::{SavedMessages, SavedQueued};
 use crate::store::{StateFile, StoreError, Table};
 
 /// The number of restored entries.
@@ -111,18 +113,20 @@ impl Broker {
             Some(())
         })?;
         let mut sessions = Vec::new();
-        for_each(state, SESSIONS, unreadable, |number, saved: SavedSession| {
+        for_each(state, SESSIONS, unreadable, |number, saved: SessionHead| {
             sessions.push((read_number(number)?, saved));
             Some(())
         })?;
         let last_will = self.sessions.restore_wills(state, unreadable)?;
         unsaved.skip_to(sessions.last().map_or(0, |(number, _)| *number).max(last_will), last);
         // The newest session comes first. If two sessions belong to one client, the older one was about to end.
-        for (number, saved) in sessions.into_iter().rev() {
+        for (number, head) in sessions.into_iter().rev() {
             let messages = queued.remove(&number).unwrap_or_default();
-            match self.restore_session(number, saved, progress.remove(&number), messages, clocks) {
-                Ok(()) => restored.sessions += 1,
-                Err(MalformedSession) => restored.unreadable += 1,
+            let body = progress.remove(&number).map(|progress| MessageImage::new(progress, messages));
+            let body = body.filter(|_| !self.sessions.registry.contains(&head.client));
+            match body.map(|body| self.restore_session(number, SessionImage { head, body }, clocks.now)) {
+                Some(Ok(())) => restored.sessions += 1,
+                _ => restored.unreadable += 1,
             }
         }
         Ok(())
@@ -131,51 +135,18 @@ impl Broker {
     fn restore_session(
         &self,
         number: u64,
-        saved: SavedSession,
-        progress: Option<MessageProgress>,
-        messages: Messages,
-        clocks: Clocks,
+        image: SessionImage,
+        now: Instant,
     ) -> Result<(), MalformedSession> {
-        let now = clocks.now;
-        let progress = progress.ok_or(MalformedSession)?;
-        let limits = self.context.limits().session.clone();
-        let (session, on_disk) =
-            Session::restore(progress, messages, limits, now).map_err(|_| MalformedSession)?;
-        if self.sessions.registry.contains(&saved.client) {
-            return Err(MalformedSession);
-        }
-        let (client, _) = self.create_from_record(&saved.client, &saved.record, now)?;
-        client.set_claim(Stamp(saved.claim));
-        let mut state = client.lock();
-        state.session = session;
-        // The session has had a connection, although not since the node was started. So it counts as present.
-        state.detach();
-        state.stored_copy =
-            Some(self.storage.unsaved.sessions.tie(&client, &self.storage.withheld, Some((number, on_disk))));
-        // A client that was connected has lost its connection together with the node.
-        let ends = saved.ends_ms.map_or(now + state.record.expiry, |at| clocks.to_instant(at));
-        self.sessions.set_expiry_timer_at(&client, &mut state, ends);
-        if let Some(will) = saved.will.and_then(|will| will.into_pending(now)) {
-            let due = saved.will_due_ms.map_or(now + will.delay, |at| clocks.to_instant(at));
-            self.sessions.restore_will(&client, &mut state, will, due.min(ends), now);
-        }
+        let SessionHead { claim, discard_below, .. } = image.head;
+        let (client, source) =
+            (image.head.client.clone(), ImageSource::Disk(number, SavedMessages::of(&image.body)));
+        self.create_from_image(image, Stamp(claim), source)?;
         if let Some(cluster) = self.context.cluster.get() {
-            drop(state);
-            cluster.restore_claim(client.id(), Stamp(saved.claim), Stamp(saved.discard_below), now);
-            // Another node may have continued the session meanwhile, or may send messages that the session has already
-            // had.
-            if cluster.handovers.note_possible_stale_session(client.id(), now) {
-                client.lock().session.note_publishes();
-            }
+            cluster.restore_claim(&client, Stamp(claim), Stamp(discard_below), now);
             // Origins may still have messages for the session.
-            cluster.handovers.await_replays(client.id());
-        } else {
-            drop(state);
+            cluster.handovers.await_replays(&client);
         }
-        // No other session can have been added yet, so there is none to replace.
-        let _ = self.sessions.registry.replace_if(client.clone(), |_| false);
-        self.routing.restore_exclusive(&client, saved.exclusive, Stamp(saved.claim), now);
-        self.withhold_moved(&client, now);
         Ok(())
     }
 }

@@ -1,35 +1,31 @@
 //! Sessions on disk. Only sessions that outlive their connection are stored.
 //!
-//! Each stored session has a number, which is part of the keys of its entries: its [`SavedSession`], its
-//! [`Progress`](crate::session::saved::Progress), and how it has each of its messages. Each message itself is stored
+//! Each stored session has a number, which is part of the keys of its entries: its [`SessionHead`], its
+//! [progress](crate::session::image::MessageProgress), and how it has each of its messages. Each message itself is stored
 //! once. A session is noted as changed under its client's lock. It is compared with its copy on disk when a batch is
 //! collected. So a change that is noted late is written late, but not lost.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, RwLockWriteGuard};
 use rumormq_gossip::ReplicaId;
-use serde::{Deserialize, Serialize};
 
 use super::entries::write;
 use super::wills::{SavedWill, put_will};
 use super::{Clocks, FullSync, SavedMessage};
 use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy};
-use crate::broker::handover::{PortableRecord, PortableWill};
-use crate::broker::sessions::{PendingWill, TimerKey};
+use crate::broker::handover::SessionHead;
 use crate::broker::{Broker, Storage};
 use crate::message::{Message, QueuedMessage, Unneeded};
 use crate::session::pending_replays::StreamPosition;
 use crate::session::saved::{Difference, SavedMessages, SavedQueued};
 use crate::store::{Changes, Table};
-use crate::topic::TopicFilter;
 
-/// Sessions: a [`SavedSession`] by number.
+/// Sessions: a [`SessionHead`] by number.
 pub(super) const SESSIONS: Table = Table("sessions");
-/// The progress of sessions with their messages: a [`Progress`](crate::session::saved::Progress) by number.
+/// The progress of sessions with their messages: a [progress](crate::session::image::MessageProgress) by number.
 pub(super) const PROGRESS: Table = Table("progress");
 /// How sessions have their messages. The key is the session's number and the message's number in the session. The value
 /// is the number of the message in [`MESSAGES`] and a [`SavedQueued`].
@@ -48,26 +44,6 @@ pub(in crate::broker) struct UnsavedSessions {
     /// The last numbers given.
     sessions: AtomicU64,
     messages: AtomicU64,
-}
-
-/// A session without its messages.
-#[derive(Serialize, Deserialize)]
-pub(super) struct SavedSession {
-    pub client: String, // The first field, so that it can be read alone.
-    /// The stamp of the claim with which the node has the session.
-    pub claim: u64,
-    /// The client's sessions with older claims than this stamp have ended.
-    pub discard_below: u64,
-    /// The record that another node would get.
-    #[serde(with = "serde_bytes")]
-    pub record: Vec<u8>,
-    /// The exclusive subscriptions of the client.
-    pub exclusive: Vec<TopicFilter>,
-    /// When the session ends. `None` while its client is connected.
-    pub ends_ms: Option<u64>,
-    pub will: Option<PortableWill>,
-    /// When the will is published. `None` while its client is connected.
-    pub will_due_ms: Option<u64>,
 }
 
 impl UnsavedSessions {
@@ -149,43 +125,22 @@ impl UnsavedSessions {
     }
 }
 
-impl ClientState {
-    /// Returns when the will is published. `None` while its client is connected.
-    fn will_due(&self) -> Option<Instant> {
-        self.record.timers.will.map(TimerKey::at).or(self.record.timers.will_due)
-    }
-
-    /// Returns the rest of the will's delay, or the whole delay while its client is connected.
-    pub(super) fn left_until_will(&self, will: &PendingWill, now: Instant) -> Duration {
-        self.will_due().map_or(will.delay, |due| due.saturating_duration_since(now))
-    }
-}
-
-impl SavedSession {
-    fn of(client: &Client, state: &ClientState, clocks: Clocks) -> SavedSession {
-        let record = &state.record;
-        let will = record
-            .will
-            .as_ref()
-            .map(|will| PortableWill::of(will, state.left_until_will(will, clocks.now), clocks.now));
-        SavedSession {
-            client: client.id().to_owned(),
-            claim: client.last_claim().0,
-            discard_below: 0,
-            record: PortableRecord::write(record).unwrap_or_default(),
-            exclusive: Vec::new(),
-            ends_ms: record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
-            will,
-            will_due_ms: state.will_due().map(|due| clocks.to_wall_ms(due)),
-        }
-    }
-}
-
 impl Storage {
     /// Stores the session of `client`, whose lock `state` is, if it outlives its connection.
     pub(in crate::broker) fn keep_stored(&self, client: &Arc<Client>, state: &mut ClientState) {
         self.tie_to_copy(client, state);
         state.note_record_unsaved();
+    }
+
+    /// Links a restored session to its copy on disk, which has this number.
+    pub(in crate::broker) fn tie_to_restored(
+        &self,
+        client: &Arc<Client>,
+        state: &mut ClientState,
+        number: u64,
+        saved: SavedMessages,
+    ) {
+        state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.withheld, Some((number, saved))));
     }
 
     /// Like [`Storage::keep_stored`], for a session that has not changed.
@@ -288,7 +243,7 @@ enum SessionChange {
     Ended(SavedMessages),
     Changed {
         difference: Difference,
-        record: Option<Box<SavedSession>>,
+        record: Option<Box<SessionHead>>,
         /// Whether this is the whole session.
         is_whole: bool,
     },
@@ -306,7 +261,7 @@ fn compare(client: &Client, is_whole: bool, clocks: Clocks) -> Option<(u64, Sess
             return Some((session, SessionChange::Will(None)));
         }
         state.stored_copy = Some(copy);
-        return Some((session, SessionChange::Will(SavedWill::of(client, &state, clocks))));
+        return Some((session, SessionChange::Will(SavedWill::of(client, &state, clocks.now))));
     }
     if state.record.ended || state.record.expiry.is_zero() {
         return Some((session, SessionChange::Ended(copy.messages)));
@@ -316,7 +271,13 @@ fn compare(client: &Client, is_whole: bool, clocks: Clocks) -> Option<(u64, Sess
         difference = Difference { removed: difference.removed, ..state.session.saved(&copy.messages) };
     }
     let is_record_changed = std::mem::take(&mut copy.is_record_changed) || is_whole;
-    let record = is_record_changed.then(|| Box::new(SavedSession::of(client, &state, clocks)));
+    let record = is_record_changed.then(|| {
+        Box::new(SessionHead {
+            ends_ms: state.record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
+            will_due_ms: state.will_due().map(|due| clocks.to_wall_ms(due)),
+            ..SessionHead::of(client, &state, clocks.now)
+        })
+    });
     state.stored_copy = Some(copy);
     Some((session, SessionChange::Changed { difference, record, is_whole }))
 }

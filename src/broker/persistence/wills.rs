@@ -11,7 +11,6 @@ use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
-use super::Clocks;
 use super::entries::{for_each, read_number, write};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
@@ -71,13 +70,9 @@ struct OrphanedWill {
 }
 
 impl SavedWill {
-    pub(super) fn of(client: &Client, state: &ClientState, clocks: Clocks) -> Option<SavedWill> {
-        let will = state.record.will.as_ref()?;
-        Some(SavedWill {
-            client: client.id().to_owned(),
-            claim: client.last_claim().0,
-            will: PortableWill::of(will, state.left_until_will(will, clocks.now), clocks.now),
-        })
+    pub(super) fn of(client: &Client, state: &ClientState, now: Instant) -> Option<SavedWill> {
+        let will = state.portable_will(now)?;
+        Some(SavedWill { client: client.id().to_owned(), claim: client.last_claim().0, will })
     }
 
     fn into_orphan(self, on_disk: Option<u64>, grace: Duration, now: Instant) -> Option<OrphanedWill> {
@@ -108,18 +103,16 @@ impl Sessions {
         self.orphaned_wills.wills.lock().extend(wills);
     }
 
-    /// Gives a restored session its will again. It is published at `due`, or shortly after, because another node may
+    /// Sets the timer for the will of a restored session. It is published at `due`, or shortly after, because another node may
     /// have published it.
-    pub(super) fn restore_will(
+    pub(in crate::broker) fn set_restored_will_timer(
         &self,
         client: &Arc<Client>,
         state: &mut ClientState,
-        will: PendingWill,
         due: Instant,
         now: Instant,
     ) {
         self.set_will_timer(client, state, due.max(now + TOLD_WITHIN));
-        state.record.will = Some(Box::new(will));
         if let Some(timer) = state.record.timers.will {
             let restored =
                 RestoredWill { client: Arc::downgrade(client), timer, listed_until: now + LISTED_FOR };

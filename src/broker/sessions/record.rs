@@ -176,6 +176,12 @@ impl SessionRecord {
         self.lineage.unconfirmed
     }
 
+    /// Returns the filters of the subscriptions that are not shared.
+    pub fn unshared_filters(&self) -> Vec<String> {
+        let unshared = self.subscriptions.keys().filter(|filter| filter.share.is_none());
+        unshared.map(|filter| filter.filter.as_str().to_owned()).collect()
+    }
+
     /// Returns the record of a connection that ends: the current one, or a former one, which is then removed.
     pub fn end_of(&mut self, epoch: u64, is_former: bool) -> Option<ConnectionRecord> {
         if !is_former {

@@ -179,8 +179,11 @@ impl Driver<'_> {
 
     async fn send_snapshot(&mut self, offer: u64, portion: Portion) -> DepartureOutcome {
         let around = std::mem::take(&mut self.around);
-        let frozen =
-            self.session.as_ref().and_then(|session| self.cluster.freeze(&**session, around, portion));
+        let protocol = self.cluster.context.protocol_of(&self.owner).unwrap_or_default();
+        let frozen = self
+            .session
+            .as_ref()
+            .and_then(|session| self.cluster.freeze(&**session, around, portion, protocol));
         let Some((state, pins)) = frozen else {
             self.cluster.context.say(&self.owner, self.id, offer, wire::OfferMessage::Gone);
             return DepartureOutcome::Failed;

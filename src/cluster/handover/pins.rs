@@ -100,6 +100,7 @@ impl Cluster {
         session: &dyn Departing,
         around: Around,
         portion: Portion,
+        protocol: u16,
     ) -> Option<(Vec<u8>, Vec<Pin>)> {
         let present = self.sets.present_replicas();
         let missing: BTreeMap<&ReplicaId, u64> =
@@ -113,7 +114,7 @@ impl Cluster {
             filters: session.filters(),
             after: positions.collect(),
         };
-        let state = session.state(&mut own, &around.received, portion)?;
+        let state = session.state(&mut own, &around.received, portion, protocol)?;
         let pins = missing.into_iter().zip(&mut streams);
         let pins = pins.filter(|((_, origin), _)| own.after.contains_key(origin));
         let pin = |((replica, origin), stream): ((&ReplicaId, u64), &mut parking_lot::MutexGuard<'_, _>)| {

@@ -15,10 +15,7 @@ use crate::codec::packet::{Ack, Packet, Properties, PropertySet, ProtocolVersion
 use crate::message::{ApplicationMessage, PublishId};
 use crate::session::frames::Frames;
 use crate::session::outbox::MAX_SLICES;
-use crate::session::pending_replays::{
-    MessageSource, PendingReplaysState, ReplayStream, SessionPart, StreamPosition,
-};
-use crate::session::portable::SessionState;
+use crate::session::pending_replays::{MessageSource, ReplayStream, SessionPart, StreamPosition};
 use crate::session::{Delivered, Delivery, Negotiated, Session, SessionLimits};
 use crate::topic::Topic;
 
@@ -200,21 +197,13 @@ impl World {
     fn move_to(&mut self, node: usize, after: BTreeMap<u64, StreamPosition>, reached: &[(u64, u64)]) {
         self.moves += 1;
         self.session.handle_disconnected();
-        let state = postcard::to_stdvec(&self.session.export(self.now)).expect("it can be written");
         let mut own = SessionPart {
             former: self.owner.to_string(),
             claim: self.moves,
             filters: vec!["t".to_owned()],
             after,
         };
-        let coverage = self.session.export_pending_replays(&mut own, reached);
-        let coverage = postcard::to_stdvec(&coverage).expect("it can be written");
-        let state: SessionState = postcard::from_bytes(&state).expect("a state");
-        let coverage: PendingReplaysState = postcard::from_bytes(&coverage).expect("a coverage");
-        let limits = Arc::new(SessionLimits::default());
-        let accept = &|_| unreachable!("no groups here");
-        self.session = Session::import(state, limits, accept, self.now).expect("it is one");
-        self.session.inherit(coverage, false);
+        self.session = super::script::moved(&self.session, &mut own, reached, self.now);
         self.session.finish_arrival(&[ORIGIN]);
         self.owner = node;
         self.accepted_before = self.accepted[node];

@@ -8,7 +8,9 @@ use proptest::prelude::*;
 
 use super::super::ack_ring::Owed;
 use super::super::frames::Frames;
-use super::super::saved::{Difference, MessageProgress, SavedMessages, SavedQueued};
+use super::super::image::{MessageImage, MessageProgress};
+use super::super::pending_replays::SessionPart;
+use super::super::saved::{Difference, SavedMessages, SavedQueued};
 use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use super::script::take_bytes;
 use crate::codec::packet::{Ack, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode};
@@ -39,7 +41,11 @@ impl Disk {
             (*number, how.clone().into_queued(*number, message.clone()).expect("as it was"))
         });
         let progress = self.progress.clone().expect("written");
-        Session::restore(progress, messages.collect(), limits(), now).expect("a session")
+        let image = MessageImage::new(progress, messages.collect());
+        let saved = SavedMessages::of(&image);
+        let mut session = Session::from_image(image, limits(), now).expect("a session");
+        session.doubt_unreleased();
+        (session, saved)
     }
 }
 
@@ -154,7 +160,8 @@ proptest! {
                 Step::Save => {
                     disk.apply(session.save(&mut saved, now));
                     let (restored, _) = disk.restore(now);
-                    prop_assert_eq!(restored.export(now), session.export(now));
+                    let export = |it: &Session| it.export(&mut SessionPart::none(), &[], now).into_portable(now);
+                    prop_assert_eq!(export(&restored), export(&session));
                     let kept = session.inflight() + session.queued();
                     prop_assert!(disk.messages.len() <= kept, "{} of {kept} messages", disk.messages.len());
                 }

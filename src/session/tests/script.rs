@@ -17,13 +17,21 @@ use std::time::{Duration, Instant};
 
 use super::super::ack_ring::{Owed, Slot};
 use super::super::frames::Frames;
+use super::super::image::{AcceptLocal, MessageImage, PortableQueued};
 use super::super::outbox::MAX_SLICES;
-use super::super::portable::SessionState;
+use super::super::pending_replays::SessionPart;
 use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode};
 use crate::message::{ApplicationMessage, PublishId};
 use crate::topic::Topic;
+
+/// Returns the session as its next owner has it.
+pub fn moved(session: &Session, own: &mut SessionPart, reached: &[(u64, u64)], now: Instant) -> Session {
+    let bytes = postcard::to_stdvec(&session.export(own, reached, now).into_portable(now)).expect("bytes");
+    let image: MessageImage<PortableQueued> = postcard::from_bytes(&bytes).expect("an image");
+    Session::from_image(image.accept(&AcceptLocal, now), session.limits.clone(), now).expect("a session")
+}
 
 /// Runs a script against a session with default limits.
 pub fn run(script: &str) {
@@ -147,10 +155,10 @@ impl Script {
             "note" => self.session.note_publishes(),
             "noted" => {
                 let noted: Vec<PublishId> =
-                    self.session.noted().into_iter().flat_map(|noted| noted.iter()).collect();
+                    self.session.seen().into_iter().flat_map(|noted| noted.iter()).collect();
                 self.print_numbers(noted);
             }
-            "delivered" => self.print_numbers(self.session.export(self.now).delivered()),
+            "delivered" => self.print_numbers(self.session.image(self.now).delivered()),
             "had" => {
                 let numbers = words[1..].iter().map(|word| word.parse().expect("a number"));
                 self.session.note_delivered(numbers.map(|number| PublishId { origin: 1, number }).collect());
@@ -178,12 +186,7 @@ impl Script {
 
     fn move_away(&mut self) {
         self.session.handle_disconnected();
-        let bytes = postcard::to_stdvec(&self.session.export(self.now)).expect("it can be written");
-        let state: SessionState = postcard::from_bytes(&bytes).expect("it can be read");
-        let unreleased = self.session.unreleased_elsewhere().collect();
-        let (limits, accept) = (self.session.limits.clone(), &|_| unreachable!("no groups here"));
-        self.session = Session::import(state, limits, accept, self.now).expect("it is one");
-        self.session.release_elsewhere(unreleased);
+        self.session = moved(&self.session, &mut SessionPart::none(), &[], self.now);
     }
 
     fn absorb(&mut self, words: &[&str]) {

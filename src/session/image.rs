@@ -1,0 +1,256 @@
+//! A session's messages and packet identifiers, in the one form in which they are stored, copied, moved and backed up.
+//!
+//! Each message has a number, which it keeps while it waits and while it is in flight. [`MessageProgress`] tells which
+//! messages wait and which are in flight.
+
+use std::collections::{BTreeMap, HashSet};
+use std::num::NonZeroU32;
+use std::sync::Arc;
+use std::time::Instant;
+
+use serde::{Deserialize, Serialize};
+
+use super::pending_replays::{PendingReplaysState, SessionPart};
+use super::window::Window;
+use super::{InFlight, Session, SessionLimits};
+use crate::codec::packet::{PacketId, QoS};
+use crate::message::{DeliveryToken, Message, PortableMessage, PortableToken, PublishId, QueuedMessage};
+
+/// The protocol state of a session without a connection. `M` is [`PortableQueued`] on the way to another node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MessageImage<M = QueuedMessage> {
+    /// Which messages wait and which are in flight.
+    pub progress: MessageProgress,
+    /// The messages by number. A number that is missing here counts as acknowledged.
+    pub messages: BTreeMap<u64, M>,
+    /// The publishes that the session has had since a stale session may turn up, see [`Session::note_publishes`].
+    pub seen: Option<Vec<PublishId>>,
+}
+
+/// The progress of a session with its messages.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MessageProgress {
+    /// The packet identifier of the first entry of `window`. If `window` is empty, that of the next message.
+    pub first: PacketId,
+    /// The numbers of the messages in flight.
+    pub window: Vec<InFlight<u64>>,
+    /// Messages with this number or a higher one wait to be sent.
+    pub queue_from: u64,
+    /// The client's QoS 2 publishes whose PUBREL is awaited.
+    pub unreleased: Vec<PacketId>,
+    /// QoS 2 publishes that former copies of the session have sent and whose PUBCOMP is awaited.
+    pub unreleased_elsewhere: Vec<PacketId>,
+    /// The publishes that origins still owe the session, after it has moved.
+    pub replays: Option<PendingReplaysState>,
+    /// The messages that wait for these replays.
+    pub held: Vec<PortableQueued>,
+}
+
+/// A message of a session, in a form that can be sent to another node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PortableQueued {
+    message: PortableMessage,
+    qos: QoS,
+    retain: bool,
+    identifiers: Vec<NonZeroU32>,
+    token: Option<PortableToken>,
+}
+
+/// Takes over the messages of sessions that arrive from other nodes.
+pub trait Accept {
+    /// Converts the token of a message.
+    fn accept_token(&self, token: PortableToken) -> DeliveryToken {
+        DeliveryToken::local(Arc::new(token.share))
+    }
+
+    /// Returns the message. If other sessions have the same one, they share its memory.
+    fn accept_message(&self, message: Message) -> Arc<Message> {
+        Arc::new(message)
+    }
+}
+
+/// Accepts messages that no other node has a copy of.
+pub struct AcceptLocal;
+
+impl Accept for AcceptLocal {}
+
+/// The error for a state that no session can have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the session has an invalid state")]
+pub struct InvalidState;
+
+impl Session {
+    /// Returns the session as a disk would have it.
+    pub fn image(&self, now: Instant) -> MessageImage {
+        let messages: BTreeMap<_, _> = (1..).zip(self.kept().map(|it| it.clone().saved_as(0))).collect();
+        let mut numbers = 1..;
+        let queue_from = (messages.len() - self.queue.len() + 1) as u64;
+        let progress = self.progress(|_| numbers.next().unwrap_or_default(), queue_from, now);
+        MessageImage { progress, messages, seen: self.seen().map(|seen| seen.iter().collect()) }
+    }
+
+    /// Returns the session for its next owner. This node goes on forwarding the client's publishes, and origins replay
+    /// the messages that wait for them. For `own` and `reached`, see [`Session::export_pending_replays`].
+    pub fn export(&self, own: &mut SessionPart, reached: &[(u64, u64)], now: Instant) -> MessageImage {
+        let mut image = self.image(now);
+        image.progress.unreleased = self.received();
+        image.progress.replays = Some(self.export_pending_replays(own, reached));
+        image.progress.held.clear();
+        image
+    }
+
+    /// Creates a session without a connection from its image.
+    ///
+    /// # Errors
+    /// The state is not one that a session can have.
+    pub fn from_image(
+        image: MessageImage,
+        limits: Arc<SessionLimits>,
+        now: Instant,
+    ) -> Result<Session, InvalidState> {
+        let MessageImage { progress, mut messages, seen } = image;
+        let waiting = messages.split_off(&progress.queue_from);
+        let entries = progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number)));
+        let mut session = Session {
+            window: Window::restore(progress.first, entries.collect()).ok_or(InvalidState)?,
+            queue: waiting.into_values().collect(),
+            unreleased: progress.unreleased.into_iter().collect(),
+            ..Session::new(limits)
+        };
+        if let Some(seen) = seen {
+            session.set_seen(seen);
+        }
+        session.release_elsewhere(progress.unreleased_elsewhere);
+        session.inherit(progress.replays.unwrap_or_default(), false);
+        // Messages that had waited for replays do not wait any more.
+        for queued in progress.held.into_iter().filter_map(|held| held.into_queued(&AcceptLocal, now)) {
+            session.push_seen(queued);
+        }
+        Ok(session)
+    }
+
+    /// Returns how far the session is with its messages. `number` returns the number of each message in flight.
+    pub(super) fn progress(
+        &self,
+        mut number: impl FnMut(&QueuedMessage) -> u64,
+        queue_from: u64,
+        now: Instant,
+    ) -> MessageProgress {
+        let mut unreleased = self.received();
+        // If this node crashes, the nodes that a publish waits for may never get it. The client has to send it again.
+        if !self.acks.is_empty() {
+            let unconfirmed: HashSet<PacketId> = self.acks.unconfirmed().collect();
+            unreleased.retain(|packet_id| !unconfirmed.contains(packet_id));
+        }
+        let (first, entries) = self.window.ring();
+        MessageProgress {
+            first,
+            window: entries.map(|entry| entry.as_ref().map(|queued| Some(number(queued)))).collect(),
+            queue_from,
+            unreleased,
+            unreleased_elsewhere: self.unreleased_elsewhere().collect(),
+            replays: self.saved_pending_replays(),
+            held: self.held_directly().map(|queued| PortableQueued::of(queued, now)).collect(),
+        }
+    }
+
+    /// Returns the client's QoS 2 publishes without a PUBREL. Those from before the start of the node are included.
+    fn received(&self) -> Vec<PacketId> {
+        let mut received: Vec<PacketId> =
+            self.unreleased.iter().chain(self.in_doubt.iter()).copied().collect();
+        received.sort_unstable();
+        received
+    }
+
+    /// Releases the tokens of all messages, because the session has moved with them. Its new owner settles them.
+    pub fn release_tokens(&self) {
+        self.kept().filter_map(|queued| queued.token.as_deref()).for_each(DeliveryToken::release);
+    }
+
+    /// Returns the messages in flight, and then those in the queue.
+    pub(super) fn kept(&self) -> impl Iterator<Item = &QueuedMessage> {
+        self.window.iter().filter_map(|(_, entry)| entry.published()).chain(self.queue.iter())
+    }
+}
+
+impl<M> MessageImage<M> {
+    /// Creates an image without notes of the publishes that the session has had.
+    pub fn new(progress: MessageProgress, messages: BTreeMap<u64, M>) -> MessageImage<M> {
+        MessageImage { progress, messages, seen: None }
+    }
+
+    fn map<N>(self, convert: impl Fn(M) -> Option<N>) -> MessageImage<N> {
+        let messages = self.messages.into_iter().filter_map(|(number, it)| Some((number, convert(it)?)));
+        MessageImage { progress: self.progress, messages: messages.collect(), seen: self.seen }
+    }
+}
+
+impl MessageImage<PortableQueued> {
+    /// Takes over the messages. Those that no client may get are left out.
+    pub fn accept(self, accept: &dyn Accept, now: Instant) -> MessageImage {
+        self.map(|queued| queued.into_queued(accept, now))
+    }
+}
+
+impl MessageImage {
+    /// Returns the form that is sent to another node.
+    pub fn into_portable(self, now: Instant) -> MessageImage<PortableQueued> {
+        self.map(|queued| Some(PortableQueued::of(&queued, now)))
+    }
+
+    /// Returns the publishes that the client has got, as far as the session has noted them.
+    pub fn delivered(&self) -> HashSet<PublishId> {
+        let waiting: HashSet<_> = self.messages.values().filter_map(|it| it.message.publish).collect();
+        self.seen.iter().flatten().filter(|publish| !waiting.contains(publish)).copied().collect()
+    }
+
+    /// Returns the packet identifiers of QoS 2 publishes that the client has not completed.
+    pub fn incomplete(&self) -> Vec<PacketId> {
+        let is_held = |entry: &InFlight<u64>| match entry {
+            InFlight::Published(number) => {
+                self.messages.get(number).is_some_and(|queued| queued.qos == QoS::ExactlyOnce)
+            }
+            InFlight::Released => true,
+            InFlight::Done => false,
+        };
+        let held = self.progress.window.iter().enumerate().filter(|(_, entry)| is_held(entry));
+        held.map(|(at, _)| Window::id_after(self.progress.first, at)).collect()
+    }
+
+    /// Returns the messages that the client may not have, oldest first. Those with QoS 1 that were sent are among them,
+    /// unless they were acknowledged. Those with QoS 2 that were sent are not: they could arrive twice.
+    pub fn into_undelivered(self) -> impl Iterator<Item = QueuedMessage> {
+        self.messages.into_iter().filter_map(move |(number, queued)| {
+            if number < self.progress.queue_from && queued.qos == QoS::ExactlyOnce {
+                queued.consume(); // [MQTT-4.8.2-5]
+                return None;
+            }
+            Some(queued)
+        })
+    }
+}
+
+impl PortableQueued {
+    fn of(queued: &QueuedMessage, now: Instant) -> PortableQueued {
+        PortableQueued {
+            message: PortableMessage::of(&queued.message, now),
+            qos: queued.qos,
+            retain: queued.retain,
+            identifiers: queued.identifiers().to_vec(),
+            token: queued.token.as_ref().map(|token| token.portable()),
+        }
+    }
+
+    /// Returns the message, unless no client may get it.
+    fn into_queued(self, accept: &dyn Accept, now: Instant) -> Option<QueuedMessage> {
+        let token = self.token.map(|token| Arc::new(accept.accept_token(token)));
+        // A message with QoS 0 would never be acknowledged.
+        let Some(message) = self.message.into_message(now).filter(|_| self.qos != QoS::AtMostOnce) else {
+            // No other member gets it, either.
+            token.inspect(|token| token.consume());
+            return None;
+        };
+        let message = accept.accept_message(message);
+        Some(QueuedMessage::new(message, self.qos, self.retain, &self.identifiers).with_token(token.as_ref()))
+    }
+}
