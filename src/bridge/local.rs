@@ -118,7 +118,7 @@ impl LocalSession {
     pub fn retained_topics(&self) -> Vec<String> {
         let mut topics = Vec::new();
         for filter in self.filters.iter().filter_map(|(filter, _)| TopicFilter::parse(filter).ok()) {
-            self.broker.routing.for_each_retained(Some(&filter), Instant::now(), |message, _| {
+            self.broker.retained.for_each(Some(&filter), Instant::now(), |message, _| {
                 topics.push(message.topic.as_str().to_owned());
             });
         }
@@ -158,7 +158,7 @@ impl LocalSession {
 
 impl Near for LocalSession {
     fn value(&self, topic: Topic<'_>) -> Digest {
-        self.broker.routing.with_retained(topic, Instant::now(), digest).unwrap_or(NONE)
+        self.broker.retained.with_payload(topic, Instant::now(), digest).unwrap_or(NONE)
     }
 
     fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool {

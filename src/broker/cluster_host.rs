@@ -26,35 +26,30 @@ pub struct ClusterHost(pub Weak<Broker>);
 impl RouteHost for ClusterHost {
     fn insert_routes(&self, filters: &[TopicFilter], peer: PeerIndex) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.router.insert_routes(filters, peer);
+            broker.router.insert_routes(filters, peer);
         }
     }
 
     fn remove_route(&self, filter: &TopicFilter, peer: PeerIndex) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.router.remove_route(filter, peer);
+            broker.router.remove_route(filter, peer);
         }
     }
 
     fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
-        if let (Some(broker), Some(name)) = (self.0.upgrade(), &share.share) {
-            broker.routing.router.set_peer_members(name, &share.filter, members);
-            let group = broker.routing.router.group(name, &share.filter);
-            if members.members.connected > 0 && group.is_some_and(|group| !group.offline.is_empty()) {
-                broker.routing.held_shares.note(share, Instant::now());
-            }
+        if let Some(broker) = self.0.upgrade() {
+            broker.shares.set_peer_members(share, members);
         }
     }
 
     fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex) {
         if let (Some(broker), Some(name)) = (self.0.upgrade(), &share.share) {
-            broker.routing.router.remove_peer_members(name, &share.filter, peer);
+            broker.router.remove_peer_members(name, &share.filter, peer);
         }
     }
 
     fn own_members(&self, share: &SubscriptionFilter) -> MemberCount {
-        let group = self.0.upgrade().zip(share.share.as_ref());
-        let group = group.and_then(|(broker, name)| broker.routing.router.group(name, &share.filter));
+        let group = self.0.upgrade().and_then(|broker| broker.shares.group(share));
         group.map(|group| group.members()).unwrap_or_default()
     }
 }
@@ -62,14 +57,14 @@ impl RouteHost for ClusterHost {
 impl SharedDataHost for ClusterHost {
     fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.retained.show(entry, source, time);
+            broker.retained.show(entry, source, time);
             broker.storage.unsaved.note_retained(entry.key(), entry.value().map(|_| entry));
         }
     }
 
     fn hide_retained(&self, key: &[u8], stamp: Option<Stamp>) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.retained.hide(key, stamp);
+            broker.retained.hide(key, stamp);
             broker.storage.unsaved.note_retained(key, None);
         }
     }
@@ -90,7 +85,7 @@ impl SharedDataHost for ClusterHost {
 
     fn handle_exclusive_lost(&self, filter: TopicFilter) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.exclusive.handle_lost(filter);
+            broker.routing.handle_exclusive_lost(filter);
         }
     }
 }
@@ -111,13 +106,13 @@ impl ForwardHost for ClusterHost {
 
     fn handle_caught_up(&self) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.behind.release();
+            broker.route_barrier.release();
         }
     }
 
     fn delay(&self, due_ms: u64, message: PortableMessage) {
         if let Some(broker) = self.0.upgrade() {
-            broker.routing.delay_on(due_ms, message, Instant::now());
+            broker.delayed.adopt(due_ms, message, Instant::now());
         }
     }
 }

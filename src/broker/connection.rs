@@ -365,7 +365,7 @@ impl ClientConnection {
             self.handle_publish(broker, &publish, backing, batch)
         };
         broker
-            .routing
+            .topics
             .with_mounted(mountpoint, publish.topic, &publish.properties, handle)
             .unwrap_or(Err(End::Violation(ReasonCode::TopicNameInvalid)))
     }

@@ -71,6 +71,19 @@ impl BrokerContext {
         self.limits.read().clone()
     }
 
+    /// Sets the limits for clients that connect from now on. Two things that are set up at the start stay as they are:
+    /// the memory for clients that connect, and the strategy of shared subscriptions.
+    pub fn replace_limits(&self, limits: Limits) {
+        self.slow.set_threshold(limits.slow_subscriber_threshold);
+        *self.limits.write() = Arc::new(limits);
+    }
+
+    /// Sets the limits for clients that connect to these listeners from now on. The other listeners have those of the
+    /// node.
+    pub fn replace_listener_limits(&self, limits: HashMap<Arc<str>, Arc<Limits>>) {
+        *self.listener_limits.write() = limits;
+    }
+
     /// Returns the limits for clients that connect to this listener from now on.
     pub fn limits_on(&self, listener: Option<&str>) -> Arc<Limits> {
         let own = listener.and_then(|name| self.listener_limits.read().get(name).cloned());

@@ -7,10 +7,10 @@
 //! |---|---|---|
 //! | [`connect`] | [`Intake`] | accepts or refuses connections, and opens and closes them |
 //! | [`auth`] | [`Permissions`] | decides about clients by users, rules and bans |
-//! | [`publish`] | [`Routing`] | takes a message to its subscribers |
-//! | [`subscribe`] | in [`Routing`] | adds and removes subscriptions |
-//! | [`shared`] | in [`Routing`] | gives each message of a shared subscription to one member |
-//! | [`retained`] | in [`Routing`] | keeps retained messages, and sends them to new subscriptions |
+//! | [`publish`] | [`TopicResolver`], [`Delayed`], [`RouteBarrier`] | takes a message to its subscribers |
+//! | [`subscribe`] | [`Routing`] | adds and removes subscriptions |
+//! | [`shared`] | [`ShareGroups`] | gives each message of a shared subscription to one member |
+//! | [`retained`] | [`RetainedMessages`] | keeps retained messages, and sends them to new subscriptions |
 //! | [`sessions`] | [`Sessions`] | has the sessions of this node, and their timers |
 //! | [`client`] | [`client::Client`] | has one session behind its lock, and writes its output |
 //! | [`handover`] | | gives sessions to other nodes, and takes them from there |
@@ -56,12 +56,16 @@ pub use observe::{Census, DisconnectReason, Disconnected, Lag};
 pub use persistence::{
     FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, write_changes,
 };
-pub use publish::{NotPublished, Published, RewriteRule, Routing, Unpublished};
+pub use publish::{Delayed, NotPublished, Published, RewriteRule, RouteBarrier, TopicResolver, Unpublished};
+use publish::{Rewrite, Subscriber};
+pub use retained::RetainedMessages;
 pub use sessions::{ClientSummary, ConnectionRecord, Kick, Sessions};
-pub use subscribe::AutoSubscription;
+pub use shared::ShareGroups;
+pub use subscribe::{AutoSubscription, Routing};
 
 use crate::access::{Access, AccessConfig};
 use crate::cluster::Cluster;
+use crate::router::Router;
 
 /// The broker of one node. Each part has its own state and locks. Work for several parts at once is done here.
 pub struct Broker {
@@ -71,8 +75,22 @@ pub struct Broker {
     pub permissions: Permissions,
     /// The admission of further clients.
     pub intake: Intake,
-    /// The subscriptions, and messages that wait.
+    /// The subscribers of this node, and the routes to others.
+    pub router: Arc<Router<Subscriber>>,
+    /// The changes of the routes for this node's subscriptions.
     pub routing: Routing,
+    /// The groups of shared subscriptions.
+    pub shares: ShareGroups,
+    /// The rules for the topics of publishes.
+    pub topics: TopicResolver,
+    /// The retained messages.
+    pub retained: RetainedMessages,
+    /// The delayed messages.
+    pub delayed: Delayed,
+    /// The publishes that wait for routes.
+    pub route_barrier: RouteBarrier,
+    system: observe::SystemTopics,
+    message_interner: handover::MessageInterner,
     /// All sessions of this node.
     pub sessions: Sessions,
     /// The changes for the disk and for other nodes.
@@ -86,12 +104,22 @@ impl Broker {
     }
 
     /// Creates a broker with features beyond the specification.
-    pub fn with_extras(limits: Limits, extras: Extras) -> Broker {
+    pub fn with_extras(limits: Limits, mut extras: Extras) -> Broker {
         let context = Arc::new(BrokerContext::new(limits));
+        let router = Arc::new(Router::new());
+        let rewrite = Arc::new(Rewrite::new(std::mem::take(&mut extras.rewrite)));
         Broker {
             permissions: Permissions::new(context.clone(), Access::new(AccessConfig::default())),
             intake: Intake::new(context.clone()),
-            routing: Routing::new(context.clone(), extras),
+            shares: ShareGroups::new(context.clone(), router.clone()),
+            topics: TopicResolver::new(context.clone(), rewrite.clone(), extras.max_delayed_messages > 0),
+            retained: RetainedMessages::new(context.clone()),
+            delayed: Delayed::new(extras.max_delayed_messages, extras.max_delayed_bytes, &context.metrics),
+            route_barrier: RouteBarrier::new(context.clone()),
+            system: observe::SystemTopics::new(extras.sys_interval),
+            message_interner: Default::default(),
+            routing: Routing::new(context.clone(), router.clone(), rewrite, extras),
+            router,
             sessions: Sessions::new(context.clone()),
             storage: Storage::new(context.clone()),
             context,
@@ -114,14 +142,14 @@ impl Broker {
     pub fn is_idle(&self) -> bool {
         self.sessions.registry.len() == 0
             && self.sessions.orphaned_wills.are_over()
-            && self.routing.delayed.len() == 0
+            && self.delayed.len() == 0
     }
 
     /// Does the work that is due. Call this about ten times a second, or every half second if the broker is
     /// [idle](Broker::is_idle).
     pub fn handle_tick(&self, now: Instant) {
         let mut batch = Batch::new(now);
-        self.routing.tidy_retained(now);
+        self.retained.tidy(now);
         self.context.tracer.tidy(now);
         self.context.top_topics.tidy(now);
         self.permissions.tidy_access(now);

@@ -144,7 +144,7 @@ fn unsubscribe() -> Packet<'static> {
 }
 
 fn subscribers(broker: &Broker) -> usize {
-    broker.routing.router.matches(Topic::new("t").expect("a topic"), None).locals.len()
+    broker.router.matches(Topic::new("t").expect("a topic"), None).locals.len()
 }
 
 #[test]
@@ -529,7 +529,7 @@ fn topics_that_only_the_first_release_accepted_reach_no_client() {
     late.before_read(&broker, &mut batch());
     assert_eq!(written(&late.client), ["CONNACK", "SUBACK"]);
     assert!(
-        broker.routing.clear_retained(Topic::new(topic).expect("a topic for the link"), now),
+        broker.retained.clear(Topic::new(topic).expect("a topic for the link"), now),
         "it can be cleared"
     );
 

@@ -47,7 +47,7 @@ pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Optio
 /// Returns the retained messages of the topics that follow `after`.
 pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
     let mut first = FirstEntries::of(&PageRange { after, limit: ENTRIES_MAX });
-    broker.routing.for_each_retained(None, Instant::now(), |message, _| {
+    broker.retained.for_each(None, Instant::now(), |message, _| {
         let topic = message.topic.as_str();
         if first.admits(topic) {
             first.insert(topic.to_owned(), topic.to_owned());
@@ -61,7 +61,7 @@ pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
             break;
         }
         // It may have been cleared since.
-        if let Some(message) = broker.routing.back_up_retained(&topic) {
+        if let Some(message) = broker.back_up_retained(&topic) {
             bytes += topic.len() + message.len();
             retained.push(RetainedBackup { topic, message: Encoded(message) });
         }
@@ -107,7 +107,7 @@ fn restore_counting(
         }
     }
     for RetainedBackup { topic, message } in &page.retained {
-        match broker.routing.restore_retained_backup(topic, &message.0)? {
+        match broker.restore_retained_backup(topic, &message.0)? {
             true => restored.retained += 1,
             false => restored.retained_kept += 1,
         }

@@ -74,7 +74,7 @@ impl DrainDriver {
         };
         progress.stage = DrainStage::Flushing;
         self.note(progress);
-        self.cluster.handovers.hand_over_delayed(self.broker.routing.take_delayed(Instant::now())).await;
+        self.cluster.handovers.hand_over_delayed(self.broker.delayed.take_all(Instant::now())).await;
         self.cluster.flush().await;
         tracing::info!(sessions = progress.sessions_moved, "the node is drained");
         super::note(&self.cluster, "has been drained");

@@ -53,7 +53,7 @@ impl Node {
             );
         }
         self.guard.replace(next.http_token.clone(), next.http_read_token.clone());
-        self.broker.replace_limits(next.limits.clone());
+        self.broker.context.replace_limits(next.limits.clone());
         self.broker.context.replace_listener_limits(listeners::limits(&next));
         let has_other_rules = {
             let mut services = self.authentication.lock();

@@ -54,7 +54,7 @@ impl Stats {
             subscriptions: census.subscriptions as u64,
             inflight: census.inflight as u64,
             queued: census.queued as u64,
-            filters: broker.routing.filter_count() as u64,
+            filters: broker.router.filter_count() as u64,
             retained: census.retained_messages as u64,
             received_total: by_qos(&metrics.messages_received),
             delivered_total: by_qos(&metrics.messages_delivered),

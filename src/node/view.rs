@@ -121,7 +121,7 @@ impl NodeView for View {
 
     fn matches(&self, topic: Topic<'_>) -> MatchView {
         let me = self.cluster.sets.me().name;
-        let matching = self.broker.routing.matching_filters(topic);
+        let matching = self.broker.router.matching_filters(topic);
         let indices = matching.iter().flat_map(|matching| matching.peers.iter());
         let (live, gone) = self.cluster.sets.replicas_by_presence(indices);
         let names = |matching: &MatchingFilter, among: &BTreeMap<PeerIndex, ReplicaId>| -> BTreeSet<String> {
@@ -160,7 +160,7 @@ impl NodeView for View {
 
     fn retained(&self, query: &RetainedQuery) -> RetainedPage {
         let (mut first, now) = (FirstEntries::of(&query.part), Instant::now());
-        self.broker.routing.for_each_retained(query.filter.as_ref(), now, |message, expires_at| {
+        self.broker.retained.for_each(query.filter.as_ref(), now, |message, expires_at| {
             let topic = message.topic.as_str();
             if first.admits(topic) {
                 let view = RetainedView {
@@ -183,7 +183,7 @@ impl NodeView for View {
     }
 
     fn clear_retained(&self, topic: Topic<'_>) -> bool {
-        self.broker.routing.clear_retained(topic, Instant::now())
+        self.broker.retained.clear(topic, Instant::now())
     }
 
     fn clients(&self, query: &ClientsQuery) -> ClientsPage {
@@ -347,7 +347,7 @@ impl NodeView for View {
 impl View {
     /// Returns the shared subscriptions that match a topic, with the nodes that have members.
     fn matching_shares(&self, topic: Topic<'_>, me: &NodeName) -> Vec<RouteView> {
-        let matching = self.broker.routing.matching_shares(topic);
+        let matching = self.broker.router.matching_shares(topic);
         let indices = matching.iter().flat_map(|share| share.peers.iter().map(|peer| peer.peer));
         let replicas = self.cluster.sets.visible_replicas(indices);
         let shown = matching.into_iter().filter_map(|share| {

@@ -171,7 +171,7 @@ fn late_acknowledgements_are_noted_while_a_threshold_is_set() {
     takes_its_time();
     let noted = late(&node);
     assert_eq!((noted.len(), &*noted[0].0, &*noted[0].1.topic, noted[0].1.messages), (1, "slow", "t", 1));
-    node.broker.replace_limits(Limits { slow_subscriber_threshold: Duration::ZERO, ..limits });
+    node.broker.context.replace_limits(Limits { slow_subscriber_threshold: Duration::ZERO, ..limits });
     assert!(late(&node).is_empty());
     takes_its_time();
     assert!(late(&node).is_empty());

@@ -1,20 +1,18 @@
 //! The permissions of a client according to the ACL.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use super::authorizer::Decision;
 use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
 use crate::access::rules::Rules;
-use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, Client, ClientState};
-use crate::broker::publish::{Names, Remembered, Rewritten, TopicMemo};
+use crate::broker::publish::{Remembered, TopicMemo};
 use crate::broker::sessions::SessionRecord;
-use crate::broker::{Broker, Permissions, observe};
+use crate::broker::{Permissions, observe};
 use crate::codec::packet::QoS;
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
+use crate::topic::{Topic, TopicFilter};
 
 /// Most rules that are checked to see whether a client may read everything that a subscription matches. If there are
 /// more, each message of the subscription is checked instead.
@@ -146,120 +144,23 @@ impl Permissions {
     }
 }
 
-impl Broker {
-    /// Returns the reason why the client may not read everything that a subscription matches. `None` if it may, or if
-    /// it is an automatic subscription.
-    pub(crate) fn restriction(
-        &self,
-        client: &Client,
-        filter: &SubscriptionFilter,
-        qos: QoS,
-    ) -> Option<Refusal> {
-        let identity = self.permissions.identity_for_rules(client);
-        let subscribe = Operation::Subscribe(&filter.filter, qos);
-        let refusal = self.permissions.check(&identity, client.own_id(), subscribe).err()?;
-        (!self.routing.given_filters(client).contains(filter)).then_some(refusal)
-    }
-
-    /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription
-    /// may get them.
-    pub(super) fn withhold_queued(&self, client: &Client, batch: &mut Batch) {
-        let given = self.routing.given_filters(client);
-        let mut state = client.lock();
-        let ClientState { record, session, .. } = &mut *state;
-        let taken = session.take_queued(|queued| {
-            let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
-            self.permissions.check_read(record, client.own_id(), topic).is_err()
-                && !given.iter().any(|given| given.filter.matches(topic))
-        });
-        state.note_unsaved();
-        drop(state);
-        self.pass_on(taken, batch);
-    }
-
-    /// Does the same for a session that has arrived with its queue, because the rules of this node may differ from
-    /// those where the messages were queued.
-    pub(crate) fn withhold_moved(&self, client: &Client, now: Instant) {
-        if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
-            let mut batch = Batch::new(now);
-            self.withhold_queued(client, &mut batch);
-            batch.finish(&self.context.metrics);
-        }
-    }
-
-    /// Checks that a client may have a will with this topic, published in this way. It is called when the client
-    /// connects. Rules that rename topics are applied first. The error is [`Refusal::NotAllowed`] if no valid topic
-    /// results.
-    pub(crate) fn check_will_topic(
-        &self,
-        identity: &Identity,
-        client_id: &str,
-        topic: Topic<'_>,
-        publish: Actions,
-    ) -> Result<(), Refusal> {
-        let check = |topic| self.permissions.check(identity, client_id, Operation::Publish(topic, publish));
-        let access = self.permissions.access_of(identity);
-        if Rules::of(access.acl().map(Arc::as_ref), identity).is_none() {
-            return Ok(());
-        }
-        let topic = self.routing.without_delay(topic).unwrap_or(topic);
-        let renamed = self.routing.rewrite.topic(topic, Names { client_id, user_name: identity.username() });
-        match &renamed {
-            Rewritten::Same => check(topic),
-            Rewritten::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
-            Rewritten::Unfit => Err(Refusal::NotAllowed),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::access::{Access, AccessConfig};
-    use crate::broker::{Extras, Limits};
-
-    #[test]
-    fn a_will_is_checked_by_its_final_topic() {
-        let rule = "action = 'publish'\nsource = 'old/#'\nregex = '^old/(.+)$'\ndestination = 'new/$1'\n";
-        let rewrite = vec![toml::from_str(rule).expect("a rule")];
-        let extras = Extras { rewrite, max_delayed_messages: 1, ..Extras::default() };
-        let acl = Some(Arc::new(Acl::parse("pattern write new/#\npattern deny new/shut").expect("rules")));
-        let access = Access::new(AccessConfig { acl, ..AccessConfig::default() });
-        let broker = Broker::with_extras(Limits::default(), extras).with_access(access);
-        for (topic, expected) in [
-            ("new/a", true),
-            ("old/a", true),
-            ("old/shut", false),
-            ("$delayed/5/old/a", true),
-            ("$delayed/5/new/shut", false),
-            ("other", false),
-        ] {
-            let topic = Topic::new(topic).expect("a topic");
-            assert_eq!(
-                broker.check_will_topic(&Identity::ANONYMOUS, "c", topic, Actions::PUBLISH).is_ok(),
-                expected,
-                "{topic:?}"
-            );
-        }
-    }
 
     #[test]
     fn remembered_decisions_are_right() {
         let acl = Some(Arc::new(Acl::parse("pattern write a/%c/+\npattern deny a/c/7").expect("rules")));
         let identity = Identity::ANONYMOUS;
-        let mut permits = AclCache { acl, identity, last: None, decisions: TopicMemo::default() };
+        let mut cache = AclCache { acl, identity, last: None, decisions: TopicMemo::default() };
         for round in 0..2 {
             for number in 0..2000 {
                 let (own, other) = (format!("a/c/{number}"), format!("a/d/{number}"));
                 for _ in 0..2 {
                     let topic = Topic::new(&own).expect("a topic");
-                    assert_eq!(
-                        permits.may_publish("c", topic, Actions::PUBLISH),
-                        number != 7,
-                        "{round} {own}"
-                    );
+                    assert_eq!(cache.may_publish("c", topic, Actions::PUBLISH), number != 7, "{round} {own}");
                 }
-                assert!(!permits.may_publish("c", Topic::new(&other).expect("a topic"), Actions::PUBLISH));
+                assert!(!cache.may_publish("c", Topic::new(&other).expect("a topic"), Actions::PUBLISH));
             }
         }
     }

@@ -16,7 +16,7 @@ use crate::access::actions::Actions;
 use crate::access::callout::actions::{Action, ActionService, Actor, ServiceVerdict};
 use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client};
-use crate::broker::{Permissions, Routing, observe};
+use crate::broker::{Permissions, observe};
 use crate::codec::packet::{Connect, ReasonCode};
 
 /// With more topics and filters than this, all are forgotten before the next question.
@@ -157,15 +157,6 @@ impl Known {
             true => self.allowed.or(actions),
             false => self.allowed.without(actions),
         };
-    }
-}
-
-impl Routing {
-    /// Returns the topic filter that the service is asked about, without the group of a shared subscription.
-    pub(crate) fn asked_filter<'a>(&self, text: &'a str) -> &'a str {
-        let (filter, _) = self.exclusive.split(text);
-        let shared = filter.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
-        shared.map_or(filter, |(_, filter)| filter)
     }
 }
 

@@ -10,9 +10,9 @@ mod authorizer;
 mod authz_callout;
 mod auto_ban;
 mod bans;
+mod enforcement;
 mod reauthentication;
 mod recent_counts;
-mod reload;
 mod replicated_access;
 mod tokens;
 mod users;
@@ -20,10 +20,10 @@ mod users;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use parking_lot::RwLock;
+use parking_lot::{RwLock, RwLockReadGuard};
 
 use super::context::BrokerContext;
-use crate::access::{Access, DenialLog, Identity};
+use crate::access::{Access, AccessConfig, DenialLog, Identity};
 use crate::pki::revocation::Revoked;
 pub(super) use authentication::{AuthAnswer, Authentication, Proof, answer, auth};
 pub(super) use authorizer::{Authorizer, Decision, Target};
@@ -35,18 +35,18 @@ pub use replicated_access::{AccessNotRestored, BansFull, UserRefused};
 
 /// The permissions of clients.
 pub struct Permissions {
-    pub(super) context: Arc<BrokerContext>,
+    context: Arc<BrokerContext>,
     /// The users and rules in force.
-    pub(super) access: RwLock<Arc<Access>>,
+    access: RwLock<Arc<Access>>,
     /// Number of changes to the users and rules.
-    pub(super) rules: AtomicU64,
+    rules: AtomicU64,
     /// The client certificates that have been revoked since the start. Handshakes refuse those that were revoked
     /// before.
-    pub(super) revoked: RwLock<Arc<Revoked>>,
+    revoked: RwLock<Arc<Revoked>>,
     /// Decisions of operators about clients, made on any node.
-    pub(super) shared_access: ReplicatedAccess,
-    pub(super) offences: AutoBan,
-    pub(super) denials: DenialLog,
+    shared_access: ReplicatedAccess,
+    offences: AutoBan,
+    denials: DenialLog,
 }
 
 impl Permissions {
@@ -66,6 +66,20 @@ impl Permissions {
     #[inline(always)]
     pub(super) fn generation(&self) -> u64 {
         self.rules.load(Ordering::Acquire)
+    }
+
+    /// Replaces the users and rules. They apply to clients that connect, and to new publishes and subscriptions of all
+    /// clients. Call [`Broker::apply_rules`](super::Broker::apply_rules) for existing subscriptions.
+    pub fn replace_access(&self, config: AccessConfig) {
+        let mut access = self.access.write();
+        *access = Arc::new(access.successor(config));
+        drop(access);
+        self.rules.fetch_add(1, Ordering::Release);
+    }
+
+    /// Returns the client certificates that have been revoked since the start.
+    pub(super) fn revoked(&self) -> RwLockReadGuard<'_, Arc<Revoked>> {
+        self.revoked.read()
     }
 
     pub(super) fn access(&self) -> Arc<Access> {

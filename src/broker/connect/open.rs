@@ -2,7 +2,6 @@
 
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use parking_lot::MutexGuard;
@@ -89,7 +88,7 @@ impl Broker {
                 Refused(ReasonCode::NotAuthorized)
             })
         };
-        self.routing
+        self.topics
             .with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, check)
             .unwrap_or(Err(Refused(ReasonCode::TopicNameInvalid)))
     }
@@ -102,7 +101,7 @@ impl Broker {
             Some(PendingWill::of(&Will { topic: topic?, payload, qos, retain, properties }))
         };
         let pending =
-            self.routing.with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, pending);
+            self.topics.with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, pending);
         pending.ok().flatten().map(Box::new)
     }
 
@@ -115,7 +114,7 @@ impl Broker {
         batch: &mut Batch,
     ) -> Result<Connected, Refused> {
         let Proof { identity, said } = proof;
-        let rules = self.permissions.rules.load(Ordering::Acquire);
+        let rules = self.permissions.generation();
         let assigned = match connect.client_id {
             "" if connect.version < ProtocolVersion::V500 && !connect.clean_start => {
                 return Err(Refused(ReasonCode::ClientIdentifierNotValid)); // [MQTT-3.1.3-8] of 3.1.1
@@ -205,7 +204,7 @@ impl Broker {
                 };
                 let is_node = opening.identity.is_node();
                 let epoch = self.attach(&client, state, opening, batch);
-                if self.permissions.rules.load(Ordering::Acquire) != rules {
+                if self.permissions.generation() != rules {
                     self.apply_rules_to(&client, false, batch);
                 }
                 if !is_node {
@@ -262,7 +261,7 @@ impl Broker {
         let epoch = state.attach(attachment);
         if let Some(attachment) = state.attachment.as_ref().filter(|it| it.certificate.is_some()) {
             // It may have been revoked since the handshake.
-            attachment.end_if_revoked(&self.permissions.revoked.read());
+            attachment.end_if_revoked(&self.permissions.revoked());
         }
         // A ban may have begun since CONNECT.
         self.permissions.end_if_banned(client.id(), &state);
@@ -285,7 +284,7 @@ impl Broker {
         drop(state);
         let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
         if is_subscribed {
-            let shared = self.routing.note_presence(client, batch.now);
+            let shared = self.shares.note_presence(client, batch.now);
             self.give_held(&shared, batch);
         }
         if let Some(cluster) = cluster {

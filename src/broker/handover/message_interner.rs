@@ -49,7 +49,7 @@ impl Accept for Broker {
     }
 
     fn accept_message(&self, message: Message) -> Arc<Message> {
-        self.routing.common_messages.share(message)
+        self.message_interner.share(message)
     }
 }
 

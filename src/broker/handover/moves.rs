@@ -97,7 +97,7 @@ impl Broker {
             let (epoch, claim) = (state.epoch, client.claim());
             drop(state);
             // The messages that the session has move with it. New messages for its groups go to other members first.
-            self.routing.note_presence(&client, batch.now);
+            self.shares.note_presence(&client, batch.now);
             if let Some(will) = will {
                 self.publish_will(&client, *will, &mut batch);
             }

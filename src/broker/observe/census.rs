@@ -36,11 +36,11 @@ impl Broker {
     pub fn census(&self) -> Census {
         let copy = self.context.cluster.get().and_then(|cluster| cluster.copy_of(&cluster.sets.me()));
         let mut census = Census {
-            shared_groups: self.routing.router.group_count(),
+            shared_groups: self.router.group_count(),
             bans: self.permissions.ban_count(),
-            retained_messages: self.routing.retained.len(),
-            retained_bytes: self.routing.retained.bytes(),
-            delayed: self.routing.delayed.len(),
+            retained_messages: self.retained.len(),
+            retained_bytes: self.retained.bytes(),
+            delayed: self.delayed.len(),
             unsaved: self.unsaved(),
             session_copies: 1 + usize::from(copy.is_some()),
             ..Census::default()

@@ -10,10 +10,10 @@ use std::time::Instant;
 use rumormq_gossip::{Entry, Stamp};
 
 use super::{Clocks, SavedMessage, write};
+use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::broker::handover::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::broker::retained::value;
-use crate::broker::{Broker, Routing};
 use crate::cluster::host::MalformedSession;
 use crate::message::Message;
 use crate::session::image::{MessageImage, MessageProgress};
@@ -154,7 +154,7 @@ impl Broker {
     }
 }
 
-impl Routing {
+impl Broker {
     /// Returns a topic's retained message for a backup.
     pub fn back_up_retained(&self, topic: &str) -> Option<Vec<u8>> {
         let entry = self.context.cluster.get()?.sets.retained(topic)?.entry;
@@ -176,8 +176,9 @@ impl Routing {
             return Ok(false);
         }
         let expires_at = ends_ms.map(|ends_ms| clocks.to_instant(ends_ms));
-        let retained =
-            value::with_application(&entry, expires_at, |message| self.retain(message, None, clocks.now));
+        let retained = value::with_application(&entry, expires_at, |message| {
+            self.retained.retain(message, None, clocks.now)
+        });
         match retained {
             None => Err(NotRestored::Malformed),
             Some(None) => Err(NotRestored::RetainedFull),

@@ -234,7 +234,7 @@ impl CopyHost for ClusterHost {
                 && let Some(message) = message.into_message(clocks)
             {
                 let left = due_ms.saturating_sub(clocks.wall_ms);
-                broker.routing.delay_on(left, PortableMessage::of(&message, clocks.now), clocks.now);
+                broker.delayed.adopt(left, PortableMessage::of(&message, clocks.now), clocks.now);
             }
         }
     }

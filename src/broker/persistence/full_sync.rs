@@ -47,7 +47,7 @@ impl Broker {
             self.storage.tie_to_copy(client, &mut client.lock());
         }
         if scope == CopyScope::Sessions {
-            self.routing.delayed.note_all_unsaved();
+            self.delayed.note_all_unsaved();
             self.storage.unsaved.positions.note_all_unsaved();
         }
         FullSync { left }

@@ -215,7 +215,7 @@ impl Broker {
     /// Starts to note changes for [`Broker::take_unsaved`].
     pub(super) fn note_unsaved(&self) {
         self.storage.unsaved.is_on.store(true, Ordering::Relaxed);
-        self.routing.delayed.note_unsaved();
+        self.delayed.note_unsaved();
     }
 
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
@@ -226,7 +226,7 @@ impl Broker {
             let streams = &cluster.streams;
             cluster.handovers.unsaved_pins() + streams.unsaved_forwards() + streams.unsaved_shares()
         });
-        let noted = entries + self.routing.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
+        let noted = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
         // This is read last, because changes are counted here before they are taken from the lists above.
         noted + unsaved.under_way.load(Ordering::Acquire)
     }
@@ -244,7 +244,7 @@ impl Broker {
         let atomic = self.storage.unsaved.atomic.write();
         self.storage.unsaved.take_entries(&self.storage.unsaved.retained, RETAINED, changes);
         self.storage.unsaved.take_entries(&self.storage.unsaved.access, ACCESS, changes);
-        self.routing.delayed.take_unsaved(|number, message| {
+        self.delayed.take_unsaved(|number, message| {
             self.storage.unsaved.begin(1);
             let saved = message.map(|(due, message)| SavedDelayed {
                 due_ms: clocks.to_wall_ms(due),

@@ -49,7 +49,7 @@ impl Broker {
         self.restore_replicated(state, &mut restored, clocks)?;
         for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayed| {
             let message = saved.message.into_message(clocks)?;
-            self.routing.delayed.restore(read_number(number)?, clocks.to_instant(saved.due_ms), message);
+            self.delayed.restore(read_number(number)?, clocks.to_instant(saved.due_ms), message);
             restored.delayed += 1;
             Some(())
         })?;

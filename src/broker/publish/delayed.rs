@@ -1,30 +1,29 @@
 //! Publishes to `$delayed/SECONDS/TOPIC`, which wait until their time has come.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Weak};
+use std::sync::Weak;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use prometheus::IntCounter;
 
-use super::submit::Source;
-use crate::broker::batch::Batch;
 use crate::broker::client::Client;
-use crate::broker::{Broker, Routing};
-use crate::message::{ApplicationMessage, Message, PortableMessage};
+use crate::broker::observe::Metrics;
+use crate::message::{Message, PortableMessage};
 use crate::topic::{Topic, TopicError};
 
 /// Longest delay, in seconds.
 pub const MAX_DELAY_SECS: u64 = 4_294_967;
 
 const PREFIX: &str = "$delayed/";
-/// Most messages that are published at once, before other periodic work.
-const A_TICK: usize = 10_000;
 
 /// The waiting messages, limited in number and bytes.
 #[derive(Debug)]
 pub struct Delayed {
     max_messages: usize,
     max_bytes: usize,
+    /// Counts the messages for which there was no room.
+    refused: IntCounter,
     /// The lock is held for one access at a time. No other lock is taken while it is held.
     waiting: Mutex<Waiting>,
 }
@@ -43,10 +42,10 @@ struct Waiting {
 type Key = (Instant, u64);
 
 #[derive(Debug)]
-struct Entry {
-    message: Message,
+pub(super) struct Entry {
+    pub message: Message,
     /// The publisher. Its subscriptions with No Local do not get the message.
-    publisher: Weak<Client>,
+    pub publisher: Weak<Client>,
 }
 
 /// There is no room for another message.
@@ -54,18 +53,14 @@ struct Entry {
 pub struct DelayedFull;
 
 impl Delayed {
-    /// Creates an empty list. If `max_messages` is 0, publishes to `$delayed/...` are like any other.
-    pub fn new(max_messages: usize, max_bytes: usize) -> Delayed {
-        Delayed { max_messages, max_bytes, waiting: Mutex::default() }
-    }
-
-    /// Returns whether the feature is on.
-    pub fn is_on(&self) -> bool {
-        self.max_messages > 0
+    /// Creates an empty list.
+    pub(crate) fn new(max_messages: usize, max_bytes: usize, metrics: &Metrics) -> Delayed {
+        let refused = metrics.messages_dropped.with_label_values(&["delayed_full"]);
+        Delayed { max_messages, max_bytes, refused, waiting: Mutex::default() }
     }
 
     /// Returns the number of waiting messages.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.waiting.lock().messages.len()
     }
 
@@ -104,10 +99,16 @@ impl Delayed {
     }
 
     /// Keeps a message until `due`.
-    fn push(&self, due: Instant, message: Message, publisher: Weak<Client>) -> Result<(), DelayedFull> {
+    pub(super) fn push(
+        &self,
+        due: Instant,
+        message: Message,
+        publisher: Weak<Client>,
+    ) -> Result<(), DelayedFull> {
         let mut waiting = self.waiting.lock();
         let bytes = waiting.bytes + message.size();
         if waiting.messages.len() >= self.max_messages || bytes > self.max_bytes {
+            self.refused.inc();
             return Err(DelayedFull);
         }
         waiting.bytes = bytes;
@@ -118,18 +119,26 @@ impl Delayed {
         Ok(())
     }
 
-    /// Takes all messages, each with its remaining delay.
-    fn take_all(&self, now: Instant) -> Vec<(Duration, Message)> {
+    /// Keeps a message that has waited on another node, if there is room.
+    pub(crate) fn adopt(&self, due_ms: u64, message: PortableMessage, now: Instant) {
+        let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
+        let _ = message.into_message(now).map(|message| self.push(now + left, message, Weak::new()));
+    }
+
+    /// Takes all messages for other nodes, each with its remaining delay.
+    pub fn take_all(&self, now: Instant) -> impl Iterator<Item = (Duration, PortableMessage)> + use<> {
         let mut waiting = self.waiting.lock();
         waiting.bytes = 0;
         let all = std::mem::take(&mut waiting.messages);
         all.keys().for_each(|key| waiting.note(*key));
         let all = all.into_iter();
-        all.map(|((due, _), entry)| (due.saturating_duration_since(now), entry.message)).collect()
+        all.map(move |((due, _), entry)| {
+            (due.saturating_duration_since(now), PortableMessage::of(&entry.message, now))
+        })
     }
 
     /// Takes the next message that is due.
-    fn pop(&self, now: Instant) -> Option<Entry> {
+    pub(super) fn pop(&self, now: Instant) -> Option<Entry> {
         let mut waiting = self.waiting.lock();
         let (key, entry) =
             waiting.messages.first_entry().filter(|entry| entry.key().0 <= now)?.remove_entry();
@@ -160,54 +169,6 @@ pub fn split(topic: Topic<'_>) -> Result<(Option<Duration>, Topic<'_>), TopicErr
     let secs = secs.parse().ok().filter(|&secs: &u64| digits && secs <= MAX_DELAY_SECS);
     let secs = secs.filter(|_| !name.starts_with(PREFIX)).ok_or(TopicError::Empty)?;
     Ok((Some(Duration::from_secs(secs)), Topic::new(name)?))
-}
-
-impl Routing {
-    /// Keeps a publish until its delay has passed.
-    pub(super) fn delay(
-        &self,
-        application: &ApplicationMessage<'_>,
-        delay: Duration,
-        publisher: &Arc<Client>,
-        now: Instant,
-    ) -> Result<(), DelayedFull> {
-        let kept = self.delayed.push(now + delay, application.to_message(), Arc::downgrade(publisher));
-        if kept.is_err() {
-            self.context.metrics.messages_dropped.with_label_values(&["delayed_full"]).inc();
-        }
-        kept
-    }
-
-    /// Takes all waiting messages, for other nodes.
-    pub fn take_delayed(&self, now: Instant) -> impl Iterator<Item = (Duration, PortableMessage)> + use<> {
-        let all = self.delayed.take_all(now).into_iter();
-        all.map(move |(left, message)| (left, PortableMessage::of(&message, now)))
-    }
-
-    /// Keeps a message that has waited on a node that leaves.
-    pub(crate) fn delay_on(&self, due_ms: u64, message: PortableMessage, now: Instant) {
-        let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
-        let Some(message) = message.into_message(now) else { return };
-        if self.delayed.push(now + left, message, Weak::new()).is_err() {
-            self.context.metrics.messages_dropped.with_label_values(&["delayed_full"]).inc();
-        }
-    }
-}
-
-impl Broker {
-    /// Publishes the messages that are due.
-    pub(crate) fn publish_delayed(&self, batch: &mut Batch) {
-        for _ in 0..A_TICK {
-            let Some(Entry { message, publisher }) = self.routing.delayed.pop(batch.now) else { return };
-            if message.is_expired(batch.now) {
-                self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
-                continue;
-            }
-            let publisher = publisher.upgrade();
-            let source = Source::Delayed(publisher.as_ref());
-            message.with_application(|application| self.submit(source, *application, batch));
-        }
-    }
 }
 
 #[cfg(test)]
@@ -248,22 +209,13 @@ mod tests {
     }
 
     fn message(payload: &[u8]) -> Message {
-        let application = ApplicationMessage {
-            topic: Topic::new("a").unwrap(),
-            payload,
-            backing: None,
-            qos: crate::codec::packet::QoS::AtMostOnce,
-            retain: false,
-            properties: &crate::codec::packet::PropertySet::EMPTY,
-            expires_at: None,
-        };
-        application.to_message()
+        Message::new(Topic::new("a").unwrap(), payload)
     }
 
     #[test]
     fn due_messages_come_in_order_and_make_room() {
         let now = Instant::now();
-        let delayed = Delayed::new(3, usize::MAX);
+        let delayed = Delayed::new(3, usize::MAX, &Metrics::new());
         let at = |secs| now + Duration::from_secs(secs);
         for (secs, payload) in [(2, b"c"), (1, b"a"), (1, b"b")] {
             delayed.push(at(secs), message(payload), Weak::new()).unwrap();
@@ -280,7 +232,7 @@ mod tests {
 
     #[test]
     fn bytes_are_bounded() {
-        let delayed = Delayed::new(100, 2 * message(&[0; 1000]).size());
+        let delayed = Delayed::new(100, 2 * message(&[0; 1000]).size(), &Metrics::new());
         let now = Instant::now();
         delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();
         delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();

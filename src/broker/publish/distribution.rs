@@ -4,17 +4,14 @@ use std::sync::Arc;
 
 use rumormq_gossip::Stamp;
 
-use super::submit::Source;
 use super::subscriber::{Occasion, Subscriber, deliver_copy};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::sessions::PendingWill;
 use crate::broker::{Broker, BrokerContext};
 use crate::cluster::Retained;
 use crate::cluster::host::{Confirm, Receipt};
 use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
 use crate::message::{ApplicationMessage, Message, PublishId};
-use crate::observation::trace::{self, Happening};
 use crate::router::Match;
 use crate::session::Incoming;
 use crate::session::ack_ring::{Owed, Slot};
@@ -94,21 +91,6 @@ impl Broker {
             batch.touch(publisher.client);
         }
         is_matched
-    }
-
-    /// Publishes a client's will, as if the client had published it [MQTT-3.8.3-3]. Nothing happens if the client has
-    /// been connected to another node since.
-    pub(crate) fn publish_will(&self, client: &Arc<Client>, will: PendingWill, batch: &mut Batch) {
-        if self.context.is_will_void(client.id(), client.claim()) {
-            return;
-        }
-        will.into_message(batch.now).with_application(|application| {
-            client.tell(|payload_max| {
-                trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
-            });
-            // If it is refused, there is no client left to tell.
-            let _ = self.submit(Source::Will(client), *application, batch);
-        });
     }
 
     /// Delivers a message to the subscribers on this node. Returns the copy of the message, if one was needed.

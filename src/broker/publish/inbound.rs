@@ -39,12 +39,12 @@ impl Inbound for LinkInbound {
     ) {
         let Some(broker) = self.broker.upgrade() else { return };
         if let Some(stamp) = retained {
-            broker.routing.retain_ahead(application, stamp, self.batch.now);
+            broker.retained.retain_ahead(application, stamp, self.batch.now);
         }
         if let Some(one) = addressees.one {
             return self.deliver_to_one(&broker, publish, application, one);
         }
-        let matches = self.matches.look_up(&broker.routing.router, application.topic);
+        let matches = self.matches.look_up(&broker.router, application.topic);
         let traced = broker.context.tracer.is_on_topics().then(|| {
             broker.context.trace_forwarded(application, self.origin.replica().name.as_str(), &self.batch)
         });

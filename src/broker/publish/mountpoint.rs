@@ -6,12 +6,12 @@
 //!
 //! [`Session::mount`]: crate::session::Session::mount
 
-use super::delayed;
-use crate::broker::{Routing, observe};
+use super::TopicResolver;
+use crate::broker::observe;
 use crate::codec::packet::{Properties, ReasonCode};
 use crate::topic::{Topic, TopicError, TopicFilter};
 
-impl Routing {
+impl TopicResolver {
     /// Calls `then` with the whole topic of a client's publish or will, and with its properties, which may have a
     /// response topic.
     pub(crate) fn with_mounted<R>(
@@ -33,15 +33,10 @@ impl Routing {
         Ok(then(topic.as_deref().map(Topic::new).transpose()?, properties))
     }
 
-    /// Returns the topic without `$delayed/SECONDS/`, if delayed publishes are on.
-    pub(crate) fn without_delay<'a>(&self, topic: Topic<'a>) -> Result<Topic<'a>, TopicError> {
-        if self.delayed.is_on() { Ok(delayed::split(topic)?.1) } else { Ok(topic) }
-    }
-
     fn mounted_topic(&self, mountpoint: &str, topic: Topic<'_>) -> String {
         let text = topic.as_str();
-        match self.without_delay(topic) {
-            Ok(named) if named.levels().next() != Some(observe::ROOT) => {
+        match self.split_delay(topic) {
+            Ok((_, named)) if named.levels().next() != Some(observe::ROOT) => {
                 let (before, named) = text.split_at(text.len() - named.as_str().len());
                 format!("{before}{mountpoint}{named}")
             }
@@ -73,7 +68,7 @@ mod tests {
         };
         let (plain, delaying) = (with(0), with(1));
         let mounted =
-            |broker: &Broker, topic| broker.routing.mounted_topic("t/", Topic::new(topic).expect("a topic"));
+            |broker: &Broker, topic| broker.topics.mounted_topic("t/", Topic::new(topic).expect("a topic"));
         for (topic, whole) in [("a", "t/a"), ("/a", "t//a"), ("$SYS/x", "$SYS/x"), ("$SYSTEM", "t/$SYSTEM")] {
             assert_eq!((&*mounted(&plain, topic), &*mounted(&delaying, topic)), (whole, whole));
         }

@@ -107,7 +107,7 @@ impl Broker {
         if message.qos > QoS::AtMostOnce {
             let caught_up = poll_fn(|cx| {
                 signal.waker.register(cx.waker());
-                if self.routing.wait_until_caught_up(&signal) { Poll::Pending } else { Poll::Ready(()) }
+                if self.route_barrier.wait_until_caught_up(&signal) { Poll::Pending } else { Poll::Ready(()) }
             });
             // This takes at most as long as clients wait.
             let _ = tokio::time::timeout_at(deadline, caught_up).await;

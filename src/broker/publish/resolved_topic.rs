@@ -5,12 +5,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::delayed;
-use super::rewrite::{RewriteCache, Rewritten};
+use super::rewrite::{Rewrite, RewriteCache, Rewritten};
 use super::template::Names;
 use crate::broker::client::Client;
-use crate::broker::{Routing, observe};
+use crate::broker::{BrokerContext, observe};
 use crate::codec::packet::{PropertySet, ReasonCode};
-use crate::topic::{Topic, discouraged_character};
+use crate::topic::{Topic, TopicError, discouraged_character};
+
+/// The rules that make the final topic of a publish: mountpoint, delay and renaming.
+pub struct TopicResolver {
+    context: Arc<BrokerContext>,
+    rewrite: Arc<Rewrite>,
+    /// Whether `$delayed/SECONDS/TOPIC` is a delayed publish, and not a topic like any other.
+    delays: bool,
+}
 
 /// The topic and time for a publish that is changed.
 #[derive(Debug)]
@@ -27,7 +35,25 @@ impl ResolvedTopic {
     }
 }
 
-impl Routing {
+impl TopicResolver {
+    pub(crate) fn new(context: Arc<BrokerContext>, rewrite: Arc<Rewrite>, delays: bool) -> TopicResolver {
+        TopicResolver { context, rewrite, delays }
+    }
+
+    /// Returns the delay in a topic and the rest of it, if delayed publishes are on.
+    pub(super) fn split_delay<'a>(
+        &self,
+        topic: Topic<'a>,
+    ) -> Result<(Option<Duration>, Topic<'a>), TopicError> {
+        if self.delays { delayed::split(topic) } else { Ok((None, topic)) }
+    }
+
+    /// Returns the topic of a will without its delay, and what the rules make of that.
+    pub(crate) fn rename_will<'a>(&self, topic: Topic<'a>, names: Names<'_>) -> (Topic<'a>, Rewritten) {
+        let topic = self.split_delay(topic).map_or(topic, |(_, named)| named);
+        (topic, self.rewrite.topic(topic, names))
+    }
+
     /// Returns whether a publish could be changed or refused although others to its topic were delivered.
     #[inline]
     pub(super) fn may_resolve_otherwise(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
@@ -49,10 +75,7 @@ impl Routing {
             reason
         };
         let invalid = || refuse("topic_invalid", ReasonCode::TopicNameInvalid);
-        let (delay, named) = match self.delayed.is_on() {
-            true => delayed::split(topic).map_err(|_| invalid())?,
-            false => (None, topic),
-        };
+        let (delay, named) = self.split_delay(topic).map_err(|_| invalid())?;
         let renamed = match self.rewrite.concerns_publishes() {
             true => cache.look_up(named, || {
                 let identity = client.lock().record.identity.clone();
@@ -61,14 +84,15 @@ impl Routing {
             }),
             false => Rewritten::Same,
         };
-        let detour = match (renamed, delay) {
+        let resolved = match (renamed, delay) {
             (Rewritten::Same, None) => None,
             (Rewritten::Same, delay) => Some(ResolvedTopic { topic: named.as_str().into(), delay }),
             (Rewritten::To(topic), delay) => Some(ResolvedTopic { topic, delay }),
             (Rewritten::Unfit, _) => return Err(invalid()),
         };
-        let destination = detour.as_ref().map_or(Some(topic), ResolvedTopic::topic).ok_or_else(invalid)?;
-        let is_own_state = detour.is_none() && observe::is_own_bridge_state(topic.as_str(), client.own_id());
+        let destination = resolved.as_ref().map_or(Some(topic), ResolvedTopic::topic).ok_or_else(invalid)?;
+        let is_own_state =
+            resolved.is_none() && observe::is_own_bridge_state(topic.as_str(), client.own_id());
         if destination.levels().next() == Some(observe::ROOT) && !is_own_state {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));
         }
@@ -82,6 +106,6 @@ impl Routing {
                 return Err(invalid());
             }
         }
-        Ok(detour)
+        Ok(resolved)
     }
 }

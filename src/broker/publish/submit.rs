@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::delayed::Entry;
 use super::distribution::{Publisher, acknowledge};
 use super::resolved_topic::ResolvedTopic;
 use super::rewrite::RewriteCache;
@@ -12,10 +13,15 @@ use crate::broker::Broker;
 use crate::broker::auth::{Authorizer, Decision, Target};
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
+use crate::broker::sessions::PendingWill;
 use crate::codec::packet::ReasonCode;
 use crate::message::ApplicationMessage;
+use crate::observation::trace::{self, Happening};
 use crate::router::{Match, MatchCache, Router};
 use crate::topic::Topic;
+
+/// Most delayed messages that are published at once, before other periodic work.
+const DELAYED_A_TICK: usize = 10_000;
 
 /// The source of a message. Its client has the identifier, and the user in its record.
 pub(crate) enum Source<'a> {
@@ -72,11 +78,11 @@ impl Broker {
         batch: &mut Batch,
     ) -> Result<bool, Rejection> {
         let (client, publisher) = source.client_and_publisher();
-        let (from, router) = (client.map(|client| &**client), &self.routing.router);
+        let (from, router) = (client.map(|client| &**client), &*self.router);
         let mut cached = source.cache_position(message.topic);
         let resolved;
         let (mut message, mut delay) = (message, None);
-        if cached.is_none() || self.routing.may_resolve_otherwise(message.topic, message.properties) {
+        if cached.is_none() || self.topics.may_resolve_otherwise(message.topic, message.properties) {
             std::hint::cold_path();
             resolved = source.resolve(self, &message).or_else(|reason| {
                 // A client that may not publish to the topic learns no more about it.
@@ -99,7 +105,7 @@ impl Broker {
             batch.note_change(&self.storage.withheld);
         }
         if let Some((delay, client)) = delay.zip(client) {
-            let kept = self.routing.delay(&message, delay, client, batch.now);
+            let kept = self.delayed.push(batch.now + delay, message.to_message(), Arc::downgrade(client));
             kept.map_err(|_| Rejection::Refused(ReasonCode::QuotaExceeded))?;
             acknowledge(publisher, message.qos, ReasonCode::Success, batch);
             return Ok(!source.matches(router, message.topic, cached, &mut uncached).is_empty());
@@ -107,7 +113,7 @@ impl Broker {
         let mut retained = None;
         if message.retain {
             batch.count_change();
-            retained = self.routing.retain(&message, from, batch.now);
+            retained = self.retained.retain(&message, from, batch.now);
         }
         // The match follows the change of the retained message. So a client that subscribes meanwhile gets the message
         // as a retained or as a live one.
@@ -119,6 +125,35 @@ impl Broker {
             self.context.trace_routed(&traced, message.topic, matches, true, batch);
         }
         Ok(is_matched)
+    }
+
+    /// Publishes a client's will, as if the client had published it [MQTT-3.8.3-3]. Nothing happens if the client has
+    /// been connected to another node since.
+    pub(crate) fn publish_will(&self, client: &Arc<Client>, will: PendingWill, batch: &mut Batch) {
+        if self.context.is_will_void(client.id(), client.claim()) {
+            return;
+        }
+        will.into_message(batch.now).with_application(|application| {
+            client.tell(|payload_max| {
+                trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
+            });
+            // If it is refused, there is no client left to tell.
+            let _ = self.submit(Source::Will(client), *application, batch);
+        });
+    }
+
+    /// Publishes the messages that are due.
+    pub(crate) fn publish_delayed(&self, batch: &mut Batch) {
+        for _ in 0..DELAYED_A_TICK {
+            let Some(Entry { message, publisher }) = self.delayed.pop(batch.now) else { return };
+            if message.is_expired(batch.now) {
+                self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
+                continue;
+            }
+            let publisher = publisher.upgrade();
+            let source = Source::Delayed(publisher.as_ref());
+            message.with_application(|application| self.submit(source, *application, batch));
+        }
     }
 
     /// Returns whether any publishes may have to be refused.
@@ -174,7 +209,7 @@ impl<'a> Source<'a> {
             Source::Operator { client, .. } | Source::Will(client) => (client, &mut RewriteCache::default()),
             Source::Delayed(_) | Source::System => return Ok(None),
         };
-        broker.routing.resolve_topic(client, message.topic, message.properties, cache)
+        broker.topics.resolve_topic(client, message.topic, message.properties, cache)
     }
 
     /// Checks that the source may publish to the message's topic, and that the payload is what the message says.

@@ -12,13 +12,14 @@ mod update;
 pub mod value;
 
 use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::RwLock;
 use rumormq_gossip::{Entry, Stamp};
 
-use super::Limits;
+use super::{BrokerContext, Limits};
 use crate::cluster::host::{HybridTime, RetainedSource};
 use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
@@ -27,8 +28,8 @@ pub use owed::OwedRetained;
 use value::Summary;
 
 /// The retained message of each topic.
-#[derive(Default)]
 pub struct RetainedMessages {
+    context: Arc<BrokerContext>,
     /// A single lock is enough: retained messages are set and read far less often than other messages are delivered.
     kept: RwLock<Kept>,
     /// Whether there were more messages than a node may take at the last check.
@@ -93,6 +94,10 @@ const LEVEL_BYTES: usize = 100;
 const MESSAGE_BYTES: usize = 250;
 
 impl RetainedMessages {
+    pub(super) fn new(context: Arc<BrokerContext>) -> RetainedMessages {
+        RetainedMessages { context, kept: RwLock::default(), outgrown: AtomicBool::new(false) }
+    }
+
     /// Returns whether there is room for a message with this value. It replaces the topic's present message.
     pub fn has_room(&self, topic: Topic<'_>, value_len: usize, limits: &Limits) -> bool {
         if topic.levels().count() > limits.max_filter_levels {
@@ -115,6 +120,17 @@ impl RetainedMessages {
         let kept = self.kept.read();
         let held = kept.topics.message(topic).filter(|held| held.is_visible(now))?;
         Some(FoundMessage { entry: held.entry.clone(), expires_at: held.due })
+    }
+
+    /// Calls `read` with the payload of a topic's retained message, if it has one.
+    pub fn with_payload<R>(
+        &self,
+        topic: Topic<'_>,
+        now: Instant,
+        read: impl FnOnce(&[u8]) -> R,
+    ) -> Option<R> {
+        let found = self.find(topic, now)?;
+        value::with_application(&found.entry, found.expires_at, |application| read(application.payload))
     }
 
     /// Returns the stamp of the topic's message, or of its removal. It is the lowest stamp if none is known.
@@ -211,7 +227,7 @@ impl RetainedMessages {
         &self,
         filter: Option<&TopicFilter>,
         now: Instant,
-        visit: &mut impl FnMut(&Summary<'_>, Option<Instant>),
+        mut visit: impl FnMut(&Summary<'_>, Option<Instant>),
     ) {
         let (all, mut rest) = (TopicFilter::everything(), router::Search::default());
         if filter.is_none() {

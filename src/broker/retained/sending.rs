@@ -54,12 +54,12 @@ impl Broker {
             drop(state);
             let mut current = match (current, next) {
                 (Some(current), _) => current,
-                (None, Some(filter)) => Box::new((filter, self.routing.retained.search())),
+                (None, Some(filter)) => Box::new((filter, self.retained.search())),
                 (None, None) => break,
             };
             let (filter, search) = &mut *current;
             let last = filter.has_wildcards();
-            self.routing.retained.search_on(filter, search);
+            self.retained.search_on(filter, search);
             self.send_found(client, epoch, filter, search, batch);
             if !put_back(client, epoch, current) || last {
                 break;
@@ -97,7 +97,7 @@ impl Broker {
             };
             // The message is looked up and sent under the same lock. A newer message is stored before it is delivered,
             // so the client gets it after this one.
-            let Some(found) = self.routing.retained.take_found(search, batch.now) else { return };
+            let Some(found) = self.retained.take_found(search, batch.now) else { return };
             value::with_application(&found.entry, found.expires_at, |application| {
                 let frames = &mut Frames::new(application, batch.now);
                 deliver_copy(

@@ -62,7 +62,7 @@ fn topics(store: &RetainedMessages, text: &str, now: Instant) -> Vec<String> {
 
 #[test]
 fn a_search_returns_all_messages_in_pieces() {
-    let (store, now) = (RetainedMessages::default(), Instant::now());
+    let (store, now) = (store(), Instant::now());
     for n in 0..3 * PIECE {
         publish(&store, &format!("a/{n}/{}", n % 3), b"x", now);
     }
@@ -78,7 +78,7 @@ fn a_search_returns_all_messages_in_pieces() {
 /// brings are not sent live, so the search must find them.
 #[test]
 fn later_publishes_are_not_found() {
-    let (store, now) = (RetainedMessages::default(), Instant::now());
+    let (store, now) = (store(), Instant::now());
     for topic in ["a", "b", "c"] {
         publish(&store, topic, b"old", now);
     }
@@ -99,7 +99,7 @@ fn later_publishes_are_not_found() {
 
 #[test]
 fn expired_messages_are_hidden_and_named_until_the_set_forgets_them() {
-    let (store, now) = (RetainedMessages::default(), Instant::now());
+    let (store, now) = (store(), Instant::now());
     let soon = now + Duration::from_secs(1);
     for n in 0..SWEEP + 1 {
         learn(&store, &entry(&n.to_string(), b"old", Some(1), 0), now);
@@ -125,7 +125,7 @@ fn expired_messages_are_hidden_and_named_until_the_set_forgets_them() {
 /// The lifetime of a message begins with its stamp, by the clock that makes stamps.
 #[test]
 fn a_message_that_was_long_on_its_way_expires_in_time() {
-    let (store, now) = (RetainedMessages::default(), Instant::now());
+    let (store, now) = (store(), Instant::now());
     let time = HybridTime { now, stamp_ms: 9_000 };
     store.show(&entry("a", b"x", Some(10), 0), RetainedSource::Learned, time);
     store.show(&entry("b", b"x", Some(8), 0), RetainedSource::Learned, time);
@@ -136,7 +136,7 @@ fn a_message_that_was_long_on_its_way_expires_in_time() {
 
 #[test]
 fn room_is_for_the_messages_that_are_shown() {
-    let (store, now) = (RetainedMessages::default(), Instant::now());
+    let (store, now) = (store(), Instant::now());
     let topic = |name| Topic::new(name).expect("a topic name");
     let limits = Limits { max_retained_messages: 1, max_retained_bytes: 2000, ..Limits::default() };
     assert!(store.has_room(topic("a"), 10, &limits) && !store.has_room(topic("a"), 2000, &limits));
@@ -153,7 +153,7 @@ fn room_is_for_the_messages_that_are_shown() {
 
 #[test]
 fn a_forward_ahead_of_the_set_is_shown_until_the_set_has_it() {
-    let (store, now) = (RetainedMessages::default(), Instant::now());
+    let (store, now) = (store(), Instant::now());
     let payload = |topic: &str| found(&store, topic, now).remove(topic);
     let is = |topic: &str, expected: &str| assert_eq!(payload(topic).as_deref(), Some(expected));
     learn(&store, &entry("a", b"1", None, 1), now);
@@ -194,7 +194,7 @@ proptest! {
         steps in prop::collection::vec(("[ab](/[ab]){0,2}", prop::option::of("[xyz]{1,3}"), prop::option::of(0..3u64)), 0..40),
         elapsed in 0..4u64,
     ) {
-        let (store, start) = (RetainedMessages::default(), Instant::now());
+        let (store, start) = (store(), Instant::now());
         let mut model: BTreeMap<String, (String, Option<u64>)> = BTreeMap::new();
         for (stamp, (topic, payload, lifetime)) in steps.into_iter().enumerate() {
             let text = payload.clone().unwrap_or_default();
@@ -220,4 +220,8 @@ proptest! {
         }
         prop_assert_eq!((store.len(), store.bytes()), (0, 0));
     }
+}
+
+fn store() -> RetainedMessages {
+    RetainedMessages::new(Arc::new(BrokerContext::new(Limits::default())))
 }

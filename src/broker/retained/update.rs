@@ -4,15 +4,14 @@ use std::time::Instant;
 
 use rumormq_gossip::{Entry, Stamp};
 
-use super::value::{self, Summary};
-use crate::broker::Routing;
+use super::{RetainedMessages, value};
 use crate::broker::client::Client;
 use crate::cluster::Retained;
 use crate::cluster::host::{HybridTime, RetainedSource};
 use crate::message::ApplicationMessage;
-use crate::topic::{Topic, TopicFilter};
+use crate::topic::Topic;
 
-impl Routing {
+impl RetainedMessages {
     /// Stores the message as the retained one of its topic, or clears that one if the payload is empty [MQTT-3.3.1-5,
     /// MQTT-3.3.1-6]. `from` is the client that published it.
     #[cold]
@@ -25,10 +24,10 @@ impl Routing {
         let topic = application.topic;
         let value = (!application.payload.is_empty()).then(|| value::write(application, now));
         let fits = value.as_ref().is_none_or(|value| {
-            let has_room = || self.retained.has_room(topic, value.len(), &self.context.limits());
+            let has_room = || self.has_room(topic, value.len(), &self.context.limits());
             has_room() || {
                 // Expired messages make room.
-                self.tidy_retained(now);
+                self.tidy(now);
                 has_room()
             }
         });
@@ -41,7 +40,7 @@ impl Routing {
                 "a message is not retained, for there is no room: raise max_retained_messages or max_retained_bytes, or \
                  forbid its publisher to retain messages"
             );
-            if !self.retained.contains(topic) {
+            if !self.contains(topic) {
                 return None;
             }
         }
@@ -49,14 +48,14 @@ impl Routing {
         // last one any more.
         let value = value.as_deref().filter(|_| fits);
         let Some(cluster) = self.context.cluster.get() else {
-            self.retained.show(
+            self.show(
                 &Entry::new(topic.as_str().as_bytes(), value, Stamp::default()),
                 RetainedSource::Published,
                 HybridTime { now, stamp_ms: 0 },
             );
             return None;
         };
-        Some(cluster.retain(topic.as_str(), value, self.retained.stamp(topic), now))
+        Some(cluster.retain(topic.as_str(), value, self.stamp(topic), now))
     }
 
     /// Shows a message that a forward has brought. It was retained on another node with this stamp.
@@ -64,36 +63,25 @@ impl Routing {
     pub(crate) fn retain_ahead(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
         let value = (!application.payload.is_empty()).then(|| value::write(application, now));
         let entry = Entry::new(application.topic.as_str().as_bytes(), value.as_deref(), stamp);
-        self.retained.show_ahead(&entry, HybridTime::with_stamp(stamp, now));
-    }
-
-    /// Calls `visit` with every retained message that the filter matches, or with all messages, in no order. The time
-    /// when the message expires is passed, too. The lock is held for small parts only.
-    pub fn for_each_retained(
-        &self,
-        filter: Option<&TopicFilter>,
-        now: Instant,
-        mut visit: impl FnMut(&Summary<'_>, Option<Instant>),
-    ) {
-        self.retained.for_each(filter, now, &mut visit);
+        self.show_ahead(&entry, HybridTime::with_stamp(stamp, now));
     }
 
     /// Clears the retained message of a topic on all nodes. Returns `false` if there is none. Subscribers are not told.
-    pub fn clear_retained(&self, topic: Topic<'_>, now: Instant) -> bool {
-        let there = self.retained.contains(topic);
+    pub fn clear(&self, topic: Topic<'_>, now: Instant) -> bool {
+        let there = self.contains(topic);
         if there {
             match self.context.cluster.get() {
-                Some(cluster) => drop(cluster.retain(topic.as_str(), None, self.retained.stamp(topic), now)),
-                None => self.retained.hide(topic.as_str().as_bytes(), None),
+                Some(cluster) => drop(cluster.retain(topic.as_str(), None, self.stamp(topic), now)),
+                None => self.hide(topic.as_str().as_bytes(), None),
             }
         }
         there
     }
 
     /// Does the periodic work for retained messages.
-    pub(crate) fn tidy_retained(&self, now: Instant) {
-        if self.retained.has_outgrown(&self.context.limits()) {
-            let (messages, bytes) = (self.retained.len(), self.retained.bytes());
+    pub(crate) fn tidy(&self, now: Instant) {
+        if self.has_outgrown(&self.context.limits()) {
+            let (messages, bytes) = (self.len(), self.bytes());
             tracing::warn!(
                 messages,
                 bytes,
@@ -101,8 +89,8 @@ impl Routing {
                  raise max_retained_messages and max_retained_bytes, or clear some"
             );
         }
-        let expired = self.retained.sweep(now);
-        let overdue = self.retained.take_overdue(now);
+        let expired = self.sweep(now);
+        let overdue = self.take_overdue(now);
         match self.context.cluster.get() {
             Some(cluster) => {
                 if !expired.is_empty() {
@@ -112,7 +100,7 @@ impl Routing {
                     cluster.show_retained_anew(&overdue, now);
                 }
             }
-            None => expired.iter().for_each(|entry| self.retained.hide(entry.key(), None)),
+            None => expired.iter().for_each(|entry| self.hide(entry.key(), None)),
         }
     }
 }

@@ -3,11 +3,11 @@
 use std::collections::{BTreeSet, HashSet};
 use std::time::Instant;
 
+use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::connect::BRIDGE_CLIENTS;
 use crate::broker::publish::{Occasion, deliver_copy};
 use crate::broker::retained::value;
-use crate::broker::{Broker, Routing};
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
@@ -29,12 +29,8 @@ impl Broker {
         let wanted: HashSet<_> = requested.map(|(filter, _)| filter).collect();
         let changing = client.change_subscriptions();
         let mut ended: Vec<_> = client.lock().record.subscriptions.keys().cloned().collect();
-        ended.retain(|filter| {
-            !wanted.contains(filter) && self.routing.remove_subscription(&client, filter, now).is_ok()
-        });
-        self.routing.remove_interest(&ended, now);
-        drop(changing);
-        self.announce_subscriptions(&client, &ended, now);
+        ended.retain(|filter| !wanted.contains(filter));
+        let ended = self.end_subscriptions(&client, ended, changing, None, now);
         ended.iter().map(ToString::to_string).collect()
     }
 
@@ -78,24 +74,11 @@ impl Broker {
         };
         // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so
         // the session gets it after this one.
-        match self.routing.retained.find(topic, now) {
+        match self.retained.find(topic, now) {
             Some(found) => value::with_application(&found.entry, found.expires_at, deliver).unwrap_or(()),
             None => deliver(&ApplicationMessage::plain(topic, &[], qos)),
         }
         batch.finish(&self.context.metrics);
         true
-    }
-}
-
-impl Routing {
-    /// Calls `read` with the payload of a topic's retained message, if it has one.
-    pub fn with_retained<R>(
-        &self,
-        topic: Topic<'_>,
-        now: Instant,
-        read: impl FnOnce(&[u8]) -> R,
-    ) -> Option<R> {
-        let found = self.retained.find(topic, now)?;
-        value::with_application(&found.entry, found.expires_at, |application| read(application.payload))
     }
 }

@@ -68,7 +68,7 @@ impl Broker {
         state.note_record_unsaved();
         state.tell(|_| TraceEvent::of(Happening::SessionEnded, client.id()));
         state.detach();
-        let for_others = self.routing.take_shared(&mut state);
+        let for_others = self.shares.take_shared(&mut state);
         // Cached matches may keep the client in memory for some time. Free the memory of its session now.
         state.session = Session::new(self.context.limits().session.clone());
         state.record.owed_retained = OwedRetained::default();

@@ -9,28 +9,25 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 
-use parking_lot::MutexGuard;
 use rumormq_gossip::ReplicaId;
 
 use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState};
+use crate::broker::client::Client;
 use crate::broker::publish::{Occasion, Skipped, Subscriber, deliver_copy};
-use crate::broker::{Broker, Routing};
+use crate::broker::{Broker, Permissions};
+use crate::cluster::Peer;
 use crate::cluster::forward::wire::{ForwardedShare, Share};
 use crate::cluster::shared::{SharedMessage, UntilConfirmed};
-use crate::cluster::{Cluster, Peer, wall_clock_ms};
 use crate::codec::packet::QoS;
 use crate::message::{ApplicationMessage, DeliveryToken, Message, QueuedMessage, ShareOutcome, TokenOrigin};
-use crate::router::{
-    Choice, Match, MatchOptions, MemberCount, ShareGroup, ShareMember, ShareTarget, Strategy,
-};
+use crate::router::{Choice, Match, MemberCount, ShareGroup, ShareMember, ShareTarget, Strategy};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason, Session};
-use crate::topic::{SubscriptionFilter, Topic};
+use crate::topic::SubscriptionFilter;
 
 /// A message for one group.
 struct Offer<'a, 'f> {
-    broker: &'a Broker,
+    permissions: &'a Permissions,
     frames: &'a mut Frames<'f>,
     choice: Choice,
     token: &'a Arc<DeliveryToken>,
@@ -66,24 +63,18 @@ impl Broker {
         for queued in messages {
             let Some(token) = &queued.token else { continue };
             let share = token.share();
-            let group = share.share.as_ref().and_then(|name| self.routing.router.group(name, &share.filter));
-            let Some(group) = group else {
-                // As with plain subscriptions, a message is owed to nobody if there are no subscribers.
+            // As with plain subscriptions, a message is owed to nobody if there are no subscribers.
+            let Some(group) = self.shares.group(share).filter(|_| !queued.message.is_expired(batch.now))
+            else {
                 token.consume();
                 continue;
             };
-            if queued.message.is_expired(batch.now) {
-                token.consume();
-                continue;
-            }
-            let delivered = self.routing.with_frames(&queued.message, batch, |frames, batch| {
-                let choice = self.routing.choice(frames.application().topic, None);
-                Offer::new(self, frames, choice, token, batch).give_connected(&group).is_ok()
+            let key = self.shares.choice_key(queued.message.topic(), None);
+            let delivered = with_frames(&queued.message, batch.now, |frames| {
+                Offer::new(self, frames, key, token, batch).give_connected(&group)
             });
-            if !delivered && !token.has_copy() {
-                let share = share.clone();
-                let key = self.routing.choice_key(queued.message.topic(), None);
-                self.share(SharedMessage::new(queued.message.clone(), share, key), None, batch);
+            if delivered != Some(Ok(())) && !token.has_copy() {
+                self.share(SharedMessage::new(queued.message.clone(), share.clone(), key), None, batch);
             }
             // If another node keeps a copy of the message, it goes back there when the token is dropped.
         }
@@ -101,25 +92,26 @@ impl Broker {
     ) -> ForOthers {
         let mut frames = Frames::new(application, batch.now);
         frames.set_message(message);
-        let choice = self.routing.choice(application.topic, from);
+        let key = self.shares.choice_key(application.topic.as_str(), from);
         let mut shares = Vec::new();
         for group in &matches.groups {
-            let token = &group.token;
-            let mut offer = Offer::new(self, &mut frames, choice, token, batch);
-            match self.offer(group, &mut offer, None) {
+            let outcome =
+                self.offer(group, &mut Offer::new(self, &mut frames, key, &group.token, batch), None);
+            let mut keep = |holder: Option<&ReplicaId>| {
+                self.shares
+                    .keep(SharedMessage::new(frames.message().clone(), group.share.clone(), key), holder)
+            };
+            match outcome {
                 Outcome::Delivered | Outcome::Denied => {}
                 Outcome::Dropped(reason) => {
                     batch.count_delivered(Delivered::Dropped(reason), application.qos);
                 }
                 Outcome::Forward(replica, peer) => {
-                    let copy = match application.qos {
-                        QoS::AtMostOnce => 0,
-                        _ => self.routing.keep(group, choice, frames.message(), Some(&replica)),
-                    };
-                    shares.push((peer, Share { share: group.share.clone(), key: choice.key, copy }));
+                    let copy = if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&replica)) };
+                    shares.push((peer, Share { share: group.share.clone(), key, copy }));
                 }
                 Outcome::Waits => {
-                    self.routing.keep(group, choice, frames.message(), None);
+                    keep(None);
                     batch.note_change(&self.storage.withheld);
                 }
             }
@@ -129,39 +121,35 @@ impl Broker {
 
     /// Chooses a member again for a message that was published on this node. `except` was tried just now.
     pub(crate) fn share(&self, mut kept: SharedMessage, except: Option<&ReplicaId>, batch: &mut Batch) {
-        let Some(name) = &kept.share.share else { return };
         if kept.message.is_expired(batch.now) {
             return self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
         }
-        let Some(group) = self.routing.router.group(name, &kept.share.filter) else {
+        let Some(group) = self.shares.group(&kept.share) else {
             // As with plain subscriptions, a message is owed to nobody if there are no subscribers.
-            let may_exist = kept.group_unknown_until.is_some_and(|until| batch.now < until);
-            if let Some(cluster) = self.context.cluster.get().filter(|_| may_exist) {
-                self.routing.keep_copy(cluster, kept, None);
+            if kept.group_unknown_until.is_some_and(|until| batch.now < until) {
+                self.shares.keep(kept, None);
             }
             return;
         };
         kept.group_unknown_until = None;
-        let choice = Choice { key: kept.key, ..self.routing.choice_of(kept.key) };
-        let outcome = self.routing.with_frames(&kept.message, batch, |frames, batch| {
-            let token = &group.token;
-            self.offer(&group, &mut Offer::new(self, frames, choice, token, batch), except)
+        let outcome = with_frames(&kept.message, batch.now, |frames| {
+            self.offer(&group, &mut Offer::new(self, frames, kept.key, &group.token, batch), except)
         });
         let Some(cluster) = self.context.cluster.get() else { return };
-        match outcome {
+        match outcome.unwrap_or(Outcome::Dropped(DropReason::Offline)) {
             Outcome::Delivered | Outcome::Denied => {}
             Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), kept.message.qos),
             Outcome::Forward(replica, peer) => {
                 let (message, share, key) = (kept.message.clone(), kept.share.clone(), kept.key);
                 let receipt = UntilConfirmed::receipt(&mut kept.on_disk);
-                let copy = self.routing.keep_copy(cluster, kept, Some(&replica));
+                let copy = self.shares.keep(kept, Some(&replica));
                 let shares = vec![(peer, Share { share, key, copy })];
                 let destinations = cluster.streams.destinations_of(&Default::default(), shares);
                 let publication = cluster.streams.next_publication(None);
                 cluster.streams.forward(destinations, publication, message, receipt, batch.now);
             }
             Outcome::Waits => {
-                self.routing.keep_copy(cluster, kept, None);
+                self.shares.keep(kept, None);
             }
         }
     }
@@ -190,11 +178,10 @@ impl Broker {
             copy => Arc::new(DeliveryToken::of_copy(group.share.clone(), origin.clone(), copy)),
         };
         let mut frames = Frames::new(application, batch.now);
-        let choice = self.routing.choice_of(share.key);
-        let mut offer = Offer::new(self, &mut frames, choice, &token, batch);
+        let mut offer = Offer::new(self, &mut frames, share.key, &token, batch);
         let mut result = offer.give_connected(group);
         // Connected members on other nodes may have been skipped because they may not read the message.
-        if result.is_err() && (group.is_restricted() || !self.routing.is_connected_elsewhere(group)) {
+        if result.is_err() && (group.is_restricted() || !self.shares.is_connected_elsewhere(group)) {
             result = offer.give_offline(group);
         }
         let is_denied = offer.is_denied;
@@ -270,11 +257,11 @@ impl Broker {
 
     /// Gives the shared messages of a client whose connection has closed to other members, if these are connected.
     pub(crate) fn leave_to_others(&self, client: &Arc<Client>, batch: &mut Batch) {
-        self.routing.note_presence(client, batch.now);
+        self.shares.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
         let shares = client.lock().session.shares();
         let others: HashSet<_> =
-            shares.into_iter().filter(|share| self.routing.has_connected(share)).collect();
+            shares.into_iter().filter(|share| self.shares.has_connected(share)).collect();
         if others.is_empty() {
             return;
         }
@@ -289,143 +276,22 @@ impl Broker {
     }
 }
 
-impl Routing {
-    /// Adds a subscription to the router.
-    pub(crate) fn route(
-        &self,
-        filter: &SubscriptionFilter,
-        subscriber: Subscriber,
-        subscription: MatchOptions,
-        connected: bool,
-    ) {
-        match &filter.share {
-            None => self.router.subscribe(&filter.filter, subscriber, subscription),
-            Some(name) => {
-                let now_ms = wall_clock_ms();
-                self.router.join(name, &filter.filter, subscriber, subscription, connected, now_ms)
-            }
-        };
-    }
-
-    /// Removes a subscription from the router.
-    pub(crate) fn unroute(&self, filter: &SubscriptionFilter, subscriber: &Subscriber) {
-        match &filter.share {
-            None => self.router.unsubscribe(&filter.filter, subscriber),
-            Some(name) => self.router.leave(name, &filter.filter, subscriber),
-        };
-    }
-
-    /// Tells the client's groups that its connection has opened or closed. Returns the client's shared subscriptions.
-    pub(crate) fn note_presence(&self, client: &Arc<Client>, now: Instant) -> Vec<SubscriptionFilter> {
-        let _changing = client.change_subscriptions();
-        let state = client.lock();
-        let connected = state.attachment.is_some();
-        let shared = state.record.subscriptions.keys().filter(|filter| filter.share.is_some());
-        let shared: Vec<SubscriptionFilter> = shared.cloned().collect();
-        drop(state);
-        if shared.is_empty() {
-            return shared;
-        }
-        let (subscriber, now_ms) = (Subscriber(client.clone()), wall_clock_ms());
-        for SubscriptionFilter { share, filter } in &shared {
-            if let Some(name) = share {
-                self.router.set_connected(name, filter, &subscriber, connected, now_ms);
-            }
-        }
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.refresh_groups(&shared, now);
-        }
-        shared
-    }
-
-    /// Takes the shared messages out of a session that ends, so that others can get them. `state` is its client's
-    /// locked state.
-    pub(crate) fn take_shared(&self, state: &mut MutexGuard<'_, ClientState>) -> Vec<QueuedMessage> {
-        let shares = state.session.shares();
-        let taken = if shares.is_empty() { Vec::new() } else { state.session.take_shared(&shares) };
-        state.session.consume_in_delivery();
-        taken
-    }
-
-    fn keep(
-        &self,
-        group: &ShareGroup<Subscriber>,
-        choice: Choice,
-        message: &Arc<Message>,
-        holder: Option<&ReplicaId>,
-    ) -> u64 {
-        let (message, share) = (message.clone(), group.share.clone());
-        let kept = SharedMessage::new(message, share, choice.key);
-        self.context.cluster.get().map_or(0, |cluster| self.keep_copy(cluster, kept, holder))
-    }
-
-    /// Returns the number of the copy.
-    fn keep_copy(&self, cluster: &Cluster, kept: SharedMessage, holder: Option<&ReplicaId>) -> u64 {
-        let (copy, let_go) = cluster.streams.keep(kept, holder);
-        if let_go > 0 {
-            self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(let_go);
-        }
-        copy
-    }
-
-    /// Returns whether the group has a connected member on any node.
-    fn has_connected(&self, share: &SubscriptionFilter) -> bool {
-        let group = share.share.as_ref().and_then(|name| self.router.group(name, &share.filter));
-        group.is_some_and(|group| !group.connected.is_empty() || self.is_connected_elsewhere(&group))
-    }
-
-    pub(super) fn is_connected_elsewhere(&self, group: &ShareGroup<Subscriber>) -> bool {
-        let Some(cluster) = self.context.cluster.get() else { return false };
-        group.peers().iter().any(|peer| peer.members.connected > 0 && cluster.context.reaches(peer.peer))
-    }
-
-    fn choice(&self, topic: Topic<'_>, from: Option<&Client>) -> Choice {
-        self.choice_of(self.choice_key(topic.as_str(), from))
-    }
-
-    fn choice_of(&self, key: u64) -> Choice {
-        let me = self.context.cluster.get().map_or(0, |cluster| cluster.context.identity());
-        Choice { strategy: self.shared_strategy, key, me }
-    }
-
-    fn choice_key(&self, topic: &str, from: Option<&Client>) -> u64 {
-        match self.shared_strategy {
-            Strategy::HashClient => Choice::key_of(from.map_or("", Client::id)),
-            Strategy::HashTopic => Choice::key_of(topic),
-            Strategy::Random | Strategy::RoundRobin | Strategy::LocalFirst | Strategy::Sticky => 0,
-        }
-    }
-
-    fn with_frames<R: Default + 'static>(
-        &self,
-        message: &Arc<Message>,
-        batch: &mut Batch,
-        act: impl FnOnce(&mut Frames<'_>, &mut Batch) -> R,
-    ) -> R {
-        let result = message.with_application(|application| {
-            let mut frames = Frames::new(application, batch.now);
-            frames.set_message(Some(message.clone()));
-            act(&mut frames, batch)
-        });
-        result.unwrap_or_default()
-    }
-}
-
-impl Default for Outcome {
-    fn default() -> Self {
-        Outcome::Dropped(DropReason::Offline)
-    }
-}
-
 impl<'a, 'f> Offer<'a, 'f> {
     fn new(
         broker: &'a Broker,
         frames: &'a mut Frames<'f>,
-        choice: Choice,
+        key: u64,
         token: &'a Arc<DeliveryToken>,
         batch: &'a mut Batch,
     ) -> Self {
-        Offer { broker, frames, choice, token, batch, is_denied: false }
+        Offer {
+            permissions: &broker.permissions,
+            frames,
+            choice: broker.shares.choice(key),
+            token,
+            batch,
+            is_denied: false,
+        }
     }
 
     /// Gives the message to the member whose turn it is, or to the next one that can take it now. If none can, it waits
@@ -465,7 +331,7 @@ impl<'a, 'f> Offer<'a, 'f> {
         is_fit: fn(&Session, QoS) -> bool,
         mut reason: DropReason,
     ) -> Result<(), DropReason> {
-        let (permissions, occasion) = (&self.broker.permissions, Occasion::Shared(self.token, is_fit));
+        let (permissions, occasion) = (self.permissions, Occasion::Shared(self.token, is_fit));
         for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
             match deliver_copy(
                 permissions,
@@ -483,4 +349,13 @@ impl<'a, 'f> Offer<'a, 'f> {
         }
         Err(reason)
     }
+}
+
+/// Calls `act` with the frames of a message. Returns `None` if its topic is not valid.
+fn with_frames<R>(message: &Arc<Message>, now: Instant, act: impl FnOnce(&mut Frames<'_>) -> R) -> Option<R> {
+    message.with_application(|application| {
+        let mut frames = Frames::new(application, now);
+        frames.set_message(Some(message.clone()));
+        act(&mut frames)
+    })
 }

@@ -8,9 +8,10 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
+use super::ShareGroups;
+use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::publish::Subscriber;
-use crate::broker::{Broker, Routing};
 use crate::codec::packet::QoS;
 use crate::router::{PeerMembers, ShareGroup, ShareMember};
 use crate::topic::SubscriptionFilter;
@@ -75,7 +76,7 @@ impl Broker {
 
     /// Searches the shared subscriptions that are due.
     pub(crate) fn reassign_held_shares(&self, batch: &mut Batch) {
-        for (share, search) in self.routing.held_shares.take_due(batch.now) {
+        for (share, search) in self.shares.held.take_due(batch.now) {
             self.search_held(share, search.since, batch);
         }
     }
@@ -83,14 +84,15 @@ impl Broker {
     fn search_held(&self, share: SubscriptionFilter, since: Instant, batch: &mut Batch) {
         match self.take_held(&share, batch) {
             Found::Nothing => {}
-            Found::Some => self.routing.held_shares.look_again(share, batch.now, batch.now),
-            Found::Unreachable => self.routing.held_shares.look_again(share, since, batch.now),
+            Found::Some => self.shares.held.look_again(share, batch.now, batch.now),
+            Found::Unreachable => self.shares.held.look_again(share, since, batch.now),
         }
     }
 
     fn take_held(&self, share: &SubscriptionFilter, batch: &mut Batch) -> Found {
-        let group = share.share.as_ref().and_then(|name| self.routing.router.group(name, &share.filter));
-        let Some(group) = group.filter(|group| !group.offline.is_empty()) else { return Found::Nothing };
+        let Some(group) = self.shares.group(share).filter(|group| !group.offline.is_empty()) else {
+            return Found::Nothing;
+        };
         let is_connected = |peer: &PeerMembers| peer.members.connected > 0;
         if group.connected.is_empty() && !group.peers().iter().any(is_connected) {
             return Found::Nothing;
@@ -103,7 +105,7 @@ impl Broker {
                 continue;
             }
             // The next member's messages are newer, so they wait behind these.
-            if !self.routing.takes_held(&group) {
+            if !self.shares.takes_held(&group) {
                 return if group.connected.is_empty() { Found::Unreachable } else { Found::Some };
             }
             let mut state = member.subscriber.lock();
@@ -125,7 +127,7 @@ impl Broker {
     }
 }
 
-impl Routing {
+impl ShareGroups {
     /// Returns whether a connected member can take messages now.
     fn takes_held(&self, group: &ShareGroup<Subscriber>) -> bool {
         let is_ready = |member: &ShareMember<Subscriber>| {

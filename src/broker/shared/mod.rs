@@ -4,6 +4,7 @@
 //! travel between nodes.
 
 mod dispatch;
+mod groups;
 mod held_shares;
 
-pub(super) use held_shares::HeldShares;
+pub use groups::ShareGroups;

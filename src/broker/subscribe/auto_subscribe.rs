@@ -1,7 +1,11 @@
 //! Subscriptions that every client gets when it connects, without a SUBSCRIBE.
 
+use std::collections::HashSet;
+
 use serde::Deserialize;
 
+use super::Routing;
+use crate::broker::client::Client;
 use crate::broker::publish::{Names, Template};
 use crate::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
 use crate::topic::SubscriptionFilter;
@@ -56,9 +60,23 @@ impl TryFrom<Fields> for AutoSubscription {
     }
 }
 
-impl AutoSubscription {
-    /// Returns the filter for this client, or `None` if its names do not fit into the template.
-    pub fn filter(&self, names: Names<'_>) -> Option<String> {
-        self.topic.fill(names, None)
+impl Routing {
+    /// Returns the automatic subscriptions of a client, without those whose template its names do not fit into.
+    pub(super) fn automatic(&self, client: &Client) -> Vec<(String, SubscriptionOptions)> {
+        if self.auto_subscribe.is_empty() {
+            return Vec::new();
+        }
+        let identity = client.lock().record.identity.clone();
+        let names = Names { client_id: client.own_id(), user_name: identity.username() };
+        self.auto_subscribe
+            .iter()
+            .filter_map(|each| Some((each.topic.fill(names, None)?, each.options)))
+            .collect()
+    }
+
+    /// Returns the whole filters of these subscriptions, which do not depend on the rules.
+    pub(crate) fn automatic_filters(&self, client: &Client) -> HashSet<SubscriptionFilter> {
+        let texts = self.automatic(client).into_iter();
+        texts.filter_map(|(text, _)| Some(self.requested_filter(client, &text).ok()?.0)).collect()
     }
 }

@@ -13,9 +13,8 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 
-use crate::broker::client::{Client, Close};
-use crate::broker::publish::Subscriber;
-use crate::broker::{Broker, Routing};
+use super::Routing;
+use crate::broker::client::Client;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 const PREFIX: &str = "$exclusive/";
@@ -50,9 +49,10 @@ impl Exclusive {
         }
     }
 
-    /// Handles that a client of another node has claimed a filter that a client of this node had.
-    pub fn handle_lost(&self, filter: TopicFilter) {
-        self.lost.lock().push(filter);
+    /// Takes the filters whose claims were lost, each with the client that had it.
+    pub fn take_lost(&self) -> Vec<(TopicFilter, Arc<Client>)> {
+        let lost = std::mem::take(&mut *self.lost.lock());
+        lost.iter().filter_map(|filter| self.holders.lock().remove_entry(filter)).collect()
     }
 
     /// Reserves the filter among the clients of this node. Returns whether the client did not have it yet.
@@ -79,6 +79,11 @@ impl Exclusive {
 }
 
 impl Routing {
+    /// Handles that a client of another node has claimed a filter that a client of this node had.
+    pub(crate) fn handle_exclusive_lost(&self, filter: TopicFilter) {
+        self.exclusive.lost.lock().push(filter);
+    }
+
     /// Claims the filter for a client, if no other client of a live node has it.
     pub(super) fn claim_exclusive(
         &self,
@@ -155,31 +160,6 @@ impl Routing {
             for filter in plain_filters(client) {
                 self.exclusive.remove(&filter, client);
             }
-        }
-    }
-}
-
-impl Broker {
-    /// Ends the subscriptions whose claims were lost.
-    pub(crate) fn end_lost_exclusive(&self, now: Instant) {
-        for filter in std::mem::take(&mut *self.routing.exclusive.lost.lock()) {
-            let Some(client) = self.routing.exclusive.holders.lock().remove(&filter) else { continue };
-            self.context.metrics.exclusive_lost.inc();
-            let filter = SubscriptionFilter { share: None, filter };
-            let changing = client.change_subscriptions();
-            let mut state = client.lock();
-            let had = state.record.subscriptions.remove(&filter).is_some();
-            state.note_record_unsaved();
-            if let Some(attachment) = &state.attachment {
-                attachment.signal.close(Close::SubscriptionLost);
-            }
-            drop(state);
-            if had {
-                self.routing.unroute(&filter, &Subscriber(client.clone()));
-                self.routing.remove_interest([&filter], now);
-            }
-            drop(changing);
-            self.announce_subscriptions(&client, &[filter], now);
         }
     }
 }

@@ -95,7 +95,7 @@ mod tests {
         for filter in filters(3 * AT_ONCE) {
             broker.routing.route(&filter, Subscriber(client.clone()), plain(QoS::AtMostOnce), true);
         }
-        let count = || broker.routing.filter_count();
+        let count = || broker.router.filter_count();
         assert_eq!(count(), 3 * AT_ONCE + 1);
         broker.routing.unroute_all(&client, filters(3 * AT_ONCE), now);
         assert_eq!(count(), 2 * AT_ONCE);

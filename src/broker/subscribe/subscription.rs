@@ -8,9 +8,9 @@ use super::exclusive::Held;
 use crate::access::acl::Refusal;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, Close};
-use crate::broker::publish::{Names, Rewritten, Subscriber, mounted_filter};
+use crate::broker::publish::Subscriber;
 use crate::broker::sessions::granted;
-use crate::broker::{Broker, Limits, Routing, observe};
+use crate::broker::{Broker, Limits, observe};
 use crate::codec::packet::{
     Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, SubscriptionOptions,
 };
@@ -67,18 +67,12 @@ impl Broker {
     /// Adds the automatic subscriptions of a client that has just connected. Bridges get none: they would not pass the
     /// messages on, and as members of a group they would take them from others.
     pub(crate) fn auto_subscribe(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
-        if self.routing.auto_subscribe.is_empty() {
+        let automatic = self.routing.automatic(client);
+        if automatic.is_empty() || client.lock().record.identity.is_node() {
             return;
         }
-        let identity = client.lock().record.identity.clone();
-        if identity.is_node() {
-            return;
-        }
-        let names = Names { client_id: client.own_id(), user_name: identity.username() };
-        let filters = self.routing.auto_subscribe.iter().filter_map(|each| {
-            Some(Requested { text: each.filter(names)?, options: each.options, is_forbidden: false })
-        });
-        let mut filters = filters.collect::<Vec<_>>().into_iter();
+        let mut filters =
+            automatic.into_iter().map(|(text, options)| Requested { text, options, is_forbidden: false });
         self.add_subscriptions(Subscribed::new(client, epoch, None), &mut filters, usize::MAX, batch);
     }
 
@@ -279,7 +273,7 @@ impl Broker {
         let system: Vec<_> = retained.iter().filter(|filter| observe::is_system(filter)).cloned().collect();
         // The client's own connection looks for the messages, because this may be the task of a link, and there may be
         // many messages.
-        if self.routing.retained.len() > 0 {
+        if self.retained.len() > 0 {
             state.owe_retained(retained);
         }
         drop(state);
@@ -289,33 +283,6 @@ impl Broker {
             self.send_system(&client, epoch, &filter, &mut batch);
         }
         batch.finish(&self.context.metrics);
-    }
-}
-
-impl Routing {
-    /// Returns the whole filter for a client's text after renaming, and whether the subscription is exclusive.
-    pub(crate) fn requested_filter(
-        &self,
-        client: &Client,
-        text: &str,
-    ) -> Result<(SubscriptionFilter, bool), ReasonCode> {
-        let invalid = |_| ReasonCode::TopicFilterInvalid;
-        let (text, exclusive) = self.exclusive.split(text);
-        let mut requested = SubscriptionFilter::parse(text).map_err(invalid)?;
-        if exclusive && requested.share.is_some() {
-            return Err(ReasonCode::TopicFilterInvalid);
-        }
-        let identity = client.lock().record.identity.clone();
-        requested.filter = mounted_filter(identity.mountpoint(), requested.filter)?;
-        if self.rewrite.concerns_subscriptions() {
-            let names = Names { client_id: client.own_id(), user_name: identity.username() };
-            requested.filter = match self.rewrite.filter(&requested.filter, names) {
-                Rewritten::Same => requested.filter,
-                Rewritten::To(text) => TopicFilter::parse(&text).map_err(invalid)?,
-                Rewritten::Unfit => return Err(ReasonCode::TopicFilterInvalid),
-            };
-        }
-        Ok((requested, exclusive))
     }
 }
 
@@ -370,7 +337,7 @@ mod tests {
             properties: &set,
             expires_at: None,
         };
-        broker.routing.retain(&application, None, now);
+        broker.retained.retain(&application, None, now);
         let broker = Arc::new(broker);
         let ClientConnection { client, epoch, .. } = connect(&broker, None);
         let options = SubscriptionOptions {

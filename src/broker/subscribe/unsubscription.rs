@@ -1,12 +1,13 @@
-//! Handles UNSUBSCRIBE.
+//! Ends subscriptions: for UNSUBSCRIBE, and without a request of the client.
 
 use std::sync::Arc;
 use std::time::Instant;
 
+use parking_lot::MutexGuard;
+
+use crate::broker::Broker;
 use crate::broker::batch::{Batch, CHANGES_A_TURN};
-use crate::broker::client::Client;
-use crate::broker::publish::Subscriber;
-use crate::broker::{Broker, Routing};
+use crate::broker::client::{Client, Close};
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
 
@@ -34,7 +35,9 @@ impl Broker {
         let mut removed = Vec::new();
         for text in filters.take(CHANGES_A_TURN) {
             batch.count_change();
-            let result = self.routing.unsubscribe_one(client, text.as_ref(), now);
+            let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
+                self.routing.remove_subscription(client, &filter, now).map(|()| filter)
+            });
             unsubscribed.reasons.push(result.as_ref().map_or_else(|reason| *reason, |_| ReasonCode::Success));
             removed.extend(result);
         }
@@ -52,52 +55,36 @@ impl Broker {
         }
         None
     }
-}
 
-impl Routing {
-    /// Removes a subscription from the session and the router, and returns its filter.
-    fn unsubscribe_one(
+    /// Ends subscriptions without a request of the client, and returns those that it had. With `close`, its connection
+    /// is closed, because there is no other way to tell it. `changing` is its lock for subscriptions.
+    pub(crate) fn end_subscriptions(
         &self,
         client: &Arc<Client>,
-        text: &str,
+        mut filters: Vec<SubscriptionFilter>,
+        changing: MutexGuard<'_, ()>,
+        close: Option<Close>,
         now: Instant,
-    ) -> Result<SubscriptionFilter, ReasonCode> {
-        let (filter, _) = self.requested_filter(client, text)?;
-        self.remove_subscription(client, &filter, now).map(|()| filter)
+    ) -> Vec<SubscriptionFilter> {
+        filters.retain(|filter| self.routing.remove_subscription(client, filter, now).is_ok());
+        if filters.is_empty() {
+            return filters;
+        }
+        self.routing.remove_interest(&filters, now);
+        drop(changing);
+        if let (Some(why), Some(attachment)) = (close, &client.lock().attachment) {
+            attachment.signal.close(why);
+        }
+        self.announce_subscriptions(client, &filters, now);
+        filters
     }
 
-    /// Like [`Routing::unsubscribe_one`], for a filter as the session has it.
-    pub(crate) fn remove_subscription(
-        &self,
-        client: &Arc<Client>,
-        filter: &SubscriptionFilter,
-        now: Instant,
-    ) -> Result<(), ReasonCode> {
-        let mut state = client.lock();
-        if filter.share.is_none() {
-            state.record.owed_retained.forget(&filter.filter);
-            state.session.forget_filter(filter.filter.as_str());
-        }
-        let former = state.record.subscriptions.remove(filter);
-        if state.session.expects_stale_session() {
-            state.record.lineage.note_unsubscribed(filter);
-        }
-        state.note_record_unsaved();
-        drop(state);
-        former.ok_or(ReasonCode::NoSubscriptionExisted)?;
-        self.unroute(filter, &Subscriber(client.clone()));
-        self.release_exclusive(filter, client, now);
-        Ok(())
-    }
-
-    /// Tells the cluster that local subscribers of these filters are gone.
-    pub(crate) fn remove_interest<'a>(
-        &self,
-        filters: impl IntoIterator<Item = &'a SubscriptionFilter>,
-        now: Instant,
-    ) {
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.remove_interest(filters, now);
+    /// Ends the exclusive subscriptions whose claims were lost.
+    pub(crate) fn end_lost_exclusive(&self, now: Instant) {
+        for (filter, client) in self.routing.exclusive.take_lost() {
+            self.context.metrics.exclusive_lost.inc();
+            let (changing, close) = (client.change_subscriptions(), Some(Close::SubscriptionLost));
+            self.end_subscriptions(&client, vec![filter.into()], changing, close, now);
         }
     }
 }

@@ -264,7 +264,7 @@ impl<T: Transport> Connection<T> {
             self.last_read = batch.now;
             return true;
         }
-        self.waits = self.waits && self.broker.routing.wait_until_caught_up(&self.signal);
+        self.waits = self.waits && self.broker.route_barrier.wait_until_caught_up(&self.signal);
         let hold =
             if self.waits { Some(Hold::OtherNodes) } else { open.client.before_read(&self.broker, batch) };
         match hold {

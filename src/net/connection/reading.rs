@@ -240,7 +240,7 @@ impl<T: Transport> Connection<T> {
                 // The packet is large, so it is used where it was decoded.
                 let decoded = codec::decode(frame, open.version);
                 let packet = decoded.as_ref().map_err(|error| Stop::Undecodable(*error))?;
-                if self.broker.routing.must_wait(packet) {
+                if self.broker.route_barrier.must_wait(packet) {
                     self.waits = true;
                     return Err(Stop::Wait);
                 }

@@ -32,7 +32,7 @@ pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFi
     page.forwards(cluster, now);
     page.gossip(cluster);
     page.clock_skews(cluster);
-    page.gauge("trie_filters", "Filters in the topic trie.", broker.routing.filter_count() as f64);
+    page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census());
     page.tracer(&broker.context.tracer);
     page.certificates(&tls_files.lock(), SystemTime::now());

@@ -32,7 +32,7 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
         let routes = (0..ROUTES / PEERS).map(|n| format!("building/{peer}/room/{n}/temperature"));
         cluster.merge_peer(&format!("peer{peer}@10.0.0.{peer}"), routes);
     }
-    assert_eq!(broker.routing.filter_count(), ROUTES);
+    assert_eq!(broker.router.filter_count(), ROUTES);
 
     let mut scrapes: Vec<Duration> = Vec::new();
     let mut stalls: Vec<Duration> = Vec::new();
@@ -49,7 +49,7 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
         let topic = Topic::new("building/7/room/7/temperature").expect("a topic");
         while !scraper.is_finished() {
             let began = Instant::now();
-            assert_eq!(broker.routing.matching_filters(topic).len(), 1);
+            assert_eq!(broker.router.matching_filters(topic).len(), 1);
             let _ = cluster.sets.visible_replicas([]);
             stalls.push(began.elapsed());
         }

@@ -62,7 +62,7 @@ impl Broker {
         filters: &[SubscriptionFilter],
         now: Instant,
     ) {
-        if self.routing.system.interval.is_zero() || !self.routing.router.has_system_filters() {
+        if self.system.interval.is_zero() || !self.router.has_system_filters() {
             return;
         }
         let mut batch = Batch::new(now);
@@ -94,7 +94,7 @@ impl Broker {
     }
 
     fn announce(&self, client_id: &str, event: &str, batch: &mut Batch, payload: impl FnOnce() -> Value) {
-        if self.routing.system.interval.is_zero() || !self.routing.router.has_system_filters() {
+        if self.system.interval.is_zero() || !self.router.has_system_filters() {
             return;
         }
         let topic =

@@ -77,7 +77,7 @@ pub fn is_own_bridge_state(topic: &str, client_id: &str) -> bool {
 impl Broker {
     /// Publishes the values if it is time.
     pub(crate) fn publish_system(&self, batch: &mut Batch) {
-        let system = &self.routing.system;
+        let system = &self.system;
         let mut state = system.state.lock();
         if system.interval.is_zero() || state.next > batch.now {
             return;
@@ -86,13 +86,13 @@ impl Broker {
         let counts = self.sessions.counts();
         state.loads.handle_counts(&counts, batch.now);
         state.clients_maximum = state.clients_maximum.max(counts.clients);
-        if !self.routing.router.has_system_filters() {
+        if !self.router.has_system_filters() {
             return;
         }
         let values = self.look_up_values(&mut state, counts, batch.now);
         drop(state);
         for message in values.of_node().filter_map(message) {
-            self.deliver(&message, None, &self.routing.router.matches(message.topic, None), batch);
+            self.deliver(&message, None, &self.router.matches(message.topic, None), batch);
         }
         values.of_cluster().for_each(|value| self.submit_system(value, batch));
     }
@@ -111,11 +111,11 @@ impl Broker {
         filter: &TopicFilter,
         batch: &mut Batch,
     ) {
-        if self.routing.system.interval.is_zero() {
+        if self.system.interval.is_zero() {
             return;
         }
-        let mut state = self.routing.system.state.lock();
-        let fresh = |at: Instant| batch.now.saturating_duration_since(at) < self.routing.system.interval;
+        let mut state = self.system.state.lock();
+        let fresh = |at: Instant| batch.now.saturating_duration_since(at) < self.system.interval;
         let values = match &state.values {
             Some((at, values)) if fresh(*at) => values.clone(),
             _ => {
@@ -145,7 +145,7 @@ impl Broker {
 
     fn look_up_values(&self, state: &mut State, counts: counts::SystemCounts, now: Instant) -> Arc<Values> {
         state.clients_maximum = state.clients_maximum.max(counts.clients);
-        let uptime = now.saturating_duration_since(self.routing.system.started);
+        let uptime = now.saturating_duration_since(self.system.started);
         let values = Arc::new(self.values(&counts, state.clients_maximum, &state.loads, uptime));
         state.values = Some((now, values.clone()));
         values

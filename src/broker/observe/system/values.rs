@@ -79,7 +79,7 @@ impl Broker {
             ("stats/sessions/count", counts.clients.to_string()),
             ("stats/sessions/max", maximum.to_string()),
             ("stats/subscriptions/count", census.subscriptions.to_string()),
-            ("stats/topics/count", self.routing.router.filter_count().to_string()),
+            ("stats/topics/count", self.router.filter_count().to_string()),
             ("stats/retained/count", census.retained_messages.to_string()),
             ("stats/delayed/count", census.delayed.to_string()),
             ("metrics/bytes/received", counts.bytes_received.to_string()),

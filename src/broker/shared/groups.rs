@@ -1,0 +1,116 @@
+//! The groups of shared subscriptions: who is connected, how a member is chosen, and the copies that wait for one.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use parking_lot::MutexGuard;
+use rumormq_gossip::ReplicaId;
+
+use super::held_shares::HeldShares;
+use crate::broker::BrokerContext;
+use crate::broker::client::{Client, ClientState};
+use crate::broker::publish::Subscriber;
+use crate::cluster::shared::SharedMessage;
+use crate::cluster::wall_clock_ms;
+use crate::message::QueuedMessage;
+use crate::router::{Choice, PeerMembers, Router, ShareGroup, Strategy};
+use crate::topic::SubscriptionFilter;
+
+/// The groups of shared subscriptions.
+pub struct ShareGroups {
+    context: Arc<BrokerContext>,
+    router: Arc<Router<Subscriber>>,
+    strategy: Strategy,
+    pub(super) held: HeldShares,
+}
+
+impl ShareGroups {
+    pub(crate) fn new(context: Arc<BrokerContext>, router: Arc<Router<Subscriber>>) -> ShareGroups {
+        ShareGroups {
+            strategy: context.limits().shared_strategy,
+            context,
+            router,
+            held: HeldShares::default(),
+        }
+    }
+
+    /// Returns the group of a shared subscription, if it has a member on any node.
+    pub(crate) fn group(&self, share: &SubscriptionFilter) -> Option<Arc<ShareGroup<Subscriber>>> {
+        self.router.group(share.share.as_ref()?, &share.filter)
+    }
+
+    /// Sets the members that a group has on a peer. Connected ones get the messages that wait with members here.
+    pub(crate) fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
+        let Some(name) = &share.share else { return };
+        self.router.set_peer_members(name, &share.filter, members);
+        if members.members.connected > 0 && self.group(share).is_some_and(|group| !group.offline.is_empty()) {
+            self.held.note(share, Instant::now());
+        }
+    }
+
+    /// Tells the client's groups that its connection has opened or closed. Returns the client's shared subscriptions.
+    pub(crate) fn note_presence(&self, client: &Arc<Client>, now: Instant) -> Vec<SubscriptionFilter> {
+        let _changing = client.change_subscriptions();
+        let state = client.lock();
+        let connected = state.attachment.is_some();
+        let shared = state.record.subscriptions.keys().filter(|filter| filter.share.is_some());
+        let shared: Vec<SubscriptionFilter> = shared.cloned().collect();
+        drop(state);
+        if shared.is_empty() {
+            return shared;
+        }
+        let (subscriber, now_ms) = (Subscriber(client.clone()), wall_clock_ms());
+        for SubscriptionFilter { share, filter } in &shared {
+            if let Some(name) = share {
+                self.router.set_connected(name, filter, &subscriber, connected, now_ms);
+            }
+        }
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.refresh_groups(&shared, now);
+        }
+        shared
+    }
+
+    /// Takes the shared messages out of a session that ends, so that others can get them. `state` is its client's
+    /// locked state.
+    pub(crate) fn take_shared(&self, state: &mut MutexGuard<'_, ClientState>) -> Vec<QueuedMessage> {
+        let shares = state.session.shares();
+        let taken = if shares.is_empty() { Vec::new() } else { state.session.take_shared(&shares) };
+        state.session.consume_in_delivery();
+        taken
+    }
+
+    /// Keeps a copy of a message that goes to the node `holder`, or waits for one. Returns the number of the copy.
+    pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> u64 {
+        let Some(cluster) = self.context.cluster.get() else { return 0 };
+        let (copy, let_go) = cluster.streams.keep(kept, holder);
+        if let_go > 0 {
+            self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(let_go);
+        }
+        copy
+    }
+
+    /// Returns whether the group has a connected member on any node.
+    pub(super) fn has_connected(&self, share: &SubscriptionFilter) -> bool {
+        self.group(share)
+            .is_some_and(|group| !group.connected.is_empty() || self.is_connected_elsewhere(&group))
+    }
+
+    pub(super) fn is_connected_elsewhere(&self, group: &ShareGroup<Subscriber>) -> bool {
+        let Some(cluster) = self.context.cluster.get() else { return false };
+        group.peers().iter().any(|peer| peer.members.connected > 0 && cluster.context.reaches(peer.peer))
+    }
+
+    pub(super) fn choice(&self, key: u64) -> Choice {
+        let me = self.context.cluster.get().map_or(0, |cluster| cluster.context.identity());
+        Choice { strategy: self.strategy, key, me }
+    }
+
+    pub(super) fn choice_key(&self, topic: &str, from: Option<&Client>) -> u64 {
+        match self.strategy {
+            Strategy::HashClient => Choice::key_of(from.map_or("", Client::id)),
+            Strategy::HashTopic => Choice::key_of(topic),
+            Strategy::Random | Strategy::RoundRobin | Strategy::LocalFirst | Strategy::Sticky => 0,
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! The filter that a client's text stands for, and its route.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::Routing;
+use crate::broker::client::Client;
+use crate::broker::publish::{Names, Rewritten, Subscriber, mounted_filter};
+use crate::cluster::wall_clock_ms;
+use crate::codec::packet::ReasonCode;
+use crate::router::MatchOptions;
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+impl Routing {
+    /// Returns the whole filter for a client's text after renaming, and whether the subscription is exclusive.
+    pub(crate) fn requested_filter(
+        &self,
+        client: &Client,
+        text: &str,
+    ) -> Result<(SubscriptionFilter, bool), ReasonCode> {
+        let invalid = |_| ReasonCode::TopicFilterInvalid;
+        let (text, exclusive) = self.exclusive.split(text);
+        let mut requested = SubscriptionFilter::parse(text).map_err(invalid)?;
+        if exclusive && requested.share.is_some() {
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
+        let identity = client.lock().record.identity.clone();
+        requested.filter = mounted_filter(identity.mountpoint(), requested.filter)?;
+        if self.rewrite.concerns_subscriptions() {
+            let names = Names { client_id: client.own_id(), user_name: identity.username() };
+            requested.filter = match self.rewrite.filter(&requested.filter, names) {
+                Rewritten::Same => requested.filter,
+                Rewritten::To(text) => TopicFilter::parse(&text).map_err(invalid)?,
+                Rewritten::Unfit => return Err(ReasonCode::TopicFilterInvalid),
+            };
+        }
+        Ok((requested, exclusive))
+    }
+
+    /// Returns the topic filter that the service is asked about, without the group of a shared subscription.
+    pub(crate) fn asked_filter<'a>(&self, text: &'a str) -> &'a str {
+        let (filter, _) = self.exclusive.split(text);
+        let shared = filter.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
+        shared.map_or(filter, |(_, filter)| filter)
+    }
+
+    /// Adds a subscription to the router.
+    pub(crate) fn route(
+        &self,
+        filter: &SubscriptionFilter,
+        subscriber: Subscriber,
+        subscription: MatchOptions,
+        connected: bool,
+    ) {
+        match &filter.share {
+            None => self.router.subscribe(&filter.filter, subscriber, subscription),
+            Some(name) => {
+                let now_ms = wall_clock_ms();
+                self.router.join(name, &filter.filter, subscriber, subscription, connected, now_ms)
+            }
+        };
+    }
+
+    /// Removes a subscription from the router.
+    pub(crate) fn unroute(&self, filter: &SubscriptionFilter, subscriber: &Subscriber) {
+        match &filter.share {
+            None => self.router.unsubscribe(&filter.filter, subscriber),
+            Some(name) => self.router.leave(name, &filter.filter, subscriber),
+        };
+    }
+
+    /// Updates whether these subscriptions of the client are restricted.
+    pub(crate) fn change_restrictions(
+        &self,
+        client: &Arc<Client>,
+        changed: Vec<(SubscriptionFilter, MatchOptions)>,
+        now: Instant,
+    ) {
+        let mut groups = Vec::new();
+        for (filter, subscription) in changed {
+            let mut state = client.lock();
+            let Some(known) = state.record.subscriptions.get_mut(&filter) else { continue };
+            *known = subscription;
+            state.note_record_unsaved();
+            let is_connected = state.attachment.is_some();
+            drop(state);
+            self.route(&filter, Subscriber(client.clone()), subscription, is_connected);
+            groups.extend(Some(filter).filter(|filter| filter.share.is_some()));
+        }
+        if let Some(cluster) = self.context.cluster.get().filter(|_| !groups.is_empty()) {
+            cluster.refresh_groups(&groups, now);
+        }
+    }
+
+    /// Removes a subscription from the session and the router.
+    pub(crate) fn remove_subscription(
+        &self,
+        client: &Arc<Client>,
+        filter: &SubscriptionFilter,
+        now: Instant,
+    ) -> Result<(), ReasonCode> {
+        let mut state = client.lock();
+        if filter.share.is_none() {
+            state.record.owed_retained.forget(&filter.filter);
+            state.session.forget_filter(filter.filter.as_str());
+        }
+        let former = state.record.subscriptions.remove(filter);
+        if state.session.expects_stale_session() {
+            state.record.lineage.note_unsubscribed(filter);
+        }
+        state.note_record_unsaved();
+        drop(state);
+        former.ok_or(ReasonCode::NoSubscriptionExisted)?;
+        self.unroute(filter, &Subscriber(client.clone()));
+        self.release_exclusive(filter, client, now);
+        Ok(())
+    }
+
+    /// Tells the cluster that local subscribers of these filters are gone.
+    pub(crate) fn remove_interest<'a>(
+        &self,
+        filters: impl IntoIterator<Item = &'a SubscriptionFilter>,
+        now: Instant,
+    ) {
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.remove_interest(filters, now);
+        }
+    }
+}
