@@ -1,7 +1,6 @@
 //! Bans clients on all nodes: refuses them, and ends their connections.
 
 use std::net::SocketAddr;
-use std::time::Instant;
 
 use super::replicated_access::{BAN, BansFull};
 use crate::access::bans::{Ban, BanTarget};
@@ -24,9 +23,7 @@ impl Permissions {
         if bans.len() >= max && bans.get(target).is_none() {
             return Err(BansFull(max));
         }
-        // Plain data can always be converted to JSON.
-        let value = serde_json::to_vec(ban).unwrap_or_default();
-        self.write_access(&format!("{BAN}{target}"), &value, Instant::now());
+        self.write_access(&format!("{BAN}{target}"), Some(ban));
         tracing::info!(%target, reason = ban.reason, until_ms = ban.until_ms, "clients are banned");
         Ok(())
     }
@@ -36,7 +33,7 @@ impl Permissions {
         if self.shared_access.bans.get(target).is_none() {
             return false;
         }
-        self.write_access(&format!("{BAN}{target}"), &[], Instant::now());
+        self.write_access(&format!("{BAN}{target}"), None::<&Ban>);
         tracing::info!(%target, "a ban is lifted");
         true
     }
@@ -74,7 +71,7 @@ impl Permissions {
 
     /// Returns whether there are new bans to enforce.
     pub fn has_new_bans(&self) -> bool {
-        self.shared_access.has_new_bans()
+        !self.shared_access.new_bans.lock().is_empty()
     }
 
     /// Ends the client's connection if it is banned. Returns whether it is.

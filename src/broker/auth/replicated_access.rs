@@ -38,7 +38,7 @@ pub(crate) struct ReplicatedAccess {
     /// The bans.
     pub bans: Bans,
     /// Bans whose clients may still be connected.
-    new_bans: Mutex<Vec<BanTarget>>,
+    pub new_bans: Mutex<Vec<BanTarget>>,
     /// The users that were added.
     users: Mutex<Users>,
     /// Held while changed users are given to the access control. Taken before any other lock.
@@ -115,11 +115,6 @@ pub enum AccessNotRestored {
 }
 
 impl ReplicatedAccess {
-    /// Returns whether bans were added since the last call of [`ReplicatedAccess::take_new_bans`].
-    pub fn has_new_bans(&self) -> bool {
-        !self.new_bans.lock().is_empty()
-    }
-
     /// Returns the bans that were added since the last call.
     pub fn take_new_bans(&self) -> Vec<BanTarget> {
         std::mem::take(&mut *self.new_bans.lock())
@@ -219,10 +214,12 @@ impl Permissions {
         self.shared_access.hide(key);
     }
 
-    /// Sets the value of a key on all nodes.
-    pub(super) fn write_access(&self, key: &str, value: &[u8], now: Instant) {
+    /// Sets the value of a key on all nodes. `None` takes the decision back.
+    pub(super) fn write_access(&self, key: &str, value: Option<&impl Serialize>) {
+        // Plain data can always be converted to JSON.
+        let value = &value.and_then(|value| serde_json::to_vec(value).ok()).unwrap_or_default();
         match self.context.cluster.get() {
-            Some(cluster) => cluster.write_access(key.as_bytes(), value, now),
+            Some(cluster) => cluster.write_access(key.as_bytes(), value, Instant::now()),
             None => self.show_access(key.as_bytes(), value, Stamp::at_ms(wall_clock_ms())),
         }
     }

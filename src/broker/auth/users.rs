@@ -1,7 +1,6 @@
 //! Users that operators add and remove while the nodes run. All nodes have them.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use super::replicated_access::{SavedUser, USER, UserRefused};
 use crate::access::password::file::User;
@@ -21,9 +20,7 @@ impl Permissions {
         if users.len() >= max && !users.contains_key(name) {
             return Err(UserRefused::Full(max));
         }
-        // Plain data can always be converted to JSON.
-        let value = serde_json::to_vec(&SavedUser { verifiers }).unwrap_or_default();
-        self.write_access(&format!("{USER}{name}"), &value, Instant::now());
+        self.write_access(&format!("{USER}{name}"), Some(&SavedUser { verifiers }));
         tracing::info!(name, "a user is added on all nodes");
         Ok(())
     }
@@ -32,7 +29,7 @@ impl Permissions {
     pub fn remove_user(&self, name: &str) -> bool {
         let is_known = self.shared_access.users().contains_key(name);
         if is_known {
-            self.write_access(&format!("{USER}{name}"), &[], Instant::now());
+            self.write_access(&format!("{USER}{name}"), None::<&SavedUser>);
             tracing::info!(name, "a user is removed on all nodes");
         }
         is_known

@@ -125,6 +125,7 @@ impl Signal {
 }
 
 /// A session's reference to its client's connection.
+#[derive(Default)]
 pub struct Attachment {
     /// Writes from any task, if the transport supports it.
     pub direct: Option<Arc<dyn DirectWrite>>,

@@ -94,15 +94,7 @@ impl Broker {
         let record = SessionRecord { identity: Identity::NODE, ..SessionRecord::default() };
         let client = Arc::new(Client::new("", Session::new(self.context.limits().session.clone()), record));
         let signal = Arc::new(Signal::default());
-        let epoch = client.lock().attach(Attachment {
-            direct: None,
-            signal: signal.clone(),
-            peer: None,
-            listener: None,
-            port: None,
-            certificate: None,
-            waits_since: None,
-        });
+        let epoch = client.lock().attach(Attachment { signal: signal.clone(), ..Attachment::default() });
         let deadline = tokio::time::Instant::now() + PATIENCE;
         if message.qos > QoS::AtMostOnce {
             let caught_up = poll_fn(|cx| {

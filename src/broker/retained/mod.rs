@@ -99,7 +99,7 @@ impl RetainedMessages {
     }
 
     /// Returns whether there is room for a message with this value. It replaces the topic's present message.
-    pub fn has_room(&self, topic: Topic<'_>, value_len: usize, limits: &Limits) -> bool {
+    fn has_room(&self, topic: Topic<'_>, value_len: usize, limits: &Limits) -> bool {
         if topic.levels().count() > limits.max_filter_levels {
             return false;
         }
@@ -134,7 +134,7 @@ impl RetainedMessages {
     }
 
     /// Returns the stamp of the topic's message, or of its removal. It is the lowest stamp if none is known.
-    pub fn stamp(&self, topic: Topic<'_>) -> Stamp {
+    fn stamp(&self, topic: Topic<'_>) -> Stamp {
         let kept = self.kept.read();
         let held = kept.topics.message(topic).map(|held| held.entry.stamp());
         held.max(kept.ahead.stamp(topic.as_str().as_bytes())).unwrap_or_default()
@@ -153,7 +153,7 @@ impl RetainedMessages {
 
     /// Shows a message that a forward has brought, possibly before the set has its entry, because new subscribers must
     /// not get an older message. Does nothing if the shown message is not older.
-    pub fn show_ahead(&self, entry: &Entry, time: HybridTime) {
+    fn show_ahead(&self, entry: &Entry, time: HybridTime) {
         let Some(topic) = value::topic(entry) else { return };
         let mut kept = self.kept.write();
         let present = kept.topics.message(topic).map(|held| held.entry.stamp());
@@ -164,7 +164,7 @@ impl RetainedMessages {
 
     /// Returns the topics of messages that arrived ahead of the set some time ago, and are still not in it. For these
     /// topics, the set decides again.
-    pub fn take_overdue(&self, now: Instant) -> Vec<Box<[u8]>> {
+    fn take_overdue(&self, now: Instant) -> Vec<Box<[u8]>> {
         if self.kept.read().ahead.is_overdue(now) {
             self.kept.write().ahead.take_overdue(now)
         } else {
@@ -186,13 +186,13 @@ impl RetainedMessages {
     }
 
     /// Hides messages that have expired. Returns some of those that are still in the set.
-    pub fn sweep(&self, now: Instant) -> Vec<Entry> {
+    fn sweep(&self, now: Instant) -> Vec<Entry> {
         let is_due = |kept: &Kept| kept.due.first().is_some_and(|(at, _)| *at <= now);
         if is_due(&self.kept.read()) { self.kept.write().sweep(now) } else { Vec::new() }
     }
 
     /// Begins a search for the messages that a filter matches.
-    pub fn search(&self) -> RetainedSearch {
+    fn search(&self) -> RetainedSearch {
         RetainedSearch {
             live: self.kept.read().live,
             found: VecDeque::new(),
@@ -201,7 +201,7 @@ impl RetainedMessages {
     }
 
     /// Continues the search by a limited step, if no found messages are left. `filter` must be the same in all calls.
-    pub fn search_on(&self, filter: &TopicFilter, search: &mut RetainedSearch) {
+    fn search_on(&self, filter: &TopicFilter, search: &mut RetainedSearch) {
         if search.found.is_empty() {
             let kept = self.kept.read();
             kept.topics.search_on(filter, &mut search.rest, &mut search.found, PIECE, STEPS);
@@ -210,7 +210,7 @@ impl RetainedMessages {
 
     /// Takes the next message that was found. Messages that have expired are skipped, and those for which a later one
     /// was published since.
-    pub fn take_found(&self, search: &mut RetainedSearch, now: Instant) -> Option<FoundMessage> {
+    fn take_found(&self, search: &mut RetainedSearch, now: Instant) -> Option<FoundMessage> {
         let kept = self.kept.read();
         while let Some(place) = search.found.pop_front() {
             let Some(held) = kept.topics.at(place) else { continue };
@@ -248,7 +248,7 @@ impl RetainedMessages {
 
     /// Returns whether there are more messages than a node may take, and there were not at the last call. This happens
     /// if several nodes accept messages at the same time. Accepted messages are kept.
-    pub fn has_outgrown(&self, limits: &Limits) -> bool {
+    fn has_outgrown(&self, limits: &Limits) -> bool {
         let (messages, bytes) = {
             let kept = self.kept.read();
             (kept.visible, kept.bytes)
