@@ -123,17 +123,17 @@ impl Batch {
     }
 
     /// Notes that the turn changes stored state that belongs to no session. Other nodes have that anyway.
-    pub fn note_change(&mut self, withheld: &Arc<DurabilityGate>) {
-        if withheld.is_on() && withheld.waits_for_disk() {
-            self.unsaved = Some(withheld.clone());
+    pub fn note_change(&mut self, gate: &Arc<DurabilityGate>) {
+        if gate.is_on() && gate.waits_for_disk() {
+            self.unsaved = Some(gate.clone());
         }
     }
 
     /// Holds back the output of `client` if the turn has changed stored state. `state` is the client's locked state.
     #[inline]
     pub fn withhold(&self, client: &Arc<Client>, state: &mut ClientState) {
-        if let Some(withheld) = &self.unsaved {
-            state.withhold(client, withheld);
+        if let Some(gate) = &self.unsaved {
+            state.withhold(client, gate);
         }
     }
 

@@ -124,7 +124,7 @@ impl ClientConnection {
             Packet::Subscribe(subscribe) => {
                 let filters = subscribe.filters.iter().take(self.limits.max_filters_per_subscribe);
                 let questions =
-                    filters.map(|(filter, _)| (Action::Subscribe, broker.routing.asked_filter(filter)));
+                    filters.map(|(filter, _)| (Action::Subscribe, broker.routing.filter_for_service(filter)));
                 self.authorizer.request(questions, now)
             }
             _ => false,
@@ -207,11 +207,12 @@ impl ClientConnection {
                 }
             }
             Packet::Subscribe(subscribe) => {
-                if self.was_told() {
+                if self.announces_limits() {
                     self.limits.capabilities.check_subscribe(subscribe)?;
                 }
                 let mut is_forbidden = |filter: &str| {
-                    let target = Target { written: broker.routing.asked_filter(filter), resolved: None };
+                    let target =
+                        Target { written: broker.routing.filter_for_service(filter), resolved: None };
                     self.authorizer.authorize(&broker.permissions, &self.client, Action::Subscribe, target)
                         != Decision::Allow
                 };
@@ -281,7 +282,7 @@ impl ClientConnection {
     }
 
     /// Returns whether the client's version has a CONNACK that announces limits.
-    fn was_told(&self) -> bool {
+    fn announces_limits(&self) -> bool {
         let negotiated = self.client.lock().session.negotiated();
         negotiated.is_some_and(|negotiated| negotiated.announced_receive_maximum.is_some())
     }
@@ -345,9 +346,9 @@ impl ClientConnection {
         // Messages are no longer added when the outbox is full. A much larger outbox consists of answers to the
         // client's own packets.
         let messages_max = limits.session.max_outbox_bytes + limits.max_packet_size as usize;
-        let deaf = state.session.outbox().len() > messages_max + limits.session.max_outbox_bytes;
-        state.throttled = waits || deaf;
-        if waits { Some(Hold::OtherNodes) } else { deaf.then_some(Hold::UnreadAnswers) }
+        let is_not_reading = state.session.outbox().len() > messages_max + limits.session.max_outbox_bytes;
+        state.throttled = waits || is_not_reading;
+        if waits { Some(Hold::OtherNodes) } else { is_not_reading.then_some(Hold::UnreadAnswers) }
     }
 
     /// Handles a publish of a client with this mountpoint. Topic aliases stand for whole topics.
@@ -433,7 +434,7 @@ impl ClientConnection {
                 let reason = ReasonCode::QuotaExceeded;
                 // A client of 3.1.1 is disconnected: the only answer to its publish is an acknowledgement, which would
                 // promise delivery [MQTT-3.3.5-2 of 3.1.1]. It may send the publish again with the same identifier.
-                if let Some(&Publisher { packet_id, .. }) = publisher.filter(|_| !self.was_told()) {
+                if let Some(&Publisher { packet_id, .. }) = publisher.filter(|_| !self.announces_limits()) {
                     self.client.lock().session.acknowledge_former(Owed { packet_id, qos, reason }, 0);
                     return Err(End::Violation(reason));
                 }

@@ -38,7 +38,7 @@ impl Permissions {
 
     /// Reports that a client does not get a message that one of its subscriptions matches. Must not be called while the
     /// client's lock is held.
-    pub(crate) fn report_withheld(&self, client: &Client, topic: Topic<'_>, refusal: Refusal) {
+    pub(crate) fn report_delivery_denied(&self, client: &Client, topic: Topic<'_>, refusal: Refusal) {
         let topic = topic.as_str();
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the delivery: {refusal}"));
         let mut state = client.lock();

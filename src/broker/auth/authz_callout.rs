@@ -29,7 +29,7 @@ pub(super) struct AuthzCallout {
     /// Whether the client has a mountpoint. Then its identifier is not unique.
     is_mounted: bool,
     /// By topic or filter.
-    known: HashMap<Box<str>, Known>,
+    known: HashMap<Box<str>, CachedVerdicts>,
     answers: Option<Answers>,
     /// Whether the next packet is the one that the last answers are about.
     is_answered: bool,
@@ -41,7 +41,7 @@ pub(super) struct AuthzCallout {
 type Answers = Pin<Box<dyn Future<Output = Vec<(Box<str>, Action, Option<ServiceVerdict>)>> + Send>>;
 
 /// The verdicts about a topic or filter.
-struct Known {
+struct CachedVerdicts {
     /// The actions that the service was asked about.
     asked: Actions,
     allowed: Actions,
@@ -136,7 +136,7 @@ impl AuthzCallout {
         for (topic, action, verdict) in answers {
             // While the service is away, its last verdict counts.
             if let Some(verdict) = verdict {
-                let new = || Known { asked: Actions::NONE, allowed: Actions::NONE, until: now };
+                let new = || CachedVerdicts { asked: Actions::NONE, allowed: Actions::NONE, until: now };
                 self.known.entry(topic).or_insert_with(new).note(action.actions(), verdict, now);
             }
         }
@@ -144,7 +144,7 @@ impl AuthzCallout {
     }
 }
 
-impl Known {
+impl CachedVerdicts {
     fn note(&mut self, actions: Actions, verdict: ServiceVerdict, now: Instant) {
         let until = now + verdict.max_age;
         if self.until <= now {

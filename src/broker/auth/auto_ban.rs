@@ -9,7 +9,7 @@ use crate::access::{Denial, network_of};
 use crate::broker::Permissions;
 use crate::cluster::wall_clock_ms;
 
-/// The time in which offences are counted together.
+/// The time in which failures or connects are counted together.
 const WINDOW: Duration = Duration::from_secs(60);
 
 /// Recent failures and connects of clients, which may lead to a ban.
@@ -34,24 +34,24 @@ impl Permissions {
         let Some(peer) = peer.filter(|_| limit > 0 && denial.is_failure()) else { return };
         let network = network_of(peer.ip());
         let name = network.to_string();
-        if self.offences.failures.note(&name, Instant::now()) >= limit {
-            self.offences.failures.forget(&name);
+        if self.auto_ban.failures.note(&name, Instant::now()) >= limit {
+            self.auto_ban.failures.forget(&name);
             let reason = format!("{limit} failed authentications in a minute");
-            self.ban_offender(&BanTarget::Address(network), reason, "ban_after_failures");
+            self.ban_automatically(&BanTarget::Address(network), reason, "ban_after_failures");
         }
     }
 
     /// Counts a client that was accepted.
     pub(crate) fn note_connected(&self, client_id: &str, now: Instant) {
         let limit = self.context.limits().rates.ban_after_connects;
-        if limit > 0 && self.offences.connects.note(client_id, now) >= limit {
-            self.offences.connects.forget(client_id);
+        if limit > 0 && self.auto_ban.connects.note(client_id, now) >= limit {
+            self.auto_ban.connects.forget(client_id);
             let reason = format!("{limit} connects in a minute");
-            self.ban_offender(&BanTarget::Client(client_id.into()), reason, "ban_after_connects");
+            self.ban_automatically(&BanTarget::Client(client_id.into()), reason, "ban_after_connects");
         }
     }
 
-    fn ban_offender(&self, target: &BanTarget, reason: String, limit: &str) {
+    fn ban_automatically(&self, target: &BanTarget, reason: String, limit: &str) {
         self.context.metrics.limits_reached.with_label_values(&[limit]).inc();
         let since_ms = wall_clock_ms();
         let lasts = self.context.limits().rates.ban_time.as_millis() as u64;

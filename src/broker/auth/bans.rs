@@ -19,7 +19,7 @@ impl Permissions {
     /// # Errors
     /// There are as many bans as there may be.
     pub fn ban(&self, target: &BanTarget, ban: &Ban) -> Result<(), BansFull> {
-        let (bans, max) = (&self.shared_access.bans, self.context.limits().max_bans);
+        let (bans, max) = (&self.replicated.bans, self.context.limits().max_bans);
         if bans.len() >= max && bans.get(target).is_none() {
             return Err(BansFull(max));
         }
@@ -30,7 +30,7 @@ impl Permissions {
 
     /// Lifts a ban on all nodes. Returns `false` if there is none.
     pub fn unban(&self, target: &BanTarget) -> bool {
-        if self.shared_access.bans.get(target).is_none() {
+        if self.replicated.bans.get(target).is_none() {
             return false;
         }
         self.write_access(&format!("{BAN}{target}"), None::<&Ban>);
@@ -41,7 +41,7 @@ impl Permissions {
     /// Calls `visit` with each ban in force, in no order.
     pub fn for_each_ban(&self, mut visit: impl FnMut(&BanTarget, &Ban)) {
         let now_ms = wall_clock_ms();
-        self.shared_access.bans.for_each(|target, ban| {
+        self.replicated.bans.for_each(|target, ban| {
             if !ban.has_ended(now_ms) {
                 visit(target, ban);
             }
@@ -50,7 +50,7 @@ impl Permissions {
 
     /// Returns the number of bans.
     pub fn ban_count(&self) -> usize {
-        self.shared_access.bans.len()
+        self.replicated.bans.len()
     }
 
     /// Refuses a client that is banned. Its user name counts once it is proved.
@@ -61,7 +61,7 @@ impl Permissions {
         identity: &Identity,
         peer: Option<SocketAddr>,
     ) -> Result<(), Refused> {
-        let bans = &self.shared_access.bans;
+        let bans = &self.replicated.bans;
         let address = peer.map(|peer| peer.ip());
         let is_banned = !bans.is_empty()
             && !identity.is_node()
@@ -71,12 +71,12 @@ impl Permissions {
 
     /// Returns whether there are new bans to enforce.
     pub fn has_new_bans(&self) -> bool {
-        !self.shared_access.new_bans.lock().is_empty()
+        !self.replicated.new_bans.lock().is_empty()
     }
 
     /// Ends the client's connection if it is banned. Returns whether it is.
     pub(crate) fn end_if_banned(&self, id: &str, state: &ClientState) -> bool {
-        let (bans, identity) = (&self.shared_access.bans, &state.record.identity);
+        let (bans, identity) = (&self.replicated.bans, &state.record.identity);
         let Some(attachment) = state.attachment.as_ref().filter(|_| !bans.is_empty() && !identity.is_node())
         else {
             return false;

@@ -72,7 +72,7 @@ impl Broker {
         let ended =
             self.end_subscriptions(client, forbidden, changing, Some(Close::Forbidden), batch.now).len();
         if is_restricted {
-            self.withhold_queued(client, batch);
+            self.remove_unreadable(client, batch);
         }
         ended
     }
@@ -93,7 +93,7 @@ impl Broker {
 
     /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription
     /// may get them.
-    fn withhold_queued(&self, client: &Client, batch: &mut Batch) {
+    fn remove_unreadable(&self, client: &Client, batch: &mut Batch) {
         let automatic = self.routing.automatic_filters(client);
         let mut state = client.lock();
         let ClientState { record, session, .. } = &mut *state;
@@ -109,10 +109,10 @@ impl Broker {
 
     /// Does the same for a session that has arrived with its queue, because the rules of this node may differ from
     /// those where the messages were queued.
-    pub(crate) fn withhold_moved(&self, client: &Client, now: Instant) {
+    pub(crate) fn remove_unreadable_after_move(&self, client: &Client, now: Instant) {
         if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
             let mut batch = Batch::new(now);
-            self.withhold_queued(client, &mut batch);
+            self.remove_unreadable(client, &mut batch);
             batch.finish(&self.context.metrics);
         }
     }
@@ -184,7 +184,7 @@ impl Broker {
     /// Disconnects the clients of new bans, and returns their number. For a user, an address, or an identifier that
     /// several mountpoints may have, it looks at every session, so it takes some time.
     pub fn enforce_bans(&self) -> usize {
-        let new = self.permissions.shared_access.take_new_bans();
+        let new = self.permissions.replicated.take_new_bans();
         let ids = new.iter().map(|target| match target {
             BanTarget::Client(id) => self.sessions.registry.is_unambiguous(id).then_some(id),
             BanTarget::User(_) | BanTarget::Address(_) => None,

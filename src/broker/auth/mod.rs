@@ -39,13 +39,13 @@ pub struct Permissions {
     /// The users and rules in force.
     access: RwLock<Arc<Access>>,
     /// Number of changes to the users and rules.
-    rules: AtomicU64,
+    generation: AtomicU64,
     /// The client certificates that have been revoked since the start. Handshakes refuse those that were revoked
     /// before.
     revoked: RwLock<Arc<Revoked>>,
     /// Decisions of operators about clients, made on any node.
-    shared_access: ReplicatedAccess,
-    offences: AutoBan,
+    replicated: ReplicatedAccess,
+    auto_ban: AutoBan,
     denials: DenialLog,
 }
 
@@ -54,10 +54,10 @@ impl Permissions {
         Permissions {
             context,
             access: RwLock::new(Arc::new(access)),
-            rules: AtomicU64::new(0),
+            generation: AtomicU64::new(0),
             revoked: RwLock::default(),
-            shared_access: ReplicatedAccess::default(),
-            offences: AutoBan::default(),
+            replicated: ReplicatedAccess::default(),
+            auto_ban: AutoBan::default(),
             denials: DenialLog::default(),
         }
     }
@@ -65,7 +65,7 @@ impl Permissions {
     /// Returns a number that changes with the users and rules.
     #[inline(always)]
     pub(super) fn generation(&self) -> u64 {
-        self.rules.load(Ordering::Acquire)
+        self.generation.load(Ordering::Acquire)
     }
 
     /// Replaces the users and rules. They apply to clients that connect, and to new publishes and subscriptions of all
@@ -74,7 +74,7 @@ impl Permissions {
         let mut access = self.access.write();
         *access = Arc::new(access.successor(config));
         drop(access);
-        self.rules.fetch_add(1, Ordering::Release);
+        self.generation.fetch_add(1, Ordering::Release);
     }
 
     /// Returns the client certificates that have been revoked since the start.

@@ -206,12 +206,12 @@ impl ReplicatedAccess {
 impl Permissions {
     /// Notes the value that a key has on all nodes.
     pub(crate) fn show_access(&self, key: &[u8], value: &[u8], stamp: Stamp) {
-        self.shared_access.show(key, value, stamp);
+        self.replicated.show(key, value, stamp);
     }
 
     /// Notes that a key has no value any more.
     pub(crate) fn hide_access(&self, key: &[u8]) {
-        self.shared_access.hide(key);
+        self.replicated.hide(key);
     }
 
     /// Sets the value of a key on all nodes. `None` takes the decision back.
@@ -226,8 +226,7 @@ impl Permissions {
 
     /// Returns the keys of the decisions in force, in no order.
     pub fn access_keys(&self) -> Vec<String> {
-        let mut keys: Vec<_> =
-            self.shared_access.users().keys().map(|name| format!("{USER}{name}")).collect();
+        let mut keys: Vec<_> = self.replicated.users().keys().map(|name| format!("{USER}{name}")).collect();
         self.for_each_ban(|target, _| keys.push(format!("{BAN}{target}")));
         keys
     }
@@ -245,7 +244,7 @@ impl Permissions {
     pub fn restore_access_backup(&self, key: &str, value: &str) -> Result<bool, AccessNotRestored> {
         if let Some(target) = ban_target(key.as_bytes()) {
             let ban: Ban = serde_json::from_str(value)?;
-            let is_new = self.shared_access.bans.get(&target).is_none() && !ban.has_ended(wall_clock_ms());
+            let is_new = self.replicated.bans.get(&target).is_none() && !ban.has_ended(wall_clock_ms());
             if is_new {
                 self.ban(&target, &ban)?;
             }
@@ -253,7 +252,7 @@ impl Permissions {
         }
         let name = user_name(key.as_bytes()).ok_or(AccessNotRestored::Unknown)?;
         let user: SavedUser = serde_json::from_str(value)?;
-        let is_new = !self.shared_access.users().contains_key(name);
+        let is_new = !self.replicated.users().contains_key(name);
         if is_new {
             self.add_user(name, user.verifiers)?;
         }
@@ -262,13 +261,13 @@ impl Permissions {
 
     /// Removes the entries whose time is over.
     pub(crate) fn tidy_access(&self, now: Instant) {
-        let ended = self.shared_access.take_ended(now, wall_clock_ms());
+        let ended = self.replicated.take_ended(now, wall_clock_ms());
         if ended.is_empty() {
             return;
         }
         for target in ended.iter().filter_map(|(key, _)| ban_target(key)) {
-            if self.shared_access.bans.get(&target).is_some_and(|ban| ban.has_ended(wall_clock_ms())) {
-                self.shared_access.bans.remove(&target);
+            if self.replicated.bans.get(&target).is_some_and(|ban| ban.has_ended(wall_clock_ms())) {
+                self.replicated.bans.remove(&target);
             }
         }
         match self.context.cluster.get() {

@@ -16,7 +16,7 @@ impl Permissions {
         if !self.access().checks_passwords() {
             return Err(UserRefused::NoPasswords);
         }
-        let (max, users) = (self.context.limits().max_users, self.shared_access.users());
+        let (max, users) = (self.context.limits().max_users, self.replicated.users());
         if users.len() >= max && !users.contains_key(name) {
             return Err(UserRefused::Full(max));
         }
@@ -27,7 +27,7 @@ impl Permissions {
 
     /// Removes a user that was added. Returns `false` if there is none. A user in the password file is not affected.
     pub fn remove_user(&self, name: &str) -> bool {
-        let is_known = self.shared_access.users().contains_key(name);
+        let is_known = self.replicated.users().contains_key(name);
         if is_known {
             self.write_access(&format!("{USER}{name}"), None::<&SavedUser>);
             tracing::info!(name, "a user is removed on all nodes");
@@ -37,14 +37,14 @@ impl Permissions {
 
     /// Calls `visit` with each user that was added, in no order.
     pub fn for_each_added_user(&self, mut visit: impl FnMut(&str, &User)) {
-        self.shared_access.users().iter().for_each(|(name, user)| visit(name, user));
+        self.replicated.users().iter().for_each(|(name, user)| visit(name, user));
     }
 
     /// Lets clients log in with the present users, if these have changed.
     pub fn apply_users(&self) {
         // A caller that finds no change must not return while another one is still applying it.
-        let _applying = self.shared_access.applying_users.lock();
-        if let Some(added) = self.shared_access.take_changed_users() {
+        let _applying = self.replicated.applying_users.lock();
+        if let Some(added) = self.replicated.take_changed_users() {
             let mut access = self.access.write();
             *access = Arc::new(access.with_added(added));
         }

@@ -145,7 +145,7 @@ impl Broker {
             None if is_restored => self.routing.restore_exclusive(client, head.exclusive, claim, now),
             None => self.routing.adopt_exclusive(client, now),
         }
-        self.withhold_moved(client, now);
+        self.remove_unreadable_after_move(client, now);
         self.context.trace_arrived(client);
         Ok(())
     }

@@ -24,8 +24,8 @@ impl TopicResolver {
         if mountpoint.is_empty() {
             return Ok(then(topic, properties.clone()));
         }
-        let whole = |topic| self.mounted_topic(mountpoint, topic);
-        let (topic, response_topic) = (topic.map(whole), properties.response_topic.map(whole));
+        let mount = |topic| self.mounted_topic(mountpoint, topic);
+        let (topic, response_topic) = (topic.map(mount), properties.response_topic.map(mount));
         let mut properties: Properties<'_> = properties.clone();
         if let Some(response_topic) = &response_topic {
             properties.response_topic = Some(Topic::new(response_topic)?);

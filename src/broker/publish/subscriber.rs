@@ -78,7 +78,7 @@ pub(crate) fn deliver_copy(
         && let Err(refusal) = permissions.check_read(&state.record, client.own_id(), application.topic)
     {
         drop(guard);
-        permissions.report_withheld(client, application.topic, refusal);
+        permissions.report_delivery_denied(client, application.topic, refusal);
         return Err(Skipped::Denied);
     }
     let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]

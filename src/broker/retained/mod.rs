@@ -31,14 +31,14 @@ use value::Summary;
 pub struct RetainedMessages {
     context: Arc<BrokerContext>,
     /// A single lock is enough: retained messages are set and read far less often than other messages are delivered.
-    kept: RwLock<Kept>,
+    kept: RwLock<RetainedStore>,
     /// Whether there were more messages than a node may take at the last check.
     outgrown: AtomicBool,
 }
 
 #[derive(Default)]
-struct Kept {
-    topics: RetainedTrie<Box<Held>>,
+struct RetainedStore {
+    topics: RetainedTrie<Box<StoredMessage>>,
     /// When to check the messages that expire.
     due: BTreeSet<(Instant, RetainedSlot)>,
     /// Number of changes that subscribers got as live messages.
@@ -49,7 +49,7 @@ struct Kept {
     ahead: Ahead,
 }
 
-struct Held {
+struct StoredMessage {
     entry: Entry,
     /// The number of the change, if subscribers got it as a live message.
     number: u64,
@@ -187,7 +187,7 @@ impl RetainedMessages {
 
     /// Hides messages that have expired. Returns some of those that are still in the set.
     fn sweep(&self, now: Instant) -> Vec<Entry> {
-        let is_due = |kept: &Kept| kept.due.first().is_some_and(|(at, _)| *at <= now);
+        let is_due = |kept: &RetainedStore| kept.due.first().is_some_and(|(at, _)| *at <= now);
         if is_due(&self.kept.read()) { self.kept.write().sweep(now) } else { Vec::new() }
     }
 
@@ -268,7 +268,7 @@ impl RetainedMessages {
     }
 }
 
-impl Kept {
+impl RetainedStore {
     fn show(&mut self, topic: Topic<'_>, entry: &Entry, source: RetainedSource, time: HybridTime) {
         let former = self.topics.place(topic);
         let number = match source {
@@ -294,7 +294,7 @@ impl Kept {
         if let Some(place) = former {
             self.forget(place);
         }
-        let held = Held { entry: entry.clone(), number, due, expired: false };
+        let held = StoredMessage { entry: entry.clone(), number, due, expired: false };
         self.bytes += footprint(&held.entry);
         self.visible += 1;
         let (place, _) = self.topics.insert(topic, Box::new(held));
@@ -336,7 +336,7 @@ impl Kept {
     }
 }
 
-impl Held {
+impl StoredMessage {
     fn is_visible(&self, now: Instant) -> bool {
         !self.expired && self.due.is_none_or(|at| at > now)
     }

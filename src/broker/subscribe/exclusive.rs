@@ -33,7 +33,7 @@ pub struct Exclusive {
 
 /// Another client has the subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Held;
+pub struct AlreadyClaimed;
 
 impl Exclusive {
     /// Creates an empty table.
@@ -56,10 +56,10 @@ impl Exclusive {
     }
 
     /// Reserves the filter among the clients of this node. Returns whether the client did not have it yet.
-    fn reserve(&self, filter: &TopicFilter, client: &Arc<Client>) -> Result<bool, Held> {
+    fn reserve(&self, filter: &TopicFilter, client: &Arc<Client>) -> Result<bool, AlreadyClaimed> {
         match self.holders.lock().entry(filter.clone()) {
             Entry::Occupied(holder) if Arc::ptr_eq(holder.get(), client) => Ok(false),
-            Entry::Occupied(_) => Err(Held),
+            Entry::Occupied(_) => Err(AlreadyClaimed),
             Entry::Vacant(place) => {
                 place.insert(client.clone());
                 Ok(true)
@@ -90,7 +90,7 @@ impl Routing {
         filter: &TopicFilter,
         client: &Arc<Client>,
         now: Instant,
-    ) -> Result<(), Held> {
+    ) -> Result<(), AlreadyClaimed> {
         let new = self.exclusive.reserve(filter, client)?;
         let claimed = self
             .context
@@ -100,7 +100,7 @@ impl Routing {
         if !claimed && new {
             self.exclusive.remove(filter, client);
         }
-        if claimed { Ok(()) } else { Err(Held) }
+        if claimed { Ok(()) } else { Err(AlreadyClaimed) }
     }
 
     /// Gives up the client's claim, if it had one, because it does not have this subscription any more.
@@ -191,7 +191,7 @@ mod tests {
         let filter = TopicFilter::parse("x").unwrap();
         assert_eq!(exclusive.reserve(&filter, &a), Ok(true));
         assert_eq!(exclusive.reserve(&filter, &a), Ok(false));
-        assert_eq!(exclusive.reserve(&filter, &b), Err(Held));
+        assert_eq!(exclusive.reserve(&filter, &b), Err(AlreadyClaimed));
         assert!(!exclusive.remove(&filter, &b));
         assert!(exclusive.remove(&filter, &a));
         assert_eq!(exclusive.reserve(&filter, &b), Ok(true));

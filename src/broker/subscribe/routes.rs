@@ -38,7 +38,7 @@ impl Routing {
     }
 
     /// Returns the topic filter that the service is asked about, without the group of a shared subscription.
-    pub(crate) fn asked_filter<'a>(&self, text: &'a str) -> &'a str {
+    pub(crate) fn filter_for_service<'a>(&self, text: &'a str) -> &'a str {
         let (filter, _) = self.exclusive.split(text);
         let shared = filter.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
         shared.map_or(filter, |(_, filter)| filter)

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::exclusive::Held;
+use super::exclusive::AlreadyClaimed;
 use crate::access::acl::Refusal;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, Close};
@@ -186,7 +186,7 @@ impl Broker {
         }
         if exclusive {
             let claimed = self.routing.claim_exclusive(&filter.filter, &subscribed.client, now);
-            claimed.map_err(|Held| ReasonCode::QuotaExceeded)?;
+            claimed.map_err(|AlreadyClaimed| ReasonCode::QuotaExceeded)?;
         }
         let subscription = MatchOptions {
             qos,
