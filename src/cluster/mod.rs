@@ -31,10 +31,9 @@ pub mod transport;
 pub mod wakeups;
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use rumormq_gossip::{SetId, Stamp};
+use rumormq_gossip::Stamp;
 
 pub use config::ClusterConfig;
 pub use context::ClusterContext;
@@ -42,17 +41,13 @@ use copies::Copies;
 pub use forward::{SavedStreams, Streams, origin_of};
 use handover::Handovers;
 use host::Host;
-pub use lifecycle::NameTaken;
 use membership::KnownPeers;
 pub use membership::{ForwardDrop, Peer};
 use observe::AdminRpc;
-pub use observe::{Answered, Answerer, ClusterStatus, Unanswered};
-pub use sets::{AccessWatermark, Retained, Sets, state_label};
-use sets::{ROUTES, Replication, WhenSettled};
-pub use transport::{ClusterTransport, Endpoint, SecretsError};
+pub use observe::{Answered, Answerer, Unanswered};
+pub use sets::{AccessWatermark, ClusterStatus, Retained, Sets, state_label};
+pub use transport::{ClusterTransport, Endpoint, NameTaken, SecretsError};
 use transport::{Secrets, seeds};
-
-use crate::topic::SubscriptionFilter;
 
 /// A node as a member of its cluster. Each part has its own state and locks. Work for several parts at once is done
 /// here.
@@ -89,76 +84,6 @@ impl Cluster {
             questions: AdminRpc::default(),
             context,
         }
-    }
-
-    /// Adds the routes for a subscriber of this node with the filters `granted`. Those in `new` it did not have before.
-    /// Returns the sequence number for [`Cluster::when_routed`].
-    pub fn add_interest(
-        &self,
-        new: &[SubscriptionFilter],
-        granted: &[SubscriptionFilter],
-        now: Instant,
-    ) -> u64 {
-        self.with_replication(now, |replication| {
-            replication.add_interest(new, granted, &*self.context.host, now)
-        })
-    }
-
-    /// Removes a subscriber of these filters.
-    pub fn remove_interest<'a>(
-        &self,
-        filters: impl IntoIterator<Item = &'a SubscriptionFilter>,
-        now: Instant,
-    ) {
-        self.with_replication(now, |replication| {
-            for filter in filters {
-                replication.remove_interest(filter, &*self.context.host, now);
-            }
-        });
-    }
-
-    /// Updates these shared subscriptions, because members have connected or disconnected.
-    pub fn refresh_groups(&self, shares: &[SubscriptionFilter], now: Instant) {
-        self.with_replication(now, |replication| {
-            for share in shares {
-                replication.refresh_group(share, &*self.context.host, now);
-            }
-        });
-    }
-
-    /// Calls `then` when every live peer that can be reached has applied the route `sequence`, or the wait has timed
-    /// out. The argument is the number of peers that have not.
-    pub fn when_routed(&self, sequence: u64, now: Instant, then: WhenSettled) {
-        self.with_replication(now, |replication| replication.when_settled(ROUTES, sequence, now, then));
-    }
-
-    /// Like [`Cluster::when_routed`], for a change of any set.
-    fn when_settled(&self, set: SetId, sequence: u64, now: Instant, then: WhenSettled) {
-        self.with_replication(now, |replication| replication.when_settled(set, sequence, now, then));
-    }
-
-    /// Changes the replicated sets. Then sends their messages, and handles the effects of the change.
-    fn with_replication<R>(&self, now: Instant, change: impl FnOnce(&mut Replication) -> R) -> R {
-        let mut replication = self.sets.replication.lock();
-        let result = change(&mut replication);
-        let effects = replication.drain(
-            &self.context.peers,
-            &self.handovers,
-            &*self.context.host,
-            &self.context.counters,
-            now,
-        );
-        if replication.is_due_earlier() {
-            self.sets.due_earlier.notify_one();
-        }
-        let behind = replication.is_behind(now);
-        let was_behind = self.sets.behind.swap(behind, Ordering::AcqRel);
-        drop(replication);
-        if was_behind && !behind {
-            self.context.host.handle_caught_up();
-        }
-        effects.run(self, now);
-        result
     }
 }
 

@@ -9,9 +9,9 @@ use super::limits::ForwardOverflow;
 use super::loss_alarms::Loss;
 use super::wire::Publication;
 use crate::cluster::Streams;
+use crate::cluster::forward::Destinations;
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::membership::Peer;
-use crate::cluster::shared::Destinations;
 use crate::message::Message;
 use crate::router::PeerSet;
 

@@ -41,4 +41,5 @@ pub use replayable::Replayed;
 pub use saved_forwards::SavedStreams;
 pub use stream::{Backlog, SavedForward};
 pub(super) use stream::{ForwardStream, Forwarding, Outgoing};
+pub(super) use streams::Destinations;
 pub use streams::Streams;

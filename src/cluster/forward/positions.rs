@@ -49,4 +49,12 @@ impl Streams {
             }
         }
     }
+
+    /// Waits until this forward of the peer has arrived. It is delivered when all turns that run at that time are over.
+    pub(crate) async fn receive(&self, from: &ReplicaId, sequence: u64) {
+        let received = self.inbound.stream(from);
+        while received.lock().sequence() < sequence {
+            tokio::time::sleep(std::time::Duration::from_millis(1)).await;
+        }
+    }
 }

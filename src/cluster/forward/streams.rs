@@ -4,16 +4,23 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use smallvec::SmallVec;
 
 use super::inbound::InboundStreams;
 use super::loss_alarms::LossAlarms;
 use super::publications::Publications;
 use super::saved_forwards::SavedForwards;
+use super::wire::{Share, Shares};
 use crate::cluster::ForwardDrop;
+use crate::cluster::Peer;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::sets::Retained;
-use crate::cluster::shared::{Destinations, UnacknowledgedShares};
+use crate::cluster::shared::UnacknowledgedShares;
 use crate::message::ApplicationMessage;
+use crate::router::PeerSet;
+
+/// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
+pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<Shares>>); 4]>;
 
 /// Publishes on their way from and to other nodes.
 pub struct Streams {
@@ -56,5 +63,20 @@ impl Streams {
                 Err(ForwardDrop::LinkFull) => peer.counters.dropped_link_full.inc(),
             }
         }
+    }
+
+    /// Returns the nodes of a match, each with the shared subscriptions for which it is to choose a member.
+    #[inline]
+    pub fn destinations_of(&self, matched: &PeerSet, shares: Vec<(Arc<Peer>, Share)>) -> Destinations {
+        let mut destinations = self.context.peers.destinations(matched);
+        for (peer, share) in shares {
+            let found = destinations.iter().position(|(other, _)| Arc::ptr_eq(other, &peer));
+            let at = found.unwrap_or_else(|| {
+                destinations.push((peer, Some(Box::new(Shares { only: true, ..Shares::default() }))));
+                destinations.len() - 1
+            });
+            destinations[at].1.get_or_insert_default().list.push(share);
+        }
+        destinations
     }
 }

@@ -6,12 +6,11 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{MemberState, ReplicaId};
+use rumormq_gossip::ReplicaId;
 
 use super::wire::HandoverMessage;
-use crate::cluster::membership::DRAINING;
 use crate::cluster::transport::{QUEUE_MAX, send};
-use crate::cluster::{Cluster, ClusterTransport, Handovers, Sets};
+use crate::cluster::{Cluster, Handovers};
 use crate::message::PortableMessage;
 
 /// How long to wait at most until the other nodes have everything that this node has to send.
@@ -36,13 +35,6 @@ pub fn preferred_node<'a>(drain_targets: &'a [DrainTarget], client: &str) -> Opt
         (target.replica.name.as_str(), client).hash(&mut hasher);
         hasher.finish()
     })
-}
-
-impl ClusterTransport {
-    /// Tells the other nodes not to send clients and sessions here any more. Everything else continues.
-    pub fn announce_drain(&self) {
-        self.announce("status", DRAINING.to_owned());
-    }
 }
 
 impl Handovers {
@@ -87,20 +79,6 @@ impl Handovers {
                 tokio::time::sleep(CHECK_EVERY).await;
             }
         }
-    }
-}
-
-impl Sets {
-    /// Returns whether every other node is leaving: it is drained, has stopped or has left. A dead node has not
-    /// announced anything and may return.
-    pub fn all_others_go(&self) -> bool {
-        self.status(Instant::now()).members.iter().all(|member| match member.state {
-            Some(MemberState::Stopped | MemberState::Left) => true,
-            Some(MemberState::Alive | MemberState::Suspect) => {
-                self.context.members.is_draining(&member.replica)
-            }
-            Some(MemberState::Dead) | None => false,
-        })
     }
 }
 

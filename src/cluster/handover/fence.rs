@@ -11,13 +11,8 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::send;
 use super::wire::HandoverMessage;
-use crate::cluster::sets::{RETAINED, ROUTES};
-use crate::cluster::{Cluster, Handovers, Sets, Streams, forward, origin_of};
-
-/// How long a node waits for the routes that it is asked about. After that it does not answer.
-const ROUTES_PATIENCE: Duration = Duration::from_secs(2);
-/// The time between two checks for the routes.
-const CHECK_EVERY: Duration = Duration::from_millis(2);
+use crate::cluster::sets::RETAINED;
+use crate::cluster::{Cluster, Handovers, forward, origin_of};
 
 /// A node's answer about its publishes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -135,16 +130,6 @@ impl Cluster {
     }
 }
 
-impl Streams {
-    /// Waits until this forward of the peer has arrived. It is delivered when all turns that run at that time are over.
-    async fn receive(&self, from: &ReplicaId, sequence: u64) {
-        let received = self.inbound.stream(from);
-        while received.lock().sequence() < sequence {
-            sleep(Duration::from_millis(1)).await;
-        }
-    }
-}
-
 impl Handovers {
     async fn ask_fence(&self, replica: &ReplicaId, to: Option<(ReplicaId, u64)>) -> Option<Fenced> {
         let token = self.number();
@@ -162,31 +147,6 @@ impl Handovers {
     pub(super) fn handle_fenced(&self, token: u64, fenced: Fenced) {
         if let Some(asker) = self.fences.lock().remove(&token) {
             let _ = asker.send(fenced);
-        }
-    }
-}
-
-impl Sets {
-    /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
-    /// time. The routes of a node that is no longer a member do not count.
-    pub(in crate::cluster) async fn learns_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
-        if sequence == 0 {
-            return true; // It has none.
-        }
-        let deadline = Instant::now() + ROUTES_PATIENCE;
-        loop {
-            {
-                let replication = self.replication.lock();
-                let applied = replication.node.applied(ROUTES, owner);
-                let is_gone = !replication.node.is_member(owner);
-                if is_gone || applied.is_some_and(|head| head.seq >= sequence) {
-                    return true;
-                }
-            }
-            if Instant::now() > deadline {
-                return false;
-            }
-            sleep(CHECK_EVERY).await;
         }
     }
 }

@@ -8,7 +8,6 @@ mod known_peers;
 mod members;
 mod peer;
 mod peers;
-mod presence;
 
 pub(super) use announced::{DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
 pub(super) use introductions::{Introduced, Introduction};

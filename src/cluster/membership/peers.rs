@@ -8,8 +8,8 @@ use parking_lot::RwLock;
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::peer::Peer;
+use crate::cluster::forward::Destinations;
 use crate::cluster::forward::{ForwardBudget, ForwardLimits};
-use crate::cluster::shared::Destinations;
 use crate::router::{PeerIndex, PeerSet};
 
 /// The table of peers. Its locks are only held for look-ups.

@@ -9,14 +9,14 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+use rumormq_gossip::{NodeName, ReplicaId};
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::timeout_at;
 
 use crate::cluster::forward::wire;
 use crate::cluster::link::kind;
-use crate::cluster::{Cluster, Peer, Sets};
+use crate::cluster::{Cluster, Peer};
 
 /// Longest time to wait for an answer.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -193,29 +193,5 @@ impl Cluster {
             // The task that asked may have ended.
             let _ = round.answers.send((from.clone(), body));
         }
-    }
-}
-
-impl Sets {
-    /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
-    /// not. The members that were `met` include those from before this node's start, which the sets may not know.
-    fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<ReplicaId>> {
-        let snapshot = self.status(Instant::now());
-        for member in &snapshot.members {
-            met.remove(&member.replica.name);
-        }
-        let mut members: BTreeMap<NodeName, Option<ReplicaId>> =
-            met.into_iter().map(|name| (name, None)).collect();
-        for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
-            let name = member.replica.name.clone();
-            match member.state {
-                Some(MemberState::Alive | MemberState::Suspect) => {
-                    members.insert(name, Some(member.replica.clone()));
-                }
-                Some(MemberState::Stopped | MemberState::Left) => {}
-                Some(MemberState::Dead) | None => drop(members.entry(name).or_insert(None)),
-            }
-        }
-        members
     }
 }

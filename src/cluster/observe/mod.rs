@@ -1,4 +1,4 @@
-//! Shows the cluster to operators: counters, events, the status, and questions to all nodes.
+//! Shows the cluster to operators: counters, events, and questions to all nodes.
 //!
 //! Nothing here changes a route, a message or a session, except at an operator's request.
 
@@ -6,7 +6,6 @@ mod admin_rpc;
 mod counters;
 mod events;
 mod health_watch;
-mod status;
 
 pub(super) use admin_rpc::AdminRpc;
 pub use admin_rpc::{Answered, Answerer, Unanswered};
@@ -14,4 +13,3 @@ pub(super) use counters::{ClusterCounters, ForwardCounters};
 pub use events::{EventSubject, Newest, News, Occurrence};
 pub(super) use events::{Events, Move};
 pub(super) use health_watch::{CHECK_EVERY, HealthWatch};
-pub use status::ClusterStatus;

@@ -4,23 +4,18 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::{MemberState, ReplicaId};
-use smallvec::SmallVec;
+use rumormq_gossip::ReplicaId;
 
 use super::SharedMessage;
 use super::share_reports::ShareReport;
-use crate::cluster::forward::wire::{Share, Shares};
 use crate::cluster::membership::{Peer, PeerOrigin};
-use crate::cluster::{Cluster, ClusterContext, Sets, Streams};
+use crate::cluster::{Cluster, ClusterContext, Streams};
 use crate::message::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
-use crate::router::{Choice, PeerIndex, PeerSet};
+use crate::router::{Choice, PeerIndex};
 use crate::topic::SubscriptionFilter;
 
 /// Most messages of one shared subscription that stop waiting in one round.
 const RETRIES: usize = 1000;
-
-/// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
-pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<Shares>>); 4]>;
 
 impl ClusterContext {
     /// Returns the number that stands for this node's name, as
@@ -45,21 +40,6 @@ impl Streams {
     /// Returns the number of the copy, and how many older copies were dropped because there was no room.
     pub fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> (u64, u64) {
         self.unacknowledged_shares.lock().keep(kept, holder)
-    }
-
-    /// Returns the nodes of a match, each with the shared subscriptions for which it is to choose a member.
-    #[inline]
-    pub fn destinations_of(&self, matched: &PeerSet, shares: Vec<(Arc<Peer>, Share)>) -> Destinations {
-        let mut destinations = self.context.peers.destinations(matched);
-        for (peer, share) in shares {
-            let found = destinations.iter().position(|(other, _)| Arc::ptr_eq(other, &peer));
-            let at = found.unwrap_or_else(|| {
-                destinations.push((peer, Some(Box::new(Shares { only: true, ..Shares::default() }))));
-                destinations.len() - 1
-            });
-            destinations[at].1.get_or_insert_default().list.push(share);
-        }
-        destinations
     }
 
     /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.
@@ -140,20 +120,6 @@ impl Cluster {
                 self.context.host.share_again(take(RETRIES - 1), None, now);
             }
         }
-    }
-}
-
-impl Sets {
-    /// Returns whether a replica will not deliver its messages any more: it counts as dead, stopped or left, or the
-    /// node was restarted.
-    fn is_gone(&self, holder: &ReplicaId, now: Instant) -> bool {
-        let link = self.context.peers.find(&holder.name).and_then(|peer| peer.link());
-        if link.is_some_and(|link| link.replica != *holder) {
-            return true;
-        }
-        let members = self.replication.lock().node.members(now);
-        let member = members.iter().find(|member| member.replica == *holder);
-        !member.is_some_and(|member| member.state.is_some_and(MemberState::is_live))
     }
 }
 

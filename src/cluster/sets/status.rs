@@ -1,14 +1,14 @@
 //! The state of the cluster for operators.
 
-use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
     Counters, Head, LinkState, MemberState, MemberStatus, NodeName, ReplicaId, SetHash, SetId,
 };
 
-use crate::cluster::sets::{ROUTES, member_count};
+use super::interest::{ROUTES, member_count};
 use crate::cluster::{Sets, wall_clock_ms};
 use crate::router::PeerIndex;
 
@@ -129,5 +129,49 @@ impl Sets {
         }
         let replication = self.replication.lock();
         replicas.into_iter().partition(|(_, replica)| replication.node.is_visible(replica))
+    }
+
+    /// Returns whether all linked peers have applied everything that this node has written.
+    pub(crate) fn is_followed(&self) -> bool {
+        let ClusterStatus { heads, members, .. } = self.status(Instant::now());
+        let linked = members.iter().filter(|member| member.link == LinkState::Direct);
+        linked.flat_map(|member| &member.lanes).all(|lane| {
+            let own = heads.iter().find(|(set, _)| *set == lane.set);
+            own.is_none_or(|(_, head)| lane.acked_seq >= head.seq)
+        })
+    }
+
+    /// Returns whether every other node is leaving: it is drained, has stopped or has left. A dead node has not
+    /// announced anything and may return.
+    pub fn all_others_go(&self) -> bool {
+        self.status(Instant::now()).members.iter().all(|member| match member.state {
+            Some(MemberState::Stopped | MemberState::Left) => true,
+            Some(MemberState::Alive | MemberState::Suspect) => {
+                self.context.members.is_draining(&member.replica)
+            }
+            Some(MemberState::Dead) | None => false,
+        })
+    }
+
+    /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
+    /// not. The members that were `met` include those from before this node's start, which the sets may not know.
+    pub(crate) fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<ReplicaId>> {
+        let snapshot = self.status(Instant::now());
+        for member in &snapshot.members {
+            met.remove(&member.replica.name);
+        }
+        let mut members: BTreeMap<NodeName, Option<ReplicaId>> =
+            met.into_iter().map(|name| (name, None)).collect();
+        for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
+            let name = member.replica.name.clone();
+            match member.state {
+                Some(MemberState::Alive | MemberState::Suspect) => {
+                    members.insert(name, Some(member.replica.clone()));
+                }
+                Some(MemberState::Stopped | MemberState::Left) => {}
+                Some(MemberState::Dead) | None => drop(members.entry(name).or_insert(None)),
+            }
+        }
+        members
     }
 }

@@ -46,6 +46,18 @@ impl Sets {
         let is_live = |replica| node.member_state(replica).is_some_and(MemberState::is_live);
         presence.is_complete && node.converged() && presence.replicas.values().all(is_live)
     }
+
+    /// Returns whether a replica will not deliver its messages any more: it counts as dead, stopped or left, or the
+    /// node was restarted.
+    pub(crate) fn is_gone(&self, holder: &ReplicaId, now: Instant) -> bool {
+        let link = self.context.peers.find(&holder.name).and_then(|peer| peer.link());
+        if link.is_some_and(|link| link.replica != *holder) {
+            return true;
+        }
+        let members = self.replication.lock().node.members(now);
+        let member = members.iter().find(|member| member.replica == *holder);
+        !member.is_some_and(|member| member.state.is_some_and(MemberState::is_live))
+    }
 }
 
 impl Cluster {

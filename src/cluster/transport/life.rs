@@ -1,0 +1,278 @@
+//! How far the node is in its life: it joins the membership, becomes ready for clients, and ends its links.
+
+use std::convert::Infallible;
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::chitchat::{Membership, MembershipConfig, StartError};
+use rumormq_gossip::{LinkState, MemberState, MemberStatus, ReplicaId};
+use tokio::net::UdpSocket;
+use tokio::sync::watch;
+use tokio::task::AbortHandle;
+
+use crate::cluster::link::{frame, kind};
+use crate::cluster::membership::{DRAINING, Observations, Peer};
+use crate::cluster::sets::Replication;
+use crate::cluster::{Cluster, ClusterTransport};
+
+/// If no seed has answered after this time, the log says that the node goes on trying.
+const SOON: Duration = Duration::from_secs(1);
+/// Longest time that a starting node waits for links to all members that its first peer can reach. One of them may
+/// never be reachable.
+const MEET_MAX: Duration = Duration::from_secs(2);
+
+/// How far a node is in its life.
+#[derive(Debug)]
+pub(crate) struct Life {
+    /// Whether clients may be let in.
+    ready: watch::Sender<bool>,
+    /// Whether the node announces itself to others.
+    speaks: AtomicBool,
+    /// When a peer first reported that another node has this name.
+    name_contested: OnceLock<Instant>,
+    /// Set if another node has the name, before this one is ready.
+    name_taken: OnceLock<NameTaken>,
+    pub has_ended: AtomicBool,
+    /// The tasks that run until the node stops.
+    pub tasks: Mutex<Vec<AbortHandle>>,
+}
+
+/// The error for a node whose name another live node has.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{holder} lives already, says the node at {address}: give this one another --node NAME@HOST")]
+pub struct NameTaken {
+    /// The node that has the name.
+    pub holder: ReplicaId,
+    /// The address of the node that reports it: the other one, or a peer of it.
+    pub address: SocketAddr,
+}
+
+impl Default for Life {
+    fn default() -> Life {
+        Life {
+            ready: watch::Sender::new(false),
+            speaks: AtomicBool::new(false),
+            name_contested: OnceLock::new(),
+            name_taken: OnceLock::new(),
+            has_ended: AtomicBool::new(false),
+            tasks: Mutex::default(),
+        }
+    }
+}
+
+impl Life {
+    /// Returns whether clients may be let in.
+    pub fn is_ready(&self) -> bool {
+        *self.ready.borrow()
+    }
+
+    /// Lets clients in.
+    pub fn begin_serving(&self) {
+        self.ready.send_replace(true);
+    }
+
+    /// Returns whether the node has stopped or left.
+    pub fn has_ended(&self) -> bool {
+        self.has_ended.load(Ordering::Acquire)
+    }
+
+    /// Returns whether a peer has reported that another node has this name.
+    pub fn is_name_contested(&self) -> bool {
+        self.name_contested.get().is_some()
+    }
+
+    /// Notes that a peer reports another node with this name. Returns the time of the first report.
+    pub fn contest_name(&self, now: Instant) -> Instant {
+        *self.name_contested.get_or_init(|| now)
+    }
+
+    /// Ends the start, because another node has the name.
+    pub fn give_up_name(&self, taken: NameTaken) {
+        let _ = self.name_taken.set(taken);
+        self.begin_serving();
+    }
+}
+
+impl Cluster {
+    /// Joins the membership as the current incarnation.
+    pub(crate) async fn start_membership(&self, socket: Arc<UdpSocket>) -> Result<Observations, StartError> {
+        let settings = MembershipConfig {
+            seeds: self.transport.seeds(),
+            gossip_interval: self.context.config.gossip_interval,
+            phi: self.context.config.phi,
+            initial_interval: self.context.config.gossip_interval,
+            forget_after: self.context.config.gossip.forget_after,
+            silent: true,
+            keys: self.transport.secrets.keys(),
+            ..MembershipConfig::new(
+                self.context.config.cluster.clone(),
+                self.sets.me(),
+                self.context.config.advertise_socket,
+                socket,
+            )
+        };
+        let (membership, observations) = Membership::start(settings).await?;
+        for (key, value) in
+            self.context.config.published_keys().into_iter().chain(self.copies.published_keys())
+        {
+            // There are few of these values, and they are short.
+            let _ = membership.publish(&key, value);
+        }
+        *self.transport.membership.write() = Some(membership);
+        self.transport.use_present_keys();
+        if self.transport.life.speaks.load(Ordering::Acquire) {
+            self.transport.speak();
+        } else if self.transport.life.is_ready() {
+            self.transport.listen();
+        }
+        Ok(observations)
+    }
+}
+
+impl ClusterTransport {
+    /// Returns whether the node is ready for clients. A node without seeds, or whose only seed is itself, is a cluster
+    /// of one and ready at once. Other nodes first take over the state of a peer, and meet the members that it knows:
+    /// their clients' subscriptions would not wait for members that they do not know to be alive.
+    pub(crate) fn has_synced(&self, replication: &Replication, now: Instant) -> bool {
+        let links = self.context.peers.all().into_iter().filter_map(|peer| peer.link());
+        let Some(first) = links.map(|link| link.started).min() else { return self.dialer.is_alone() };
+        let node = &replication.node;
+        let met_all = || {
+            let vouched = |member: &MemberStatus| node.vouches_for(&member.replica, now);
+            node.members(now).iter().filter(|member| vouched(member)).all(|member| {
+                let is_met = match member.link {
+                    LinkState::Direct => true,
+                    LinkState::Relayed(_) => !node.wants_link(&member.replica.name),
+                    LinkState::None => false,
+                };
+                is_met && member.state.is_some_and(MemberState::is_live)
+            })
+        };
+        node.converged() && (met_all() || now.saturating_duration_since(first) > MEET_MAX)
+    }
+
+    /// Announces the node to others. Call this only when no other node is known to have its name. Otherwise the other
+    /// nodes would take the heartbeats for those of a later start of the node with the name.
+    pub(crate) fn speak(&self) {
+        self.life.speaks.store(true, Ordering::Release);
+        if let Some(membership) = &*self.membership.read() {
+            membership.speak();
+        }
+    }
+
+    /// Announces the node when another node links to it or sends it gossip.
+    fn listen(&self) {
+        if let Some(membership) = &*self.membership.read() {
+            membership.listen();
+        }
+    }
+
+    /// Tells all nodes a value by gossip, if the membership runs.
+    pub(crate) fn announce(&self, key: &str, value: String) {
+        if let Some(membership) = &*self.membership.read() {
+            // There are few of these values, and they are short.
+            let _ = membership.publish(key, value);
+        }
+    }
+
+    /// Waits until the node can serve clients: it has the state of its peers, or `join_grace` is over.
+    ///
+    /// # Errors
+    /// Another node has this name.
+    pub async fn ready(&self) -> Result<(), NameTaken> {
+        let mut ready = self.life.ready.subscribe();
+        let joined = async {
+            let _ = ready.wait_for(|ready| *ready).await;
+        };
+        tokio::select! {
+            _ = tokio::time::timeout(self.context.config.join_grace, joined) => {}
+            never = self.tell_who_is_awaited() => match never {},
+        }
+        self.life.begin_serving();
+        match self.life.name_taken.get() {
+            Some(taken) => Err(taken.clone()),
+            None => {
+                match self.dialer.is_alone() && !self.context.has_links() {
+                    true => self.listen(),
+                    false => self.speak(),
+                }
+                self.warn_of_seeds();
+                Ok(())
+            }
+        }
+    }
+
+    /// Logs that the node goes on trying if no seed answers soon. Otherwise it would seem to hang until `join_grace` is
+    /// over.
+    async fn tell_who_is_awaited(&self) -> Infallible {
+        tokio::time::sleep(SOON).await;
+        if !self.context.has_links() && !self.context.config.seeds.is_empty() {
+            let seeds = self.context.config.seeds.join(", ");
+            tracing::info!(%seeds, at_most = ?self.context.config.join_grace, "no seed has answered yet: trying again, before clients are let in");
+        }
+        std::future::pending().await
+    }
+
+    /// Warns if the node has found none of its seeds. It would otherwise seem to be fine.
+    fn warn_of_seeds(&self) {
+        if self.context.has_links() {
+            return;
+        }
+        for seed in &self.context.config.seeds {
+            tracing::warn!(
+                %seed,
+                error = self.dialer.reason(seed),
+                "no seed has led to a cluster, and this node is one by itself until one does: check that --join names the cluster \
+                 address (port 7883) of another node that runs, and that firewalls let UDP and TCP through"
+            );
+        }
+    }
+
+    /// Tells the other nodes that this one stops, so that they notice at once. Links stay up for the last messages.
+    pub fn announce_stop(&self) {
+        for peer in self.context.peers.all() {
+            if let Some(replica) = peer.destination() {
+                peer.send(&replica, |out| {
+                    let _ = frame::append(out, kind::GOODBYE, true, |_| ());
+                });
+            }
+        }
+        self.announce("status", "stopped".to_owned());
+    }
+
+    /// Waits until the linked peers have all forwards, at most until `deadline`. Then ends.
+    pub async fn stop(&self, deadline: Instant) {
+        let is_waiting = |peer: &Arc<Peer>| peer.is_reachable() && !peer.is_drained();
+        while self.context.peers.all().iter().any(is_waiting) && Instant::now() < deadline {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+        self.end().await;
+    }
+
+    /// Publishes the last values by gossip, and ends.
+    pub(crate) async fn end(&self) {
+        let membership = self.membership.write().take();
+        if let Some(membership) = membership {
+            membership.stop().await;
+        }
+        self.abort();
+    }
+
+    /// Ends all tasks and links at once. New links are refused.
+    pub fn abort(&self) {
+        self.life.has_ended.store(true, Ordering::Release);
+        self.life.tasks.lock().drain(..).for_each(|task| task.abort());
+        self.membership.write().take();
+        for link in self.context.peers.all().iter().filter_map(|peer| peer.link()) {
+            link.closed.notify_one();
+        }
+    }
+
+    /// Tells the other nodes not to send clients and sessions here any more. Everything else continues.
+    pub fn announce_drain(&self) {
+        self.announce("status", DRAINING.to_owned());
+    }
+}
