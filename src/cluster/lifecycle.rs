@@ -1,27 +1,20 @@
 //! The life of a node in its cluster: it starts its parts, and stops or leaves.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::StartError;
 
-use super::membership::{self, Peer};
-use super::transport::{self, Endpoint};
+use super::membership::Peer;
+use super::transport::Endpoint;
 use super::{Cluster, handover, tick};
 
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
     pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
-        let socket = Arc::new(endpoint.udp);
-        let observations = self.start_membership(socket.clone()).await?;
-        self.transport.life.tasks.lock().extend([
-            tokio::spawn(membership::run(self.clone(), socket, observations)).abort_handle(),
-            tokio::spawn(transport::accept(self.clone(), endpoint.tcp)).abort_handle(),
-            tokio::spawn(tick::run(self.clone())).abort_handle(),
-            tokio::spawn(transport::run(self.clone())).abort_handle(),
-            tokio::spawn(handover::run(self.clone())).abort_handle(),
-        ]);
+        self.start_transport(endpoint).await?;
+        self.transport.spawn(tick::run(self.clone()));
+        self.transport.spawn(handover::run(self.clone()));
         Ok(())
     }
 
@@ -35,7 +28,7 @@ impl Cluster {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
         // Peers close their links when they hear of it. These must not be dialled again.
-        self.transport.life.has_ended.store(true, Ordering::Release);
+        self.transport.refuse_links();
         self.with_replication(Instant::now(), |replication| replication.node.announce_left());
         self.transport.announce("status", "left".to_owned());
         self.transport.end().await;

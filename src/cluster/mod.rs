@@ -8,7 +8,7 @@
 //! | [`relay`] | | carries frames through a third node |
 //! | [`sets`] | [`Sets`] | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | [`forward`] | [`Streams`] | sends publishes to other nodes, and keeps them until these have them |
-//! | [`shared`] | in [`Streams`] | keeps messages of shared subscriptions until a member has them |
+//! | [`shared`] | [`SharedCopies`] | keeps messages of shared subscriptions until a member has them |
 //! | [`handover`] | [`Handovers`] | moves sessions between nodes |
 //! | [`copies`] | [`Copies`] | lets sessions survive the loss of their machine |
 //! | [`observe`] | `AdminRpc` | has counters and events, and asks all nodes an operator's questions |
@@ -31,7 +31,7 @@ pub mod transport;
 pub mod wakeups;
 
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use rumormq_gossip::Stamp;
 
@@ -41,13 +41,12 @@ use copies::Copies;
 pub use forward::{SavedStreams, Streams, origin_of};
 use handover::Handovers;
 use host::Host;
-use membership::KnownPeers;
 pub use membership::{ForwardDrop, Peer};
 use observe::AdminRpc;
 pub use observe::{Answered, Answerer, Unanswered};
 pub use sets::{AccessWatermark, ClusterStatus, Retained, Sets, state_label};
+use shared::SharedCopies;
 pub use transport::{ClusterTransport, Endpoint, NameTaken, SecretsError};
-use transport::{Secrets, seeds};
 
 /// A node as a member of its cluster. Each part has its own state and locks. Work for several parts at once is done
 /// here.
@@ -60,25 +59,26 @@ pub struct Cluster {
     pub transport: ClusterTransport,
     /// Publishes on their way from and to other nodes.
     pub streams: Streams,
+    /// Messages of shared subscriptions that no member has acknowledged.
+    pub shared: SharedCopies,
     /// Sessions that move.
     pub handovers: Handovers,
     /// Copies of sessions.
     pub copies: Copies,
     /// Questions of operators.
-    questions: AdminRpc,
+    pub questions: AdminRpc,
 }
 
 impl Cluster {
     /// Creates the state of a node that has no contact to others yet.
     pub fn new(mut config: ClusterConfig, host: Arc<dyn Host>) -> Cluster {
-        let known = KnownPeers::new(config.known.clone(), config.gossip.tombstone_ttl, Instant::now());
-        let seeds = seeds(&config, &known);
-        let secrets = Secrets::new(&config.cluster, config.keys.take(), config.tls.take());
+        let (keys, tls) = (config.keys.take(), config.tls.take());
         let context = Arc::new(ClusterContext::new(config, host));
         Cluster {
             sets: Sets::new(context.clone()),
-            transport: ClusterTransport::new(context.clone(), known, &seeds, secrets),
+            transport: ClusterTransport::new(context.clone(), keys, tls),
             streams: Streams::new(context.clone()),
+            shared: SharedCopies::new(context.clone()),
             handovers: Handovers::new(context.clone()),
             copies: Copies::new(context.clone()),
             questions: AdminRpc::default(),

@@ -25,10 +25,8 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
     let mut lookout = HealthWatch::default();
     loop {
         let now = Instant::now();
-        let due = cluster.sets.replication.lock().plan(next_round);
-        tokio::select! {
-            () = tokio::time::sleep_until(due.into()) => {}
-            () = cluster.sets.due_earlier.notified() => next_round = next_round.min(wakeups::next(now, ROUND)),
+        if cluster.sets.wait_for_work(next_round).await {
+            next_round = next_round.min(wakeups::next(now, ROUND));
         }
         let now = Instant::now();
         cluster.with_replication(now, |replication| {
@@ -43,7 +41,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         }
         if now >= next_introductions {
             next_introductions = wakeups::next(now, INTRODUCE_EVERY);
-            cluster.sets.introduce(&mut introduced, now);
+            cluster.introduce(&mut introduced, now);
         }
         if now >= next_look {
             cluster.context.events.note_all(lookout.look(&cluster.sets.status(now), now));
@@ -61,14 +59,11 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
 impl Cluster {
     /// Returns the time until the next round of periodic work.
     pub(super) fn round(&self) -> Duration {
-        let is_alone = self.transport.life.is_ready()
-            && self.context.peers.all().is_empty()
-            && self.transport.dialer.is_alone();
-        if is_alone { ROUND_ALONE } else { ROUND }
+        if self.transport.is_cluster_of_one() { ROUND_ALONE } else { ROUND }
     }
 
     fn handle_round(&self, now: Instant) {
-        self.sets.review_ways(now);
+        self.review_ways(now);
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
             self.context.counters.late_lost.inc_by(peer.take_unkept());
@@ -78,17 +73,9 @@ impl Cluster {
         self.streams.warn_of_losses(now);
         self.sets.release_retained_waiters(now);
         self.share_again(now);
-        let (heads, synced) = {
-            let mut replication = self.sets.replication.lock();
-            replication.note_convergence(now);
-            let synced = !self.transport.life.is_ready() && self.transport.has_synced(&replication, now);
-            (replication.published_heads(), synced)
-        };
-        for (key, head) in heads {
+        for (key, head) in self.sets.handle_round(now) {
             self.transport.announce(&key, head);
         }
-        if synced {
-            self.transport.life.begin_serving();
-        }
+        self.transport.serve_if_synced(&self.sets.node(), now);
     }
 }

@@ -224,7 +224,7 @@ impl Broker {
         let entries = unsaved.retained.lock().len() + unsaved.access.lock().len();
         let of_cluster = self.context.cluster.get().map_or(0, |cluster| {
             let streams = &cluster.streams;
-            cluster.handovers.unsaved_pins() + streams.unsaved_forwards() + streams.unsaved_shares()
+            cluster.handovers.unsaved_pins() + streams.unsaved_forwards() + cluster.shared.unsaved_shares()
         });
         let noted = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
         // This is read last, because changes are counted here before they are taken from the lists above.

@@ -28,7 +28,7 @@ struct SavedShare {
 
 impl Unsaved {
     pub(super) fn take_shares(&self, cluster: &Cluster, changes: &mut Changes, clocks: Clocks) {
-        cluster.streams.save_waiting_shares(|number, waiting| {
+        cluster.shared.save_waiting_shares(|number, waiting| {
             self.begin(1);
             let saved = waiting.map(|SharedMessage { message, share, key, .. }| {
                 let message = self.sessions.put_message(changes, message, false, clocks);
@@ -58,7 +58,7 @@ impl Storage {
             waiting.push((read_number(number)?, message));
             Some(())
         })?;
-        cluster.streams.restore_waiting_shares(waiting, clocks.now);
+        cluster.shared.restore_waiting_shares(waiting, clocks.now);
         Ok(())
     }
 }

@@ -83,7 +83,7 @@ impl ShareGroups {
     /// Keeps a copy of a message that goes to the node `holder`, or waits for one. Returns the number of the copy.
     pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> u64 {
         let Some(cluster) = self.context.cluster.get() else { return 0 };
-        let (copy, let_go) = cluster.streams.keep(kept, holder);
+        let (copy, let_go) = cluster.shared.keep(kept, holder);
         if let_go > 0 {
             self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(let_go);
         }

@@ -1,17 +1,17 @@
 //! Copies of other nodes' sessions on this node, which is their keeper.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 
+use super::Copies;
+use crate::cluster::Cluster;
 use crate::cluster::handover::wire::HandoverMessage;
 use crate::cluster::host::{Copied, Host};
 use crate::cluster::membership::Peers;
 use crate::cluster::transport::{SESSION_MAX, send};
-use crate::cluster::{Cluster, ClusterContext};
 use crate::session::pending_replays::StreamPosition;
 
 /// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
@@ -52,18 +52,14 @@ struct Relieved {
 }
 
 /// The copies on this node. No other lock is taken under these.
-pub struct KeptCopies {
-    context: Arc<ClusterContext>,
+#[derive(Default)]
+pub(super) struct KeptCopies {
     others: Mutex<HashMap<ReplicaId, Other>>,
     /// Nodes that were away for so long that their wills are published here, and that have not been told so yet.
     relieved: Mutex<BTreeSet<Relieved>>,
 }
 
-impl KeptCopies {
-    pub(super) fn new(context: Arc<ClusterContext>) -> KeptCopies {
-        KeptCopies { context, others: Mutex::default(), relieved: Mutex::default() }
-    }
-
+impl Copies {
     /// Handles a piece of a copy from its node.
     pub(in crate::cluster) fn handle_copy(
         &self,
@@ -73,7 +69,7 @@ impl KeptCopies {
         bytes: &[u8],
         is_last: bool,
     ) {
-        let mut others = self.others.lock();
+        let mut others = self.kept.others.lock();
         let other = others.entry(from.clone()).or_default();
         if series > other.series {
             *other = Other { series, ..Other::default() };
@@ -120,7 +116,7 @@ impl KeptCopies {
 
     /// Tells nodes that are back which of their wills are published here. They may have found them on their disks.
     fn tell_relieved(&self) {
-        let mut relieved = self.relieved.lock();
+        let mut relieved = self.kept.relieved.lock();
         relieved.retain(|Relieved { node, of_sessions }| {
             let peer = self.context.peers.find(node);
             let back = peer
@@ -136,21 +132,15 @@ impl KeptCopies {
 
     fn forget_copy(&self, of: &ReplicaId) {
         self.context.host.forget_copy(of);
-        self.others.lock().remove(of);
+        self.kept.others.lock().remove(of);
     }
 
     /// Notes whether the node or its next incarnation can be reached. Returns its absence, and what its process has
     /// published under [`PROCESS`].
-    fn note_presence(
-        &self,
-        cluster: &Cluster,
-        of: &ReplicaId,
-        is_back: bool,
-        now: Instant,
-    ) -> (Absence, Option<String>) {
-        let is_here = cluster.context.has_way_to(of);
-        let process = cluster.context.members.process_of(of);
-        let mut others = self.others.lock();
+    fn note_presence(&self, of: &ReplicaId, is_back: bool, now: Instant) -> (Absence, Option<String>) {
+        let is_here = self.context.has_way_to(of);
+        let process = self.context.members.process_of(of);
+        let mut others = self.kept.others.lock();
         let other = others.entry(of.clone()).or_default();
         other.process = process.or(other.process.take());
         other.away_since = (!is_here).then(|| other.away_since.unwrap_or(now));
@@ -165,16 +155,12 @@ impl KeptCopies {
 }
 
 impl Cluster {
-    /// Continues a session from its copy, because the client connects to this node. See [`KeptCopies::revive`]. A copy
+    /// Continues a session from its copy, because the client connects to this node. See [`Copies::revive`]. A copy
     /// does not count if the session has been elsewhere since.
     pub(in crate::cluster) fn revive_own(&self, client: &str) {
-        if self
-            .copies
-            .kept
-            .copy_of_lost(client)
-            .is_some_and(|copied| self.sets.last_claim(client) <= copied.claim)
+        if self.copies.copy_of_lost(client).is_some_and(|copied| self.sets.last_claim(client) <= copied.claim)
         {
-            self.copies.kept.revive(client);
+            self.copies.revive(client);
         }
     }
 
@@ -237,19 +223,19 @@ pub(in crate::cluster) fn copy_of_lost(client: &str, peers: &Peers, host: &dyn H
 
 /// Handles the copies on this node. Called periodically.
 pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
-    cluster.copies.kept.tell_relieved();
+    cluster.copies.tell_relieved();
     for of in cluster.context.host.copies() {
         let keeper = cluster.context.members.any_keeper_of(&of);
         let successor = cluster.context.peers.find(&of.name).and_then(|peer| peer.destination());
         let successor = successor.filter(|replica| *replica != of);
-        let (absence, process) = cluster.copies.kept.note_presence(cluster, &of, successor.is_some(), now);
+        let (absence, process) = cluster.copies.note_presence(&of, successor.is_some(), now);
         let has_its_sessions =
             |replica: &ReplicaId| cluster.context.members.has_its_sessions(replica, process.as_deref());
         // Another node has a newer copy, or the node itself has its sessions again.
         if keeper.is_some_and(|keeper| keeper != cluster.context.name_of_node().as_str())
             || successor.as_ref().is_some_and(has_its_sessions)
         {
-            cluster.copies.kept.forget_copy(&of);
+            cluster.copies.forget_copy(&of);
             continue;
         }
         let is_back = absence.back.is_some_and(|back| back >= SYNC);
@@ -261,10 +247,10 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
                 cluster.copies.kept.relieved.lock().insert(Relieved { node: of.name.clone(), of_sessions });
             }
         }
-        let has_left = cluster.sets.replication.lock().node.has_left(&of);
+        let has_left = cluster.sets.node().has_left(&of);
         if (is_back || has_left || absence.away >= TAKE_AFTER) && !cluster.take_lost(&of, now) {
             cluster.context.host.take_delayed(&of);
-            cluster.copies.kept.forget_copy(&of);
+            cluster.copies.forget_copy(&of);
         }
     }
 }

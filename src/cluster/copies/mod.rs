@@ -31,7 +31,7 @@ use super::handover::preferred_node;
 use super::handover::wire::HandoverMessage;
 use super::membership::{KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
 use super::transport::pieces_of;
-use super::{Cluster, ClusterContext, ClusterTransport};
+use super::{Cluster, ClusterContext};
 
 /// A batch that is not acknowledged is sent again after this time.
 const RETRY: Duration = Duration::from_millis(500);
@@ -47,7 +47,7 @@ pub struct Copies {
     /// The last series, and how many of its pieces the keeper has.
     acknowledged: watch::Sender<(u64, u64)>,
     /// Copies of other nodes' sessions.
-    pub(super) kept: KeptCopies,
+    kept: KeptCopies,
     /// See [`PROCESS`].
     process: u64,
     /// See [`RESTORED`].
@@ -99,7 +99,7 @@ pub struct Keeper {
 impl Copies {
     pub(super) fn new(context: Arc<ClusterContext>) -> Copies {
         Copies {
-            kept: KeptCopies::new(context.clone()),
+            kept: KeptCopies::default(),
             context,
             own: Mutex::default(),
             acknowledged: watch::Sender::new((0, 0)),
@@ -192,7 +192,7 @@ impl Cluster {
         let chosen =
             preferred_node(&able, self.context.name_of_node().as_str()).map(|target| target.replica.clone());
         if had.is_some() || chosen.is_some() {
-            self.transport.publish_keeper(scope, None);
+            self.transport.announce(scope.key(), String::new());
         }
         let replica = chosen?;
         *own = Own {
@@ -212,7 +212,8 @@ impl Cluster {
             own.has_sessions = own.keeper.is_some() && scope == CopyScope::Sessions;
             own.keeper.clone()
         };
-        self.transport.publish_keeper(scope, keeper.as_ref());
+        self.transport
+            .announce(scope.key(), keeper.map(|keeper| keeper.name.to_string()).unwrap_or_default());
     }
 
     /// Returns the name of the node that has a copy of all sessions of `replica`, as far as is known here.
@@ -239,12 +240,5 @@ impl Cluster {
             return Some(self.sets.me());
         }
         self.context.peers.all().into_iter().find(|peer| peer.name().as_str() == name)?.destination()
-    }
-}
-
-impl ClusterTransport {
-    fn publish_keeper(&self, scope: CopyScope, keeper: Option<&ReplicaId>) {
-        let name = keeper.map(|keeper| keeper.name.as_str().to_owned()).unwrap_or_default();
-        self.announce(scope.key(), name);
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::ReplicaId;
 
+use super::Received;
 use crate::cluster::Streams;
 use crate::session::pending_replays::StreamPosition;
 
@@ -38,14 +39,8 @@ impl Streams {
     /// Tells other nodes which forwards they may forget, unless an acknowledgement has told them already.
     pub(crate) fn tell_released(&self) {
         for (origin, stream) in self.inbound.all() {
-            let acknowledgement = {
-                let mut stream = stream.lock();
-                stream.has_news().then(|| stream.acknowledgement())
-            };
-            if let Some(acknowledgement) = acknowledgement
-                && let Some(peer) = self.context.peers.find(&origin.name)
-            {
-                peer.send(&origin, |out| acknowledgement.append(out));
+            if stream.lock().has_news() {
+                self.acknowledge(&origin, &stream);
             }
         }
     }
@@ -55,6 +50,21 @@ impl Streams {
         let received = self.inbound.stream(from);
         while received.lock().sequence() < sequence {
             tokio::time::sleep(std::time::Duration::from_millis(1)).await;
+        }
+    }
+
+    /// Removes a pin, so that its origin can delete the publishes that nothing else needs.
+    pub(crate) fn unpin(&self, origin: &ReplicaId, position: u64) {
+        if let Some(stream) = self.inbound.find(origin) {
+            stream.lock().unpin(position);
+            self.acknowledge(origin, &stream);
+        }
+    }
+
+    fn acknowledge(&self, origin: &ReplicaId, stream: &Received) {
+        let acknowledgement = stream.lock().acknowledgement();
+        if let Some(peer) = self.context.peers.find(&origin.name) {
+            peer.send(origin, |out| acknowledgement.append(out));
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::message::PublishId;
 
 /// The numbers of this node's publishes.
 #[derive(Debug)]
-pub(crate) struct Publications {
+pub(super) struct Publications {
     next: AtomicU64,
     /// The number of this incarnation, see [`origin_of`].
     origin: AtomicU64,
@@ -20,16 +20,6 @@ impl Publications {
     /// Begins with the first publish of `me`.
     pub fn new(me: &ReplicaId) -> Publications {
         Publications { next: AtomicU64::new(0), origin: AtomicU64::new(origin_of(me)) }
-    }
-
-    /// Returns how many publishes have been numbered.
-    pub fn count(&self) -> u64 {
-        self.next.load(Ordering::Acquire)
-    }
-
-    /// Names further publishes after a later incarnation.
-    pub fn begin_incarnation(&self, me: &ReplicaId) {
-        self.origin.store(origin_of(me), Ordering::Relaxed);
     }
 }
 
@@ -48,6 +38,16 @@ impl Streams {
     /// Returns the number of this incarnation in the names of publishes, see [`origin_of`].
     pub fn number(&self) -> u64 {
         self.publications.origin.load(Ordering::Relaxed)
+    }
+
+    /// Returns how many publishes have been numbered.
+    pub(crate) fn publish_count(&self) -> u64 {
+        self.publications.next.load(Ordering::Acquire)
+    }
+
+    /// Names further publishes after a later incarnation.
+    pub(crate) fn begin_incarnation(&self, me: &ReplicaId) {
+        self.publications.origin.store(origin_of(me), Ordering::Relaxed);
     }
 }
 

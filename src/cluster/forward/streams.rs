@@ -15,7 +15,6 @@ use crate::cluster::ForwardDrop;
 use crate::cluster::Peer;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::sets::Retained;
-use crate::cluster::shared::UnacknowledgedShares;
 use crate::message::ApplicationMessage;
 use crate::router::PeerSet;
 
@@ -24,13 +23,10 @@ pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<Shares>>); 4]>;
 
 /// Publishes on their way from and to other nodes.
 pub struct Streams {
-    pub(crate) context: Arc<ClusterContext>,
-    pub(crate) publications: Publications,
-    pub(crate) inbound: InboundStreams,
+    pub(super) context: Arc<ClusterContext>,
+    pub(super) publications: Publications,
+    pub(super) inbound: InboundStreams,
     pub(super) saved_forwards: SavedForwards,
-    /// Copies of messages that members of shared subscriptions have on other nodes. No other lock is taken while this
-    /// is held.
-    pub(crate) unacknowledged_shares: Mutex<UnacknowledgedShares>,
     /// The content of the last warnings about lost messages.
     pub(super) alarms: Mutex<LossAlarms>,
 }
@@ -41,7 +37,6 @@ impl Streams {
             publications: Publications::new(&context.config.replica),
             inbound: InboundStreams::default(),
             saved_forwards: SavedForwards::default(),
-            unacknowledged_shares: Mutex::new(UnacknowledgedShares::new(context.config.max_shared_bytes)),
             alarms: Mutex::default(),
             context,
         }
@@ -78,5 +73,10 @@ impl Streams {
             destinations[at].1.get_or_insert_default().list.push(share);
         }
         destinations
+    }
+
+    /// Returns the streams from other nodes.
+    pub(crate) fn inbound(&self) -> &InboundStreams {
+        &self.inbound
     }
 }

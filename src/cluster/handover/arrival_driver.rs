@@ -160,7 +160,7 @@ async fn ask_former(cluster: &Cluster, id: &str, former: Option<&ReplicaId>) -> 
     let Some(keeper) = cluster.keeper_of(former) else { return false };
     if keeper == cluster.sets.me() {
         // The session is here now, so no other node has to offer it.
-        cluster.copies.kept.revive(id);
+        cluster.copies.revive(id);
         return false;
     }
     cluster.handovers.arrivals.ask_instead(id, &keeper);
@@ -246,7 +246,7 @@ async fn finish_noting(cluster: Arc<Cluster>, id: Box<str>, finish: FinishArriva
 async fn subscribe(cluster: &Cluster, id: &str, record: &[u8]) -> Result<Subscribed, Failed> {
     let claim = cluster.handovers.arrivals.claim(id).ok_or(Failed::Unwanted)?;
     // Publishes of this node from here on may be matched with the routes that are added now.
-    let next_from = cluster.streams.publications.count();
+    let next_from = cluster.streams.publish_count();
     let arriving = cluster.context.host.admit(id, record).map_err(|_| Failed::Malformed)?;
     if arriving.is_unknown() && cluster.handovers.arrivals.is_waited_for(id) {
         return Err(Failed::Unknown);

@@ -106,7 +106,7 @@ impl Cluster {
 
     /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is
     /// here that was not when the claim arrived: the session is new, or this node has a copy of it, which the handover
-    /// [continues](crate::cluster::copies::KeptCopies::revive).
+    /// [continues](crate::cluster::copies::Copies::revive).
     pub fn offer_to_owner(&self, id: &str, own: Stamp) {
         if let Some(claim) = self.sets.owner_elsewhere(id)
             && self.handovers.begin_departure(id)
@@ -198,34 +198,33 @@ impl Sets {
     /// Returns the stamp below which a client's sessions have ended, as far as this node knows. Do not call this while
     /// a client is locked.
     pub fn discards_below(&self, id: &str) -> Stamp {
-        let latest = self.replication.lock().node.latest(SESSIONS, id.as_bytes());
+        let latest = self.node().latest(SESSIONS, id.as_bytes());
         latest.map(|latest| Claim::of(&latest).value.discard_below).unwrap_or_default()
     }
 
     /// Returns whether the will of a session with the claim `own` is no longer true. Do not call this while a client is
     /// locked.
     pub fn is_will_void(&self, id: &str, own: Stamp) -> bool {
-        let latest = self.replication.lock().node.latest(SESSIONS, id.as_bytes());
+        let latest = self.node().latest(SESSIONS, id.as_bytes());
         latest.is_some_and(|latest| Claim::of(&latest).voids_will(own))
     }
 
     /// Returns the stamp of the last claim on a session, which may have ended. Do not call this while a client is
     /// locked.
     pub fn last_claim(&self, id: &str) -> Stamp {
-        let latest = self.replication.lock().node.latest(SESSIONS, id.as_bytes());
+        let latest = self.node().latest(SESSIONS, id.as_bytes());
         latest.map(|latest| latest.entry.stamp()).unwrap_or_default()
     }
 
     /// Returns the claim on a session that counts.
     pub(in crate::cluster) fn session_owner(&self, id: &str) -> Option<Claim> {
-        let replication = self.replication.lock();
-        replication.node.winner(SESSIONS, id.as_bytes()).map(|winner| Claim::of(&winner))
+        self.node().winner(SESSIONS, id.as_bytes()).map(|winner| Claim::of(&winner))
     }
 
     /// Returns the client identifiers of claimed sessions that begin with `prefix`. It reads all claims. Do not call
     /// this while a client is locked.
     pub fn claimed_sessions(&self, prefix: &str) -> Vec<String> {
-        let claims = self.replication.lock().node.winners_page(SESSIONS, prefix.as_bytes(), None, usize::MAX);
+        let claims = self.node().winners_page(SESSIONS, prefix.as_bytes(), None, usize::MAX);
         claims.iter().map(|claim| String::from_utf8_lossy(claim.entry.key()).into_owned()).collect()
     }
 
@@ -236,9 +235,8 @@ impl Sets {
 
     /// Returns the claim that has ended a session which is still here. The session has continued on another node and
     /// has ended there.
-    pub(super) fn end_of(&self, id: &str) -> Option<Claim> {
-        let own = self.context.host.session_claim(id)?;
-        let latest = self.replication.lock().node.latest(SESSIONS, id.as_bytes())?;
+    pub(super) fn end_of(&self, id: &str, own: Stamp) -> Option<Claim> {
+        let latest = self.node().latest(SESSIONS, id.as_bytes())?;
         Some(Claim::of(&latest)).filter(|end| latest.entry.value().is_none() && end.discards(own))
     }
 }

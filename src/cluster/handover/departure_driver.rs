@@ -26,7 +26,7 @@ const OFFER_AGAIN: Duration = Duration::from_millis(500);
 pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Receiver<FromOwner>) {
     // The session may still be on its way here.
     cluster.handovers.arrivals.finished(&id).await;
-    cluster.copies.kept.revive(&id);
+    cluster.copies.revive(&id);
     let mut driver = Driver {
         cluster: &cluster,
         id: &id,
@@ -119,7 +119,7 @@ impl Driver<'_> {
                 DepartureOutcome::Done
             }
             DepartureStep::Keep => {
-                cluster.streams.unpin(std::mem::take(&mut self.pins));
+                cluster.unpin(std::mem::take(&mut self.pins));
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
                 let _ = timeout(OFFER_AGAIN, self.superseded()).await;
@@ -140,8 +140,9 @@ impl Driver<'_> {
             let _ = timeout(self.short(), handled).await;
         }
         let owner = self.cluster.sets.owner_elsewhere(self.id);
-        let end = if owner.is_none() { self.cluster.sets.end_of(self.id) } else { None };
-        Outlook { owner, own: self.cluster.context.host.session_claim(self.id), end }
+        let own = self.cluster.context.host.session_claim(self.id);
+        let end = own.filter(|_| owner.is_none()).and_then(|own| self.cluster.sets.end_of(self.id, own));
+        Outlook { owner, own, end }
     }
 
     async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
@@ -162,7 +163,7 @@ impl Driver<'_> {
                 return DepartureOutcome::Failed;
             }
         }
-        let own = cluster.streams.publications.count();
+        let own = cluster.streams.publish_count();
         let asked = after.map(|NewRoutes { sequence, next_from, .. }| {
             (self.owner.clone(), Fenced { sequence, publishes: next_from })
         });

@@ -89,7 +89,7 @@ impl Cluster {
             {
                 return;
             }
-            let publishes = cluster.streams.publications.count();
+            let publishes = cluster.streams.publish_count();
             forward::wait().await;
             drop(answers);
             let Some(peer) = cluster.context.peers.find(&asker.name) else { return };

@@ -285,7 +285,7 @@ impl Cluster {
                     && handovers.arrivals.claim(&id).is_none()
                     && !handovers.departures.lock().contains_key(&id)
                 {
-                    match self.copies.kept.copy_of_lost(&id) {
+                    match self.copies.copy_of_lost(&id) {
                         Some(copied) => self.offer_to_owner(&id, copied.claim),
                         // Otherwise this node may soon notice that the session's node cannot be reached.
                         None if self.context.host.copied(&id).is_empty() => {
@@ -333,7 +333,7 @@ impl Cluster {
             HandoverMessage::AskNeeded { pins } => self.handovers.answer_needs(from, pins),
             HandoverMessage::NotNeeded { pins } => self.release_pins(&pins),
             HandoverMessage::Copy { series, number, bytes, is_last } => {
-                self.copies.kept.handle_copy(from, series, number, &bytes, is_last);
+                self.copies.handle_copy(from, series, number, &bytes, is_last);
             }
             HandoverMessage::Copied { series, pieces } => {
                 self.copies.handle_copy_acknowledged(series, pieces)

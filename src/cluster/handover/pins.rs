@@ -16,7 +16,7 @@ use super::fence::Around;
 use super::send;
 use super::wire::{HandoverMessage, PINS_MAX, PinId};
 use crate::cluster::host::{Departing, Portion};
-use crate::cluster::{Cluster, Handovers, Streams};
+use crate::cluster::{Cluster, Handovers};
 use crate::session::pending_replays::SessionPart;
 
 /// The maximum number of sessions that are remembered. Other sessions lose the publishes that an origin had for them
@@ -105,7 +105,7 @@ impl Cluster {
         let present = self.sets.present_replicas();
         let missing: BTreeMap<&ReplicaId, u64> =
             around.missing.into_values().filter_map(|origin| Some((present.get(&origin)?, origin))).collect();
-        let streams: Vec<_> = missing.keys().map(|replica| self.streams.inbound.stream(replica)).collect();
+        let streams: Vec<_> = missing.keys().map(|replica| self.streams.inbound().stream(replica)).collect();
         let mut streams: Vec<_> = streams.iter().map(|stream| stream.lock()).collect();
         let positions = missing.values().zip(&streams).map(|(origin, stream)| (*origin, stream.position()));
         let mut own = SessionPart {
@@ -141,11 +141,11 @@ impl Cluster {
             "too many sessions have moved: this one does not get the publishes that were sent here"
         );
         self.context.counters.late_lost.inc_by(pins.len() as u64);
-        self.streams.unpin(pins);
+        self.unpin(pins);
     }
 
     /// Restores the pins that the node had before it was restarted, and notes changes from then on. Returns how many
-    /// entries cannot be decoded. Call this after [`Streams::begin_storing`].
+    /// entries cannot be decoded. Call this after [`Streams::begin_storing`](crate::cluster::Streams::begin_storing).
     pub fn restore_pins(&self, saved: impl Iterator<Item = (Box<str>, Vec<u8>)>) -> usize {
         let mut unreadable = 0;
         let mut table = self.handovers.pins.0.lock();
@@ -156,7 +156,7 @@ impl Cluster {
                 continue;
             };
             for pin in &pins {
-                self.streams.inbound.stream(&pin.replica).lock().pin_at(pin.position);
+                self.streams.inbound().stream(&pin.replica).lock().pin_at(pin.position);
             }
             table.pins.insert(client, pins);
         }
@@ -165,7 +165,12 @@ impl Cluster {
 
     /// Removes pins that sessions do not need any more.
     pub(super) fn release_pins(&self, not_needed: &[PinId]) {
-        self.streams.unpin(self.handovers.pins.take(not_needed));
+        self.unpin(self.handovers.pins.take(not_needed));
+    }
+
+    /// Removes the pins from the streams of their origins.
+    pub(super) fn unpin(&self, pins: Vec<Pin>) {
+        pins.iter().for_each(|pin| self.streams.unpin(&pin.replica, pin.position));
     }
 }
 
@@ -198,23 +203,6 @@ impl Handovers {
         let is_needed = |pin: &PinId| self.context.host.needs(&pin.client, former, pin.claim, pin.origin);
         pins.retain(|pin| is_needed(pin) == Some(false));
         pins
-    }
-}
-
-impl Streams {
-    /// Removes the pins, so that origins can delete the publishes that nothing else needs.
-    pub(super) fn unpin(&self, pins: Vec<Pin>) {
-        for Pin { replica, position, .. } in pins {
-            let Some(stream) = self.inbound.find(&replica) else { continue };
-            let acknowledgement = {
-                let mut stream = stream.lock();
-                stream.unpin(position);
-                stream.acknowledgement()
-            };
-            if let Some(peer) = self.context.peers.find(&replica.name) {
-                peer.send(&replica, |out| acknowledgement.append(out));
-            }
-        }
     }
 }
 

@@ -226,7 +226,7 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
     }
     let presence = cluster.presence(now);
     let me = cluster.sets.me();
-    let routes = cluster.sets.replication.lock().node.applied(ROUTES, &me).map_or(0, |head| head.seq);
+    let routes = cluster.sets.node().applied(ROUTES, &me).map_or(0, |head| head.seq);
     for client in clients {
         let Some(wanted) = cluster.context.host.poll_pending_replays(&client) else { continue };
         if wanted.is_empty() {

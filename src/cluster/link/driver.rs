@@ -296,7 +296,7 @@ impl Reader<'_> {
             kind::RELAYED => self.relayed.handle(self.cluster, (self.peer, self.link), frame.body, now),
             kind::INTRODUCTIONS => {
                 let introductions: Vec<Introduction> = read_body(frame)?;
-                self.cluster.sets.handle_introductions(introductions);
+                self.cluster.handle_introductions(introductions);
                 Ok(())
             }
             _ if frame.skip_if_unknown => Ok(()),

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::peer::Link;
 use crate::cluster::forward::wire;
 use crate::cluster::link::{Addresses, kind};
-use crate::cluster::{Peer, Sets};
+use crate::cluster::{Cluster, Peer};
 
 /// Most members in a message. A cluster has fewer.
 const INTRODUCED_MAX: usize = 1000;
@@ -61,7 +61,7 @@ impl Introduced {
     }
 }
 
-impl Sets {
+impl Cluster {
     /// Introduces linked members whose heartbeats do not arrive here to all other linked members, and the other way
     /// round. Pairs that report a link between them are left out.
     pub(crate) fn introduce(&self, introduced: &mut Introduced, now: Instant) {
@@ -81,10 +81,10 @@ impl Sets {
             if due.is_empty() {
                 continue;
             }
-            let replication = self.replication.lock();
-            let graph = replication.node.link_graph();
+            let node = self.sets.node();
+            let graph = node.link_graph();
             due.retain(|place| !graph.is_reported(&link.replica, &linked[*place].0.replica, now));
-            drop(replication);
+            drop(node);
             let introductions: Vec<Introduction> = due
                 .into_iter()
                 .filter_map(|place| {
@@ -103,9 +103,9 @@ impl Sets {
     /// Handles introductions of members to which a peer has links. Only members that the replicated sets have admitted
     /// get an address, so that a peer cannot invent members.
     pub(crate) fn handle_introductions(&self, introductions: Vec<Introduction>) {
-        let replication = self.replication.lock();
+        let node = self.sets.node();
         for introduction in introductions.into_iter().take(INTRODUCED_MAX) {
-            if replication.node.is_member(&introduction.replica) {
+            if node.is_member(&introduction.replica) {
                 self.context.members.note_introduction(introduction.replica, introduction.addresses);
             }
         }

@@ -203,11 +203,7 @@ pub async fn run(cluster: Arc<Cluster>, socket: Arc<UdpSocket>, mut observations
     loop {
         tokio::select! {
             () = observe(&cluster, &mut observations) => return,
-            () = cluster.sets.restarted.notified() => {}
-        }
-        let former = cluster.transport.membership.write().take();
-        if let Some(former) = former {
-            former.stop().await;
+            () = cluster.sets.restarted() => {}
         }
         match cluster.start_membership(socket.clone()).await {
             Ok(present) => observations = present,
@@ -230,7 +226,7 @@ async fn observe(cluster: &Cluster, observations: &mut Observations) {
     while let Some(observation) = observations.recv().await {
         let now = Instant::now();
         // Heartbeats of a member can still arrive after it has left.
-        if !cluster.sets.replication.lock().node.has_left(&observation.replica) {
+        if !cluster.sets.node().has_left(&observation.replica) {
             cluster.context.members.note(&observation);
         }
         if observation.conflict {

@@ -76,7 +76,7 @@ pub(crate) struct RpcAnswer {
 }
 
 /// The open questions in both directions.
-pub(crate) struct AdminRpc {
+pub struct AdminRpc {
     answerer: OnceLock<Weak<dyn Answerer>>,
     next: AtomicU64,
     asking: Semaphore,
@@ -117,12 +117,6 @@ impl Drop for Open<'_> {
 }
 
 impl Cluster {
-    /// Sets the answerer for the questions of other nodes.
-    pub fn answer_by(&self, answerer: Weak<dyn Answerer>) {
-        // A second answerer is a mistake of the caller and is ignored.
-        let _ = self.questions.answerer.set(answerer);
-    }
-
     /// Asks every other member, and waits a limited time for their answers. They are sorted by name. Members that have
     /// left or stopped are skipped.
     pub async fn ask_members(&self, question: &[u8]) -> Vec<Answered> {
@@ -159,20 +153,23 @@ impl Cluster {
         results.extend(asked.into_keys().map(|replica| (replica.name, Err(Unanswered::Late))));
         results.into_iter().map(|(node, result)| Answered { node, result }).collect()
     }
+}
+
+impl AdminRpc {
+    /// Sets the answerer for the questions of other nodes.
+    pub fn answer_by(&self, answerer: Weak<dyn Answerer>) {
+        // A second answerer is a mistake of the caller and is ignored.
+        let _ = self.answerer.set(answerer);
+    }
 
     /// Answers a question of another node.
-    pub(crate) fn handle_question(
-        self: &Arc<Self>,
-        peer: &Arc<Peer>,
-        from: &ReplicaId,
-        question: RpcQuestion,
-    ) {
+    pub(crate) fn handle_question(&self, peer: &Arc<Peer>, from: &ReplicaId, question: RpcQuestion) {
         let answer = |peer: &Peer, from: &ReplicaId, id: u64, body: Option<Vec<u8>>| {
             let body = body.filter(|body| body.len() <= ANSWER_MAX).map(Into::into);
             peer.send(from, |out| wire::append_skippable(out, kind::ANSWER, &RpcAnswer { id, body }));
         };
-        let answerer = self.questions.answerer.get().and_then(Weak::upgrade);
-        let turn = self.questions.answering.clone().try_acquire_owned();
+        let answerer = self.answerer.get().and_then(Weak::upgrade);
+        let turn = self.answering.clone().try_acquire_owned();
         let (Some(answerer), Ok(turn)) = (answerer, turn) else {
             return answer(peer, from, question.id, None);
         };
@@ -185,7 +182,7 @@ impl Cluster {
 
     /// Handles the answer of another node. Unexpected and repeated answers are ignored.
     pub(crate) fn handle_answer(&self, from: &ReplicaId, answer: RpcAnswer) {
-        if let Some(round) = self.questions.rounds.lock().get_mut(&answer.id)
+        if let Some(round) = self.rounds.lock().get_mut(&answer.id)
             && round.awaited.remove(from)
         {
             let body =

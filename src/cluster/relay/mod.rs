@@ -15,17 +15,16 @@ mod relayed;
 mod way;
 pub mod wire;
 
-use crate::cluster::{ClusterContext, Sets};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+use rumormq_gossip::{MemberState, Node, NodeName, ReplicaId};
 
 use super::host::confirm_all;
 use super::link::{LinkError, kind};
 use super::membership::Link;
-use super::sets::Replication;
+use super::{Cluster, ClusterContext};
 pub use relayed::Relayed;
 pub(super) use way::{LinkProof, PeerStatus, WayChooser, WayDecision};
 
@@ -35,10 +34,10 @@ const CONGESTED: usize = 4 << 20;
 /// For each live member, the peers that can relay to it, the best first.
 type Ways = BTreeMap<ReplicaId, Vec<NodeName>>;
 
-impl Sets {
+impl Cluster {
     /// Looks for relays to the live members that need one.
     pub(super) fn review_ways(&self, now: Instant) {
-        let ways = self.context.ways(&self.replication.lock(), now);
+        let ways = self.context.ways(&self.sets.node(), now);
         if !ways.is_empty() {
             self.context.take_ways(&ways, now);
         }
@@ -71,8 +70,7 @@ impl ClusterContext {
     }
 
     /// Returns the relays for the live members that need one. If a name has several incarnations, the newest counts.
-    fn ways(&self, replication: &Replication, now: Instant) -> Ways {
-        let node = &replication.node;
+    fn ways(&self, node: &Node, now: Instant) -> Ways {
         let mut ways = Ways::new();
         let mut members = node.members_in(MemberState::is_live).peekable();
         while let Some(member) = members.next() {

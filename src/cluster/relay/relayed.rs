@@ -79,9 +79,11 @@ impl Relayed {
 
     /// Returns the source that handles the frames of `origin`, or `None` if it is not a member.
     fn source(&mut self, cluster: &Cluster, origin: &ReplicaId) -> Option<&mut FrameHandler> {
-        let received = match cluster.streams.inbound.find(origin) {
+        let received = match cluster.streams.inbound().find(origin) {
             Some(received) => received,
-            None if cluster.sets.is_member(origin) => cluster.streams.inbound.stream(origin),
+            None if cluster.sets.node().member_state(origin).is_some() => {
+                cluster.streams.inbound().stream(origin)
+            }
             None => {
                 self.sources.remove(origin);
                 return None;

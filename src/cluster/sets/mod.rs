@@ -15,20 +15,22 @@ mod route_bench;
 mod route_changes;
 mod status;
 
+use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use parking_lot::{Mutex, MutexGuard};
+use rumormq_gossip::{Node, ReplicaId};
 use tokio::sync::Notify;
 
 use super::context::ClusterContext;
+use super::membership::head_key;
 pub use access::AccessWatermark;
 pub(super) use interest::{RETAINED, SESSIONS};
 pub use interest::{ROUTES, SETS};
+use replication::Replication;
 pub use replication::state_label;
-pub(super) use replication::{Replication, WhenSettled};
 pub use retained::Retained;
 pub use status::ClusterStatus;
 
@@ -39,16 +41,16 @@ const CHECK_EVERY: Duration = Duration::from_millis(2);
 
 /// The replicated sets.
 pub struct Sets {
-    pub(super) context: Arc<ClusterContext>,
+    context: Arc<ClusterContext>,
     /// The replicated sets, and everything that must change together with them. While this is locked, a peer's lock or
     /// a shard of the router may be taken, but never a client's lock.
-    pub(super) replication: Mutex<Replication>,
+    replication: Mutex<Replication>,
     /// Wakes the task for periodic work when work is due earlier than planned.
-    pub(super) due_earlier: Notify,
+    due_earlier: Notify,
     /// Whether routes are known to be missing.
-    pub(super) behind: AtomicBool,
+    behind: AtomicBool,
     /// Notified when the sets have begun a new incarnation, which the membership has to take over.
-    pub(super) restarted: Notify,
+    restarted: Notify,
 }
 
 impl Sets {
@@ -70,12 +72,7 @@ impl Sets {
 
     /// Returns the current incarnation of this node.
     pub fn me(&self) -> ReplicaId {
-        self.replication.lock().node.me().clone()
-    }
-
-    /// Returns whether the replica is a member, or was one until recently.
-    pub(super) fn is_member(&self, replica: &ReplicaId) -> bool {
-        self.replication.lock().node.member_state(replica).is_some()
+        self.node().me().clone()
     }
 
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
@@ -84,20 +81,47 @@ impl Sets {
         if sequence == 0 {
             return true; // It has none.
         }
-        let deadline = tokio::time::Instant::now() + ROUTES_PATIENCE;
-        loop {
-            {
-                let replication = self.replication.lock();
-                let applied = replication.node.applied(ROUTES, owner);
-                let is_gone = !replication.node.is_member(owner);
-                if is_gone || applied.is_some_and(|head| head.seq >= sequence) {
-                    return true;
-                }
-            }
-            if tokio::time::Instant::now() > deadline {
+        let deadline = Instant::now() + ROUTES_PATIENCE;
+        let knows = |node: &Node| {
+            !node.is_member(owner) || node.applied(ROUTES, owner).is_some_and(|head| head.seq >= sequence)
+        };
+        while !knows(&self.node()) {
+            if Instant::now() > deadline {
                 return false;
             }
             tokio::time::sleep(CHECK_EVERY).await;
         }
+        true
+    }
+
+    /// Locks the sets, the membership and the link graph for reading. Changes go through
+    /// [`Cluster::with_replication`](super::Cluster::with_replication). Do not call this while a client is locked.
+    pub(super) fn node(&self) -> impl Deref<Target = Node> + '_ {
+        MutexGuard::map(self.replication.lock(), |replication| &mut replication.node)
+    }
+
+    /// Waits until the sets have work to do, at the latest until `latest`. Returns `true` if the wait was cut short.
+    pub(super) async fn wait_for_work(&self, latest: Instant) -> bool {
+        let due = self.replication.lock().plan(latest);
+        tokio::time::timeout_at(due.into(), self.due_earlier.notified()).await.is_ok()
+    }
+
+    /// Cuts [`Sets::wait_for_work`] short.
+    pub(super) fn wake(&self) {
+        self.due_earlier.notify_one();
+    }
+
+    /// Waits until the sets have begun a new incarnation.
+    pub(super) async fn restarted(&self) {
+        self.restarted.notified().await;
+    }
+
+    /// Notes whether all known changes have been applied. Returns the heads of this node's lanes, for the membership to
+    /// publish.
+    pub(super) fn handle_round(&self, now: Instant) -> Vec<(String, String)> {
+        let mut replication = self.replication.lock();
+        replication.note_convergence(now);
+        let heads = replication.node.heads().into_iter();
+        heads.map(|(set, head)| (head_key(SETS[usize::from(set.0)].name), head.to_string())).collect()
     }
 }

@@ -64,11 +64,9 @@ impl Cluster {
     /// Returns the nodes that are present.
     pub(crate) fn presence(&self, now: Instant) -> Presence {
         let replicas = self.sets.present_replicas();
-        let is_complete = self.transport.life.is_ready() && {
-            let names: HashSet<&NodeName> = replicas.values().map(|replica| &replica.name).collect();
-            let known = self.transport.known.lock();
-            known.met_within(self.context.config.gossip.forget_after, now).all(|name| names.contains(name))
-        };
+        let names: HashSet<&NodeName> = replicas.values().map(|replica| &replica.name).collect();
+        let is_complete = self.transport.is_ready()
+            && self.transport.recent_members(now).iter().all(|name| names.contains(name));
         Presence { replicas, is_complete }
     }
 }

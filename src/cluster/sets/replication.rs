@@ -19,7 +19,7 @@ use crate::cluster::config::ClusterConfig;
 use crate::cluster::handover::Handovers;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
 use crate::cluster::link::GossipEncoder;
-use crate::cluster::membership::{Peer, Peers, head_key};
+use crate::cluster::membership::{Peer, Peers};
 use crate::cluster::observe::{ClusterCounters, EventSubject, News};
 use crate::cluster::{Cluster, wall_clock_ms};
 use crate::topic::{SubscriptionFilter, TopicFilter};
@@ -34,7 +34,7 @@ pub struct Replication {
     pub node: Node,
     interest: Interest,
     /// Publishers that wait until other nodes have their retained messages.
-    pub retained_waiters: RetainedWaiters,
+    pub(super) retained_waiters: RetainedWaiters,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
     /// Peers with routes that are known to be missing here. A peer announces its last change when a link opens.
@@ -182,15 +182,6 @@ impl Replication {
     pub fn begin_incarnation_after(&mut self, last: Incarnation, now: Instant) {
         self.node.restart_lane(Incarnation(wall_clock_ms().max(last.0.saturating_add(1))), now);
         self.restarted = true;
-    }
-
-    /// Returns the heads of this node's lanes, for the membership to publish.
-    pub fn published_heads(&self) -> Vec<(String, String)> {
-        let heads = self.node.heads();
-        heads
-            .into_iter()
-            .map(|(set, head)| (head_key(SETS[usize::from(set.0)].name), head.to_string()))
-            .collect()
     }
 
     /// Returns when to do the next periodic work, at the latest at `latest`.
@@ -460,14 +451,14 @@ impl Effects {
             cluster.streams.abandon_buffer(&peer, self.left.contains(peer.name()), now);
         }
         for replica in self.gone {
-            cluster.streams.inbound.forget(&replica);
+            cluster.streams.inbound().forget(&replica);
             cluster.context.members.forget(&replica);
         }
         for name in self.left {
-            cluster.transport.known.lock().remove(&name);
+            cluster.transport.forget_member(&name);
         }
         if self.restarted {
-            cluster.streams.publications.begin_incarnation(&cluster.sets.me());
+            cluster.streams.begin_incarnation(&cluster.sets.me());
             for link in cluster.context.peers.all().iter().filter_map(|peer| peer.link()) {
                 link.closed.notify_one();
             }

@@ -12,6 +12,6 @@ mod waiting_shares;
 pub use message::SharedMessage;
 pub use share_reports::ShareReport;
 pub(super) use share_reports::{ShareReportAck, ShareReports};
+pub use shares::SharedCopies;
 pub(super) use shares::identity_of;
-pub(super) use unacknowledged_shares::UnacknowledgedShares;
 pub use waiting_shares::UntilConfirmed;

@@ -4,12 +4,14 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
 use super::SharedMessage;
 use super::share_reports::ShareReport;
+use super::unacknowledged_shares::UnacknowledgedShares;
 use crate::cluster::membership::{Peer, PeerOrigin};
-use crate::cluster::{Cluster, ClusterContext, Streams};
+use crate::cluster::{Cluster, ClusterContext};
 use crate::message::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
 use crate::router::{Choice, PeerIndex};
 use crate::topic::SubscriptionFilter;
@@ -35,26 +37,40 @@ impl ClusterContext {
     }
 }
 
-impl Streams {
+/// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
+pub struct SharedCopies {
+    pub(super) context: Arc<ClusterContext>,
+    /// No other lock is taken while this is held.
+    pub(super) table: Mutex<UnacknowledgedShares>,
+}
+
+impl SharedCopies {
+    pub(crate) fn new(context: Arc<ClusterContext>) -> SharedCopies {
+        SharedCopies {
+            table: Mutex::new(UnacknowledgedShares::new(context.config.max_shared_bytes)),
+            context,
+        }
+    }
+
     /// Keeps a copy of a message that `holder` gets for one of its members, or that waits for a node with a member.
     /// Returns the number of the copy, and how many older copies were dropped because there was no room.
     pub fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> (u64, u64) {
-        self.unacknowledged_shares.lock().keep(kept, holder)
+        self.table.lock().keep(kept, holder)
     }
 
     /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.
     pub fn unacknowledged_shares(&self) -> usize {
-        self.unacknowledged_shares.lock().count()
+        self.table.lock().count()
     }
 
     /// Handles a report of another node on the messages that it got for its members.
     pub(crate) fn handle_share_report(&self, from: &ReplicaId, report: &ShareReport, now: Instant) {
         let mut returned = Vec::new();
-        let mut unacknowledged_shares = self.unacknowledged_shares.lock();
+        let mut table = self.table.lock();
         for &(copy, outcome) in &report.outcomes {
-            returned.extend(unacknowledged_shares.handle_report(from, copy, outcome));
+            returned.extend(table.handle_report(from, copy, outcome));
         }
-        drop(unacknowledged_shares);
+        drop(table);
         if !returned.is_empty() {
             self.context.host.share_again(returned, Some(from), now);
         }
@@ -69,7 +85,7 @@ impl Cluster {
         let Some((replica, copy)) = portable.copy else { return DeliveryToken::local(share) };
         if replica == self.sets.me() {
             // The message came from this node, and the session that has arrived contains it. No copy is needed.
-            self.streams.unacknowledged_shares.lock().forget(copy);
+            self.shared.table.lock().forget(copy);
             return DeliveryToken::local(share);
         }
         match self.context.peers.find(&replica.name) {
@@ -85,23 +101,21 @@ impl Cluster {
     /// Chooses other members for messages whose node is gone, and tries again to find members for those that wait.
     pub(crate) fn share_again(&self, now: Instant) {
         let (holders, waiting): (Vec<ReplicaId>, Vec<Arc<SubscriptionFilter>>) = {
-            let unacknowledged_shares = self.streams.unacknowledged_shares.lock();
-            let waiting = unacknowledged_shares.waiting.shares().cloned().collect();
-            (unacknowledged_shares.holders().cloned().collect(), waiting)
+            let table = self.shared.table.lock();
+            let waiting = table.waiting.shares().cloned().collect();
+            (table.holders().cloned().collect(), waiting)
         };
         for holder in holders {
             let kept = match self.sets.is_gone(&holder, now) {
                 true => {
-                    let held = self.streams.unacknowledged_shares.lock().take_held(&holder);
+                    let held = self.shared.table.lock().take_held(&holder);
                     if let Some(peer) = self.context.peers.find(&holder.name) {
                         peer.revoke(|copy| held.contains_key(&copy));
                     }
                     held.into_values().collect()
                 }
                 false => match self.context.peers.find(&holder.name).map(|peer| peer.take_lost()) {
-                    Some(lost) if !lost.is_empty() => {
-                        self.streams.unacknowledged_shares.lock().take_copies(&holder, &lost)
-                    }
+                    Some(lost) if !lost.is_empty() => self.shared.table.lock().take_copies(&holder, &lost),
                     _ => continue,
                 },
             };
@@ -112,11 +126,11 @@ impl Cluster {
         }
         for share in waiting {
             // As long as the oldest message finds no member, the others need not try.
-            let take = |count| self.streams.unacknowledged_shares.lock().take_waiting(&share, count);
+            let take = |count| self.shared.table.lock().take_waiting(&share, count);
             let oldest = take(1);
             let place = oldest.first().and_then(|message| message.waits_as);
             self.context.host.share_again(oldest, None, now);
-            if self.streams.unacknowledged_shares.lock().waiting.first_for(&share) != place {
+            if self.shared.table.lock().waiting.first_for(&share) != place {
                 self.context.host.share_again(take(RETRIES - 1), None, now);
             }
         }

@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::SharedMessage;
-use crate::cluster::Streams;
+use super::{SharedCopies, SharedMessage};
 use crate::cluster::host::{Confirm, Receipt};
 use crate::message::{OnDisk, Unneeded};
 use crate::topic::SubscriptionFilter;
@@ -118,15 +117,15 @@ impl WaitingShares {
     }
 }
 
-impl Streams {
+impl SharedCopies {
     /// See [`WaitingShares::save`].
     pub fn save_waiting_shares(&self, save: impl FnMut(u64, Option<&SharedMessage>)) {
-        self.unacknowledged_shares.lock().waiting.save(save);
+        self.table.lock().waiting.save(save);
     }
 
     /// See [`WaitingShares::unsaved`].
     pub fn unsaved_shares(&self) -> usize {
-        self.unacknowledged_shares.lock().waiting.unsaved()
+        self.table.lock().waiting.unsaved()
     }
 
     /// Restores the messages from before a restart, with their numbers on disk. From now on, waiting messages are
@@ -134,13 +133,13 @@ impl Streams {
     pub fn restore_waiting_shares(&self, waiting: Vec<(u64, Option<SharedMessage>)>, now: Instant) {
         // The other nodes have forgotten the members by then, if those are still away.
         let group_unknown_until = Some(now + self.context.config.gossip.forget_after);
-        let mut unacknowledged_shares = self.unacknowledged_shares.lock();
-        unacknowledged_shares.waiting.begin_saving();
+        let mut table = self.table.lock();
+        table.waiting.begin_saving();
         for (number, message) in waiting {
             // Without a message, this deletes the number.
-            let on_disk = unacknowledged_shares.waiting.restore_place(number);
+            let on_disk = table.waiting.restore_place(number);
             if let Some(message) = message {
-                unacknowledged_shares.keep(SharedMessage { on_disk, group_unknown_until, ..message }, None);
+                table.keep(SharedMessage { on_disk, group_unknown_until, ..message }, None);
             }
         }
     }

@@ -107,7 +107,7 @@ impl Dialer {
 
 /// Dials until the task is dropped.
 pub async fn run(cluster: Arc<Cluster>) {
-    while !cluster.transport.life.has_ended() {
+    while !cluster.transport.has_ended() {
         let now = Instant::now();
         cluster.review_links(now);
         let members = cluster.members_to_dial(now);
@@ -164,15 +164,15 @@ impl Cluster {
         let mut members = BTreeMap::new();
         let me = self.sets.me();
         let addresses = self.context.members.addresses();
-        let replication = self.sets.replication.lock();
+        let node = self.sets.node();
         for (replica, address, beats) in addresses {
-            let vouched = replication.node.vouches_for(&replica, now);
-            let status = match replication.node.member_state(&replica) {
-                _ if replica.name == me.name || replication.node.has_left(&replica) => None,
+            let vouched = node.vouches_for(&replica, now);
+            let status = match node.member_state(&replica) {
+                _ if replica.name == me.name || node.has_left(&replica) => None,
                 Some(MemberState::Stopped | MemberState::Left) => None,
                 // Dead members have no place in the link grid. Any node that reaches them again brings them back.
                 Some(MemberState::Alive | MemberState::Suspect)
-                    if !self.transport.wants_link(&replication.node, &replica.name) =>
+                    if !node.wants_link(&replica.name) && !self.transport.demand.is_for(&replica.name) =>
                 {
                     None
                 }

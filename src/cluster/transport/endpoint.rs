@@ -5,15 +5,16 @@ use std::net::{SocketAddr, TcpListener as StdTcpListener, UdpSocket as StdUdpSoc
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_gossip::chitchat::StartError;
 use tokio::net::{TcpListener, UdpSocket};
 
-use crate::cluster::{Cluster, link};
+use crate::cluster::{Cluster, link, membership};
 
 /// The sockets for other nodes: TCP and UDP on the same port.
 #[derive(Debug)]
 pub struct Endpoint {
-    pub(crate) tcp: TcpListener,
-    pub(crate) udp: UdpSocket,
+    tcp: TcpListener,
+    udp: UdpSocket,
 }
 
 impl Endpoint {
@@ -41,8 +42,20 @@ impl Endpoint {
     }
 }
 
+impl Cluster {
+    /// Joins the membership, and begins to accept and dial links.
+    pub(crate) async fn start_transport(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
+        let socket = Arc::new(endpoint.udp);
+        let observations = self.start_membership(socket.clone()).await?;
+        self.transport.spawn(membership::run(self.clone(), socket, observations));
+        self.transport.spawn(accept(self.clone(), endpoint.tcp));
+        self.transport.spawn(super::dialer::run(self.clone()));
+        Ok(())
+    }
+}
+
 /// Accepts links from other nodes.
-pub(crate) async fn accept(cluster: Arc<Cluster>, listener: TcpListener) {
+async fn accept(cluster: Arc<Cluster>, listener: TcpListener) {
     loop {
         match listener.accept().await {
             Ok((stream, address)) => {

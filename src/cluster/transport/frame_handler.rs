@@ -57,7 +57,7 @@ impl FrameHandler {
         let origin = PeerOrigin { peer: peer.clone(), replica: replica.clone() };
         FrameHandler {
             origin: origin_of(&replica),
-            inbound: cluster.context.host().open_inbound(Arc::new(origin)),
+            inbound: cluster.context.host.open_inbound(Arc::new(origin)),
             peer,
             replica,
             received,
@@ -100,7 +100,7 @@ impl FrameHandler {
             kind::SHARE_REPORT => {
                 let report: ShareReport = read_body(frame)?;
                 wire::append_small(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
-                cluster.streams.handle_share_report(&self.replica, &report, now);
+                cluster.shared.handle_share_report(&self.replica, &report, now);
             }
             kind::SHARE_REPORT_ACK => {
                 let ack: ShareReportAck = read_body(frame)?;
@@ -121,8 +121,8 @@ impl FrameHandler {
                 let message: HandoverMessage = read_body(frame)?;
                 cluster.handle_handover(&self.replica, message);
             }
-            kind::QUESTION => cluster.handle_question(&self.peer, &self.replica, read_body(frame)?),
-            kind::ANSWER => cluster.handle_answer(&self.replica, read_body(frame)?),
+            kind::QUESTION => cluster.questions.handle_question(&self.peer, &self.replica, read_body(frame)?),
+            kind::ANSWER => cluster.questions.handle_answer(&self.replica, read_body(frame)?),
             kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
             _ => return Ok(false),
         }

@@ -8,14 +8,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{Membership, MembershipConfig, StartError};
-use rumormq_gossip::{LinkState, MemberState, MemberStatus, ReplicaId};
+use rumormq_gossip::{LinkState, MemberState, MemberStatus, Node, ReplicaId};
 use tokio::net::UdpSocket;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 use crate::cluster::link::{frame, kind};
 use crate::cluster::membership::{DRAINING, Observations, Peer};
-use crate::cluster::sets::Replication;
 use crate::cluster::{Cluster, ClusterTransport};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
@@ -25,19 +24,19 @@ const SOON: Duration = Duration::from_secs(1);
 const MEET_MAX: Duration = Duration::from_secs(2);
 
 /// How far a node is in its life.
-#[derive(Debug)]
-pub(crate) struct Life {
+#[derive(Debug, Default)]
+pub(super) struct Life {
     /// Whether clients may be let in.
     ready: watch::Sender<bool>,
     /// Whether the node announces itself to others.
     speaks: AtomicBool,
     /// When a peer first reported that another node has this name.
-    name_contested: OnceLock<Instant>,
+    pub name_contested: OnceLock<Instant>,
     /// Set if another node has the name, before this one is ready.
     name_taken: OnceLock<NameTaken>,
-    pub has_ended: AtomicBool,
+    has_ended: AtomicBool,
     /// The tasks that run until the node stops.
-    pub tasks: Mutex<Vec<AbortHandle>>,
+    tasks: Mutex<Vec<AbortHandle>>,
 }
 
 /// The error for a node whose name another live node has.
@@ -50,55 +49,10 @@ pub struct NameTaken {
     pub address: SocketAddr,
 }
 
-impl Default for Life {
-    fn default() -> Life {
-        Life {
-            ready: watch::Sender::new(false),
-            speaks: AtomicBool::new(false),
-            name_contested: OnceLock::new(),
-            name_taken: OnceLock::new(),
-            has_ended: AtomicBool::new(false),
-            tasks: Mutex::default(),
-        }
-    }
-}
-
-impl Life {
-    /// Returns whether clients may be let in.
-    pub fn is_ready(&self) -> bool {
-        *self.ready.borrow()
-    }
-
-    /// Lets clients in.
-    pub fn begin_serving(&self) {
-        self.ready.send_replace(true);
-    }
-
-    /// Returns whether the node has stopped or left.
-    pub fn has_ended(&self) -> bool {
-        self.has_ended.load(Ordering::Acquire)
-    }
-
-    /// Returns whether a peer has reported that another node has this name.
-    pub fn is_name_contested(&self) -> bool {
-        self.name_contested.get().is_some()
-    }
-
-    /// Notes that a peer reports another node with this name. Returns the time of the first report.
-    pub fn contest_name(&self, now: Instant) -> Instant {
-        *self.name_contested.get_or_init(|| now)
-    }
-
-    /// Ends the start, because another node has the name.
-    pub fn give_up_name(&self, taken: NameTaken) {
-        let _ = self.name_taken.set(taken);
-        self.begin_serving();
-    }
-}
-
 impl Cluster {
-    /// Joins the membership as the current incarnation.
+    /// Joins the membership as the current incarnation, in place of an earlier one.
     pub(crate) async fn start_membership(&self, socket: Arc<UdpSocket>) -> Result<Observations, StartError> {
+        self.transport.stop_membership().await;
         let settings = MembershipConfig {
             seeds: self.transport.seeds(),
             gossip_interval: self.context.config.gossip_interval,
@@ -125,7 +79,7 @@ impl Cluster {
         self.transport.use_present_keys();
         if self.transport.life.speaks.load(Ordering::Acquire) {
             self.transport.speak();
-        } else if self.transport.life.is_ready() {
+        } else if self.transport.is_ready() {
             self.transport.listen();
         }
         Ok(observations)
@@ -133,13 +87,50 @@ impl Cluster {
 }
 
 impl ClusterTransport {
+    /// Returns whether clients may be let in.
+    pub(crate) fn is_ready(&self) -> bool {
+        *self.life.ready.borrow()
+    }
+
+    /// Returns whether the node has stopped or left.
+    pub(super) fn has_ended(&self) -> bool {
+        self.life.has_ended.load(Ordering::Acquire)
+    }
+
+    /// Returns whether the node serves clients, and has neither peers nor seeds other than itself.
+    pub(crate) fn is_cluster_of_one(&self) -> bool {
+        self.is_ready() && self.context.peers.all().is_empty() && self.dialer.is_alone()
+    }
+
+    /// Ends the start, because another node has the name.
+    pub(super) fn give_up_name(&self, taken: NameTaken) {
+        let _ = self.life.name_taken.set(taken);
+        self.life.ready.send_replace(true);
+    }
+
+    /// Runs a task until the node stops.
+    pub(crate) fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
+        self.life.tasks.lock().push(tokio::spawn(task).abort_handle());
+    }
+
+    /// Opens and accepts no more links.
+    pub(crate) fn refuse_links(&self) {
+        self.life.has_ended.store(true, Ordering::Release);
+    }
+
+    /// Lets clients in as soon as the node has the state of its peers.
+    pub(crate) fn serve_if_synced(&self, node: &Node, now: Instant) {
+        if !self.is_ready() && self.has_synced(node, now) {
+            self.life.ready.send_replace(true);
+        }
+    }
+
     /// Returns whether the node is ready for clients. A node without seeds, or whose only seed is itself, is a cluster
     /// of one and ready at once. Other nodes first take over the state of a peer, and meet the members that it knows:
     /// their clients' subscriptions would not wait for members that they do not know to be alive.
-    pub(crate) fn has_synced(&self, replication: &Replication, now: Instant) -> bool {
+    fn has_synced(&self, node: &Node, now: Instant) -> bool {
         let links = self.context.peers.all().into_iter().filter_map(|peer| peer.link());
         let Some(first) = links.map(|link| link.started).min() else { return self.dialer.is_alone() };
-        let node = &replication.node;
         let met_all = || {
             let vouched = |member: &MemberStatus| node.vouches_for(&member.replica, now);
             node.members(now).iter().filter(|member| vouched(member)).all(|member| {
@@ -191,7 +182,7 @@ impl ClusterTransport {
             _ = tokio::time::timeout(self.context.config.join_grace, joined) => {}
             never = self.tell_who_is_awaited() => match never {},
         }
-        self.life.begin_serving();
+        self.life.ready.send_replace(true);
         match self.life.name_taken.get() {
             Some(taken) => Err(taken.clone()),
             None => {
@@ -254,16 +245,20 @@ impl ClusterTransport {
 
     /// Publishes the last values by gossip, and ends.
     pub(crate) async fn end(&self) {
+        self.stop_membership().await;
+        self.abort();
+    }
+
+    async fn stop_membership(&self) {
         let membership = self.membership.write().take();
         if let Some(membership) = membership {
             membership.stop().await;
         }
-        self.abort();
     }
 
     /// Ends all tasks and links at once. New links are refused.
     pub fn abort(&self) {
-        self.life.has_ended.store(true, Ordering::Release);
+        self.refuse_links();
         self.life.tasks.lock().drain(..).for_each(|task| task.abort());
         self.membership.write().take();
         for link in self.context.peers.all().iter().filter_map(|peer| peer.link()) {

@@ -3,14 +3,12 @@
 //! Until the link is up, and if there are too many of them, publishes go through relays.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 
-use crate::cluster::membership::Peer;
-use crate::cluster::{Cluster, ClusterTransport};
+use crate::cluster::Cluster;
 
 /// A link that is only needed for publishes is kept for this long after the last one.
 const KEPT: Duration = Duration::from_secs(60);
@@ -63,38 +61,26 @@ impl Demand {
 impl Cluster {
     /// Finds out which links are needed for publishes, and closes those that are not needed at all.
     pub(super) fn review_links(&self, now: Instant) {
-        // Links of the grid are kept anyway, so their forwards need not be counted.
-        let others: Vec<Arc<Peer>> = {
-            let mut replication = self.sets.replication.lock();
-            replication.node.review_links(now);
-            if replication.node.is_full_mesh() {
+        self.with_replication(now, |replication| {
+            let node = &mut replication.node;
+            node.review_links(now);
+            if node.is_full_mesh() {
                 return;
             }
-            self.context
-                .peers
-                .all()
-                .into_iter()
-                .filter(|peer| !replication.node.wants_link(peer.name()))
-                .collect()
-        };
-        self.transport.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
-        let mut replication = self.sets.replication.lock();
-        for peer in others {
-            let Some(link) = peer.link() else { continue };
-            let in_use = self.transport.demand.is_for(peer.name());
-            replication.node.use_link(&link.replica, in_use);
-            if !in_use && peer.is_drained() && replication.node.is_spare(&link.replica, now) {
-                tracing::debug!(peer = %link.replica, "link closed because it is not needed");
-                link.closed.notify_one();
+            // Links of the grid are kept anyway, so their forwards need not be counted.
+            let mut others = self.context.peers.all();
+            others.retain(|peer| !node.wants_link(peer.name()));
+            self.transport.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
+            for peer in others {
+                let Some(link) = peer.link() else { continue };
+                let in_use = self.transport.demand.is_for(peer.name());
+                node.use_link(&link.replica, in_use);
+                if !in_use && peer.is_drained() && node.is_spare(&link.replica, now) {
+                    tracing::debug!(peer = %link.replica, "link closed because it is not needed");
+                    link.closed.notify_one();
+                }
             }
-        }
-    }
-}
-
-impl ClusterTransport {
-    /// Returns whether this node should have a link to the one with this name.
-    pub(super) fn wants_link(&self, node: &rumormq_gossip::Node, name: &NodeName) -> bool {
-        node.wants_link(name) || self.demand.is_for(name)
+        });
     }
 }
 

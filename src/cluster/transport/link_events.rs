@@ -12,11 +12,11 @@ use tokio::sync::Notify;
 use super::handshakes::Handshakes;
 use super::refusal_log::advice;
 use crate::cluster::forward::Received;
-use crate::cluster::host::{Host, confirm_all};
+use crate::cluster::host::confirm_all;
 use crate::cluster::link::{self, Hello, LinkCredentials, LinkError, kind};
 use crate::cluster::membership::{Carried, Link, Peer};
 use crate::cluster::relay::LinkProof;
-use crate::cluster::{Cluster, ClusterContext, ClusterTransport, NameTaken, origin_of, wall_clock_ms};
+use crate::cluster::{Cluster, ClusterTransport, NameTaken, origin_of, wall_clock_ms};
 use crate::pki::revocation::CertificateId;
 
 /// If clocks differ by more than this, the operator is warned.
@@ -41,7 +41,7 @@ impl ClusterTransport {
         let own = [me.incarnation, self.context.config.replica.incarnation];
         let is_other = |peer: &&ReplicaId| peer.name == me.name && !own.contains(&peer.incarnation);
         let Some(holder) = gossip.links.iter().map(|link| &link.peer).find(is_other) else { return Ok(()) };
-        let first = self.life.contest_name(now);
+        let first = *self.life.name_contested.get_or_init(|| now);
         match now.saturating_duration_since(first) < ASK_AGAIN_AFTER {
             true => Err(LinkError::NameContested(holder.clone())),
             false => Err(LinkError::SameName(holder.clone())),
@@ -56,9 +56,9 @@ impl ClusterTransport {
             // If two nodes have the same name, the one that has just started stops, and the one that serves clients
             // goes on.
             LinkError::SameName(holder)
-                if (dialled || self.life.is_name_contested()) && !self.life.is_ready() =>
+                if (dialled || self.life.name_contested.get().is_some()) && !self.is_ready() =>
             {
-                self.life.give_up_name(NameTaken { holder, address });
+                self.give_up_name(NameTaken { holder, address });
             }
             error => match error.rejection() {
                 Some(reason) => {
@@ -75,24 +75,18 @@ impl ClusterTransport {
     }
 }
 
-impl ClusterContext {
-    pub(crate) fn host(&self) -> &Arc<dyn Host> {
-        &self.host
-    }
-}
-
 impl Cluster {
     pub(crate) fn hello(&self) -> Hello {
         // Clients' locks are taken while a stream's lock is held. So a stream's lock must not be awaited while that of
         // the replication is held.
-        let forwards_received = self.streams.inbound.received();
-        let replication = self.sets.replication.lock();
+        let forwards_received = self.streams.inbound().received();
+        let node = self.sets.node();
         // Writing to memory does not fail.
-        let gossip = postcard::to_stdvec(&replication.node.hello(Instant::now())).unwrap_or_default();
+        let gossip = postcard::to_stdvec(&node.hello(Instant::now())).unwrap_or_default();
         Hello {
             cluster: self.context.config.cluster.clone(),
             protocol: link::SPOKEN,
-            replica: replication.node.me().clone(),
+            replica: node.me().clone(),
             addresses: self.context.config.advertise.clone(),
             gossip,
             forwards_received,
@@ -120,7 +114,7 @@ impl Cluster {
         }
         let gossip: Digest =
             postcard::from_bytes(&hello.gossip).map_err(|_| LinkError::MalformedFrame(kind::HELLO))?;
-        if !self.transport.life.is_ready() {
+        if !self.transport.is_ready() {
             self.transport.check_name(&gossip, me, now)?;
             self.outdo_earlier_starts(&gossip, me, now)?;
         }
@@ -144,7 +138,7 @@ impl Cluster {
         let lower = (&me.name).min(&theirs.name);
         let (peer, done) = self.with_replication(now, |replication| {
             // The incarnation that greeted the peer may have ended meanwhile.
-            if self.transport.life.has_ended() || replication.node.me() != me {
+            if self.transport.has_ended() || replication.node.me() != me {
                 return Err(LinkError::Superseded);
             }
             let present = self.context.peers.find(&theirs.name).and_then(|peer| peer.link());
@@ -175,7 +169,7 @@ impl Cluster {
         self.transport.speak();
         self.transport.note_present(now);
         // A node that was alone has pauses that are too long for a cluster.
-        self.sets.due_earlier.notify_one();
+        self.sets.wake();
         tracing::info!(peer = %theirs, dialled, protocol, "link up");
         self.transport.end_if_revoked(&link); // The handshake may have begun with a former revocation list.
         let ahead_ms = hello.wall_clock_ms.wrapping_sub(wall_clock_ms()) as i64;
@@ -187,7 +181,7 @@ impl Cluster {
                  retained message and which session wins"
             );
         }
-        Ok((peer, link, self.streams.inbound.stream(theirs)))
+        Ok((peer, link, self.streams.inbound().stream(theirs)))
     }
 
     /// Takes a later incarnation if others remember one. This happens if the node's clock was behind when it started:
@@ -221,7 +215,7 @@ impl Cluster {
                 tracing::info!(peer = %link.replica, "link down");
             }
         });
-        self.sets.handle_carrier_down(link, now);
+        self.handle_carrier_down(link, now);
         peer.confirm_unreachable(now, &mut done);
         confirm_all(done, now);
     }

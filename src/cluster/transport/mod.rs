@@ -21,15 +21,15 @@ use std::time::Instant;
 use parking_lot::{Mutex, RwLock};
 use rumormq_gossip::NodeName;
 use rumormq_gossip::chitchat::{GossipCounters, Membership};
+use rumormq_gossip::seal::ClusterKeys;
 
 use super::context::ClusterContext;
+use super::link::LinkTls;
 use super::membership::KnownPeers;
 use super::{ClusterConfig, wall_clock_ms};
 use crate::store::KnownPeer;
 use dialer::Dialer;
-pub(super) use dialer::run;
 pub use endpoint::Endpoint;
-pub(super) use endpoint::accept;
 pub(super) use frame_handler::{FrameHandler, read_body};
 pub use handshakes::Handshakes;
 use life::Life;
@@ -37,7 +37,7 @@ pub use life::NameTaken;
 use link_demand::Demand;
 pub(super) use pieces::{QUEUE_MAX, SESSION_MAX, pieces_of, send};
 use refusal_log::RefusalLog;
-pub(super) use secrets::Secrets;
+use secrets::Secrets;
 pub use secrets::SecretsError;
 
 /// How many handshakes of links may run at the same time.
@@ -45,38 +45,39 @@ const HANDSHAKES_MAX: usize = 256;
 
 /// The links to other nodes, and the means to find these.
 pub struct ClusterTransport {
-    pub(super) context: Arc<ClusterContext>,
-    pub(super) life: Life,
-    pub(super) membership: RwLock<Option<Membership>>,
+    context: Arc<ClusterContext>,
+    life: Life,
+    membership: RwLock<Option<Membership>>,
     /// The members that this node has met. No other lock is taken while this is held.
-    pub(super) known: Mutex<KnownPeers>,
-    pub(super) dialer: Dialer,
-    pub(super) demand: Demand,
-    pub(super) secrets: Secrets,
-    pub(super) handshakes: Handshakes,
+    known: Mutex<KnownPeers>,
+    dialer: Dialer,
+    demand: Demand,
+    secrets: Secrets,
+    handshakes: Handshakes,
     /// The number of links so far.
-    pub(super) links: AtomicU64,
-    pub(super) complaints: RefusalLog,
+    links: AtomicU64,
+    complaints: RefusalLog,
 }
 
 impl ClusterTransport {
     pub(super) fn new(
         context: Arc<ClusterContext>,
-        known: KnownPeers,
-        seeds: &[String],
-        secrets: Secrets,
+        keys: Option<ClusterKeys>,
+        tls: Option<Arc<LinkTls>>,
     ) -> ClusterTransport {
+        let config = &context.config;
+        let known = KnownPeers::new(config.known.clone(), config.gossip.tombstone_ttl, Instant::now());
         ClusterTransport {
-            context,
             life: Life::default(),
             membership: RwLock::default(),
+            dialer: Dialer::new(&seeds(config, &known)),
             known: Mutex::new(known),
-            dialer: Dialer::new(seeds),
             demand: Demand::default(),
-            secrets,
+            secrets: Secrets::new(&config.cluster, keys, tls),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
             links: AtomicU64::new(0),
             complaints: RefusalLog::default(),
+            context,
         }
     }
 
@@ -92,7 +93,7 @@ impl ClusterTransport {
 
     /// Returns the addresses to try when no live node is known: those that the operator has given, and those of members
     /// that this node has met.
-    pub(super) fn seeds(&self) -> Vec<String> {
+    fn seeds(&self) -> Vec<String> {
         seeds(&self.context.config, &self.known.lock())
     }
 
@@ -115,10 +116,15 @@ impl ClusterTransport {
     pub fn with_membership<R>(&self, look: impl FnOnce(&GossipCounters) -> R) -> Option<R> {
         self.membership.read().as_ref().map(|membership| look(membership.counters()))
     }
+
+    /// Forgets a member that has left for good.
+    pub(super) fn forget_member(&self, name: &NodeName) {
+        self.known.lock().remove(name);
+    }
 }
 
 /// Returns the seeds that the operator has given, followed by the addresses of members that the node has met.
-pub(super) fn seeds(config: &ClusterConfig, known: &KnownPeers) -> Vec<String> {
+fn seeds(config: &ClusterConfig, known: &KnownPeers) -> Vec<String> {
     let mut seeds = config.seeds.clone();
     seeds.extend(
         known

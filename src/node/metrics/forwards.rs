@@ -11,7 +11,7 @@ impl Page {
         self.gauge(
             "shared_unconsumed",
             "Messages published here for groups elsewhere, which no member has acknowledged.",
-            cluster.streams.unacknowledged_shares() as f64,
+            cluster.shared.unacknowledged_shares() as f64,
         );
         let peers = cluster.context.peers();
         let by_peer = |value: fn(&Peer) -> u64| -> Vec<(Vec<&str>, u64)> {
