@@ -71,6 +71,7 @@ fn link(mut data: &[u8]) {
         let _ = crate::cluster::relay::wire::read(body);
         let _ = from_bytes::<ForwardSkip>(body);
         let _ = from_bytes::<HandoverMessage>(body);
+        let _ = crate::cluster::copies::wire::CopyMessage::read(body);
         let _ = from_bytes::<Message>(body);
         let _ = from_bytes::<ShareReport>(body);
         data = &data[length..];

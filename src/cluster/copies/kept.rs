@@ -7,8 +7,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::Copies;
+use super::wire::{CopyMessage, Piece};
 use crate::cluster::Cluster;
-use crate::cluster::handover::wire::HandoverMessage;
 use crate::cluster::host::{Copied, Host};
 use crate::cluster::membership::Peers;
 use crate::cluster::transport::{SESSION_MAX, send};
@@ -61,14 +61,7 @@ pub(super) struct KeptCopies {
 
 impl Copies {
     /// Handles a piece of a copy from its node.
-    pub(in crate::cluster) fn handle_copy(
-        &self,
-        from: &ReplicaId,
-        series: u64,
-        number: u64,
-        bytes: &[u8],
-        is_last: bool,
-    ) {
+    pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
         let mut others = self.kept.others.lock();
         let other = others.entry(from.clone()).or_default();
         if series > other.series {
@@ -96,7 +89,7 @@ impl Copies {
         }
         let pieces = other.pieces;
         drop(others);
-        send(&self.context.peers, from, &HandoverMessage::Copied { series, pieces });
+        send(&self.context.peers, from, &CopyMessage::Ack(series, pieces));
     }
 
     /// See [`copy_of_lost`].
@@ -124,7 +117,7 @@ impl Copies {
                 .and_then(|peer| peer.destination())
                 .filter(|back| self.context.has_way_to(back));
             if let Some(back) = &back {
-                send(&self.context.peers, back, &HandoverMessage::WillsTaken { of_sessions: *of_sessions });
+                send(&self.context.peers, back, &CopyMessage::WillsTaken(*of_sessions));
             }
             back.is_none()
         });

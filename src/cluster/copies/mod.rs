@@ -1,8 +1,8 @@
 //! Copies of sessions on a second node, the keeper, so that they survive the loss of a machine.
 //!
 //! ```text
-//! node    sends all its sessions, and then each batch of changes     (Copy)
-//! keeper  has the batch, and clients are told what follows from it   (Copied)
+//! node    sends all its sessions, and then each batch of changes     (Piece)
+//! keeper  has the batch, and clients are told what follows from it   (Ack)
 //! node    names its keeper by gossip, once that has everything
 //! ```
 //!
@@ -14,6 +14,7 @@
 //! returns without its sessions, the keeper takes over all that are left.
 
 mod kept;
+pub mod wire;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -26,9 +27,9 @@ use tokio::time::timeout;
 
 use kept::KeptCopies;
 pub(super) use kept::{copy_of_lost, tick};
+use wire::{CopyMessage, Piece};
 
 use super::handover::preferred_node;
-use super::handover::wire::HandoverMessage;
 use super::membership::{KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
 use super::transport::pieces_of;
 use super::{Cluster, ClusterContext};
@@ -135,11 +136,8 @@ impl Copies {
             own.pieces += u64::from(pieces_of(changes));
             (keeper, own.series, from..own.pieces)
         };
-        let message = |number: u32, bytes, is_last| HandoverMessage::Copy {
-            series,
-            number: numbers.start + u64::from(number),
-            bytes,
-            is_last,
+        let message = |number: u32, bytes, is_last| {
+            CopyMessage::Piece(Piece { series, number: numbers.start + u64::from(number), bytes, is_last })
         };
         let has_it = |(of, pieces): &(u64, u64)| *of == series && *pieces >= numbers.end;
         let mut acknowledged = self.acknowledged.subscribe();
@@ -161,8 +159,16 @@ impl Copies {
         false
     }
 
-    /// Handles an acknowledgement: the keeper has this many pieces.
-    pub(super) fn handle_copy_acknowledged(&self, series: u64, pieces: u64) {
+    /// Handles a message of this node's keeper, or of a node whose keeper this one is.
+    pub(super) fn handle_message(&self, from: &ReplicaId, message: CopyMessage<'_>) {
+        match message {
+            CopyMessage::Piece(piece) => self.handle_piece(from, piece),
+            CopyMessage::Ack(series, pieces) => self.handle_ack(series, pieces),
+            CopyMessage::WillsTaken(of_sessions) => self.context.host.drop_restored_wills(of_sessions),
+        }
+    }
+
+    fn handle_ack(&self, series: u64, pieces: u64) {
         self.acknowledged.send_if_modified(|last| {
             let is_later = (series, pieces) > *last;
             if is_later {

@@ -203,7 +203,7 @@ impl Driver<'_> {
 
     async fn ship(&self, offer: u64, bytes: &[u8]) -> DepartureOutcome {
         let is_sent = self.cluster.context.send_pieces(&self.owner, bytes, |number, bytes, last| {
-            let step = wire::OfferMessage::NumberedPiece { number, bytes, last };
+            let step = wire::OfferMessage::NumberedPiece { number, bytes: bytes.to_vec(), last };
             HandoverMessage::Session { id: self.id.into(), offer, step }
         });
         if is_sent.await { DepartureOutcome::Done } else { DepartureOutcome::Failed }

@@ -332,13 +332,6 @@ impl Cluster {
             }
             HandoverMessage::AskNeeded { pins } => self.handovers.answer_needs(from, pins),
             HandoverMessage::NotNeeded { pins } => self.release_pins(&pins),
-            HandoverMessage::Copy { series, number, bytes, is_last } => {
-                self.copies.handle_copy(from, series, number, &bytes, is_last);
-            }
-            HandoverMessage::Copied { series, pieces } => {
-                self.copies.handle_copy_acknowledged(series, pieces)
-            }
-            HandoverMessage::WillsTaken { of_sessions } => self.context.host.drop_restored_wills(of_sessions),
         }
     }
 }

@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 use crate::message::PortableMessage;
 use crate::session::pending_replays::ReplayStream;
 
-/// A message about one session, or about the streams between two nodes.
+/// A message about one session, or about the streams between two nodes. The numbers 15 to 17, which would follow, belong
+/// to [copies](crate::cluster::copies::wire).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HandoverMessage {
     /// The sender has the session that the receiver has claimed, and keeps it for the receiver. This is sent before the
@@ -116,30 +117,6 @@ pub enum HandoverMessage {
         /// The pins, as in [`HandoverMessage::AskNeeded`].
         pins: Vec<PinId>,
     },
-    /// A piece of the sender's sessions for the node that keeps a copy of them. See [`copies`](super::super::copies).
-    Copy {
-        /// The number of the copy. It grows each time that the sender starts a new copy.
-        series: u64,
-        /// The number of the piece in the series, starting with 0.
-        number: u64,
-        /// A piece of a batch of changes.
-        #[serde(with = "serde_bytes")]
-        bytes: Vec<u8>,
-        /// Whether this is the last piece of its batch.
-        is_last: bool,
-    },
-    /// The answer to each [`HandoverMessage::Copy`].
-    Copied {
-        /// The series of the pieces.
-        series: u64,
-        /// How many pieces have arrived.
-        pieces: u64,
-    },
-    /// The receiver was away for so long that the sender publishes the wills of its clients.
-    WillsTaken {
-        /// Whether the wills of sessions that outlive their connection are among them.
-        of_sessions: bool,
-    },
 }
 
 /// Names a pin: a position in the stream of an origin, which has publishes for a session that a node has owned.
@@ -225,9 +202,6 @@ mod tests {
                 "0906070800",
             ),
             (HandoverMessage::NotNeeded { pins: vec![] }, "0e00"),
-            (HandoverMessage::Copy { series: 1, number: 2, bytes: vec![3], is_last: true }, "0f0102010301"),
-            (HandoverMessage::Copied { series: 1, pieces: 2 }, "100102"),
-            (HandoverMessage::WillsTaken { of_sessions: true }, "1101"),
         ] {
             let bytes = postcard::to_stdvec(&message).unwrap();
             let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();

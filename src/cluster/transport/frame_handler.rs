@@ -5,9 +5,9 @@ use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 
+use crate::cluster::copies::wire::CopyMessage;
 use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
 use crate::cluster::forward::{ForwardVerdict, Received, Way};
-use crate::cluster::handover::wire::HandoverMessage;
 use crate::cluster::host::{Inbound, confirm_all};
 use crate::cluster::link::frame::Frame;
 use crate::cluster::link::{HeldAck, LinkError, kind};
@@ -117,10 +117,10 @@ impl FrameHandler {
                 self.peer.handle_position(&self.replica, position, now, &mut done);
                 confirm_all(done, now);
             }
-            kind::HANDOVER => {
-                let message: HandoverMessage = read_body(frame)?;
-                cluster.handle_handover(&self.replica, message);
-            }
+            kind::HANDOVER => match CopyMessage::read(frame.body) {
+                Some(message) => cluster.copies.handle_message(&self.replica, message),
+                None => cluster.handle_handover(&self.replica, read_body(frame)?),
+            },
             kind::QUESTION => cluster.questions.handle_question(&self.peer, &self.replica, read_body(frame)?),
             kind::ANSWER => cluster.questions.handle_answer(&self.replica, read_body(frame)?),
             kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),

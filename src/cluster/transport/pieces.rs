@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use rumormq_gossip::ReplicaId;
+use serde::Serialize;
 
 use crate::cluster::ClusterContext;
 use crate::cluster::forward::wire::append_small;
-use crate::cluster::handover::wire::HandoverMessage;
 use crate::cluster::link::kind;
 use crate::cluster::membership::Peers;
 
@@ -21,11 +21,11 @@ pub(crate) const QUEUE_MAX: usize = 1 << 20;
 impl ClusterContext {
     /// Sends bytes in [pieces](pieces_of), no faster than the link can send them. `message` creates the message for a
     /// piece from its number, its bytes, and whether it is the last. Returns `false` if the link is gone.
-    pub(in crate::cluster) async fn send_pieces(
+    pub(in crate::cluster) async fn send_pieces<'a, M: Serialize>(
         &self,
         to: &ReplicaId,
-        bytes: &[u8],
-        message: impl Fn(u32, Vec<u8>, bool) -> HandoverMessage,
+        bytes: &'a [u8],
+        message: impl Fn(u32, &'a [u8], bool) -> M,
     ) -> bool {
         let last = pieces_of(bytes) - 1;
         for number in 0..=last {
@@ -36,7 +36,7 @@ impl ClusterContext {
                 return false;
             }
             let piece = bytes.chunks(PIECE_MAX).nth(number as usize).unwrap_or_default();
-            send(&self.peers, to, &message(number, piece.to_vec(), number == last));
+            send(&self.peers, to, &message(number, piece, number == last));
         }
         true
     }
@@ -47,7 +47,7 @@ pub(in crate::cluster) fn pieces_of(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len().div_ceil(PIECE_MAX)).unwrap_or(u32::MAX).max(1)
 }
 
-pub(in crate::cluster) fn send(peers: &Peers, to: &ReplicaId, message: &HandoverMessage) {
+pub(in crate::cluster) fn send(peers: &Peers, to: &ReplicaId, message: &impl Serialize) {
     if let Some(peer) = peers.find(&to.name) {
         peer.send(to, |out| append_small(out, kind::HANDOVER, message));
     }
