@@ -1,6 +1,7 @@
 //! The settings, the broker, the other nodes, the counters and the events, which all parts of the cluster use.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use rumormq_gossip::{NodeName, ReplicaId};
 use smallvec::SmallVec;
@@ -58,7 +59,7 @@ impl ClusterContext {
 
     /// Returns whether any link is up.
     pub(super) fn has_links(&self) -> bool {
-        self.peers.all().iter().any(|peer| peer.link().is_some())
+        self.peers.links().next().is_some()
     }
 
     /// Returns the name of this node.
@@ -81,6 +82,16 @@ impl ClusterContext {
     /// old for a link announces no process.
     pub(super) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {
         let linked = self.peers.find(&replica.name)?.protocol();
-        linked.or_else(|| self.members.process_of(replica).map(|_| SPOKEN.min))
+        linked.or_else(|| self.members.published_by(replica).process.map(|_| SPOKEN.min))
+    }
+
+    /// Returns whether there is a way to the replica, over a link or through a third node.
+    pub(super) fn has_way_to(&self, replica: &ReplicaId) -> bool {
+        self.peers.find(&replica.name).is_some_and(|peer| peer.has_way_to(replica))
+    }
+
+    /// Returns whether there is a way to the replica, and it has answered on that way lately.
+    pub(super) fn answers(&self, replica: &ReplicaId) -> bool {
+        self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica, Instant::now()))
     }
 }

@@ -1,12 +1,13 @@
 //! The life of a node in its cluster: it starts its parts, and stops or leaves.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rumormq_gossip::chitchat::StartError;
 
 use super::membership::Peer;
 use super::transport::Endpoint;
+use super::wakeups::wait_while;
 use super::{Cluster, handover, tick};
 
 impl Cluster {
@@ -22,11 +23,8 @@ impl Cluster {
     /// Then tells them that it will not come back, and ends.
     pub async fn leave(&self, deadline: Instant) {
         let is_waiting = |peer: &Arc<Peer>| peer.link().is_some() && !peer.is_drained();
-        while (self.context.peers.all().iter().any(is_waiting) || !self.sets.is_followed())
-            && Instant::now() < deadline
-        {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
+        wait_while(deadline, || self.context.peers.all().iter().any(is_waiting) || !self.sets.is_followed())
+            .await;
         // Peers close their links when they hear of it. These must not be dialled again.
         self.transport.refuse_links();
         self.with_replication(Instant::now(), |replication| replication.node.announce_left());

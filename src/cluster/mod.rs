@@ -41,7 +41,7 @@ use copies::Copies;
 pub use forward::{SavedStreams, Streams, origin_of};
 use handover::Handovers;
 use host::Host;
-pub use membership::{ForwardDrop, Peer};
+pub use membership::Peer;
 use observe::AdminRpc;
 pub use observe::{Answered, Answerer, Unanswered};
 pub use sets::{AccessWatermark, ClusterStatus, Retained, Sets, state_label};

@@ -66,7 +66,7 @@ impl Cluster {
         self.review_ways(now);
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
-            self.context.counters.late_lost.inc_by(peer.take_unkept());
+            self.context.counters.late_lost.inc_by(peer.stream().take_unkept());
         }
         self.streams.tell_released();
         self.streams.relieve_buffers(now);

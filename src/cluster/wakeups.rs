@@ -17,6 +17,12 @@ pub async fn sleep(period: Duration) {
     tokio::time::sleep_until(next(now.into_std(), period).into()).await;
 }
 
+/// Checks every few milliseconds whether `is_waiting` still holds, at most until `deadline`.
+pub(super) async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
+    while is_waiting() && Instant::now() < deadline {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+}
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -8,10 +8,9 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::Copies;
 use super::wire::{CopyMessage, Piece};
-use crate::cluster::Cluster;
-use crate::cluster::host::{Copied, Host};
-use crate::cluster::membership::Peers;
-use crate::cluster::transport::{SESSION_MAX, send};
+use crate::cluster::host::Copied;
+use crate::cluster::transport::SESSION_MAX;
+use crate::cluster::{Cluster, ClusterContext};
 use crate::session::pending_replays::StreamPosition;
 
 /// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
@@ -89,18 +88,13 @@ impl Copies {
         }
         let pieces = other.pieces;
         drop(others);
-        send(&self.context.peers, from, &CopyMessage::Ack(series, pieces));
-    }
-
-    /// See [`copy_of_lost`].
-    pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
-        copy_of_lost(client, &self.context.peers, &*self.context.host)
+        self.context.send(from, &CopyMessage::Ack(series, pieces));
     }
 
     /// Continues a session from its copy if its node cannot be reached, and this node does not have the session itself.
     pub(in crate::cluster) fn revive(&self, client: &str) {
         if self.context.host.session_claim(client).is_none()
-            && let Some(copied) = self.copy_of_lost(client)
+            && let Some(copied) = self.context.copy_of_lost(client)
             && self.context.host.revive(&copied, copied.claim, client).is_err()
         {
             tracing::warn!(client, of = %copied.of, "the session is lost, for its copy cannot be used; report it");
@@ -111,13 +105,9 @@ impl Copies {
     fn tell_relieved(&self) {
         let mut relieved = self.kept.relieved.lock();
         relieved.retain(|Relieved { node, of_sessions }| {
-            let peer = self.context.peers.find(node);
-            let back = peer
-                .as_ref()
-                .and_then(|peer| peer.destination())
-                .filter(|back| self.context.has_way_to(back));
+            let back = self.context.peers.destination(node.as_str());
             if let Some(back) = &back {
-                send(&self.context.peers, back, &CopyMessage::WillsTaken(*of_sessions));
+                self.context.send(back, &CopyMessage::WillsTaken(*of_sessions));
             }
             back.is_none()
         });
@@ -132,7 +122,7 @@ impl Copies {
     /// published under [`PROCESS`].
     fn note_presence(&self, of: &ReplicaId, is_back: bool, now: Instant) -> (Absence, Option<String>) {
         let is_here = self.context.has_way_to(of);
-        let process = self.context.members.process_of(of);
+        let process = self.context.members.published_by(of).process;
         let mut others = self.kept.others.lock();
         let other = others.entry(of.clone()).or_default();
         other.process = process.or(other.process.take());
@@ -151,7 +141,10 @@ impl Cluster {
     /// Continues a session from its copy, because the client connects to this node. See [`Copies::revive`]. A copy
     /// does not count if the session has been elsewhere since.
     pub(in crate::cluster) fn revive_own(&self, client: &str) {
-        if self.copies.copy_of_lost(client).is_some_and(|copied| self.sets.last_claim(client) <= copied.claim)
+        if self
+            .context
+            .copy_of_lost(client)
+            .is_some_and(|copied| self.sets.last_claim(client) <= copied.claim)
         {
             self.copies.revive(client);
         }
@@ -206,24 +199,27 @@ impl Cluster {
     }
 }
 
-/// Returns the newest copy of a client's session whose node does not answer.
-pub(in crate::cluster) fn copy_of_lost(client: &str, peers: &Peers, host: &dyn Host) -> Option<Copied> {
-    let now = Instant::now();
-    let answers = |replica: &ReplicaId| peers.find(&replica.name).is_some_and(|it| it.answers(replica, now));
-    let copies = host.copied(client).into_iter();
-    copies.filter(|copied| !answers(&copied.of)).max_by_key(|copied| copied.claim)
+impl ClusterContext {
+    /// Returns the newest copy of a client's session whose node does not answer.
+    pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
+        let copies = self.host.copied(client).into_iter();
+        copies.filter(|copied| !self.answers(&copied.of)).max_by_key(|copied| copied.claim)
+    }
 }
 
 /// Handles the copies on this node. Called periodically.
 pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
     cluster.copies.tell_relieved();
     for of in cluster.context.host.copies() {
-        let keeper = cluster.context.members.any_keeper_of(&of);
-        let successor = cluster.context.peers.find(&of.name).and_then(|peer| peer.destination());
-        let successor = successor.filter(|replica| *replica != of);
+        let published = cluster.context.members.published_by(&of);
+        let keeper = published.keeper.or(published.wills_keeper);
+        let successor = cluster.context.peers.destination(of.name.as_str()).filter(|replica| *replica != of);
         let (absence, process) = cluster.copies.note_presence(&of, successor.is_some(), now);
-        let has_its_sessions =
-            |replica: &ReplicaId| cluster.context.members.has_its_sessions(replica, process.as_deref());
+        // The next incarnation has found the sessions on its disk, or it is the same process.
+        let has_its_sessions = |replica: &ReplicaId| {
+            let next = cluster.context.members.published_by(replica);
+            next.restored || process.is_some() && next.process == process
+        };
         // Another node has a newer copy, or the node itself has its sessions again.
         if keeper.is_some_and(|keeper| keeper != cluster.context.name_of_node().as_str())
             || successor.as_ref().is_some_and(has_its_sessions)

@@ -26,7 +26,7 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 use kept::KeptCopies;
-pub(super) use kept::{copy_of_lost, tick};
+pub(super) use kept::tick;
 use wire::{CopyMessage, Piece};
 
 use super::handover::preferred_node;
@@ -225,7 +225,7 @@ impl Cluster {
     /// Returns the name of the node that has a copy of all sessions of `replica`, as far as is known here.
     pub fn copy_of(&self, replica: &ReplicaId) -> Option<String> {
         if *replica != self.sets.me() {
-            return self.context.members.keeper_of(replica);
+            return self.context.members.published_by(replica).keeper;
         }
         let own = self.copies.own.lock();
         own.keeper.as_ref().filter(|_| own.has_sessions).map(|keeper| keeper.name.to_string())
@@ -234,17 +234,18 @@ impl Cluster {
     /// Returns the node that keeps the copy of `replica`. The announcement may not have arrived. Then the
     /// result is this node if it has a copy, or else the one that `replica` would choose now.
     pub(super) fn keeper_of(&self, replica: &ReplicaId) -> Option<ReplicaId> {
-        if self.context.members.any_keeper_of(replica).is_none() {
+        let published = self.context.members.published_by(replica);
+        if published.keeper.is_none() && published.wills_keeper.is_none() {
             if self.context.host.copies().contains(replica) {
                 return Some(self.sets.me());
             }
             let able = self.handovers.drain_targets();
             return preferred_node(&able, replica.name.as_str()).map(|target| target.replica.clone());
         }
-        let name = self.context.members.keeper_of(replica)?;
+        let name = published.keeper?;
         if name == self.context.name_of_node().as_str() {
             return Some(self.sets.me());
         }
-        self.context.peers.all().into_iter().find(|peer| peer.name().as_str() == name)?.destination()
+        self.context.peers.destination(&name)
     }
 }

@@ -77,7 +77,7 @@ impl Streams {
                 candidates.map(|peer| (peer.backlog(now).bytes, peer)).max_by_key(|(bytes, _)| *bytes);
             let Some((bytes, peer)) = fullest.filter(|(bytes, _)| *bytes > 0) else { return };
             let mut done = Vec::new();
-            peer.give_up(RELIEF.min(bytes), &mut done);
+            peer.counters.dropped_total_overflow.inc_by(peer.stream().give_up(RELIEF.min(bytes), &mut done));
             confirm_all(done, now);
         }
     }
@@ -85,7 +85,7 @@ impl Streams {
     /// Drops the buffer for a node that will not come back.
     pub(crate) fn abandon_buffer(&self, peer: &Arc<Peer>, left: bool, now: Instant) {
         let mut done = Vec::new();
-        let dropped = peer.abandon(&mut done);
+        let dropped = peer.stream().give_up(usize::MAX, &mut done);
         self.saved_forwards.abandon(peer);
         confirm_all(done, now);
         let counter =

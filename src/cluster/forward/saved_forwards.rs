@@ -33,7 +33,7 @@ impl SavedForwards {
 
     /// Notes that a node will not come back. Its messages on disk are deleted with the next batch.
     pub fn abandon(&self, peer: &Arc<Peer>) {
-        if peer.unsaved() > 0 && self.is_on() {
+        if peer.stream().unsaved() > 0 && self.is_on() {
             self.abandoned.lock().push(peer.clone());
         }
     }
@@ -48,10 +48,10 @@ impl Streams {
         }
         // A node that was forgotten may be back under the same name. Its new stream counts, so it comes last.
         for peer in std::mem::take(&mut *self.saved_forwards.abandoned.lock()) {
-            peer.save(|sequence, forward| save(peer.name(), sequence, forward));
+            peer.stream().save(|sequence, forward| save(peer.name(), sequence, forward));
         }
         let save = |peer: Arc<Peer>| {
-            let saved = peer.save(|sequence, forward| save(peer.name(), sequence, forward));
+            let saved = peer.stream().save(|sequence, forward| save(peer.name(), sequence, forward));
             (peer, saved)
         };
         SavedStreams(self.context.peers.all().into_iter().map(save).collect())
@@ -66,7 +66,7 @@ impl Streams {
                 .all()
                 .iter()
                 .chain(&*self.saved_forwards.abandoned.lock())
-                .map(|peer| peer.unsaved())
+                .map(|peer| peer.stream().unsaved())
                 .sum(),
             false => 0,
         }
@@ -76,7 +76,7 @@ impl Streams {
     pub fn handle_forwards_stored(&self, SavedStreams(streams): &SavedStreams, now: Instant) {
         let mut done = Vec::new();
         for (peer, saved) in streams {
-            peer.handle_saved(*saved, &mut done);
+            peer.stream().handle_saved(*saved, &mut done);
         }
         confirm_all(done, now);
     }
@@ -95,7 +95,7 @@ impl Streams {
                 let number = self.next_publication(None).number;
                 (Publication { number, retained: forward.retained }, forward)
             };
-            self.context.peers.find_or_insert(&node).restore(sequence, forward.map(number));
+            self.context.peers.find_or_insert(&node).stream().restore(sequence, forward.map(number));
         }
     }
 }

@@ -11,7 +11,6 @@ use super::loss_alarms::LossAlarms;
 use super::publications::Publications;
 use super::saved_forwards::SavedForwards;
 use super::wire::{Share, Shares};
-use crate::cluster::ForwardDrop;
 use crate::cluster::Peer;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::sets::Retained;
@@ -52,11 +51,7 @@ impl Streams {
     ) {
         let publication = self.next_publication(retained);
         for (peer, shares) in destinations {
-            match peer.forward_at_most_once(publication, application, shares.as_deref(), now) {
-                Ok(()) => {}
-                Err(ForwardDrop::NoLink) => peer.counters.dropped_no_link.inc(),
-                Err(ForwardDrop::LinkFull) => peer.counters.dropped_link_full.inc(),
-            }
+            peer.forward_at_most_once(publication, application, shares.as_deref(), now);
         }
     }
 

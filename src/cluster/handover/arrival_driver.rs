@@ -4,13 +4,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{ReplicaId, Stamp};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout, timeout_at};
 
 use super::arrival::{Arrival, ArrivalOutcome, ArrivalStep, Failed};
-use super::arrivals::{Beginning, Settled};
+use super::arrivals::Beginning;
 use super::wire::{self, HandoverMessage};
-use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX, send};
+use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX};
 use crate::cluster::host::{Arriving, FinishArrival};
 use crate::cluster::observe::Move;
 use crate::cluster::{Cluster, forward};
@@ -50,8 +50,8 @@ struct Driver<'a> {
     id: &'a str,
     /// The former owner, if that is another node.
     former: Option<ReplicaId>,
-    /// How many nodes have not acknowledged the claim in time, once that is known.
-    settled: Settled,
+    /// Closed when all nodes have acknowledged the claim, or their time is over.
+    settled: watch::Receiver<()>,
     deadline: tokio::time::Instant,
     /// The session that is being taken.
     transfer: Option<Transfer<'a>>,
@@ -129,8 +129,7 @@ impl<'a> Driver<'a> {
 
     /// Waits until all nodes that can be reached have acknowledged the claim, and until their offers are here.
     async fn hear_all_holders(&mut self) {
-        // If the sender is gone, the node stops.
-        let _ = self.settled.wait_for(Option::is_some).await;
+        let _ = self.settled.changed().await;
         // A holder sends its offer first. But a third node may pass on the acknowledgement, and that way can be faster.
         // The answer to a further question comes after the offer. If nobody had the session, there is none.
         if self.former.is_some() {
@@ -170,8 +169,8 @@ async fn ask_former(cluster: &Cluster, id: &str, former: Option<&ReplicaId>) -> 
 /// Asks for the session repeatedly, because a node does not answer while the session is about to end. Returns `None` if
 /// the node is silent.
 async fn ask(cluster: &Cluster, id: &str, former: &ReplicaId) -> Option<bool> {
-    while cluster.context.peers.find(&former.name).is_some_and(|peer| peer.answers(former, Instant::now())) {
-        send(&cluster.context.peers, former, &HandoverMessage::Ask { id: id.into() });
+    while cluster.context.answers(former) {
+        cluster.context.send(former, &HandoverMessage::Ask { id: id.into() });
         if let Ok(offered) = timeout(CHECK_EVERY, cluster.handovers.arrivals.is_offered(id)).await {
             return Some(offered);
         }

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{ReplicaId, Stamp, Written};
-use tokio::sync::{Notify, oneshot, watch};
+use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
 use super::claims::{Claim, Claimed};
@@ -48,9 +48,6 @@ impl Entry {
     }
 }
 
-/// How many nodes have not acknowledged a claim in time, once that is known.
-pub(super) type Settled = watch::Receiver<Option<usize>>;
-
 /// The input of an arrival's task.
 pub(super) struct Beginning {
     pub id: Box<str>,
@@ -59,7 +56,7 @@ pub(super) struct Beginning {
     /// Whether the client wants a new session. Then only the end of the old one is awaited.
     pub discards: bool,
     /// How many nodes have not acknowledged the claim in time, once that is known.
-    pub settled: Settled,
+    pub settled: watch::Receiver<()>,
     /// Lets the connections continue that wait for the session.
     pub finish: watch::Sender<bool>,
 }
@@ -192,12 +189,8 @@ impl Cluster {
 
     /// Waits until every reachable node knows this route of this node.
     pub(super) async fn await_routed(&self, sequence: u64) {
-        let (routed, is_routed) = oneshot::channel();
-        let then = move |_| {
-            let _ = routed.send(());
-        };
-        self.when_settled(ROUTES, sequence, Instant::now(), Box::new(then));
-        let _ = timeout(2 * self.handovers.timeout, is_routed).await;
+        let mut routed = self.settled(ROUTES, sequence, Instant::now());
+        let _ = timeout(2 * self.handovers.timeout, routed.changed()).await;
     }
 
     /// Takes a session from a node that is about to leave. Nothing happens if a reachable node has claimed the session
@@ -253,11 +246,7 @@ impl Cluster {
             entry.claim = stamp;
             entry.asked.extend(former.clone());
         }
-        let (settle, settled) = watch::channel(None);
-        let then = move |missed| {
-            settle.send_replace(Some(missed));
-        };
-        self.when_settled(SESSIONS, seq, now, Box::new(then));
+        let settled = self.settled(SESSIONS, seq, now);
         self.handovers.begin(Job::Arrive(Beginning { id: id.into(), former, discards, settled, finish }));
         finished
     }

@@ -5,7 +5,7 @@ use std::time::Instant;
 use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner, Written};
 use serde::{Deserialize, Serialize};
 
-use super::{HandoverMessage, send};
+use super::HandoverMessage;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::{Cluster, Sets, wall_clock_ms, wall_clock_stamp};
 
@@ -114,7 +114,7 @@ impl Cluster {
         {
             let offer = self.handovers.number();
             let holding = HandoverMessage::Holding { id: id.into(), offer, claim: own };
-            send(&self.context.peers, &claim.owner, &holding);
+            self.context.send(&claim.owner, &holding);
         }
     }
 
@@ -195,25 +195,27 @@ impl Cluster {
 }
 
 impl Sets {
+    /// Returns the last claim on a session, which may have been taken back.
+    fn latest_claim(&self, id: &str) -> Option<Claim> {
+        self.node().latest(SESSIONS, id.as_bytes()).map(|latest| Claim::of(&latest))
+    }
+
     /// Returns the stamp below which a client's sessions have ended, as far as this node knows. Do not call this while
     /// a client is locked.
     pub fn discards_below(&self, id: &str) -> Stamp {
-        let latest = self.node().latest(SESSIONS, id.as_bytes());
-        latest.map(|latest| Claim::of(&latest).value.discard_below).unwrap_or_default()
+        self.latest_claim(id).map(|claim| claim.value.discard_below).unwrap_or_default()
     }
 
     /// Returns whether the will of a session with the claim `own` is no longer true. Do not call this while a client is
     /// locked.
     pub fn is_will_void(&self, id: &str, own: Stamp) -> bool {
-        let latest = self.node().latest(SESSIONS, id.as_bytes());
-        latest.is_some_and(|latest| Claim::of(&latest).voids_will(own))
+        self.latest_claim(id).is_some_and(|claim| claim.voids_will(own))
     }
 
     /// Returns the stamp of the last claim on a session, which may have ended. Do not call this while a client is
     /// locked.
     pub fn last_claim(&self, id: &str) -> Stamp {
-        let latest = self.node().latest(SESSIONS, id.as_bytes());
-        latest.map(|latest| latest.entry.stamp()).unwrap_or_default()
+        self.latest_claim(id).map(|claim| claim.stamp).unwrap_or_default()
     }
 
     /// Returns the claim on a session that counts.

@@ -13,7 +13,7 @@ use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, Ou
 use super::fence::{Around, Fenced};
 use super::pins::Pin;
 use super::wire::{self, HandoverMessage};
-use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE, send};
+use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE};
 use crate::cluster::Cluster;
 use crate::cluster::host::{Departing, Portion};
 use crate::cluster::observe::Move;
@@ -85,7 +85,7 @@ impl Driver<'_> {
             DepartureStep::Deny => {
                 cluster.settle_publishes().await;
                 if cluster.context.host.session_claim(id).is_none() {
-                    send(&cluster.context.peers, &self.owner, &HandoverMessage::Nothing { id: id.into() });
+                    cluster.context.send(&self.owner, &HandoverMessage::Nothing { id: id.into() });
                 }
                 DepartureOutcome::Done
             }
@@ -93,7 +93,7 @@ impl Driver<'_> {
                 if let Some(claim) = cluster.context.host.session_claim(id).filter(|_| !is_known) {
                     let offer = cluster.handovers.number();
                     let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
-                    send(&cluster.context.peers, &self.owner, &holding);
+                    cluster.context.send(&self.owner, &holding);
                 }
                 cluster.settle_publishes().await;
                 DepartureOutcome::Done

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::ReplicaId;
 
 use super::wire::HandoverMessage;
-use crate::cluster::transport::{QUEUE_MAX, send};
+use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, Handovers};
 use crate::message::PortableMessage;
 
@@ -51,7 +51,7 @@ impl Handovers {
     /// Asks a node to take a session of this one. Once that node has it, the session ends here. The request may be
     /// lost, or the node may not be able to take the session.
     pub fn offer_session(&self, to: &DrainTarget, id: &str) {
-        send(&self.context.peers, &to.replica, &HandoverMessage::Adopt { id: id.into() });
+        self.context.send(&to.replica, &HandoverMessage::Adopt { id: id.into() });
     }
 
     /// Gives delayed publishes to other nodes, each with the rest of its delay.
@@ -71,13 +71,8 @@ impl Handovers {
                 tokio::time::sleep(CHECK_EVERY).await;
             };
             let due_ms = u64::try_from(due.as_millis()).unwrap_or(u64::MAX);
-            send(&self.context.peers, &target.replica, &HandoverMessage::Delayed { due_ms, message });
-            let is_full = || {
-                self.context.peers.find(&target.replica.name).is_some_and(|peer| peer.queue_len() > QUEUE_MAX)
-            };
-            while is_full() {
-                tokio::time::sleep(CHECK_EVERY).await;
-            }
+            self.context.send(&target.replica, &HandoverMessage::Delayed { due_ms, message });
+            self.context.wait_for_room(&target.replica).await;
         }
     }
 }
@@ -87,17 +82,10 @@ impl Cluster {
     /// for sessions that were here have been passed on. The wait is limited, in case a node does not answer.
     pub async fn flush(&self) {
         let deadline = Instant::now() + FLUSH_MAX;
-        let is_waiting = || {
-            let waits =
-                |peer: &std::sync::Arc<crate::cluster::Peer>| peer.is_reachable() && !peer.is_drained();
-            self.context.peers.all().iter().any(waits) || !self.sets.is_followed()
-        };
         if self.handovers.pins.are_open() {
             tokio::time::sleep(self.handovers.timeout).await;
         }
-        while is_waiting() && Instant::now() < deadline {
-            tokio::time::sleep(CHECK_EVERY).await;
-        }
+        wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.is_followed()).await;
     }
 }
 

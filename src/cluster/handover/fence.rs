@@ -9,7 +9,6 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::send;
 use super::wire::HandoverMessage;
 use crate::cluster::sets::RETAINED;
 use crate::cluster::{Cluster, Handovers, forward, origin_of};
@@ -98,7 +97,7 @@ impl Cluster {
                 None => HandoverMessage::Fenced { token, sequence },
                 Some(_) => HandoverMessage::FencedAfter { token, sequence, publishes, unused: Vec::new() },
             };
-            send(&cluster.context.peers, &asker, &answer);
+            cluster.context.send(&asker, &answer);
         });
     }
 
@@ -111,7 +110,7 @@ impl Cluster {
             forward::wait().await;
             cluster.settle_publishes().await;
             drop(answers);
-            send(&cluster.context.peers, &asker, &HandoverMessage::Nothing { id });
+            cluster.context.send(&asker, &HandoverMessage::Nothing { id });
         });
     }
 
@@ -120,10 +119,10 @@ impl Cluster {
     /// at most a quarter of the time that a connect waits for a session.
     pub(super) async fn settle_publishes(&self) {
         let deadline = Instant::now() + self.handovers.timeout / 4;
-        let _ = timeout_at(deadline, self.settle_own(RETAINED, std::time::Instant::now())).await;
+        let _ = timeout_at(deadline, self.settle_own(RETAINED)).await;
         for peer in self.context.peers.all() {
             let last = peer.last_forward();
-            while peer.is_reachable() && !peer.has_done(last) && Instant::now() < deadline {
+            while peer.is_reachable() && !peer.stream().is_done(last) && Instant::now() < deadline {
                 sleep(Duration::from_millis(1)).await;
             }
         }
@@ -140,7 +139,7 @@ impl Handovers {
             Some((owner, routes)) => HandoverMessage::FenceAfter { token, owner, routes: vec![routes] },
             None => HandoverMessage::Fence { token },
         };
-        send(&self.context.peers, replica, &question);
+        self.context.send(replica, &question);
         answer.await.ok()
     }
 

@@ -62,7 +62,7 @@ use rumormq_gossip::{ReplicaId, Stamp, Winner};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
-use super::transport::{SESSION_MAX, send};
+use super::transport::SESSION_MAX;
 use arrivals::{Arrivals, Beginning};
 use claims::Claim;
 pub use claims::Claimed;
@@ -75,9 +75,7 @@ use replays::{ReplayRequest, Replays};
 use stale_sessions::StaleSessions;
 use wire::{HandoverMessage, OfferMessage};
 
-use super::copies::copy_of_lost;
 use super::host::Host;
-use super::membership::Peers;
 
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const ANSWERS_MAX: usize = 4096;
@@ -193,11 +191,11 @@ impl Handovers {
 
     /// Handles a claim of another node that counts now. If the session is here, the claiming node is told before its
     /// claim is acknowledged.
-    pub(super) fn handle_won(&self, winner: &Winner, before: Option<Stamp>, peers: &Peers, host: &dyn Host) {
+    pub(super) fn handle_won(&self, winner: &Winner, before: Option<Stamp>) {
         let Ok(id) = std::str::from_utf8(winner.entry.key()) else { return };
         let claim = Claim::of(winner);
-        let here = host.session_claim(id).max(self.arrivals.claim(id));
-        let Some(own) = here.or_else(|| claim_of_copy(id, &claim, before, peers, host)) else { return };
+        let here = self.context.host.session_claim(id).max(self.arrivals.claim(id));
+        let Some(own) = here.or_else(|| claim_of_copy(id, &claim, before, &self.context)) else { return };
         // If two claims have the same stamp, the names of their owners decide.
         if own > claim.stamp {
             return;
@@ -205,16 +203,16 @@ impl Handovers {
         tracing::debug!(client = id, ?own, claimed = ?claim.stamp, by = %claim.owner, "session claimed elsewhere");
         if own >= claim.value.discard_below {
             let offer = HandoverMessage::Holding { id: id.into(), offer: self.number(), claim: own };
-            send(peers, &claim.owner, &offer);
+            self.context.send(&claim.owner, &offer);
         }
         self.begin_departure(id);
     }
 
     /// Notes that no claim on a session counts any more. The session here has ended if there was a later claim, which
     /// may have come and gone in between.
-    pub(super) fn handle_cleared(&self, latest: &Winner, host: &dyn Host) {
+    pub(super) fn handle_cleared(&self, latest: &Winner) {
         let Ok(id) = std::str::from_utf8(latest.entry.key()) else { return };
-        if host.session_claim(id).is_some_and(|own| Claim::of(latest).discards(own)) {
+        if self.context.host.session_claim(id).is_some_and(|own| Claim::of(latest).discards(own)) {
             self.begin_departure(id);
         }
     }
@@ -285,7 +283,7 @@ impl Cluster {
                     && handovers.arrivals.claim(&id).is_none()
                     && !handovers.departures.lock().contains_key(&id)
                 {
-                    match self.copies.copy_of_lost(&id) {
+                    match self.context.copy_of_lost(&id) {
                         Some(copied) => self.offer_to_owner(&id, copied.claim),
                         // Otherwise this node may soon notice that the session's node cannot be reached.
                         None if self.context.host.copied(&id).is_empty() => {
@@ -339,31 +337,20 @@ impl Cluster {
 impl ClusterContext {
     /// Sends a step of a handover.
     fn say(&self, to: &ReplicaId, id: &str, offer: u64, step: OfferMessage) {
-        send(&self.peers, to, &HandoverMessage::Session { id: id.into(), offer, step });
-    }
-
-    /// Returns whether there is a way to the replica, over a link or through a third node.
-    pub(super) fn has_way_to(&self, replica: &ReplicaId) -> bool {
-        self.peers.find(&replica.name).is_some_and(|peer| peer.has_way_to(replica))
+        self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
     }
 }
 
 /// Returns the claim of a session of which this node has only a copy, if the copy must be offered to the claiming node.
 /// This is so if the copy's node cannot be reached. `before` is the claim that counted until now.
-fn claim_of_copy(
-    id: &str,
-    claim: &Claim,
-    before: Option<Stamp>,
-    peers: &Peers,
-    host: &dyn Host,
-) -> Option<Stamp> {
-    let copied = copy_of_lost(id, peers, host)?;
+fn claim_of_copy(id: &str, claim: &Claim, before: Option<Stamp>, context: &ClusterContext) -> Option<Stamp> {
+    let copied = context.copy_of_lost(id)?;
     // The node has restarted and has the session.
     let is_there = claim.stamp == copied.claim && claim.owner.name == copied.of.name;
     // The session has moved since, and is on that node or in its copy.
     let has_moved = before > Some(copied.claim);
     if is_there || has_moved || claim.discards(copied.claim) {
-        host.forget_copied(&copied, id);
+        context.host.forget_copied(&copied, id);
         return None;
     }
     (claim.stamp > copied.claim).then_some(copied.claim)

@@ -13,7 +13,6 @@ use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
 use super::fence::Around;
-use super::send;
 use super::wire::{HandoverMessage, PINS_MAX, PinId};
 use crate::cluster::host::{Departing, Portion};
 use crate::cluster::{Cluster, Handovers};
@@ -195,7 +194,7 @@ impl Handovers {
     pub(super) fn answer_needs(&self, asker: &ReplicaId, pins: Vec<PinId>) {
         let pins = self.not_needed(asker.name.as_str(), pins);
         if !pins.is_empty() {
-            send(&self.context.peers, asker, &HandoverMessage::NotNeeded { pins });
+            self.context.send(asker, &HandoverMessage::NotNeeded { pins });
         }
     }
 
@@ -231,7 +230,7 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
     cluster.release_pins(&not_needed);
     for (owner, pins) in questions {
         for pins in pins.chunks(PINS_MAX) {
-            send(&cluster.context.peers, &owner, &HandoverMessage::AskNeeded { pins: pins.to_vec() });
+            cluster.context.send(&owner, &HandoverMessage::AskNeeded { pins: pins.to_vec() });
         }
     }
 }

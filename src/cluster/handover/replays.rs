@@ -18,9 +18,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{NodeName, ReplicaId};
 
-use super::send;
 use super::wire::{HandoverMessage, PinId};
 use crate::cluster::forward::wire::{Publication, ReplayAddress, Shares};
 use crate::cluster::forward::{self, Replayed};
@@ -117,14 +116,12 @@ impl Handovers {
     fn publishes_of(&self, streams: &[ReplayStream]) -> Vec<Replayed> {
         let mut publishes = BTreeMap::new();
         for ReplayStream { former, position, filters } in streams {
-            let Some(peer) = self.context.peers.all().into_iter().find(|peer| peer.name().as_str() == former)
-            else {
-                continue;
-            };
+            let peer = NodeName::parse(former).ok().and_then(|name| self.context.peers.find(&name));
+            let Some(peer) = peer else { continue };
             let filters: Vec<TopicFilter> =
                 filters.iter().filter_map(|filter| TopicFilter::parse(filter).ok()).collect();
             let matches = |topic: Topic<'_>| filters.iter().any(|filter| filter.matches(topic));
-            let replayed = peer.replay(position.sequence, &matches).into_iter();
+            let replayed = peer.stream().replay(position.sequence, &matches).into_iter();
             let replayed = replayed.map(|replayed| (replayed.publication.number, replayed));
             publishes.extend(replayed.filter(|(number, _)| *number >= position.from));
         }
@@ -141,10 +138,9 @@ impl Cluster {
                 self.release_pins(&pins);
                 continue;
             }
-            let peer = self.context.peers.all().into_iter().find(|peer| peer.name().as_str() == former);
             // If the former owner misses the message, it asks.
-            if let Some(replica) = peer.and_then(|peer| peer.destination()) {
-                send(&self.context.peers, &replica, &HandoverMessage::NotNeeded { pins });
+            if let Some(replica) = self.context.peers.destination(&former) {
+                self.context.send(&replica, &HandoverMessage::NotNeeded { pins });
             }
         }
     }
@@ -225,8 +221,7 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
         return;
     }
     let presence = cluster.presence(now);
-    let me = cluster.sets.me();
-    let routes = cluster.sets.node().applied(ROUTES, &me).map_or(0, |head| head.seq);
+    let routes = cluster.sets.last_change(ROUTES);
     for client in clients {
         let Some(wanted) = cluster.context.host.poll_pending_replays(&client) else { continue };
         if wanted.is_empty() {
@@ -256,7 +251,7 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
                 cluster.context.host.begin_replay(&client, origin, request);
                 let client = client.clone();
                 let question = HandoverMessage::Replay { client, request, routes, streams };
-                send(&cluster.context.peers, replica, &question);
+                cluster.context.send(replica, &question);
             }
         }
     }

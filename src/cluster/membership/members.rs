@@ -23,7 +23,7 @@ pub struct Members {
 }
 
 /// The published data of a member.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Member {
     /// The address for links.
     pub cluster_addr: Option<SocketAddr>,
@@ -45,22 +45,24 @@ pub struct Member {
     pub clock_skew_ms: Option<i64>,
 }
 
+impl Member {
+    /// Creates a member of which only the addresses are known.
+    fn at(addresses: Addresses) -> Member {
+        Member { cluster_addr: addresses.cluster.parse().ok(), addresses, ..Member::default() }
+    }
+}
+
 impl Members {
+    /// Returns what a member has published. All of it is empty if the member is not known.
+    pub fn published_by(&self, replica: &ReplicaId) -> Member {
+        self.known.lock().get(replica).cloned().unwrap_or_default()
+    }
+
     /// Notes the addresses and the clock from the HELLO of a link. It does not change whether heartbeats arrive.
     pub fn note_hello(&self, hello: &Hello, wall_clock_ms: u64) {
         let mut known = self.known.lock();
-        let member = Member {
-            cluster_addr: hello.addresses.cluster.parse().ok(),
-            addresses: hello.addresses.clone(),
-            alive: false,
-            draining: false,
-            keeper: None,
-            wills_keeper: None,
-            process: None,
-            restored: false,
-            clock_skew_ms: None,
-        };
-        let member = known.entry(hello.replica.clone()).or_insert(member);
+        let member =
+            known.entry(hello.replica.clone()).or_insert_with(|| Member::at(hello.addresses.clone()));
         member.addresses = hello.addresses.clone();
         // The peer can send any number.
         member.clock_skew_ms = Some(hello.wall_clock_ms.wrapping_sub(wall_clock_ms) as i64);
@@ -69,22 +71,9 @@ impl Members {
     /// Notes a member that another peer has told of. If the member is known already, it has announced its addresses
     /// itself, and these are kept. Invalid addresses are ignored.
     pub fn note_introduction(&self, replica: ReplicaId, addresses: Addresses) {
-        if !addresses.are_valid() {
-            return;
+        if addresses.are_valid() {
+            self.known.lock().entry(replica).or_insert(Member::at(addresses));
         }
-        let cluster_addr = addresses.cluster.parse().ok();
-        let member = Member {
-            cluster_addr,
-            addresses,
-            alive: false,
-            draining: false,
-            keeper: None,
-            wills_keeper: None,
-            process: None,
-            restored: false,
-            clock_skew_ms: None,
-        };
-        self.known.lock().entry(replica).or_insert(member);
     }
 
     /// Returns for each replica its addresses and whether its heartbeats arrive, if it is known.
@@ -152,37 +141,6 @@ impl Members {
         let known = self.known.lock();
         let staying = known.iter().filter(|(_, member)| !member.draining);
         staying.map(|(replica, member)| (replica.clone(), member.addresses.clone())).collect()
-    }
-
-    /// Returns the name of the node that has a copy of the member's sessions, if the member says so.
-    pub fn keeper_of(&self, replica: &ReplicaId) -> Option<String> {
-        self.known.lock().get(replica)?.keeper.clone()
-    }
-
-    /// Returns the name of the node that has a copy of the member's sessions or wills, if the member says so.
-    pub fn any_keeper_of(&self, replica: &ReplicaId) -> Option<String> {
-        let known = self.known.lock();
-        let member = known.get(replica)?;
-        member.keeper.clone().or_else(|| member.wills_keeper.clone())
-    }
-
-    /// Returns whether the member still has the sessions of an earlier incarnation, whose process was this one: it is
-    /// the same process, or has found them on its disk.
-    pub fn has_its_sessions(&self, replica: &ReplicaId, process: Option<&str>) -> bool {
-        let known = self.known.lock();
-        known.get(replica).is_some_and(|member| {
-            member.restored || process.is_some() && member.process.as_deref() == process
-        })
-    }
-
-    /// Returns what stays the same while the member's process runs.
-    pub fn process_of(&self, replica: &ReplicaId) -> Option<String> {
-        self.known.lock().get(replica)?.process.clone()
-    }
-
-    /// Returns whether the member says that it is about to leave.
-    pub fn is_draining(&self, replica: &ReplicaId) -> bool {
-        self.known.lock().get(replica).is_some_and(|member| member.draining)
     }
 
     /// Returns the addresses for links and whether heartbeats arrive, by name and incarnation.

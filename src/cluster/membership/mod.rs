@@ -13,6 +13,6 @@ pub(super) use announced::{DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, he
 pub(super) use introductions::{Introduced, Introduction};
 pub(super) use known_peers::KnownPeers;
 pub(super) use members::{Members, Observations, run};
+pub use peer::Peer;
 pub(super) use peer::{Carried, Link, PeerOrigin};
-pub use peer::{ForwardDrop, Peer};
 pub(super) use peers::Peers;

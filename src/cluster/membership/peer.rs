@@ -15,20 +15,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
+use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use crate::cluster::forward::wire::{self, ForwardAck, Publication, Shares};
-use crate::cluster::forward::{
-    Backlog, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing, Replayed, SavedForward,
-};
+use crate::cluster::forward::{Backlog, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing};
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::link::{frame, kind};
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::relay::WayChooser;
 use crate::cluster::shared::{ShareReportAck, ShareReports};
 use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
-use crate::topic::Topic;
 pub use link::{Carried, Link};
 use relayed::Relay;
 
@@ -74,15 +71,6 @@ struct PeerState {
     alive: bool,
     /// When something last arrived from it.
     heard: Instant,
-}
-
-/// The reason why a forward of QoS 0 was dropped.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ForwardDrop {
-    /// There is no link to the peer.
-    NoLink,
-    /// The link is too slow.
-    LinkFull,
 }
 
 impl Peer {
@@ -165,26 +153,22 @@ impl Peer {
         application: &ApplicationMessage<'_>,
         shares: Option<&Shares>,
         now: Instant,
-    ) -> Result<(), ForwardDrop> {
+    ) {
         let mut state = self.state.lock();
         if !state.is_reachable() {
-            return Err(ForwardDrop::NoLink);
+            return self.counters.dropped_no_link.inc();
         }
         let PeerState { relay, queue, .. } = &mut *state;
         let queue = relay.as_mut().map_or(queue, |relay| &mut relay.at_most_once);
-        if queue.len() > QUEUE_MAX {
-            return Err(ForwardDrop::LinkFull);
-        }
         let place = wire::StreamPosition { sequence: 0, publication };
-        if wire::append(queue, place, application, shares, now).is_err() {
-            return Err(ForwardDrop::LinkFull);
+        if queue.len() > QUEUE_MAX || wire::append(queue, place, application, shares, now).is_err() {
+            return self.counters.dropped_link_full.inc();
         }
         if relay.is_some() {
             self.counters.relayed.inc();
         }
         state.wake();
         self.counters.sent.inc();
-        Ok(())
     }
 
     /// Appends a QoS 1 or 2 message to the stream of forwards. If nobody can confirm it at the moment, its receipt is
@@ -298,11 +282,13 @@ impl Peer {
     }
 
     /// Answers the waiting publishers if the peer cannot be reached. The messages in the buffer are safe on this node.
-    pub fn confirm_unreachable(&self, now: Instant, done: &mut Vec<Receipt>) {
-        let mut state = self.state.lock();
+    pub fn confirm_unreachable(&self, now: Instant) {
+        let (mut state, mut done) = (self.state.lock(), Vec::new());
         if !state.is_reachable() {
-            state.stream.confirm_receipts(now, Duration::ZERO, done);
+            state.stream.confirm_receipts(now, Duration::ZERO, &mut done);
         }
+        drop(state);
+        confirm_all(done, now);
     }
 
     /// Handles that the peer now counts as alive, or no longer does.
@@ -371,46 +357,9 @@ impl Peer {
         !state.is_reachable() && state.stream.is_full()
     }
 
-    /// Drops at least this number of bytes of the oldest forwards, because all buffers together hold too much.
-    pub fn give_up(&self, bytes: usize, done: &mut Vec<Receipt>) {
-        let dropped = self.state.lock().stream.give_up(bytes, done);
-        self.counters.dropped_total_overflow.inc_by(dropped);
-    }
-
-    /// Drops all forwards, because the peer will not ask for them. Returns their number.
-    pub fn abandon(&self, done: &mut Vec<Receipt>) -> u64 {
-        self.state.lock().stream.give_up(usize::MAX, done)
-    }
-
-    /// See [`ForwardStream::save`].
-    pub fn save(&self, save: impl FnMut(u64, Option<SavedForward>)) -> u64 {
-        self.state.lock().stream.save(save)
-    }
-
-    /// See [`ForwardStream::unsaved`].
-    pub fn unsaved(&self) -> usize {
-        self.state.lock().stream.unsaved()
-    }
-
-    /// See [`ForwardStream::handle_saved`].
-    pub fn handle_saved(&self, sequence: u64, done: &mut Vec<Receipt>) {
-        self.state.lock().stream.handle_saved(sequence, done);
-    }
-
-    /// See [`ForwardStream::restore`].
-    pub fn restore(&self, former: u64, forward: Option<(Publication, SavedForward)>) {
-        self.state.lock().stream.restore(former, forward);
-    }
-
-    /// Returns the publishes after `position` in the stream that go to plain subscribers of the peer and whose topics
-    /// match, the oldest first.
-    pub fn replay(&self, position: u64, matches: &dyn Fn(Topic<'_>) -> bool) -> Vec<Replayed> {
-        self.state.lock().stream.replay(position, matches)
-    }
-
-    /// Takes the number of forwards that were dropped although sessions that have moved may need them.
-    pub fn take_unkept(&self) -> u64 {
-        self.state.lock().stream.take_unkept()
+    /// Locks the stream of forwards, for work that sends nothing: saving, replaying and dropping.
+    pub(in crate::cluster) fn stream(&self) -> MappedMutexGuard<'_, ForwardStream> {
+        MutexGuard::map(self.state.lock(), |state| &mut state.stream)
     }
 
     /// Queues a report on a message that this incarnation of the peer keeps a copy of.
@@ -426,17 +375,6 @@ impl Peer {
         state.share_reports.handle_ack(ack);
         state.progress = now;
         self.fill(&mut state, now);
-    }
-
-    /// Takes back the shared messages with these copies, as far as the peer has not received them yet. Other members of
-    /// the groups get them.
-    pub fn revoke(&self, is_revoked: impl Fn(u64) -> bool) {
-        self.state.lock().stream.revoke(is_revoked);
-    }
-
-    /// Returns the copies of shared messages that were dropped since the last call.
-    pub fn take_lost(&self) -> Vec<u64> {
-        self.state.lock().stream.take_lost()
     }
 
     fn note_reached(&self, state: &PeerState) {
@@ -463,11 +401,6 @@ impl Peer {
     /// Returns the number of the last forward in the stream.
     pub fn last_forward(&self) -> u64 {
         self.state.lock().stream.last()
-    }
-
-    /// Returns whether the peer has acknowledged the forward, or it was dropped.
-    pub fn has_done(&self, sequence: u64) -> bool {
-        self.state.lock().stream.is_done(sequence)
     }
 
     /// Returns whether everything for the peer is written and acknowledged.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use parking_lot::RwLock;
 use rumormq_gossip::{NodeName, ReplicaId};
 
-use super::peer::Peer;
+use super::peer::{Link, Peer};
 use crate::cluster::forward::Destinations;
 use crate::cluster::forward::{ForwardBudget, ForwardLimits};
 use crate::router::{PeerIndex, PeerSet};
@@ -123,5 +123,25 @@ impl Peers {
             }
         }
         destinations
+    }
+
+    /// Returns the link to the peer with this name, if one is up.
+    pub fn link_to(&self, name: &NodeName) -> Option<Arc<Link>> {
+        self.find(name)?.link()
+    }
+
+    /// Returns the incarnation of a peer to which there is a way.
+    pub fn destination(&self, name: &str) -> Option<ReplicaId> {
+        self.find(&NodeName::parse(name).ok()?)?.destination()
+    }
+
+    /// Returns the links that are up.
+    pub fn links(&self) -> impl Iterator<Item = Arc<Link>> {
+        self.all().into_iter().filter_map(|peer| peer.link())
+    }
+
+    /// Returns whether a peer that can be reached has not acknowledged everything.
+    pub fn has_backlog(&self) -> bool {
+        self.all().iter().any(|peer| peer.is_reachable() && !peer.is_drained())
     }
 }

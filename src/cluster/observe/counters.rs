@@ -1,5 +1,6 @@
 //! The counters of the cluster, in addition to those of the gossip protocol.
 
+use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, Opts, Registry};
 
 /// The counters of the cluster. Values that can be computed on request are in its
@@ -46,10 +47,8 @@ impl Default for ClusterCounters {
     fn default() -> Self {
         let registry = Registry::new();
         let counters = |name: &str, help: &str, label: &str| {
-            let family = IntCounterVec::new(Opts::new(format!("rumormq_{name}"), help), &[label])
-                .expect("metric names are literals");
-            registry.register(Box::new(family.clone())).expect("metric names are distinct");
-            family
+            let family = IntCounterVec::new(Opts::new(format!("rumormq_{name}"), help), &[label]);
+            register(&registry, family)
         };
         let rejected = counters("gossip_rejected_total", "Peers and datagrams turned away.", "reason");
         let member_transitions =
@@ -58,9 +57,7 @@ impl Default for ClusterCounters {
         let seconds = |name: &str, help: &str| {
             let buckets = prometheus::exponential_buckets(0.0001, 2.0, 17).expect("a valid range");
             let options = HistogramOpts::new(format!("rumormq_{name}"), help).buckets(buckets);
-            let histogram = Histogram::with_opts(options).expect("a valid name");
-            registry.register(Box::new(histogram.clone())).expect("metric names are distinct");
-            histogram
+            register(&registry, Histogram::with_opts(options))
         };
         let propagation_seconds = seconds(
             "propagation_seconds",
@@ -68,21 +65,14 @@ impl Default for ClusterCounters {
         );
         let session_move_seconds =
             seconds("session_move_seconds", "From the offer of another node's session to its arrival.");
-        let retained_unconfirmed = IntCounter::new(
-            "rumormq_retained_unconfirmed_total",
+        let counter =
+            |name: &str, help: &str| register(&registry, IntCounter::new(format!("rumormq_{name}"), help));
+        let retained_unconfirmed = counter(
+            "retained_unconfirmed_total",
             "Retained messages acknowledged after puback_timeout, before every live node had them.",
-        )
-        .expect("a valid name");
-        registry.register(Box::new(retained_unconfirmed.clone())).expect("metric names are distinct");
-        let relay_unroutable = IntCounter::new(
-            "rumormq_relay_unroutable_total",
-            "Frames to be passed on to a node that is not known here.",
-        )
-        .expect("a valid name");
-        registry.register(Box::new(relay_unroutable.clone())).expect("metric names are distinct");
-        // These are shown beside the counters of each peer, which are removed with the peer.
-        let dropped =
-            || IntCounter::new("forward", "counted here, named where it is shown").expect("a valid name");
+        );
+        let relay_unroutable =
+            counter("relay_unroutable_total", "Frames to be passed on to a node that is not known here.");
         let strays =
             counters("strays_total", "Publishes that came late for sessions that had moved.", "result");
         let takeovers = counters(
@@ -100,8 +90,9 @@ impl Default for ClusterCounters {
             takeovers_departed: takeovers.with_label_values(&["departed"]),
             late_replayed: strays.with_label_values(&["forwarded"]),
             late_lost: strays.with_label_values(&["lost"]),
-            dropped_left: dropped(),
-            dropped_forgotten: dropped(),
+            // These are shown beside the counters of each peer, which are removed with the peer.
+            dropped_left: counter_without_name(),
+            dropped_forgotten: counter_without_name(),
             relay_unroutable,
             retained_unconfirmed,
             delta_bytes_out: bytes.with_label_values(&["out"]),
@@ -169,25 +160,33 @@ impl ForwardCounters {
 
 impl Default for ForwardCounters {
     fn default() -> Self {
-        let counter =
-            || IntCounter::new("forward", "counted here, named where it is shown").expect("a valid name");
         ForwardCounters {
-            sent: counter(),
-            resent: counter(),
-            relayed: counter(),
-            passed_on: counter(),
-            passed_no_link: counter(),
-            passed_link_full: counter(),
-            acked: counter(),
-            received: counter(),
-            duplicate: counter(),
-            dropped_no_link: counter(),
-            dropped_link_full: counter(),
-            dropped_overflow: counter(),
-            dropped_overtaken: counter(),
-            dropped_total_overflow: counter(),
-            dropped_age: counter(),
-            dropped_expired: counter(),
+            sent: counter_without_name(),
+            resent: counter_without_name(),
+            relayed: counter_without_name(),
+            passed_on: counter_without_name(),
+            passed_no_link: counter_without_name(),
+            passed_link_full: counter_without_name(),
+            acked: counter_without_name(),
+            received: counter_without_name(),
+            duplicate: counter_without_name(),
+            dropped_no_link: counter_without_name(),
+            dropped_link_full: counter_without_name(),
+            dropped_overflow: counter_without_name(),
+            dropped_overtaken: counter_without_name(),
+            dropped_total_overflow: counter_without_name(),
+            dropped_age: counter_without_name(),
+            dropped_expired: counter_without_name(),
         }
     }
+}
+
+fn register<M: Collector + Clone + 'static>(registry: &Registry, metric: prometheus::Result<M>) -> M {
+    let metric = metric.expect("metric names are literals");
+    registry.register(Box::new(metric.clone())).expect("metric names are distinct");
+    metric
+}
+
+fn counter_without_name() -> IntCounter {
+    IntCounter::new("forward", "counted here, named where it is shown").expect("a valid name")
 }

@@ -50,11 +50,7 @@ impl Cluster {
             peer.handle_relay_down(link.id);
         }
         self.review_ways(now);
-        let mut done = Vec::new();
-        for peer in carried {
-            peer.confirm_unreachable(now, &mut done);
-        }
-        confirm_all(done, now);
+        carried.iter().for_each(|peer| peer.confirm_unreachable(now));
     }
 }
 

@@ -26,13 +26,9 @@ impl Cluster {
     /// Waits until every live node that can be reached has the decisions that this node has written so far, or has not
     /// confirmed them in time. Returns their watermark.
     pub async fn spread_access(&self) -> AccessWatermark {
-        let watermark = {
-            let node = &self.sets.replication.lock().node;
-            let sequence = node.applied(ACCESS, node.me()).map_or(0, |head| head.seq);
-            AccessWatermark { origin: node.me().clone(), sequence }
-        };
+        let watermark = AccessWatermark { origin: self.sets.me(), sequence: self.sets.last_change(ACCESS) };
         // The watermark shows which nodes were too late.
-        let _ = tokio::time::timeout(SPREAD_MAX, self.settle_own(ACCESS, Instant::now())).await;
+        let _ = tokio::time::timeout(SPREAD_MAX, self.settle_own(ACCESS)).await;
         watermark
     }
 
@@ -80,13 +76,13 @@ impl Cluster {
 impl Sets {
     /// Returns whether the broker has been shown all decisions up to a watermark.
     pub fn has_access_up_to(&self, watermark: &AccessWatermark) -> bool {
-        let applied = self.replication.lock().node.applied(ACCESS, &watermark.origin);
+        let applied = self.node().applied(ACCESS, &watermark.origin);
         applied.map_or(0, |head| head.seq) >= watermark.sequence
     }
 
     /// Returns the value of a key. A decision that was taken back has none.
     pub fn access_value(&self, key: &[u8]) -> Option<Vec<u8>> {
-        let latest = self.replication.lock().node.latest(ACCESS, key)?;
+        let latest = self.node().latest(ACCESS, key)?;
         latest.entry.value().filter(|value| !value.is_empty()).map(<[u8]>::to_vec)
     }
 }

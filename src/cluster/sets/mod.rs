@@ -21,7 +21,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
-use rumormq_gossip::{Node, ReplicaId};
+use rumormq_gossip::{Node, ReplicaId, SetId};
 use tokio::sync::Notify;
 
 use super::context::ClusterContext;
@@ -123,5 +123,11 @@ impl Sets {
         replication.note_convergence(now);
         let heads = replication.node.heads().into_iter();
         heads.map(|(set, head)| (head_key(SETS[usize::from(set.0)].name), head.to_string())).collect()
+    }
+
+    /// Returns the sequence number of this node's last change of a set, or 0 if there is none.
+    pub(super) fn last_change(&self, set: SetId) -> u64 {
+        let node = self.node();
+        node.applied(set, node.me()).map_or(0, |head| head.seq)
     }
 }

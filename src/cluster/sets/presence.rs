@@ -27,10 +27,10 @@ impl Sets {
     /// Returns the newest known incarnation of every other node that has not left for good, by its number in the names
     /// of publishes.
     pub(crate) fn present_replicas(&self) -> HashMap<u64, ReplicaId> {
-        let replication = self.replication.lock();
-        let me = &replication.node.me().name;
+        let node = self.node();
+        let me = &node.me().name;
         let mut newest: HashMap<&NodeName, &ReplicaId> = HashMap::new();
-        for replica in replication.node.replicas() {
+        for replica in node.replicas() {
             let known = newest.entry(&replica.name).or_insert(replica);
             if known.incarnation < replica.incarnation {
                 *known = replica;
@@ -42,21 +42,16 @@ impl Sets {
 
     /// Returns whether this node has everything that nodes which may return have written to the replicated sets.
     pub(crate) fn is_current(&self, presence: &Presence) -> bool {
-        let node = &self.replication.lock().node;
+        let node = self.node();
         let is_live = |replica| node.member_state(replica).is_some_and(MemberState::is_live);
         presence.is_complete && node.converged() && presence.replicas.values().all(is_live)
     }
 
     /// Returns whether a replica will not deliver its messages any more: it counts as dead, stopped or left, or the
     /// node was restarted.
-    pub(crate) fn is_gone(&self, holder: &ReplicaId, now: Instant) -> bool {
-        let link = self.context.peers.find(&holder.name).and_then(|peer| peer.link());
-        if link.is_some_and(|link| link.replica != *holder) {
-            return true;
-        }
-        let members = self.replication.lock().node.members(now);
-        let member = members.iter().find(|member| member.replica == *holder);
-        !member.is_some_and(|member| member.state.is_some_and(MemberState::is_live))
+    pub(crate) fn is_gone(&self, holder: &ReplicaId) -> bool {
+        self.context.peers.link_to(&holder.name).is_some_and(|link| link.replica != *holder)
+            || !self.node().member_state(holder).is_some_and(MemberState::is_live)
     }
 }
 

@@ -7,10 +7,10 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Digest, Event, Incarnation, MemberState, MemberStatus, Message, Node, NodeName, Observation, ReplicaId,
-    RestartReason, SetId, Status,
+    Digest, Event, Incarnation, MemberState, MemberStatus, Message, Node, NodeName, ReplicaId, RestartReason,
+    SetId,
 };
-use tokio::sync::oneshot;
+use tokio::sync::watch;
 
 use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
 use super::retained_waiters::RetainedWaiters;
@@ -20,8 +20,8 @@ use crate::cluster::handover::Handovers;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
 use crate::cluster::link::GossipEncoder;
 use crate::cluster::membership::{Peer, Peers};
-use crate::cluster::observe::{ClusterCounters, EventSubject, News};
-use crate::cluster::{Cluster, wall_clock_ms};
+use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::{Cluster, ClusterContext, wall_clock_ms};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
@@ -98,33 +98,8 @@ impl Replication {
         self.converged_since
     }
 
-    /// Adds the `new` filters. Returns the sequence number of the last route of all `granted` filters.
-    pub fn add_interest(
-        &mut self,
-        new: &[SubscriptionFilter],
-        granted: &[SubscriptionFilter],
-        host: &dyn Host,
-        now: Instant,
-    ) -> u64 {
-        for filter in new {
-            match filter.share {
-                None => self.interest.add(&mut self.node, &filter.filter, now),
-                Some(_) => self.refresh_group(filter, host, now),
-            }
-        }
-        granted.iter().filter_map(|filter| self.interest.route(&self.node, filter)).max().unwrap_or(0)
-    }
-
-    /// Removes one subscriber of the filter.
-    pub fn remove_interest(&mut self, filter: &SubscriptionFilter, host: &dyn Host, now: Instant) {
-        match filter.share {
-            None => self.interest.remove(&mut self.node, &filter.filter, now),
-            Some(_) => self.refresh_group(filter, host, now),
-        }
-    }
-
     /// Updates the members of a group. Members have joined, left, connected or disconnected.
-    pub fn refresh_group(&mut self, share: &SubscriptionFilter, host: &dyn Host, now: Instant) {
+    fn refresh_group(&mut self, share: &SubscriptionFilter, host: &dyn Host, now: Instant) {
         self.interest.set_members(&mut self.node, share, host.own_members(share), now);
     }
 
@@ -156,11 +131,6 @@ impl Replication {
         true
     }
 
-    /// Notes that a link has closed.
-    pub fn handle_link_down(&mut self, peer: &ReplicaId, now: Instant) {
-        self.node.handle_link_down(peer, now);
-    }
-
     /// Returns whether publishes have to wait for missing routes.
     pub fn is_behind(&mut self, now: Instant) -> bool {
         let node = &self.node;
@@ -169,13 +139,6 @@ impl Replication {
             missing && now < behind.patience + NO_PATIENCE
         });
         self.behind.values().any(|behind| now < behind.patience)
-    }
-
-    /// Notes that a peer has announced over its link that it stops.
-    pub fn handle_goodbye(&mut self, from: &ReplicaId, now: Instant) {
-        let stopped =
-            Observation { replica: from.clone(), alive: false, status: Status::Stopped, heads: Vec::new() };
-        self.node.handle_observation(stopped, now);
     }
 
     /// Begins a new incarnation of this node, higher than `last`.
@@ -204,33 +167,14 @@ impl Replication {
     }
 
     /// Sends pending messages of the sets, and turns their events into routes and effects.
-    pub fn drain(
-        &mut self,
-        peers: &Peers,
-        handovers: &Handovers,
-        host: &dyn Host,
-        counters: &ClusterCounters,
-        now: Instant,
-    ) -> Effects {
+    fn drain(&mut self, context: &ClusterContext, handovers: &Handovers, now: Instant) -> Effects {
+        let ClusterContext { peers, counters, .. } = context;
         let mut effects = Effects::default();
         let mut encoder = GossipEncoder::default();
         loop {
             // A peer is told that this node has its routes only after they are in the trie.
             while let Some(event) = self.node.poll_event() {
-                if let Event::Won { set: SESSIONS, winner, replaced, .. } = &event {
-                    if winner.replica != *self.node.me() {
-                        let before = replaced.as_ref().map(|former| former.entry.stamp());
-                        handovers.handle_won(winner, before, peers, host);
-                    }
-                    continue;
-                }
-                if let Event::Cleared { set: SESSIONS, replaced } = &event {
-                    if let Some(latest) = self.node.latest(SESSIONS, replaced.entry.key()) {
-                        handovers.handle_cleared(&latest, host);
-                    }
-                    continue;
-                }
-                self.handle_event(event, peers, host, counters, &mut effects, now);
+                self.handle_event(event, context, handovers, &mut effects, now);
             }
             let Some((to, message)) = self.node.poll_transmit() else { break };
             if let Some(peer) = peers.find(&to.name) {
@@ -255,12 +199,12 @@ impl Replication {
     fn handle_event(
         &mut self,
         event: Event,
-        peers: &Peers,
-        host: &dyn Host,
-        counters: &ClusterCounters,
+        context: &ClusterContext,
+        handovers: &Handovers,
         effects: &mut Effects,
         now: Instant,
     ) {
+        let (peers, host, counters) = (&context.peers, &*context.host, &context.counters);
         match event {
             Event::Changed { replica, change, .. } => {
                 let Some(index) = peers.index_of(&replica) else {
@@ -334,6 +278,14 @@ impl Replication {
                 let key = replaced.entry.key();
                 host.hide_retained(key, self.node.latest(RETAINED, key).map(|latest| latest.entry.stamp()));
             }
+            Event::Won { set: SESSIONS, winner, replaced } if winner.replica != *self.node.me() => {
+                handovers.handle_won(&winner, replaced.map(|former| former.entry.stamp()));
+            }
+            Event::Cleared { set: SESSIONS, replaced } => {
+                if let Some(latest) = self.node.latest(SESSIONS, replaced.entry.key()) {
+                    handovers.handle_cleared(&latest);
+                }
+            }
             Event::Won { set: ACCESS, winner, .. } => host.show_access(&winner.entry),
             Event::Cleared { set: ACCESS, replaced } => host.hide_access(replaced.entry.key()),
             Event::Won { set: EXCLUSIVE, winner, replaced: Some(replaced) }
@@ -359,7 +311,15 @@ impl Cluster {
         now: Instant,
     ) -> u64 {
         self.with_replication(now, |replication| {
-            replication.add_interest(new, granted, &*self.context.host, now)
+            for filter in new {
+                match filter.share {
+                    None => replication.interest.add(&mut replication.node, &filter.filter, now),
+                    Some(_) => replication.refresh_group(filter, &*self.context.host, now),
+                }
+            }
+            let routes =
+                granted.iter().filter_map(|filter| replication.interest.route(&replication.node, filter));
+            routes.max().unwrap_or(0)
         })
     }
 
@@ -371,7 +331,10 @@ impl Cluster {
     ) {
         self.with_replication(now, |replication| {
             for filter in filters {
-                replication.remove_interest(filter, &*self.context.host, now);
+                match filter.share {
+                    None => replication.interest.remove(&mut replication.node, &filter.filter, now),
+                    Some(_) => replication.refresh_group(filter, &*self.context.host, now),
+                }
             }
         });
     }
@@ -391,22 +354,19 @@ impl Cluster {
         self.with_replication(now, |replication| replication.when_settled(ROUTES, sequence, now, then));
     }
 
-    /// Like [`Cluster::when_routed`], for a change of any set.
-    pub(crate) fn when_settled(&self, set: SetId, sequence: u64, now: Instant, then: WhenSettled) {
+    /// Like [`Cluster::when_routed`], for a change of any set. The returned channel is closed when the wait is over.
+    pub(crate) fn settled(&self, set: SetId, sequence: u64, now: Instant) -> watch::Receiver<()> {
+        let (waiting, settled) = watch::channel(());
+        let then = Box::new(move |_| drop(waiting));
         self.with_replication(now, |replication| replication.when_settled(set, sequence, now, then));
+        settled
     }
 
     /// Changes the replicated sets. Then sends their messages, and handles the effects of the change.
     pub(crate) fn with_replication<R>(&self, now: Instant, change: impl FnOnce(&mut Replication) -> R) -> R {
         let mut replication = self.sets.replication.lock();
         let result = change(&mut replication);
-        let effects = replication.drain(
-            &self.context.peers,
-            &self.handovers,
-            &*self.context.host,
-            &self.context.counters,
-            now,
-        );
+        let effects = replication.drain(&self.context, &self.handovers, now);
         if replication.is_due_earlier() {
             self.sets.due_earlier.notify_one();
         }
@@ -422,18 +382,11 @@ impl Cluster {
 
     /// Resolves when every live node that can be reached has all that this node has written to a set so far, or has
     /// not confirmed them in time.
-    pub(crate) fn settle_own(&self, set: SetId, now: Instant) -> oneshot::Receiver<()> {
-        let (settled, is_settled) = oneshot::channel();
-        self.with_replication(now, |replication| {
-            let own = replication.node.applied(set, replication.node.me());
-            if let Some(last) = own.map(|head| head.seq).filter(|last| *last > 0) {
-                let then = Box::new(move |_| {
-                    let _ = settled.send(());
-                });
-                replication.when_settled(set, last, now, then);
-            }
-        });
-        is_settled
+    pub(crate) async fn settle_own(&self, set: SetId) {
+        let last = self.sets.last_change(set);
+        if last > 0 {
+            let _ = self.settled(set, last, Instant::now()).changed().await;
+        }
     }
 }
 
@@ -459,7 +412,7 @@ impl Effects {
         }
         if self.restarted {
             cluster.streams.begin_incarnation(&cluster.sets.me());
-            for link in cluster.context.peers.all().iter().filter_map(|peer| peer.link()) {
+            for link in cluster.context.peers.links() {
                 link.closed.notify_one();
             }
             cluster.copies.begin_copy_anew();

@@ -10,7 +10,7 @@ use rumormq_gossip::{Entry, Stamp, Winner};
 
 use super::interest::RETAINED;
 use super::replication::Replication;
-use crate::cluster::host::{HybridTime, Receipt, RetainedSource, confirm_all};
+use crate::cluster::host::{Host, HybridTime, Receipt, RetainedSource, confirm_all};
 use crate::cluster::{Cluster, Sets, wall_clock_ms, wall_clock_stamp};
 
 /// A retained message that was written to the set.
@@ -43,13 +43,7 @@ impl Cluster {
                 None => node.clear(RETAINED, key, at.ms(), now),
             };
             // The shown message shares its bytes with the set.
-            if let Some(latest) = node.latest(RETAINED, key) {
-                self.context.host.show_retained(
-                    &latest.entry,
-                    RetainedSource::Published,
-                    replication.hybrid_time(now),
-                );
-            }
+            replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
             Retained { sequence: written.seq, stamp: written.stamp }
         })
     }
@@ -63,14 +57,8 @@ impl Cluster {
     ) {
         self.with_replication(now, |replication| {
             for (topic, value, stamp) in messages {
-                if replication.node.restore(RETAINED, topic, Some(value), stamp, now).is_some()
-                    && let Some(latest) = replication.node.latest(RETAINED, topic)
-                {
-                    self.context.host.show_retained(
-                        &latest.entry,
-                        RetainedSource::Learned,
-                        replication.hybrid_time(now),
-                    );
+                if replication.node.restore(RETAINED, topic, Some(value), stamp, now).is_some() {
+                    replication.show_retained(topic, RetainedSource::Learned, &*self.context.host, now);
                 }
             }
         });
@@ -100,15 +88,8 @@ impl Cluster {
     pub fn show_retained_anew(&self, keys: &[Box<[u8]>], now: Instant) {
         self.with_replication(now, |replication| {
             for key in keys {
-                match replication.node.latest(RETAINED, key) {
-                    Some(latest) => {
-                        self.context.host.show_retained(
-                            &latest.entry,
-                            RetainedSource::Learned,
-                            replication.hybrid_time(now),
-                        );
-                    }
-                    None => self.context.host.hide_retained(key, None),
+                if !replication.show_retained(key, RetainedSource::Learned, &*self.context.host, now) {
+                    self.context.host.hide_retained(key, None);
                 }
             }
         });
@@ -118,7 +99,7 @@ impl Cluster {
 impl Sets {
     /// Returns the retained message of a topic as it is in the set, and its writer.
     pub fn retained(&self, topic: &str) -> Option<Winner> {
-        self.replication.lock().node.winner(RETAINED, topic.as_bytes())
+        self.node().winner(RETAINED, topic.as_bytes())
     }
 
     /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.
@@ -134,5 +115,11 @@ impl Replication {
     pub(super) fn hybrid_time(&self, now: Instant) -> HybridTime {
         let wall_ms = wall_clock_ms();
         HybridTime { now, stamp_ms: wall_ms + self.node.stamps_ahead_ms(wall_ms) }
+    }
+
+    /// Shows the broker the entry that the set has for a topic. Returns whether there is one.
+    fn show_retained(&self, topic: &[u8], source: RetainedSource, host: &dyn Host, now: Instant) -> bool {
+        let latest = self.node.latest(RETAINED, topic);
+        latest.map(|latest| host.show_retained(&latest.entry, source, self.hybrid_time(now))).is_some()
     }
 }

@@ -78,11 +78,11 @@ impl Sets {
     /// Returns the HTTP addresses of the members that have not left, including this node, by name. If a node has
     /// several incarnations, the newest counts.
     pub fn http_addresses(&self) -> Vec<(NodeName, String)> {
-        let replication = self.replication.lock();
-        let me = replication.node.me().clone();
+        let node = self.node();
+        let me = node.me().clone();
         let not_left = |state| state != MemberState::Left;
-        let others: Vec<ReplicaId> = replication.node.members_in(not_left).cloned().collect();
-        drop(replication);
+        let others: Vec<ReplicaId> = node.members_in(not_left).cloned().collect();
+        drop(node);
         let known = self.context.members.look_up(others.iter());
         let others = others.into_iter().zip(known);
         let addresses = others.filter_map(|(replica, known)| Some((replica.name, known?.0.http?)));
@@ -94,8 +94,7 @@ impl Sets {
     /// The order is not defined. If the route is for a shared subscription, its number of members is passed, too.
     /// Replication waits for `visit`, so it should filter before it copies.
     pub fn for_each_route(&self, away: bool, mut visit: impl FnMut(&str, &NodeName, Option<u32>)) {
-        let replication = self.replication.lock();
-        let node = &replication.node;
+        let node = self.node();
         for (replica, element) in node.elements(ROUTES, away) {
             if away && node.is_visible(replica) {
                 continue;
@@ -127,8 +126,8 @@ impl Sets {
                 place.insert(replica);
             }
         }
-        let replication = self.replication.lock();
-        replicas.into_iter().partition(|(_, replica)| replication.node.is_visible(replica))
+        let node = self.node();
+        replicas.into_iter().partition(|(_, replica)| node.is_visible(replica))
     }
 
     /// Returns whether all linked peers have applied everything that this node has written.
@@ -147,7 +146,7 @@ impl Sets {
         self.status(Instant::now()).members.iter().all(|member| match member.state {
             Some(MemberState::Stopped | MemberState::Left) => true,
             Some(MemberState::Alive | MemberState::Suspect) => {
-                self.context.members.is_draining(&member.replica)
+                self.context.members.published_by(&member.replica).draining
             }
             Some(MemberState::Dead) | None => false,
         })

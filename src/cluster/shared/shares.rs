@@ -106,15 +106,15 @@ impl Cluster {
             (table.holders().cloned().collect(), waiting)
         };
         for holder in holders {
-            let kept = match self.sets.is_gone(&holder, now) {
+            let kept = match self.sets.is_gone(&holder) {
                 true => {
                     let held = self.shared.table.lock().take_held(&holder);
                     if let Some(peer) = self.context.peers.find(&holder.name) {
-                        peer.revoke(|copy| held.contains_key(&copy));
+                        peer.stream().revoke(|copy| held.contains_key(&copy));
                     }
                     held.into_values().collect()
                 }
-                false => match self.context.peers.find(&holder.name).map(|peer| peer.take_lost()) {
+                false => match self.context.peers.find(&holder.name).map(|peer| peer.stream().take_lost()) {
                     Some(lost) if !lost.is_empty() => self.shared.table.lock().take_copies(&holder, &lost),
                     _ => continue,
                 },

@@ -200,7 +200,7 @@ impl ClusterTransport {
         let membership = self.membership.read();
         let spell = membership.as_ref().and_then(|membership| membership.heard(address));
         let spell = spell.filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_SPEAKS);
-        let link = self.context.peers.find(&replica.name).and_then(|peer| peer.link());
+        let link = self.context.peers.link_to(&replica.name);
         if let Some(link) = &link
             && !is_mute(link.answered(), vouched, spell, now)
         {
@@ -219,7 +219,7 @@ impl ClusterTransport {
 impl ClusterContext {
     /// Returns whether the present link to a member has worked again since another one was dialled.
     fn is_answered(&self, name: &NodeName, since: Instant) -> bool {
-        let link = self.peers.find(name).and_then(|peer| peer.link());
+        let link = self.peers.link_to(name);
         link.is_some_and(|link| link.answered() > since)
     }
 }

@@ -8,12 +8,12 @@ use rumormq_gossip::ReplicaId;
 use crate::cluster::copies::wire::CopyMessage;
 use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
 use crate::cluster::forward::{ForwardVerdict, Received, Way};
-use crate::cluster::host::{Inbound, confirm_all};
+use crate::cluster::host::Inbound;
 use crate::cluster::link::frame::Frame;
 use crate::cluster::link::{HeldAck, LinkError, kind};
 use crate::cluster::membership::{Peer, PeerOrigin};
 use crate::cluster::relay::wire::{AskPosition, Position};
-use crate::cluster::shared::{ShareReport, ShareReportAck};
+use crate::cluster::shared::ShareReport;
 use crate::cluster::{Cluster, origin_of};
 use crate::message::PublishId;
 
@@ -102,21 +102,13 @@ impl FrameHandler {
                 wire::append_small(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
                 cluster.shared.handle_share_report(&self.replica, &report, now);
             }
-            kind::SHARE_REPORT_ACK => {
-                let ack: ShareReportAck = read_body(frame)?;
-                self.peer.handle_share_report_ack(ack, now);
-            }
+            kind::SHARE_REPORT_ACK => self.peer.handle_share_report_ack(read_body(frame)?, now),
             kind::ASK_POSITION => {
                 let AskPosition { token } = read_body(frame)?;
                 let received = self.received.lock().sequence();
                 wire::append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
             }
-            kind::POSITION => {
-                let position: Position = read_body(frame)?;
-                let mut done = Vec::new();
-                self.peer.handle_position(&self.replica, position, now, &mut done);
-                confirm_all(done, now);
-            }
+            kind::POSITION => self.peer.handle_position(&self.replica, read_body(frame)?, now),
             kind::HANDOVER => match CopyMessage::read(frame.body) {
                 Some(message) => cluster.copies.handle_message(&self.replica, message),
                 None => cluster.handle_handover(&self.replica, read_body(frame)?),

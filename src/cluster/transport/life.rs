@@ -14,7 +14,8 @@ use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 use crate::cluster::link::{frame, kind};
-use crate::cluster::membership::{DRAINING, Observations, Peer};
+use crate::cluster::membership::{DRAINING, Observations};
+use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, ClusterTransport};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
@@ -60,7 +61,7 @@ impl Cluster {
             initial_interval: self.context.config.gossip_interval,
             forget_after: self.context.config.gossip.forget_after,
             silent: true,
-            keys: self.transport.secrets.keys(),
+            keys: self.transport.secrets.read().keys.clone(),
             ..MembershipConfig::new(
                 self.context.config.cluster.clone(),
                 self.sets.me(),
@@ -129,7 +130,7 @@ impl ClusterTransport {
     /// of one and ready at once. Other nodes first take over the state of a peer, and meet the members that it knows:
     /// their clients' subscriptions would not wait for members that they do not know to be alive.
     fn has_synced(&self, node: &Node, now: Instant) -> bool {
-        let links = self.context.peers.all().into_iter().filter_map(|peer| peer.link());
+        let links = self.context.peers.links();
         let Some(first) = links.map(|link| link.started).min() else { return self.dialer.is_alone() };
         let met_all = || {
             let vouched = |member: &MemberStatus| node.vouches_for(&member.replica, now);
@@ -236,10 +237,7 @@ impl ClusterTransport {
 
     /// Waits until the linked peers have all forwards, at most until `deadline`. Then ends.
     pub async fn stop(&self, deadline: Instant) {
-        let is_waiting = |peer: &Arc<Peer>| peer.is_reachable() && !peer.is_drained();
-        while self.context.peers.all().iter().any(is_waiting) && Instant::now() < deadline {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
+        wait_while(deadline, || self.context.peers.has_backlog()).await;
         self.end().await;
     }
 
@@ -261,7 +259,7 @@ impl ClusterTransport {
         self.refuse_links();
         self.life.tasks.lock().drain(..).for_each(|task| task.abort());
         self.membership.write().take();
-        for link in self.context.peers.all().iter().filter_map(|peer| peer.link()) {
+        for link in self.context.peers.links() {
             link.closed.notify_one();
         }
     }

@@ -6,14 +6,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Digest, Incarnation, Message, MessageError, NodeName, ReplicaId};
+use rumormq_gossip::{Digest, Incarnation, Message, MessageError, NodeName, Observation, ReplicaId, Status};
 use tokio::sync::Notify;
 
 use super::handshakes::Handshakes;
 use super::refusal_log::advice;
 use crate::cluster::forward::Received;
 use crate::cluster::host::confirm_all;
-use crate::cluster::link::{self, Hello, LinkCredentials, LinkError, kind};
+use crate::cluster::link::{self, Hello, LinkError, kind};
 use crate::cluster::membership::{Carried, Link, Peer};
 use crate::cluster::relay::LinkProof;
 use crate::cluster::{Cluster, ClusterTransport, NameTaken, origin_of, wall_clock_ms};
@@ -25,11 +25,6 @@ const CLOCKS_MAY_DIFFER_MS: u64 = 60_000;
 impl ClusterTransport {
     pub(crate) fn handshakes(&self) -> &Handshakes {
         &self.handshakes
-    }
-
-    /// Returns the credentials for the next handshake.
-    pub(crate) fn credentials(&self) -> Arc<LinkCredentials> {
-        self.secrets.credentials()
     }
 
     /// Checks that no other node answers under this node's name. An answer is valid for a second, and this node may
@@ -141,7 +136,7 @@ impl Cluster {
             if self.transport.has_ended() || replication.node.me() != me {
                 return Err(LinkError::Superseded);
             }
-            let present = self.context.peers.find(&theirs.name).and_then(|peer| peer.link());
+            let present = self.context.peers.link_to(&theirs.name);
             if let Some(present) = &present
                 && !is_preferred(present, theirs, dialled_by, lower, now)
             {
@@ -150,7 +145,7 @@ impl Cluster {
             // The replicated sets limit the number of admitted peers, and thereby the size of all tables about peers.
             if let Some(former) = &present {
                 if former.replica != *theirs {
-                    replication.handle_link_down(&former.replica, now);
+                    replication.node.handle_link_down(&former.replica, now);
                 }
                 former.closed.notify_one();
             }
@@ -208,16 +203,14 @@ impl Cluster {
 
     pub(crate) fn handle_link_down(&self, peer: &Peer, link: &Link) {
         let now = Instant::now();
-        let mut done = Vec::new();
         self.with_replication(now, |replication| {
             if peer.handle_link_down(link.id) {
-                replication.handle_link_down(&link.replica, now);
+                replication.node.handle_link_down(&link.replica, now);
                 tracing::info!(peer = %link.replica, "link down");
             }
         });
         self.handle_carrier_down(link, now);
-        peer.confirm_unreachable(now, &mut done);
-        confirm_all(done, now);
+        peer.confirm_unreachable(now);
     }
 
     pub(crate) fn handle_gossip(
@@ -239,8 +232,11 @@ impl Cluster {
         });
     }
 
+    /// Notes that a peer has announced over its link that it stops.
     pub(crate) fn handle_goodbye(&self, from: &ReplicaId, now: Instant) {
-        self.with_replication(now, |replication| replication.handle_goodbye(from, now));
+        let stopped =
+            Observation { replica: from.clone(), alive: false, status: Status::Stopped, heads: Vec::new() };
+        self.with_replication(now, |replication| replication.node.handle_observation(stopped, now));
     }
 }
 

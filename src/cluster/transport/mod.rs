@@ -35,7 +35,7 @@ pub use handshakes::Handshakes;
 use life::Life;
 pub use life::NameTaken;
 use link_demand::Demand;
-pub(super) use pieces::{QUEUE_MAX, SESSION_MAX, pieces_of, send};
+pub(super) use pieces::{SESSION_MAX, pieces_of};
 use refusal_log::RefusalLog;
 use secrets::Secrets;
 pub use secrets::SecretsError;
@@ -52,7 +52,7 @@ pub struct ClusterTransport {
     known: Mutex<KnownPeers>,
     dialer: Dialer,
     demand: Demand,
-    secrets: Secrets,
+    secrets: RwLock<Secrets>,
     handshakes: Handshakes,
     /// The number of links so far.
     links: AtomicU64,
@@ -73,7 +73,7 @@ impl ClusterTransport {
             dialer: Dialer::new(&seeds(config, &known)),
             known: Mutex::new(known),
             demand: Demand::default(),
-            secrets: Secrets::new(&config.cluster, keys, tls),
+            secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
             links: AtomicU64::new(0),
             complaints: RefusalLog::default(),
@@ -125,12 +125,6 @@ impl ClusterTransport {
 
 /// Returns the seeds that the operator has given, followed by the addresses of members that the node has met.
 fn seeds(config: &ClusterConfig, known: &KnownPeers) -> Vec<String> {
-    let mut seeds = config.seeds.clone();
-    seeds.extend(
-        known
-            .addresses()
-            .filter(|address| !config.seeds.iter().any(|seed| seed == address))
-            .map(str::to_owned),
-    );
-    seeds
+    let met = known.addresses().filter(|address| !config.seeds.iter().any(|seed| seed == address));
+    config.seeds.iter().cloned().chain(met.map(str::to_owned)).collect()
 }

@@ -8,7 +8,6 @@ use serde::Serialize;
 use crate::cluster::ClusterContext;
 use crate::cluster::forward::wire::append_small;
 use crate::cluster::link::kind;
-use crate::cluster::membership::Peers;
 
 /// The maximum size of a piece in bytes.
 const PIECE_MAX: usize = 256 << 10;
@@ -16,7 +15,7 @@ const PIECE_MAX: usize = 256 << 10;
 /// accepted.
 pub(in crate::cluster) const SESSION_MAX: usize = 256 << 20;
 /// While more bytes than this are in a link's queue, it gets no further piece.
-pub(crate) const QUEUE_MAX: usize = 1 << 20;
+const QUEUE_MAX: usize = 1 << 20;
 
 impl ClusterContext {
     /// Sends bytes in [pieces](pieces_of), no faster than the link can send them. `message` creates the message for a
@@ -29,26 +28,32 @@ impl ClusterContext {
     ) -> bool {
         let last = pieces_of(bytes) - 1;
         for number in 0..=last {
-            while self.peers.find(&to.name).is_some_and(|peer| peer.queue_len() > QUEUE_MAX) {
-                tokio::time::sleep(Duration::from_millis(1)).await;
-            }
+            self.wait_for_room(to).await;
             if !self.has_way_to(to) {
                 return false;
             }
             let piece = bytes.chunks(PIECE_MAX).nth(number as usize).unwrap_or_default();
-            send(&self.peers, to, &message(number, piece, number == last));
+            self.send(to, &message(number, piece, number == last));
         }
         true
+    }
+
+    /// Sends a message of a handover or a copy, if there is a way to the replica.
+    pub(in crate::cluster) fn send(&self, to: &ReplicaId, message: &impl Serialize) {
+        if let Some(peer) = self.peers.find(&to.name) {
+            peer.send(to, |out| append_small(out, kind::HANDOVER, message));
+        }
+    }
+
+    /// Waits until the queue of the way to a replica has room.
+    pub(in crate::cluster) async fn wait_for_room(&self, to: &ReplicaId) {
+        while self.peers.find(&to.name).is_some_and(|peer| peer.queue_len() > QUEUE_MAX) {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
     }
 }
 
 /// Returns the number of pieces in which these bytes are sent. At least one is sent.
 pub(in crate::cluster) fn pieces_of(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len().div_ceil(PIECE_MAX)).unwrap_or(u32::MAX).max(1)
-}
-
-pub(in crate::cluster) fn send(peers: &Peers, to: &ReplicaId, message: &impl Serialize) {
-    if let Some(peer) = peers.find(&to.name) {
-        peer.send(to, |out| append_small(out, kind::HANDOVER, message));
-    }
 }

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use parking_lot::RwLock;
 use rumormq_gossip::seal::ClusterKeys;
 
 use crate::cluster::ClusterTransport;
@@ -22,73 +21,47 @@ pub enum SecretsError {
 }
 
 /// The current secrets.
-pub(crate) struct Secrets {
-    /// The lock guards which secrets are current.
-    present: RwLock<Arc<Present>>,
-}
-
-struct Present {
-    keys: Option<ClusterKeys>,
+pub(super) struct Secrets {
+    pub keys: Option<ClusterKeys>,
     credentials: Arc<LinkCredentials>,
 }
 
 impl Secrets {
-    /// Creates the secrets that the node starts with.
-    pub(crate) fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Secrets {
-        Secrets { present: RwLock::new(Arc::new(Present::new(cluster, keys, tls))) }
-    }
-
-    /// Returns the credentials for the next handshake.
-    pub(super) fn credentials(&self) -> Arc<LinkCredentials> {
-        self.present.read().credentials.clone()
-    }
-
-    /// Returns the keys for datagrams.
-    pub(crate) fn keys(&self) -> Option<ClusterKeys> {
-        self.present.read().keys.clone()
-    }
-
-    fn replace(&self, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Result<(), SecretsError> {
-        let mut present = self.present.write();
-        if keys.is_some() != present.keys.is_some() {
-            return Err(SecretsError::Cookie);
-        }
-        if tls.is_some() != present.credentials.tls.is_some() {
-            return Err(SecretsError::Tls);
-        }
-        *present = Arc::new(Present::new(&present.credentials.cluster, keys, tls));
-        Ok(())
-    }
-}
-
-impl Present {
-    fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Present {
+    pub fn new(cluster: &str, keys: Option<ClusterKeys>, tls: Option<Arc<LinkTls>>) -> Secrets {
         let psks = keys.as_ref().map(ClusterKeys::link_psks).unwrap_or_default();
-        Present { keys, credentials: Arc::new(LinkCredentials { cluster: cluster.to_owned(), psks, tls }) }
+        Secrets { keys, credentials: Arc::new(LinkCredentials { cluster: cluster.to_owned(), psks, tls }) }
     }
 }
 
 impl ClusterTransport {
+    /// Returns the credentials for the next handshake.
+    pub(crate) fn credentials(&self) -> Arc<LinkCredentials> {
+        self.secrets.read().credentials.clone()
+    }
+
     /// Replaces cookies and certificates. Existing links stay up, except those of nodes whose certificates are revoked.
     pub fn replace_secrets(
         &self,
         keys: Option<ClusterKeys>,
         tls: Option<Arc<LinkTls>>,
     ) -> Result<(), SecretsError> {
-        self.secrets.replace(keys, tls)?;
+        let mut present = self.secrets.write();
+        if keys.is_some() != present.keys.is_some() {
+            return Err(SecretsError::Cookie);
+        }
+        if tls.is_some() != present.credentials.tls.is_some() {
+            return Err(SecretsError::Tls);
+        }
+        *present = Secrets::new(&present.credentials.cluster, keys, tls);
+        drop(present);
         self.use_present_keys();
-        self.context
-            .peers
-            .all()
-            .iter()
-            .filter_map(|peer| peer.link())
-            .for_each(|link| self.end_if_revoked(&link));
+        self.context.peers.links().for_each(|link| self.end_if_revoked(&link));
         Ok(())
     }
 
     /// Ends a link if the certificate of its peer is revoked.
     pub(super) fn end_if_revoked(&self, link: &Link) {
-        let credentials = self.secrets.credentials();
+        let credentials = self.credentials();
         if credentials.tls.as_ref().is_some_and(|tls| tls.revoked.has_any(&link.certificates)) {
             tracing::warn!(
                 peer = %link.replica,
@@ -103,8 +76,8 @@ impl ClusterTransport {
     /// with the old ones.
     pub(crate) fn use_present_keys(&self) {
         let membership = self.membership.read();
-        if let (Some(membership), Some(keys)) = (&*membership, self.secrets.keys()) {
-            membership.replace_keys(&keys);
+        if let (Some(membership), Some(keys)) = (&*membership, &self.secrets.read().keys) {
+            membership.replace_keys(keys);
         }
     }
 }

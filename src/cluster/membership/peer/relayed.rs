@@ -10,7 +10,7 @@ use rumormq_gossip::ReplicaId;
 
 use super::{Link, Peer, PeerState, QUEUE_MAX};
 use crate::cluster::forward::wire;
-use crate::cluster::host::Receipt;
+use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::link::frame::Frame;
 use crate::cluster::link::kind;
 use crate::cluster::relay::wire::{AskPosition, Position, RelayHead};
@@ -146,14 +146,8 @@ impl Peer {
     }
 
     /// Handles the position of the other end, which it sent through a relay.
-    pub fn handle_position(
-        &self,
-        from: &ReplicaId,
-        position: Position,
-        now: Instant,
-        done: &mut Vec<Receipt>,
-    ) {
-        let mut state = self.state.lock();
+    pub fn handle_position(&self, from: &ReplicaId, position: Position, now: Instant) {
+        let (mut state, mut done) = (self.state.lock(), Vec::new());
         let Some(relay) = &mut state.relay else { return };
         let newest = *relay.tokens.end() == position.token;
         if relay.replica != *from
@@ -166,10 +160,12 @@ impl Peer {
         let via = began.then(|| relay.via.clone());
         state.chooser.handle_answer(now);
         state.progress = now;
-        state.stream.handle_link_up(position.received, now, done);
+        state.stream.handle_link_up(position.received, now, &mut done);
         state.share_reports.handle_link_up(from);
         self.note_reached(&state);
         self.fill(&mut state, now);
+        drop(state);
+        confirm_all(done, now);
         if let Some(via) = via {
             tracing::info!(peer = %from, via = %via.replica, received = position.received, "the peer is reached through another node");
         }
