@@ -299,10 +299,10 @@ fn mix(number: u64) -> u64 {
 fn common(one: &[u64], other: &[u64]) -> impl Iterator<Item = u64> {
     let mut rest = other;
     one.iter().copied().filter(move |id| {
-        while let [first, behind @ ..] = rest
+        while let [first, after @ ..] = rest
             && first < id
         {
-            rest = behind;
+            rest = after;
         }
         rest.first() == Some(id)
     })

@@ -134,7 +134,7 @@ impl SessionHost for ClusterHost {
         self.0.upgrade().ok_or(MalformedSession)?.admit(id, record)
     }
 
-    fn acquaintance(&self, id: &str) -> ClientAwareness {
+    fn client_awareness(&self, id: &str) -> ClientAwareness {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
         client.map_or(ClientAwareness::Known, |client| client.lock().acquaintance())
     }

@@ -150,7 +150,7 @@ pub trait SessionHost {
     fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn Arriving>, MalformedSession>;
 
     /// Returns whether the client knows of its session on this node.
-    fn acquaintance(&self, id: &str) -> ClientAwareness;
+    fn client_awareness(&self, id: &str) -> ClientAwareness;
 
     /// Adds the messages of a stale session that the client may not have to the session here. If the stale session has
     /// further subscriptions, these are added first.
@@ -166,7 +166,7 @@ pub trait SessionHost {
 /// A call that waits until something is stored.
 pub type WhenStored = Box<dyn FnOnce() + Send>;
 
-/// Sessions that have moved and still lack publishes of some origins. See [`coverage`](crate::session::pending_replays).
+/// Sessions that have moved and still lack publishes of some origins. See [`pending_replays`](crate::session::pending_replays).
 pub trait ReplayHost {
     /// Returns what origins have to replay for a session. It is empty if the session is not here, and `None` if the
     /// session is on its way to another node. Then it may still stay here.

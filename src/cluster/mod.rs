@@ -66,7 +66,7 @@ pub struct Cluster {
     /// Copies of sessions.
     pub copies: Copies,
     /// Questions of operators.
-    pub questions: AdminRpc,
+    pub admin_rpc: AdminRpc,
 }
 
 impl Cluster {
@@ -81,7 +81,7 @@ impl Cluster {
             shared: SharedCopies::new(context.clone()),
             handovers: Handovers::new(context.clone()),
             copies: Copies::new(context.clone()),
-            questions: AdminRpc::default(),
+            admin_rpc: AdminRpc::default(),
             context,
         }
     }

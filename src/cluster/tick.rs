@@ -21,8 +21,8 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
     let mut next_note = next_round;
     let mut next_introductions = next_round;
     let mut introduced = Introduced::default();
-    let mut next_look = next_round;
-    let mut lookout = HealthWatch::default();
+    let mut next_health_check = next_round;
+    let mut health_watch = HealthWatch::default();
     loop {
         let now = Instant::now();
         if cluster.sets.wait_for_work(next_round).await {
@@ -43,11 +43,11 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             next_introductions = wakeups::next(now, INTRODUCE_EVERY);
             cluster.introduce(&mut introduced, now);
         }
-        if now >= next_look {
-            cluster.context.events.note_all(lookout.look(&cluster.sets.status(now), now));
+        if now >= next_health_check {
+            cluster.context.events.note_all(health_watch.poll_news(&cluster.sets.status(now), now));
             cluster.context.events.sum_up();
             // With many members, a check takes some time. It may take at most a hundredth of all time.
-            next_look = wakeups::next(now + 100 * now.elapsed(), CHECK_EVERY);
+            next_health_check = wakeups::next(now + 100 * now.elapsed(), CHECK_EVERY);
         }
         if now >= next_note {
             next_note = wakeups::next(now, NOTE_EVERY);

@@ -264,7 +264,7 @@ impl Node {
             names_nodes: config.trusted_proxies.is_empty(),
         };
         let answerer: Arc<dyn Answerer> = view.clone();
-        cluster.questions.answer_by(Arc::downgrade(&answerer));
+        cluster.admin_rpc.answer_by(Arc::downgrade(&answerer));
         let guard = Guard::new(config.http_token.clone(), config.http_read_token.clone())
             .with_hosts(own_hosts(&name, config.advertise_http.as_ref()))
             .with_counter(broker.context.metrics.http_refused.clone());

@@ -138,11 +138,11 @@ impl Node {
 
     /// Returns the peer whose turn comes after `last`.
     fn next_peer(&self, last: Option<&ReplicaId>) -> Option<ReplicaId> {
-        let behind = |last: &ReplicaId| {
-            let behind = self.links.range((Bound::Excluded(last.clone()), Bound::Unbounded));
-            behind.map(|(peer, _)| peer.clone()).next()
+        let after = |last: &ReplicaId| {
+            let after = self.links.range((Bound::Excluded(last.clone()), Bound::Unbounded));
+            after.map(|(peer, _)| peer.clone()).next()
         };
-        last.and_then(behind).or_else(|| self.links.keys().next().cloned())
+        last.and_then(after).or_else(|| self.links.keys().next().cloned())
     }
 
     /// Asks one of the `silent` peers for a full digest. A change waits for them, because they have not named a lane

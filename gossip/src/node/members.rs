@@ -55,7 +55,7 @@ struct Known {
     /// The newest head that the owner itself announced.
     said: Option<Head>,
     /// The first mentioned sequence number that is not applied yet, and since when it has been known.
-    behind: Option<(u64, Instant)>,
+    lag: Option<(u64, Instant)>,
 }
 
 impl Member {
@@ -116,16 +116,16 @@ impl Member {
         }
     }
 
-    pub fn behind_since(&self, set: SetId) -> Option<Instant> {
-        self.lanes[usize::from(set.0)].behind.map(|(_, since)| since)
+    pub fn lags_since(&self, set: SetId) -> Option<Instant> {
+        self.lanes[usize::from(set.0)].lag.map(|(_, since)| since)
     }
 
     /// Notes that some node has the lane at `seq`, while this node has applied it up to `applied`.
     pub fn heard(&mut self, set: SetId, seq: u64, applied: u64, now: Instant) {
         let known = &mut self.lanes[usize::from(set.0)];
         known.seq = known.seq.max(seq);
-        if known.seq > applied && known.behind.is_none() {
-            known.behind = Some((known.seq, now));
+        if known.seq > applied && known.lag.is_none() {
+            known.lag = Some((known.seq, now));
         }
     }
 
@@ -134,8 +134,8 @@ impl Member {
         self.changed_round = round;
         let known = &mut self.lanes[usize::from(set.0)];
         known.seq = known.seq.max(seq);
-        if known.behind.is_some_and(|(first, _)| seq >= first) {
-            known.behind = (known.seq > seq).then_some((known.seq, now));
+        if known.lag.is_some_and(|(first, _)| seq >= first) {
+            known.lag = (known.seq > seq).then_some((known.seq, now));
         }
     }
 

@@ -15,15 +15,15 @@ impl Slot {
 /// Assigns slots. Slots that were given back are assigned first.
 #[derive(Debug, Default)]
 pub(super) struct Slots {
-    taken: u32,
+    allocated: u32,
     free: Vec<Slot>,
 }
 
 impl Slots {
     pub fn take(&mut self) -> Slot {
         self.free.pop().unwrap_or_else(|| {
-            self.taken += 1;
-            Slot(self.taken)
+            self.allocated += 1;
+            Slot(self.allocated)
         })
     }
 
@@ -44,7 +44,7 @@ impl Versions {
     /// Creates a table with room for all current slots. Every link has one of these, and growing slot by slot would
     /// cost more than using it.
     pub fn new(sets: usize, slots: &Slots) -> Versions {
-        Versions { sets, seqs: Vec::with_capacity((slots.taken as usize + 1) * sets) }
+        Versions { sets, seqs: Vec::with_capacity((slots.allocated as usize + 1) * sets) }
     }
 
     pub fn sets(&self) -> impl Iterator<Item = SetId> + use<> {

@@ -69,7 +69,7 @@ impl Node {
                 set,
                 known: member.known_head(set, applied),
                 applied,
-                lag: member.behind_since(set).map(|since| now.saturating_duration_since(since)),
+                lag: member.lags_since(set).map(|since| now.saturating_duration_since(since)),
                 acked_seq: member.acked(set),
             }
         };

@@ -127,7 +127,7 @@ impl Broker {
 impl BrokerContext {
     /// Returns whether a client has been connected to another node since this claim on its session.
     pub(crate) fn is_will_void(&self, id: &str, claim: Stamp) -> bool {
-        self.cluster.get().is_some_and(|cluster| cluster.sets.is_will_void(id, claim))
+        self.cluster.get().is_some_and(|cluster| cluster.sets.is_will_cancelled(id, claim))
     }
 }
 

@@ -32,7 +32,7 @@ impl RouteBarrier {
     /// Returns whether routes of a peer are known to be missing. A publish that is matched now could be acknowledged
     /// without reaching all its subscribers.
     fn lacks_routes(&self) -> bool {
-        self.context.cluster.get().is_some_and(|cluster| cluster.sets.is_behind())
+        self.context.cluster.get().is_some_and(|cluster| cluster.sets.lacks_routes())
     }
 
     /// Returns whether a packet has to wait until the missing routes have arrived.

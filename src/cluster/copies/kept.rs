@@ -27,7 +27,7 @@ const TAKE_TIME: Duration = Duration::from_millis(20);
 
 /// The progress of a copy of another node's sessions.
 #[derive(Debug, Default)]
-struct Other {
+struct KeptCopy {
     series: u64,
     /// The number of pieces that have arrived.
     pieces: u64,
@@ -44,7 +44,7 @@ struct Other {
 
 /// A node whose wills are published by its keeper.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Relieved {
+struct WillsTaken {
     node: NodeName,
     /// Whether the wills of sessions that outlive their connection are among them.
     of_sessions: bool,
@@ -53,41 +53,41 @@ struct Relieved {
 /// The copies on this node. No other lock is taken under these.
 #[derive(Default)]
 pub(super) struct KeptCopies {
-    others: Mutex<HashMap<ReplicaId, Other>>,
+    copies: Mutex<HashMap<ReplicaId, KeptCopy>>,
     /// Nodes that were away for so long that their wills are published here, and that have not been told so yet.
-    relieved: Mutex<BTreeSet<Relieved>>,
+    wills_taken: Mutex<BTreeSet<WillsTaken>>,
 }
 
 impl Copies {
     /// Handles a piece of a copy from its node.
     pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
-        let mut others = self.kept.others.lock();
-        let other = others.entry(from.clone()).or_default();
-        if series > other.series {
-            *other = Other { series, ..Other::default() };
+        let mut copies = self.kept.copies.lock();
+        let copy = copies.entry(from.clone()).or_default();
+        if series > copy.series {
+            *copy = KeptCopy { series, ..KeptCopy::default() };
         }
-        if series < other.series || number > other.pieces {
+        if series < copy.series || number > copy.pieces {
             return; // One before it was lost: the batch comes again.
         }
-        if number == other.pieces {
-            other.pieces += 1;
-            other.batch.extend_from_slice(bytes);
-            if other.batch.len() > SESSION_MAX {
-                others.remove(from);
+        if number == copy.pieces {
+            copy.pieces += 1;
+            copy.batch.extend_from_slice(bytes);
+            if copy.batch.len() > SESSION_MAX {
+                copies.remove(from);
                 return self.context.host.forget_copy(from);
             }
             if is_last {
-                let batch = std::mem::take(&mut other.batch);
-                if self.context.host.take_copy(from, other.batches == 0, &batch).is_err() {
+                let batch = std::mem::take(&mut copy.batch);
+                if self.context.host.take_copy(from, copy.batches == 0, &batch).is_err() {
                     tracing::warn!(node = %from, "the copy of this node's sessions cannot be understood and is left out: upgrade all nodes to one version");
-                    others.remove(from);
+                    copies.remove(from);
                     return self.context.host.forget_copy(from);
                 }
-                other.batches += 1;
+                copy.batches += 1;
             }
         }
-        let pieces = other.pieces;
-        drop(others);
+        let pieces = copy.pieces;
+        drop(copies);
         self.context.send(from, &CopyMessage::Ack(series, pieces));
     }
 
@@ -102,9 +102,9 @@ impl Copies {
     }
 
     /// Tells nodes that are back which of their wills are published here. They may have found them on their disks.
-    fn tell_relieved(&self) {
-        let mut relieved = self.kept.relieved.lock();
-        relieved.retain(|Relieved { node, of_sessions }| {
+    fn tell_wills_taken(&self) {
+        let mut wills_taken = self.kept.wills_taken.lock();
+        wills_taken.retain(|WillsTaken { node, of_sessions }| {
             let back = self.context.peers.destination(node.as_str());
             if let Some(back) = &back {
                 self.context.send(back, &CopyMessage::WillsTaken(*of_sessions));
@@ -115,7 +115,7 @@ impl Copies {
 
     fn forget_copy(&self, of: &ReplicaId) {
         self.context.host.forget_copy(of);
-        self.kept.others.lock().remove(of);
+        self.kept.copies.lock().remove(of);
     }
 
     /// Notes whether the node or its next incarnation can be reached. Returns its absence, and what its process has
@@ -123,17 +123,17 @@ impl Copies {
     fn note_presence(&self, of: &ReplicaId, is_back: bool, now: Instant) -> (Absence, Option<String>) {
         let is_here = self.context.has_way_to(of);
         let process = self.context.members.published_by(of).process;
-        let mut others = self.kept.others.lock();
-        let other = others.entry(of.clone()).or_default();
-        other.process = process.or(other.process.take());
-        other.away_since = (!is_here).then(|| other.away_since.unwrap_or(now));
-        other.back_since = is_back.then(|| other.back_since.unwrap_or(now));
+        let mut copies = self.kept.copies.lock();
+        let copy = copies.entry(of.clone()).or_default();
+        copy.process = process.or(copy.process.take());
+        copy.away_since = (!is_here).then(|| copy.away_since.unwrap_or(now));
+        copy.back_since = is_back.then(|| copy.back_since.unwrap_or(now));
         let since = |since: Instant| now.saturating_duration_since(since);
         let absence = Absence {
-            away: other.away_since.map(since).unwrap_or_default(),
-            back: other.back_since.map(since),
+            away: copy.away_since.map(since).unwrap_or_default(),
+            back: copy.back_since.map(since),
         };
-        (absence, other.process.clone())
+        (absence, copy.process.clone())
     }
 }
 
@@ -157,8 +157,8 @@ impl Cluster {
         positions: &BTreeMap<ReplicaId, StreamPosition>,
         of: &ReplicaId,
     ) -> BTreeMap<u64, StreamPosition> {
-        let others = self.sets.present_replicas().into_iter().filter(|(_, replica)| replica.name != of.name);
-        let all = others.chain([(self.streams.number(), self.sets.me())]);
+        let copies = self.sets.present_replicas().into_iter().filter(|(_, replica)| replica.name != of.name);
+        let all = copies.chain([(self.streams.number(), self.sets.me())]);
         all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default())).collect()
     }
 
@@ -209,7 +209,7 @@ impl ClusterContext {
 
 /// Handles the copies on this node. Called periodically.
 pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
-    cluster.copies.tell_relieved();
+    cluster.copies.tell_wills_taken();
     for of in cluster.context.host.copies() {
         let published = cluster.context.members.published_by(&of);
         let keeper = published.keeper.or(published.wills_keeper);
@@ -233,7 +233,12 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
             let grace = if is_back { WILLS_AFTER } else { Duration::ZERO };
             if cluster.context.host.take_wills(&of, grace) {
                 let of_sessions = cluster.context.host.copied_clients(&of, 1).is_empty();
-                cluster.copies.kept.relieved.lock().insert(Relieved { node: of.name.clone(), of_sessions });
+                cluster
+                    .copies
+                    .kept
+                    .wills_taken
+                    .lock()
+                    .insert(WillsTaken { node: of.name.clone(), of_sessions });
             }
         }
         let has_left = cluster.sets.node().has_left(&of);

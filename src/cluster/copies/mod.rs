@@ -44,7 +44,7 @@ const SILENT_FOR: Duration = Duration::from_secs(10);
 /// The copy of this node's sessions, and those of other nodes. No other lock is taken under these.
 pub struct Copies {
     context: Arc<ClusterContext>,
-    own: Mutex<Own>,
+    own: Mutex<OwnCopy>,
     /// The last series, and how many of its pieces the keeper has.
     acknowledged: watch::Sender<(u64, u64)>,
     /// Copies of other nodes' sessions.
@@ -57,7 +57,7 @@ pub struct Copies {
 
 /// The copy of this node's sessions.
 #[derive(Debug, Default)]
-struct Own {
+struct OwnCopy {
     keeper: Option<ReplicaId>,
     /// The number of this copy. It grows with each keeper.
     series: u64,
@@ -201,7 +201,7 @@ impl Cluster {
             self.transport.announce(scope.key(), String::new());
         }
         let replica = chosen?;
-        *own = Own {
+        *own = OwnCopy {
             keeper: Some(replica.clone()),
             series: own.series.max(self.handovers.number()) + 1,
             pieces: 0,

@@ -16,15 +16,15 @@ impl Streams {
         self.inbound.begin_storing(positions.iter().map(|(origin, position)| (origin.clone(), *position)));
     }
 
-    /// Calls `look` while no stream delivers anything. Returns the positions of the streams, and the result. `look` may
+    /// Calls `read` while no stream delivers anything. Returns the positions of the streams, and the result. `read` may
     /// take clients' locks.
-    pub fn hold_streams<T>(&self, look: impl FnOnce() -> T) -> (BTreeMap<ReplicaId, StreamPosition>, T) {
+    pub fn hold_streams<T>(&self, read: impl FnOnce() -> T) -> (BTreeMap<ReplicaId, StreamPosition>, T) {
         let streams = self.inbound.all();
         // The streams are locked in the order of their origins. All code that locks several streams does so.
         let held: Vec<_> = streams.iter().map(|(_, stream)| stream.lock()).collect();
         let positions =
             streams.iter().zip(&held).map(|((origin, _), stream)| (origin.clone(), stream.position()));
-        (positions.collect(), look())
+        (positions.collect(), read())
     }
 
     /// Notes that everything up to these positions is stored, as far as sessions have it.

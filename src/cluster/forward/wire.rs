@@ -388,8 +388,8 @@ mod tests {
         }
 
         #[test]
-        fn an_acknowledgement_comes_out_as_it_went_in(sequence in 0..1000u64, behind in 0..2u64) {
-            let ack = ForwardAck { sequence, released: sequence.saturating_sub(behind) };
+        fn an_acknowledgement_comes_out_as_it_went_in(sequence in 0..1000u64, lag in 0..2u64) {
+            let ack = ForwardAck { sequence, released: sequence.saturating_sub(lag) };
             let mut out = Vec::new();
             ack.append(&mut out);
             let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");

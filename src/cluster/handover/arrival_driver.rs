@@ -145,7 +145,7 @@ impl<'a> Driver<'a> {
             self.cluster.context.events.note_move(Move::Failed, self.id, &offer.holder.replica.name);
         }
         tracing::debug!(client = self.id, from = %offer.holder.replica, ?failed, "session not taken over");
-        offer.say(wire::OfferMessage::Declined);
+        offer.send_step(wire::OfferMessage::Declined);
     }
 }
 
@@ -180,7 +180,7 @@ async fn ask(cluster: &Cluster, id: &str, former: &ReplicaId) -> Option<bool> {
 
 impl Transfer<'_> {
     async fn receive_subscriptions(&mut self) -> Result<(), Failed> {
-        self.offer.say(wire::OfferMessage::Take { whole: true });
+        self.offer.send_step(wire::OfferMessage::Take { complete: true });
         self.received = self.offer.receive(self.offer.cluster.handovers.timeout).await?;
         Ok(())
     }
@@ -196,7 +196,7 @@ impl Transfer<'_> {
         let peer = cluster.context.peers.find(&self.offer.holder.replica.name).ok_or(Failed::Silent)?;
         let Subscribed { arriving, next_from, .. } = self.subscribed.as_ref().ok_or(Failed::Gone)?;
         let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
-        self.offer.say(wire::OfferMessage::ShipAfter { sequence, routes, next_from });
+        self.offer.send_step(wire::OfferMessage::ShipAfter { sequence, routes, next_from });
         // The holder's preparations may take the whole timeout. If its link is lost, this ends earlier.
         self.received = self.offer.receive(2 * cluster.handovers.timeout).await?;
         Ok(())
@@ -218,7 +218,7 @@ impl Transfer<'_> {
             false => cluster.handovers.await_replays(id),
         }
         let holder = &self.offer.holder;
-        cluster.handovers.taken.lock().insert(id, &holder.replica, holder.claim, Instant::now());
+        cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, Instant::now());
         self.offer.confirm();
         cluster.handovers.arrivals.handle_arrived(id);
         cluster.context.counters.takeovers_arrived.inc();
@@ -270,8 +270,8 @@ impl<'a> Offer<'a> {
         Offer { cluster, id, holder, steps }
     }
 
-    pub(super) fn say(&self, step: wire::OfferMessage) {
-        self.cluster.context.say(&self.holder.replica, self.id, self.holder.offer, step);
+    pub(super) fn send_step(&self, step: wire::OfferMessage) {
+        self.cluster.context.send_step(&self.holder.replica, self.id, self.holder.offer, step);
     }
 
     /// Tells the holder that the session is here, as soon as it is stored. The holder keeps it until then, so that it
@@ -279,7 +279,7 @@ impl<'a> Offer<'a> {
     pub(super) fn confirm(&self) {
         let (cluster, id, holder) = (self.cluster.clone(), self.id.to_owned(), self.holder.clone());
         self.cluster.context.host.when_stored(Box::new(move || {
-            cluster.context.say(&holder.replica, &id, holder.offer, wire::OfferMessage::Installed);
+            cluster.context.send_step(&holder.replica, &id, holder.offer, wire::OfferMessage::Installed);
         }));
     }
 

@@ -264,7 +264,7 @@ impl Handovers {
     /// Postpones merging a stale session. Its holder offers it again.
     pub(super) fn put_off_merge(&self, id: &str, holder: &Holder) {
         self.note_possible_stale_session(id, Instant::now());
-        self.context.say(&holder.replica, id, holder.offer, OfferMessage::Declined);
+        self.context.send_step(&holder.replica, id, holder.offer, OfferMessage::Declined);
     }
 }
 

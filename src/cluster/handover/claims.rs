@@ -20,7 +20,7 @@ pub struct ClaimValue {
     /// The wills of sessions with older claims than this must not be published. The client has been connected since, so
     /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
     /// last of them.
-    pub void_wills_below: Stamp,
+    pub cancel_wills_below: Stamp,
 }
 
 impl ClaimValue {
@@ -30,7 +30,11 @@ impl ClaimValue {
             return ClaimValue::default();
         };
         let (adopts, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
-        ClaimValue { discard_below, adopts, void_wills_below: postcard::from_bytes(rest).unwrap_or_default() }
+        ClaimValue {
+            discard_below,
+            adopts,
+            cancel_wills_below: postcard::from_bytes(rest).unwrap_or_default(),
+        }
     }
 
     /// Returns the content of a claim that is made at the time `at` and ends all older sessions. `former` is the last
@@ -39,9 +43,9 @@ impl ClaimValue {
         // The limit must be above all known claims, but not above the new claim itself.
         let above = former.map_or(Stamp(0), |former| Stamp(former.stamp.0.saturating_add(1)));
         let discard_below = at.max(above);
-        let former = former.map_or(Stamp(0), |former| former.value.void_wills_below);
-        let void_wills_below = if is_let_in { discard_below } else { former };
-        ClaimValue { discard_below, adopts: false, void_wills_below }
+        let former = former.map_or(Stamp(0), |former| former.value.cancel_wills_below);
+        let cancel_wills_below = if is_let_in { discard_below } else { former };
+        ClaimValue { discard_below, adopts: false, cancel_wills_below }
     }
 
     /// Encodes the content. Writing to memory does not fail.
@@ -83,8 +87,8 @@ impl Claim {
     }
 
     /// Returns whether the will of a session with the claim `own` is no longer true.
-    pub(super) fn voids_will(&self, own: Stamp) -> bool {
-        own > Stamp::default() && own < self.value.void_wills_below
+    pub(super) fn cancels_will(&self, own: Stamp) -> bool {
+        own > Stamp::default() && own < self.value.cancel_wills_below
     }
 }
 
@@ -133,7 +137,7 @@ impl Cluster {
             let Some(own) = own.map(|winner| Claim::of(&winner)) else { return };
             let remark = ClaimValue {
                 discard_below: discard_below.max(own.value.discard_below),
-                void_wills_below: discard_below.max(own.value.void_wills_below),
+                cancel_wills_below: discard_below.max(own.value.cancel_wills_below),
                 adopts: false,
             };
             let remark = remark.write();
@@ -208,8 +212,8 @@ impl Sets {
 
     /// Returns whether the will of a session with the claim `own` is no longer true. Do not call this while a client is
     /// locked.
-    pub fn is_will_void(&self, id: &str, own: Stamp) -> bool {
-        self.latest_claim(id).is_some_and(|claim| claim.voids_will(own))
+    pub fn is_will_cancelled(&self, id: &str, own: Stamp) -> bool {
+        self.latest_claim(id).is_some_and(|claim| claim.cancels_will(own))
     }
 
     /// Returns the stamp of the last claim on a session, which may have ended. Do not call this while a client is

@@ -3,7 +3,7 @@
 //!
 //! | state | step | good outcome | otherwise |
 //! |---|---|---|---|
-//! | `Looking` | wait for the client's packets, look who owns the session | `Releasing`, if another node does | end |
+//! | `ReadingClaims` | wait for the client's packets, look who owns the session | `Releasing`, if another node does | end |
 //! | `Releasing` | end the client's connection here | `Offering`, if there is a session to hand over | say that there is none, end |
 //! | `Offering` | offer the session | `Offered` | |
 //! | `Offered` | wait for the new owner | `SendingRecord`, or `Fencing` if it wants only messages | `Pausing` |
@@ -12,7 +12,7 @@
 //! | `Fencing` | wait for publishes that were matched before | `SendingSnapshot` | `Pausing` |
 //! | `SendingSnapshot` | send a snapshot of the session | `AwaitingEnd` | `Pausing` |
 //! | `AwaitingEnd` | wait until the new owner has stored it | forget the session, end | `Pausing` |
-//! | `Pausing` | keep the session, and wait a little | `Looking` | |
+//! | `Pausing` | keep the session, and wait a little | `ReadingClaims` | |
 
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ pub struct Departure {
 /// See the table above. The numbers are those of the offer that the new owner has taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
-    Looking,
+    ReadingClaims,
     Releasing,
     Offering,
     Offered,
@@ -52,8 +52,8 @@ enum State {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DepartureStep {
     /// Waits until the packets that the client has sent here are handled, and looks who owns the session. Leads to
-    /// [`DepartureOutcome::Looked`].
-    Look,
+    /// [`DepartureOutcome::Claims`].
+    ReadClaims,
     /// Gives the session up for this claim. Leads to [`DepartureOutcome::Released`].
     Release(Claim, Purpose),
     /// Waits until all nodes have the client's messages, and tells the new owner that the session is not here.
@@ -102,7 +102,7 @@ pub struct NewRoutes {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DepartureOutcome {
     /// The claims on the session.
-    Looked(Outlook),
+    Claims(SessionClaims),
     /// Whether there is a session to hand over.
     Released(bool),
     /// A message of the new owner about the offer with this number.
@@ -115,7 +115,7 @@ pub enum DepartureOutcome {
 
 /// The claims on a session that is here.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Outlook {
+pub struct SessionClaims {
     /// The newest claim, if it is another node's.
     pub owner: Option<Claim>,
     /// The claim with which the session is here.
@@ -127,13 +127,16 @@ pub struct Outlook {
 impl Departure {
     /// Returns the departure of a session of which the claiming node knows already, with its first step.
     pub fn new(timeout: Duration) -> (Departure, DepartureStep) {
-        (Departure { state: State::Looking, timeout, is_known: true }, DepartureStep::Look)
+        (Departure { state: State::ReadingClaims, timeout, is_known: true }, DepartureStep::ReadClaims)
     }
 
     /// Handles the outcome of the last step, and returns the next step.
     pub fn handle(&mut self, outcome: DepartureOutcome) -> DepartureStep {
         let (state, step) = match (self.state, outcome) {
-            (State::Looking, DepartureOutcome::Looked(Outlook { owner: Some(claim), own, .. })) => {
+            (
+                State::ReadingClaims,
+                DepartureOutcome::Claims(SessionClaims { owner: Some(claim), own, .. }),
+            ) => {
                 let purpose = match own {
                     Some(own) if claim.discards(own) => Purpose::Discard,
                     _ if claim.value.adopts => Purpose::Keep,
@@ -141,7 +144,7 @@ impl Departure {
                 };
                 (State::Releasing, DepartureStep::Release(claim, purpose))
             }
-            (State::Looking, DepartureOutcome::Looked(Outlook { end: Some(end), .. })) => {
+            (State::ReadingClaims, DepartureOutcome::Claims(SessionClaims { end: Some(end), .. })) => {
                 (State::Over, DepartureStep::Release(end, Purpose::Discard))
             }
             (State::Releasing, DepartureOutcome::Released(true)) => {
@@ -151,10 +154,10 @@ impl Departure {
             (State::Releasing, _) => (State::Over, DepartureStep::Deny),
             (State::Offering, _) => (State::Offered, self.receive(None, 1)),
             (State::Offered, DepartureOutcome::Received(offer, message)) => match message {
-                wire::OfferMessage::Take { whole: true } => {
+                wire::OfferMessage::Take { complete: true } => {
                     (State::SendingRecord(offer), DepartureStep::SendRecord(offer))
                 }
-                wire::OfferMessage::Take { whole: false } => {
+                wire::OfferMessage::Take { complete: false } => {
                     (State::Fencing(offer, Portion::StaleSession), DepartureStep::Fence(None))
                 }
                 wire::OfferMessage::Installed => (State::Over, DepartureStep::Forget),
@@ -187,8 +190,8 @@ impl Departure {
             (State::AwaitingEnd, DepartureOutcome::Received(_, wire::OfferMessage::Installed)) => {
                 (State::Over, DepartureStep::Forget)
             }
-            (State::Looking | State::Over, _) => (State::Over, DepartureStep::End),
-            (State::Pausing, _) => (State::Looking, DepartureStep::Look),
+            (State::ReadingClaims | State::Over, _) => (State::Over, DepartureStep::End),
+            (State::Pausing, _) => (State::ReadingClaims, DepartureStep::ReadClaims),
             (
                 State::Offered
                 | State::SendingRecord(_)

@@ -9,8 +9,8 @@ use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 use super::claims::Claim;
-use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, Outlook};
-use super::fence::{Around, Fenced};
+use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, SessionClaims};
+use super::fence::{FenceResult, Fenced};
 use super::pins::Pin;
 use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE};
@@ -34,7 +34,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
         later: VecDeque::new(),
         owner: cluster.sets.me(),
         session: None,
-        around: Around::default(),
+        fence: FenceResult::default(),
         pins: Vec::new(),
     };
     let (mut departure, mut step) = Departure::new(cluster.handovers.timeout);
@@ -48,7 +48,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
     }
     for FromOwner { owner, offer, step } in later {
         if matches!(step, wire::OfferMessage::Take { .. }) {
-            cluster.context.say(&owner, &id, offer, wire::OfferMessage::Gone);
+            cluster.context.send_step(&owner, &id, offer, wire::OfferMessage::Gone);
         }
     }
     // The session may have returned and moved away again in the meantime.
@@ -67,7 +67,7 @@ struct Driver<'a> {
     owner: ReplicaId,
     session: Option<Box<dyn Departing>>,
     /// The nodes whose publishes have arrived, and those that could not be reached.
-    around: Around,
+    fence: FenceResult,
     /// The positions in the streams of nodes that could not be reached.
     pins: Vec<Pin>,
 }
@@ -76,7 +76,7 @@ impl Driver<'_> {
     async fn carry_out(&mut self, step: DepartureStep) -> DepartureOutcome {
         let (cluster, id) = (self.cluster, self.id);
         match step {
-            DepartureStep::Look => DepartureOutcome::Looked(self.look().await),
+            DepartureStep::ReadClaims => DepartureOutcome::Claims(self.read_claims().await),
             DepartureStep::Release(claim, purpose) => {
                 self.session = cluster.context.host.release(id, claim.stamp, purpose);
                 self.owner = claim.owner;
@@ -134,7 +134,7 @@ impl Driver<'_> {
         self.cluster.handovers.timeout / 4
     }
 
-    async fn look(&self) -> Outlook {
+    async fn read_claims(&self) -> SessionClaims {
         // The packets that the client has sent here are handled first, above all a DISCONNECT.
         if let Some(handled) = self.cluster.context.host.finish_received(self.id) {
             let _ = timeout(self.short(), handled).await;
@@ -142,7 +142,7 @@ impl Driver<'_> {
         let owner = self.cluster.sets.owner_elsewhere(self.id);
         let own = self.cluster.context.host.session_claim(self.id);
         let end = own.filter(|_| owner.is_none()).and_then(|own| self.cluster.sets.end_of(self.id, own));
-        Outlook { owner, own, end }
+        SessionClaims { owner, own, end }
     }
 
     async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
@@ -168,25 +168,25 @@ impl Driver<'_> {
             (self.owner.clone(), Fenced { sequence, publishes: next_from })
         });
         let patience = if after.is_some() { self.short() } else { STALE_SESSION_PATIENCE };
-        let around = tokio::select! {
-            around = cluster.fence(asked, to, patience) => around,
+        let fence = tokio::select! {
+            fence = cluster.fence(asked, to, patience) => fence,
             // A node that has claimed the session since must not wait for the fence.
             () = self.superseded() => return DepartureOutcome::Failed,
         };
-        self.around = around;
-        self.around.received.push((cluster.streams.number(), own));
+        self.fence = fence;
+        self.fence.received.push((cluster.streams.number(), own));
         DepartureOutcome::Done
     }
 
     async fn send_snapshot(&mut self, offer: u64, portion: Portion) -> DepartureOutcome {
-        let around = std::mem::take(&mut self.around);
+        let fence = std::mem::take(&mut self.fence);
         let protocol = self.cluster.context.protocol_of(&self.owner).unwrap_or_default();
         let frozen = self
             .session
             .as_ref()
-            .and_then(|session| self.cluster.freeze(&**session, around, portion, protocol));
+            .and_then(|session| self.cluster.freeze(&**session, fence, portion, protocol));
         let Some((state, pins)) = frozen else {
-            self.cluster.context.say(&self.owner, self.id, offer, wire::OfferMessage::Gone);
+            self.cluster.context.send_step(&self.owner, self.id, offer, wire::OfferMessage::Gone);
             return DepartureOutcome::Failed;
         };
         self.pins = pins;

@@ -25,7 +25,7 @@ pub struct Fenced {
 
 /// The result of a fence around all peers.
 #[derive(Debug, Default)]
-pub struct Around {
+pub struct FenceResult {
     /// The origins from which everything has arrived, as in [`PublishId::origin`](crate::message::PublishId::origin).
     /// Each has the number of its first publish that need not have come here.
     pub received: Vec<(u64, u64)>,
@@ -42,10 +42,10 @@ impl Cluster {
         asked: Option<(ReplicaId, Fenced)>,
         to: Option<(ReplicaId, u64)>,
         patience: Duration,
-    ) -> Around {
+    ) -> FenceResult {
         let present = self.sets.present_replicas().into_iter();
         let missing = present.map(|(origin, replica)| (replica.name, origin)).collect();
-        let mut around = Around { received: Vec::new(), missing };
+        let mut result = FenceResult { received: Vec::new(), missing };
         let mut nodes = JoinSet::new();
         for peer in self.context.peers.all() {
             // A dead peer may still have a link.
@@ -66,13 +66,13 @@ impl Cluster {
         while let Some(joined) = nodes.join_next().await {
             // While this node stops, the tasks are cancelled.
             let Ok(Ok(Some((replica, fenced)))) = joined else { continue };
-            around.missing.remove(&replica.name);
-            around.received.push((origin_of(&replica), fenced.publishes));
+            result.missing.remove(&replica.name);
+            result.received.push((origin_of(&replica), fenced.publishes));
         }
         // The link turns that have received the last forwards still deliver them. This node's own publishes are added
         // to the streams meanwhile.
         forward::wait().await;
-        around
+        result
     }
 
     /// Answers when this node knows the routes of the new owner `to`, if there is one, and when all publishes that it

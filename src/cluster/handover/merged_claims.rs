@@ -39,7 +39,7 @@ impl MergedClaims {
     /// Returns whether the session with this claim was taken, from its holder or from a node with a copy. If the
     /// session has returned to the holder, it has another claim there.
     pub fn contains(&self, id: &str, claim: Stamp) -> bool {
-        self.0.peek(id).into_iter().flatten().any(|(_, taken)| *taken == claim)
+        self.0.peek(id).into_iter().flatten().any(|(_, merged_claims)| *merged_claims == claim)
     }
 }
 
@@ -55,25 +55,30 @@ mod tests {
             name: NodeName::parse("a@h").expect("a name"),
             incarnation: Incarnation(incarnation),
         };
-        let (mut taken, now) = (MergedClaims::default(), Instant::now());
-        taken.insert("x", &holder(1), Stamp(5), now);
-        assert!(taken.contains("x", Stamp(5)));
-        assert!(!taken.contains("x", Stamp(6)), "it has been there again");
-        assert!(!taken.contains("y", Stamp(5)));
+        let (mut merged_claims, now) = (MergedClaims::default(), Instant::now());
+        merged_claims.insert("x", &holder(1), Stamp(5), now);
+        assert!(merged_claims.contains("x", Stamp(5)));
+        assert!(!merged_claims.contains("x", Stamp(6)), "it has been there again");
+        assert!(!merged_claims.contains("y", Stamp(5)));
         for incarnation in 2..=HOLDERS_MAX as u64 {
-            taken.insert("x", &holder(incarnation), Stamp(5 + incarnation), now);
-            assert!(taken.contains("x", Stamp(5 + incarnation)));
+            merged_claims.insert("x", &holder(incarnation), Stamp(5 + incarnation), now);
+            assert!(merged_claims.contains("x", Stamp(5 + incarnation)));
         }
-        assert!(taken.contains("x", Stamp(5)), "beside the others");
-        taken.insert("x", &holder(HOLDERS_MAX as u64 + 1), Stamp(99), now);
-        assert!(!taken.contains("x", Stamp(5)), "too long ago");
-        taken.insert("x", &holder(1), Stamp(5), now);
+        assert!(merged_claims.contains("x", Stamp(5)), "beside the others");
+        merged_claims.insert("x", &holder(HOLDERS_MAX as u64 + 1), Stamp(99), now);
+        assert!(!merged_claims.contains("x", Stamp(5)), "too long ago");
+        merged_claims.insert("x", &holder(1), Stamp(5), now);
         for id in 0..MAX {
-            taken.insert(&id.to_string(), &holder(1), Stamp(1), now + std::time::Duration::from_secs(1));
+            merged_claims.insert(
+                &id.to_string(),
+                &holder(1),
+                Stamp(1),
+                now + std::time::Duration::from_secs(1),
+            );
         }
-        assert_eq!(taken.0.count(), MAX);
+        assert_eq!(merged_claims.0.count(), MAX);
         assert!(
-            !taken.contains("x", Stamp(5)) && taken.contains("0", Stamp(1)),
+            !merged_claims.contains("x", Stamp(5)) && merged_claims.contains("0", Stamp(1)),
             "only the oldest is forgotten"
         );
     }

@@ -97,7 +97,7 @@ pub struct Handovers {
     /// The tasks that handle messages of holders, by holder and offer.
     offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
     fences: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
-    taken: Mutex<MergedClaims>,
+    merged_claims: Mutex<MergedClaims>,
     pins: Pins,
     replays: Replays,
     stale_sessions: StaleSessions,
@@ -142,7 +142,7 @@ impl Handovers {
             departures: Mutex::default(),
             offers: Mutex::default(),
             fences: Mutex::default(),
-            taken: Mutex::default(),
+            merged_claims: Mutex::default(),
             pins: Pins::default(),
             replays: Replays::default(),
             stale_sessions: StaleSessions::default(),
@@ -303,7 +303,7 @@ impl Cluster {
                     let message = FromOwner { owner: from.clone(), offer, step };
                     // If the task cannot take the message, it is lost as on a broken link.
                     if task.is_none_or(|task| task.try_send(message).is_err()) {
-                        self.context.say(from, &id, offer, OfferMessage::Gone);
+                        self.context.send_step(from, &id, offer, OfferMessage::Gone);
                     }
                 }
                 OfferMessage::NumberedPiece { .. } | OfferMessage::Gone => {
@@ -336,7 +336,7 @@ impl Cluster {
 
 impl ClusterContext {
     /// Sends a step of a handover.
-    fn say(&self, to: &ReplicaId, id: &str, offer: u64, step: OfferMessage) {
+    fn send_step(&self, to: &ReplicaId, id: &str, offer: u64, step: OfferMessage) {
         self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
     }
 }

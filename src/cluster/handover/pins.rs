@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
-use super::fence::Around;
+use super::fence::FenceResult;
 use super::wire::{HandoverMessage, PINS_MAX, PinId};
 use crate::cluster::host::{Departing, Portion};
 use crate::cluster::{Cluster, Handovers};
@@ -64,16 +64,16 @@ impl Pins {
     /// Removes and returns the pins that are not needed any more.
     fn take(&self, not_needed: &[PinId]) -> Vec<Pin> {
         let table = &mut *self.0.lock();
-        let mut taken = Vec::new();
+        let mut released = Vec::new();
         for PinId { client, origin, claim } in not_needed {
             let Some(own) = table.pins.get_mut(client) else { continue };
-            taken.extend(own.extract_if(.., |pin| (pin.origin, pin.claim) == (*origin, *claim)));
+            released.extend(own.extract_if(.., |pin| (pin.origin, pin.claim) == (*origin, *claim)));
             if own.is_empty() {
                 table.pins.remove(client);
             }
             table.note_unsaved(client);
         }
-        taken
+        released
     }
 
     /// Returns all pins if it is time to ask about them.
@@ -97,13 +97,13 @@ impl Cluster {
     pub(super) fn freeze(
         &self,
         session: &dyn Departing,
-        around: Around,
+        fence: FenceResult,
         portion: Portion,
         protocol: u16,
     ) -> Option<(Vec<u8>, Vec<Pin>)> {
         let present = self.sets.present_replicas();
         let missing: BTreeMap<&ReplicaId, u64> =
-            around.missing.into_values().filter_map(|origin| Some((present.get(&origin)?, origin))).collect();
+            fence.missing.into_values().filter_map(|origin| Some((present.get(&origin)?, origin))).collect();
         let streams: Vec<_> = missing.keys().map(|replica| self.streams.inbound().stream(replica)).collect();
         let mut streams: Vec<_> = streams.iter().map(|stream| stream.lock()).collect();
         let positions = missing.values().zip(&streams).map(|(origin, stream)| (*origin, stream.position()));
@@ -113,7 +113,7 @@ impl Cluster {
             filters: session.filters(),
             after: positions.collect(),
         };
-        let state = session.state(&mut own, &around.received, portion, protocol)?;
+        let state = session.state(&mut own, &fence.received, portion, protocol)?;
         let pins = missing.into_iter().zip(&mut streams);
         let pins = pins.filter(|((_, origin), _)| own.after.contains_key(origin));
         let pin = |((replica, origin), stream): ((&ReplicaId, u64), &mut parking_lot::MutexGuard<'_, _>)| {

@@ -10,7 +10,7 @@
 //! owner   takes what the origin sends directly from there on, and tells the former owners   (NotNeeded)
 //! ```
 //!
-//! The session knows what it waits for, and drops what arrives twice: see [`coverage`](crate::session::pending_replays). A
+//! The session knows what it waits for, and drops what arrives twice: see [`pending_replays`](crate::session::pending_replays). A
 //! request without an answer is repeated. Then only the answer to the last request counts.
 
 use std::collections::{BTreeMap, HashMap};
@@ -49,7 +49,7 @@ pub(super) struct Replays(Mutex<Table>);
 struct Table {
     /// The last request by client identifier and origin.
     sessions: HashMap<Box<str>, BTreeMap<u64, Asked>>,
-    looked: Option<Instant>,
+    checked: Option<Instant>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -72,11 +72,11 @@ impl Replays {
         let mut table = self.0.lock();
         let every = if table.sessions.len() > MANY { CHECK_EVERY_OF_MANY } else { CHECK_EVERY };
         if table.sessions.is_empty()
-            || table.looked.is_some_and(|last| now.saturating_duration_since(last) < every)
+            || table.checked.is_some_and(|last| now.saturating_duration_since(last) < every)
         {
             return Vec::new();
         }
-        table.looked = Some(now);
+        table.checked = Some(now);
         table.sessions.keys().cloned().collect()
     }
 

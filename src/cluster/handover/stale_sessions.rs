@@ -93,13 +93,13 @@ pub(super) async fn merge(cluster: Arc<Cluster>, id: Box<str>, holder: Holder) {
 
 async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
     let mut offer = Offer::new(cluster, id, holder.clone());
-    if cluster.handovers.taken.lock().contains(id, holder.claim) {
+    if cluster.handovers.merged_claims.lock().contains(id, holder.claim) {
         return offer.confirm(); // The first time, it was lost with a link.
     }
     if cluster.sets.owner_elsewhere(id).is_some() || cluster.context.host.session_claim(id).is_none() {
-        return offer.say(OfferMessage::Declined);
+        return offer.send_step(OfferMessage::Declined);
     }
-    match cluster.context.host.acquaintance(id) {
+    match cluster.context.host.client_awareness(id) {
         ClientAwareness::Known => {}
         // The client may still learn of the session here and subscribe in it. Then the messages of the stale session
         // have a subscription that they belong to.
@@ -113,7 +113,7 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
             return;
         }
     }
-    offer.say(OfferMessage::Take { whole: false });
+    offer.send_step(OfferMessage::Take { complete: false });
     tracing::debug!(client = id, from = %holder.replica, "taking a stale session");
     let received = offer.receive(STALE_SESSION_PATIENCE + cluster.handovers.timeout).await;
     match received.map(|state| cluster.context.host.merge(id, &state)) {
@@ -124,7 +124,7 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
         }
         Ok(Ok(Merged::All)) => {
             cluster.handovers.await_replays(id);
-            cluster.handovers.taken.lock().insert(id, &holder.replica, holder.claim, Instant::now());
+            cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, Instant::now());
             cluster.context.counters.takeovers_merged.inc();
             cluster.context.events.note_move(Move::Merged, id, &holder.replica.name);
             offer.confirm();

@@ -9,7 +9,7 @@ use rumormq_gossip::{Incarnation, NodeName, ReplicaId, Stamp};
 use super::Holder;
 use super::arrival::{self, Arrival, Failed};
 use super::claims::{Claim, ClaimValue};
-use super::departure::{self, Departure, NewRoutes, Outlook};
+use super::departure::{self, Departure, NewRoutes, SessionClaims};
 use super::wire;
 use crate::cluster::host::{Portion, Purpose};
 
@@ -43,22 +43,22 @@ fn arrives(
 
 #[test]
 fn the_claim_decides_what_becomes_of_a_session() {
-    use departure::{DepartureOutcome::Looked, DepartureStep as Step};
-    let looked = |value: ClaimValue, own: u64| {
+    use departure::{DepartureOutcome::Claims, DepartureStep as Step};
+    let checked = |value: ClaimValue, own: u64| {
         let owner = Some(Claim { value, ..claim("b@h", 9) });
-        departs([Looked(Outlook { owner, own: Some(Stamp(own)), end: None })])
+        departs([Claims(SessionClaims { owner, own: Some(Stamp(own)), end: None })])
     };
     let purpose = |step| match step {
         Step::Release(_, purpose) => purpose,
         other => panic!("{other:?}"),
     };
     let value = ClaimValue { discard_below: Stamp(5), ..ClaimValue::default() };
-    assert_eq!(purpose(looked(value, 4)), Purpose::Discard);
-    assert_eq!(purpose(looked(value, 5)), Purpose::Resume);
-    assert_eq!(purpose(looked(ClaimValue { adopts: true, ..value }, 5)), Purpose::Keep);
-    assert_eq!(departs([Looked(Outlook::default())]), Step::End, "it is this node's again");
+    assert_eq!(purpose(checked(value, 4)), Purpose::Discard);
+    assert_eq!(purpose(checked(value, 5)), Purpose::Resume);
+    assert_eq!(purpose(checked(ClaimValue { adopts: true, ..value }, 5)), Purpose::Keep);
+    assert_eq!(departs([Claims(SessionClaims::default())]), Step::End, "it is this node's again");
     let end = Some(claim("b@h", 9));
-    let ended = Looked(Outlook { end, ..Outlook::default() });
+    let ended = Claims(SessionClaims { end, ..SessionClaims::default() });
     assert!(matches!(departs([ended.clone()]), Step::Release(_, Purpose::Discard)));
     assert_eq!(departs([ended, departure::DepartureOutcome::Released(false)]), Step::End);
 }
@@ -67,12 +67,12 @@ fn the_claim_decides_what_becomes_of_a_session() {
 #[test]
 fn a_void_will_stays_void_after_further_claims() {
     let first = ClaimValue::discarding(Some(&claim("a@h", 3)), Stamp(7), true);
-    assert_eq!((first.discard_below, first.void_wills_below), (Stamp(7), Stamp(7)));
+    assert_eq!((first.discard_below, first.cancel_wills_below), (Stamp(7), Stamp(7)));
     let next = ClaimValue::discarding(Some(&Claim { value: first, ..claim("b@h", 9) }), Stamp(8), false);
     let next = Claim { value: next, ..claim("b@h", 11) };
-    assert!(next.discards(Stamp(3)) && next.voids_will(Stamp(3)));
+    assert!(next.discards(Stamp(3)) && next.cancels_will(Stamp(3)));
     assert!(
-        next.discards(Stamp(9)) && !next.voids_will(Stamp(9)),
+        next.discards(Stamp(9)) && !next.cancels_will(Stamp(9)),
         "the client has waited for the end of this one"
     );
 }
@@ -80,9 +80,9 @@ fn a_void_will_stays_void_after_further_claims() {
 #[test]
 fn a_holder_without_the_session_says_so() {
     use departure::{DepartureOutcome::*, DepartureStep as Step};
-    let looked = Looked(Outlook { owner: Some(claim("b@h", 9)), own: None, end: None });
-    assert_eq!(departs([looked.clone(), Released(false)]), Step::Deny);
-    assert_eq!(departs([looked, Released(false), Done]), Step::End);
+    let checked = Claims(SessionClaims { owner: Some(claim("b@h", 9)), own: None, end: None });
+    assert_eq!(departs([checked.clone(), Released(false)]), Step::Deny);
+    assert_eq!(departs([checked, Released(false), Done]), Step::End);
 }
 
 #[test]
@@ -148,7 +148,7 @@ impl World {
     fn holder_does(&mut self, step: &departure::DepartureStep) -> Option<departure::DepartureOutcome> {
         use departure::{DepartureOutcome as Outcome, DepartureStep as Step};
         Some(match step {
-            Step::Look => Outcome::Looked(Outlook {
+            Step::ReadClaims => Outcome::Claims(SessionClaims {
                 owner: Some(claim("b@h", 9)),
                 own: self.is_held.then_some(Stamp(1)),
                 end: None,
@@ -219,7 +219,7 @@ impl World {
     /// Sends the message with which the owner begins a step.
     fn owner_begins(&mut self, step: &arrival::ArrivalStep) {
         let message = match step {
-            arrival::ArrivalStep::Take(_) => wire::OfferMessage::Take { whole: true },
+            arrival::ArrivalStep::Take(_) => wire::OfferMessage::Take { complete: true },
             arrival::ArrivalStep::TakeSnapshot => {
                 wire::OfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 }
             }

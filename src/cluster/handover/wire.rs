@@ -139,7 +139,7 @@ pub enum OfferMessage {
     /// The new owner asks for the session, or only for the messages that the client may not have.
     Take {
         /// Whether the new owner wants the whole session with its subscriptions.
-        whole: bool,
+        complete: bool,
     },
     /// Never sent, like [`OfferMessage::Unused2`]. They keep the numbers of the other messages.
     Unused1,
@@ -186,7 +186,7 @@ mod tests {
             (HandoverMessage::Holding { id: id.clone(), offer: 300, claim: Stamp(5) }, "000163ac0205"),
             (HandoverMessage::Ask { id: id.clone() }, "010163"),
             (HandoverMessage::Nothing { id }, "020163"),
-            (session(OfferMessage::Take { whole: true }), "030163ac020001"),
+            (session(OfferMessage::Take { complete: true }), "030163ac020001"),
             (session(OfferMessage::Installed), "030163ac0203"),
             (session(OfferMessage::Gone), "030163ac0204"),
             (session(OfferMessage::Declined), "030163ac0205"),

@@ -34,7 +34,7 @@ const PING_INTERVAL: Duration = Duration::from_millis(550);
 /// the ping needs no packet of its own, and its answer saves the [probe](LossProbes) for the digest.
 const PING_ALONG_AFTER: Duration = Duration::from_millis(400);
 /// Time between two checks whether to send an acknowledgement that is held back.
-const HELD_LOOK: Duration = Duration::from_millis(5);
+const HELD_CHECK_EVERY: Duration = Duration::from_millis(5);
 /// A link counts as idle if its reader had to wait for this long.
 const IDLE_AFTER: Duration = Duration::from_millis(5);
 /// Most bytes that are read at once.
@@ -68,7 +68,7 @@ pub async fn run(cluster: Arc<Cluster>, stream: TcpStream, dialled: bool) -> Res
         cluster: &cluster,
         peer: &peer,
         link: &link,
-        source: FrameHandler::new(&cluster, peer.clone(), link.replica.clone(), received, false),
+        frame_handler: FrameHandler::new(&cluster, peer.clone(), link.replica.clone(), received, false),
         relayed: Relayed::default(),
         gossip: GossipDecoder::default(),
         opener,
@@ -192,7 +192,7 @@ struct Reader<'a> {
     cluster: &'a Arc<Cluster>,
     peer: &'a Arc<Peer>,
     link: &'a Arc<Link>,
-    source: FrameHandler,
+    frame_handler: FrameHandler,
     relayed: Relayed,
     gossip: GossipDecoder,
     opener: Option<RecordOpener>,
@@ -215,7 +215,7 @@ impl Reader<'_> {
             handled = Instant::now();
             self.input.reserve(READ_MAX);
             let count = loop {
-                let patience = if self.is_held() { HELD_LOOK } else { SILENCE_MAX };
+                let patience = if self.is_held() { HELD_CHECK_EVERY } else { SILENCE_MAX };
                 match timeout(patience, read.read_buf(&mut self.input)).await {
                     Ok(count) => break count?,
                     Err(_) if self.is_held() => self.acknowledge_held(Instant::now()),
@@ -233,7 +233,7 @@ impl Reader<'_> {
         let plain = std::mem::take(&mut self.plain);
         let mut used = 0;
         self.link.note_heard(now);
-        self.source.begin(now);
+        self.frame_handler.begin(now);
         let result = loop {
             match Frame::parse(plain.get(used..).unwrap_or_default()) {
                 Ok(Some((frame, length))) => {
@@ -246,7 +246,7 @@ impl Reader<'_> {
                 Err(error) => break Err(error.into()),
             }
         };
-        let answers = self.source.finish(now);
+        let answers = self.frame_handler.finish(now);
         if !answers.is_empty() {
             self.peer.send_on_link(&self.link.replica, |out| out.extend_from_slice(&answers));
         }
@@ -260,18 +260,18 @@ impl Reader<'_> {
 
     /// Sends the acknowledgements that were held back for long enough.
     fn acknowledge_held(&mut self, now: Instant) {
-        if let Some(answer) = self.source.held_answer(now) {
+        if let Some(answer) = self.frame_handler.held_answer(now) {
             self.peer.send_on_link(&self.link.replica, |out| out.extend_from_slice(&answer));
         }
         self.relayed.acknowledge_held((self.peer, self.link), now);
     }
 
     fn is_held(&self) -> bool {
-        self.source.is_held() || self.relayed.is_held()
+        self.frame_handler.is_held() || self.relayed.is_held()
     }
 
     fn handle_frame(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
-        if self.source.handle_frame(self.cluster, frame, now)? {
+        if self.frame_handler.handle_frame(self.cluster, frame, now)? {
             return Ok(());
         }
         match frame.kind {

@@ -181,16 +181,15 @@ fn entries(body: &[u8]) -> Result<BTreeMap<u16, &[u8]>, HelloError> {
     let mut entries = BTreeMap::new();
     let mut rest = body;
     while !rest.is_empty() {
-        let ([t0, t1, l0, l1, l2, l3], behind) =
-            rest.split_first_chunk::<6>().ok_or(HelloError::Truncated)?;
+        let ([t0, t1, l0, l1, l2, l3], after) = rest.split_first_chunk::<6>().ok_or(HelloError::Truncated)?;
         let tag = u16::from_le_bytes([*t0, *t1]);
         if entries.last_key_value().is_some_and(|(last, _)| *last >= tag) {
             return Err(HelloError::OutOfOrder(tag));
         }
         let len = u32::from_le_bytes([*l0, *l1, *l2, *l3]) as usize;
-        let (value, behind) = behind.split_at_checked(len).ok_or(HelloError::Truncated)?;
+        let (value, after) = after.split_at_checked(len).ok_or(HelloError::Truncated)?;
         entries.insert(tag, value);
-        rest = behind;
+        rest = after;
     }
     Ok(entries)
 }

@@ -349,9 +349,9 @@ mod tests {
             let wire: Vec<u8> = batches.iter().flat_map(|batch| sealed(&mut a.sealer, batch)).collect();
             let (mut buffer, mut out, mut rest) = (Vec::new(), Vec::new(), &wire[..]);
             for cut in cuts.iter().cycle() {
-                let (piece, behind) = rest.split_at((*cut).min(rest.len()));
+                let (piece, after) = rest.split_at((*cut).min(rest.len()));
                 buffer.extend_from_slice(piece);
-                rest = behind;
+                rest = after;
                 let done = b.opener.open(&mut buffer, &mut out).unwrap();
                 buffer.drain(..done);
                 if rest.is_empty() {

@@ -82,11 +82,11 @@ pub struct AdminRpc {
     asking: Semaphore,
     answering: Arc<Semaphore>,
     /// The lock guards the awaited answers. No other lock is taken while it is held.
-    rounds: Mutex<BTreeMap<u64, Round>>,
+    open_questions: Mutex<BTreeMap<u64, OpenQuestion>>,
 }
 
 /// A question to all nodes.
-struct Round {
+struct OpenQuestion {
     awaited: BTreeSet<ReplicaId>,
     /// The answers arrive here, at most one from each awaited node.
     answers: mpsc::UnboundedSender<(ReplicaId, Option<Vec<u8>>)>,
@@ -99,20 +99,20 @@ impl Default for AdminRpc {
             next: AtomicU64::new(0),
             asking: Semaphore::new(ASKING_MAX),
             answering: Arc::new(Semaphore::new(ANSWERING_MAX)),
-            rounds: Mutex::default(),
+            open_questions: Mutex::default(),
         }
     }
 }
 
 /// An open round. When it is dropped, no answers are awaited any more.
-struct Open<'a> {
-    questions: &'a AdminRpc,
+struct OpenGuard<'a> {
+    admin_rpc: &'a AdminRpc,
     id: u64,
 }
 
-impl Drop for Open<'_> {
+impl Drop for OpenGuard<'_> {
     fn drop(&mut self) {
-        self.questions.rounds.lock().remove(&self.id);
+        self.admin_rpc.open_questions.lock().remove(&self.id);
     }
 }
 
@@ -133,13 +133,13 @@ impl Cluster {
                 (Some(_), _) => drop(results.insert(name, Err(Unanswered::NoWay))),
             }
         }
-        let turn = timeout_at(deadline, self.questions.asking.acquire()).await;
+        let turn = timeout_at(deadline, self.admin_rpc.asking.acquire()).await;
         if let Ok(Ok(_turn)) = turn {
             let (answers, mut coming) = mpsc::unbounded_channel();
-            let id = self.questions.next.fetch_add(1, Ordering::Relaxed);
+            let id = self.admin_rpc.next.fetch_add(1, Ordering::Relaxed);
             let awaited = asked.keys().cloned().collect();
-            self.questions.rounds.lock().insert(id, Round { awaited, answers });
-            let _open = Open { questions: &self.questions, id };
+            self.admin_rpc.open_questions.lock().insert(id, OpenQuestion { awaited, answers });
+            let _open = OpenGuard { admin_rpc: &self.admin_rpc, id };
             let question = RpcQuestion { id, body: question.to_vec() };
             for (replica, peer) in &asked {
                 peer.send(replica, |out| wire::append_skippable(out, kind::QUESTION, &question));
@@ -182,13 +182,13 @@ impl AdminRpc {
 
     /// Handles the answer of another node. Unexpected and repeated answers are ignored.
     pub(crate) fn handle_answer(&self, from: &ReplicaId, answer: RpcAnswer) {
-        if let Some(round) = self.rounds.lock().get_mut(&answer.id)
-            && round.awaited.remove(from)
+        if let Some(open) = self.open_questions.lock().get_mut(&answer.id)
+            && open.awaited.remove(from)
         {
             let body =
                 answer.body.map(serde_bytes::ByteBuf::into_vec).filter(|body| body.len() <= ANSWER_MAX);
             // The task that asked may have ended.
-            let _ = round.answers.send((from.clone(), body));
+            let _ = open.answers.send((from.clone(), body));
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::cluster::ClusterStatus;
 /// Time between two checks.
 pub const CHECK_EVERY: Duration = Duration::from_millis(250);
 /// A node that is behind for a shorter time is simply working, which is not reported.
-const BEHIND_NEWS: Duration = Duration::from_secs(1);
+const LAG_REPORTED_AFTER: Duration = Duration::from_secs(1);
 
 /// The last observed state.
 #[derive(Debug, Default)]
@@ -19,21 +19,21 @@ pub struct HealthWatch {
     ways: BTreeMap<NodeName, LinkState>,
     counters: Counters,
     /// Since when the node lacks writes that it knows of, and whether that was reported.
-    behind: Option<(Instant, bool)>,
+    lag: Option<(Instant, bool)>,
 }
 
 impl HealthWatch {
     /// Returns the changes since the last call.
-    pub fn look(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<News> {
+    pub fn poll_news(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<News> {
         let mut news = Vec::new();
-        self.look_at_ways(snapshot, &mut news);
-        self.look_at_repairs(&snapshot.counters, &mut news);
-        self.look_at_convergence(snapshot.converged, now, &mut news);
+        self.report_ways(snapshot, &mut news);
+        self.report_repairs(&snapshot.counters, &mut news);
+        self.report_convergence(snapshot.converged, now, &mut news);
         news
     }
 
     /// Reports changed ways. If a node has several incarnations, the one that can be reached counts.
-    fn look_at_ways(&mut self, snapshot: &ClusterStatus, news: &mut Vec<News>) {
+    fn report_ways(&mut self, snapshot: &ClusterStatus, news: &mut Vec<News>) {
         let mut ways: BTreeMap<NodeName, LinkState> = BTreeMap::new();
         let others = snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name);
         for MemberStatus { replica, link, .. } in others {
@@ -61,7 +61,7 @@ impl HealthWatch {
         self.ways = ways;
     }
 
-    fn look_at_repairs(&mut self, counters: &Counters, news: &mut Vec<News>) {
+    fn report_repairs(&mut self, counters: &Counters, news: &mut Vec<News>) {
         let before = std::mem::replace(&mut self.counters, *counters);
         let counts = |it: &Counters| {
             [it.repair_range_origin, it.repair_range_peer, it.repair_snapshot_origin, it.repair_snapshot_peer]
@@ -82,23 +82,25 @@ impl HealthWatch {
         }
     }
 
-    fn look_at_convergence(&mut self, converged: bool, now: Instant, news: &mut Vec<News>) {
-        let text = match (converged, &mut self.behind) {
+    fn report_convergence(&mut self, converged: bool, now: Instant, news: &mut Vec<News>) {
+        let text = match (converged, &mut self.lag) {
             (true, None) => return,
-            (true, behind) => match behind.take() {
+            (true, lag) => match lag.take() {
                 Some((since, true)) => {
                     let took = now.saturating_duration_since(since);
                     format!("converged again after {:.1} s", took.as_secs_f64())
                 }
                 _ => return,
             },
-            (false, Some((since, told @ false))) if now.saturating_duration_since(*since) >= BEHIND_NEWS => {
+            (false, Some((since, told @ false)))
+                if now.saturating_duration_since(*since) >= LAG_REPORTED_AFTER =>
+            {
                 *told = true;
                 "behind: changes of other nodes have not arrived yet".to_owned()
             }
             (false, Some(_)) => return,
-            (false, behind @ None) => {
-                *behind = Some((now, false));
+            (false, lag @ None) => {
+                *lag = Some((now, false));
                 return;
             }
         };
@@ -147,51 +149,52 @@ mod tests {
 
     #[test]
     fn a_changed_way_is_reported_once() {
-        let mut lookout = HealthWatch::default();
+        let mut health_watch = HealthWatch::default();
         let now = Instant::now();
-        let mut look = |links: &[(&str, LinkState)]| texts(lookout.look(&snapshot(links), now));
+        let mut poll_news =
+            |links: &[(&str, LinkState)]| texts(health_watch.poll_news(&snapshot(links), now));
         let direct = || LinkState::Direct;
-        assert_eq!(look(&[("b@h", direct()), ("c@h", LinkState::None)]), ["b@h: linked"]);
-        assert_eq!(look(&[("b@h", direct()), ("c@h", LinkState::None)]), [""; 0]);
+        assert_eq!(poll_news(&[("b@h", direct()), ("c@h", LinkState::None)]), ["b@h: linked"]);
+        assert_eq!(poll_news(&[("b@h", direct()), ("c@h", LinkState::None)]), [""; 0]);
         let relayed = || LinkState::Relayed(replica("c@h"));
         assert_eq!(
-            look(&[("b@h", relayed()), ("c@h", direct())]),
+            poll_news(&[("b@h", relayed()), ("c@h", direct())]),
             ["b@h: link lost; reached through c@h", "c@h: linked"]
         );
         assert_eq!(
-            look(&[("b@h", LinkState::None), ("c@h", LinkState::None)]),
+            poll_news(&[("b@h", LinkState::None), ("c@h", LinkState::None)]),
             ["b@h: no longer reached", "c@h: link lost"]
         );
         // Members that are forgotten are reported elsewhere.
-        assert_eq!(look(&[]), [""; 0]);
+        assert_eq!(poll_news(&[]), [""; 0]);
     }
 
     #[test]
     fn lasting_lag_is_reported() {
-        let mut lookout = HealthWatch::default();
+        let mut health_watch = HealthWatch::default();
         let begin = Instant::now();
-        let mut look = |converged, at: u64| {
+        let mut poll_news = |converged, at: u64| {
             let snapshot = ClusterStatus { converged, ..snapshot(&[]) };
-            texts(lookout.look(&snapshot, begin + Duration::from_millis(at)))
+            texts(health_watch.poll_news(&snapshot, begin + Duration::from_millis(at)))
         };
-        assert_eq!(look(true, 0), [""; 0]);
-        assert_eq!(look(false, 100), [""; 0]);
-        assert_eq!(look(true, 900), [""; 0]);
-        assert_eq!(look(false, 1000), [""; 0]);
-        assert_eq!(look(false, 2000), ["behind: changes of other nodes have not arrived yet"]);
-        assert_eq!(look(false, 3000), [""; 0]);
-        assert_eq!(look(true, 3500), ["converged again after 2.5 s"]);
-        assert_eq!(look(true, 3600), [""; 0]);
+        assert_eq!(poll_news(true, 0), [""; 0]);
+        assert_eq!(poll_news(false, 100), [""; 0]);
+        assert_eq!(poll_news(true, 900), [""; 0]);
+        assert_eq!(poll_news(false, 1000), [""; 0]);
+        assert_eq!(poll_news(false, 2000), ["behind: changes of other nodes have not arrived yet"]);
+        assert_eq!(poll_news(false, 3000), [""; 0]);
+        assert_eq!(poll_news(true, 3500), ["converged again after 2.5 s"]);
+        assert_eq!(poll_news(true, 3600), [""; 0]);
     }
 
     #[test]
     fn repairs_are_counted() {
-        let mut lookout = HealthWatch::default();
+        let mut health_watch = HealthWatch::default();
         let counters = Counters { repair_range_peer: 3, repair_snapshot_origin: 1, ..Counters::default() };
         let snapshot = ClusterStatus { counters, ..snapshot(&[]) };
         let expected =
             ["missing changes fetched from a third node, 3 times", "full copy fetched from its owner"];
-        assert_eq!(texts(lookout.look(&snapshot, Instant::now())), expected);
-        assert_eq!(lookout.look(&snapshot, Instant::now()), []);
+        assert_eq!(texts(health_watch.poll_news(&snapshot, Instant::now())), expected);
+        assert_eq!(health_watch.poll_news(&snapshot, Instant::now()), []);
     }
 }

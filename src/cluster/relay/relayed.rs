@@ -16,7 +16,7 @@ use crate::cluster::transport::FrameHandler;
 /// The nodes whose frames arrive over one link, passed on by its peer. Their number is limited by that of the members.
 #[derive(Default)]
 pub struct Relayed {
-    sources: BTreeMap<ReplicaId, FrameHandler>,
+    frame_handlers: BTreeMap<ReplicaId, FrameHandler>,
 }
 
 impl Relayed {
@@ -30,17 +30,17 @@ impl Relayed {
         now: Instant,
     ) -> Result<(), LinkError> {
         let (head, mut frames) = wire::read(body).ok_or(LinkError::MalformedFrame(kind::RELAYED))?;
-        let Some(source) = self.source(cluster, &head.other) else {
+        let Some(frame_handler) = self.frame_handler(cluster, &head.other) else {
             // This can be a new incarnation of a node that only the link's peer has heard of yet.
             cluster.context.counters.relay_unroutable.inc();
             return Ok(());
         };
-        source.begin(now);
+        frame_handler.begin(now);
         let fault = loop {
             match Frame::parse(frames) {
                 Ok(Some((frame, length))) => {
                     frames = frames.get(length..).unwrap_or_default();
-                    match source.handle_frame(cluster, frame, now) {
+                    match frame_handler.handle_frame(cluster, frame, now) {
                         Ok(true) => {}
                         Ok(false) if frame.skip_if_unknown => {}
                         Ok(false) => break Some(LinkError::UnknownFrame(frame.kind)),
@@ -52,7 +52,7 @@ impl Relayed {
                 Err(error) => break Some(error.into()),
             }
         };
-        let answers = source.finish(now);
+        let answers = frame_handler.finish(now);
         if let Some(error) = fault {
             cluster.context.counters.rejected.with_label_values(&["relay_protocol"]).inc();
             tracing::warn!(from = %head.other, via = %through.1.replica, %error, "relayed frames dropped: check that both nodes run a current version");
@@ -65,38 +65,38 @@ impl Relayed {
 
     /// Returns whether an acknowledgement is held back.
     pub fn is_held(&self) -> bool {
-        self.sources.values().any(FrameHandler::is_held)
+        self.frame_handlers.values().any(FrameHandler::is_held)
     }
 
     /// Sends the acknowledgements that were held back for long enough.
     pub fn acknowledge_held(&mut self, through: (&Peer, &Link), now: Instant) {
-        for (origin, source) in &mut self.sources {
-            if let Some(held) = source.held_answer(now) {
+        for (origin, frame_handler) in &mut self.frame_handlers {
+            if let Some(held) = frame_handler.held_answer(now) {
                 answer(through, origin.clone(), &held);
             }
         }
     }
 
     /// Returns the source that handles the frames of `origin`, or `None` if it is not a member.
-    fn source(&mut self, cluster: &Cluster, origin: &ReplicaId) -> Option<&mut FrameHandler> {
+    fn frame_handler(&mut self, cluster: &Cluster, origin: &ReplicaId) -> Option<&mut FrameHandler> {
         let received = match cluster.streams.inbound().find(origin) {
             Some(received) => received,
             None if cluster.sets.node().member_state(origin).is_some() => {
                 cluster.streams.inbound().stream(origin)
             }
             None => {
-                self.sources.remove(origin);
+                self.frame_handlers.remove(origin);
                 return None;
             }
         };
-        if self.sources.get(origin).is_none_or(|source| !source.counts_in(&received)) {
+        if self.frame_handlers.get(origin).is_none_or(|frame_handler| !frame_handler.counts_in(&received)) {
             // The streams of earlier incarnations are over.
-            self.sources.retain(|other, _| other.name != origin.name);
+            self.frame_handlers.retain(|other, _| other.name != origin.name);
             let peer = cluster.context.peers.find_or_insert(&origin.name);
-            let source = FrameHandler::new(cluster, peer, origin.clone(), received, true);
-            self.sources.insert(origin.clone(), source);
+            let frame_handler = FrameHandler::new(cluster, peer, origin.clone(), received, true);
+            self.frame_handlers.insert(origin.clone(), frame_handler);
         }
-        self.sources.get_mut(origin)
+        self.frame_handlers.get_mut(origin)
     }
 }
 

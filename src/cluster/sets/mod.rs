@@ -48,7 +48,7 @@ pub struct Sets {
     /// Wakes the task for periodic work when work is due earlier than planned.
     due_earlier: Notify,
     /// Whether routes are known to be missing.
-    behind: AtomicBool,
+    lacks_routes: AtomicBool,
     /// Notified when the sets have begun a new incarnation, which the membership has to take over.
     restarted: Notify,
 }
@@ -58,7 +58,7 @@ impl Sets {
         Sets {
             replication: Mutex::new(Replication::new(&context.config, Instant::now())),
             due_earlier: Notify::new(),
-            behind: AtomicBool::new(false),
+            lacks_routes: AtomicBool::new(false),
             restarted: Notify::new(),
             context,
         }
@@ -66,8 +66,8 @@ impl Sets {
 
     /// Returns whether routes of a linked peer are known to be missing here. That lasts at most for `puback_timeout`
     /// after its greeting.
-    pub fn is_behind(&self) -> bool {
-        self.behind.load(Ordering::Acquire)
+    pub fn lacks_routes(&self) -> bool {
+        self.lacks_routes.load(Ordering::Acquire)
     }
 
     /// Returns the current incarnation of this node.

@@ -38,7 +38,7 @@ pub struct Replication {
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
     /// Peers with routes that are known to be missing here. A peer announces its last change when a link opens.
-    behind: BTreeMap<ReplicaId, Behind>,
+    missing_routes: BTreeMap<ReplicaId, MissingRoutes>,
     /// When the task for periodic work will run next.
     planned: Option<Instant>,
     /// Whether this node has begun a new incarnation.
@@ -48,7 +48,7 @@ pub struct Replication {
 }
 
 /// The missing routes of a peer.
-struct Behind {
+struct MissingRoutes {
     written: u64,
     /// Until when publishes wait for the routes.
     patience: Instant,
@@ -82,7 +82,7 @@ impl Replication {
             interest: Interest::default(),
             retained_waiters: RetainedWaiters::default(),
             waiting: BTreeMap::new(),
-            behind: BTreeMap::new(),
+            missing_routes: BTreeMap::new(),
             planned: None,
             restarted: false,
             converged_since: None,
@@ -125,20 +125,21 @@ impl Replication {
             return false;
         }
         if written > 0 {
-            let behind = self.behind.entry(peer.clone()).or_insert(Behind { written, patience });
-            behind.written = behind.written.max(written);
+            let routes =
+                self.missing_routes.entry(peer.clone()).or_insert(MissingRoutes { written, patience });
+            routes.written = routes.written.max(written);
         }
         true
     }
 
     /// Returns whether publishes have to wait for missing routes.
-    pub fn is_behind(&mut self, now: Instant) -> bool {
+    pub fn lacks_routes(&mut self, now: Instant) -> bool {
         let node = &self.node;
-        self.behind.retain(|peer, behind| {
-            let missing = node.applied(ROUTES, peer).is_none_or(|head| head.seq < behind.written);
-            missing && now < behind.patience + NO_PATIENCE
+        self.missing_routes.retain(|peer, routes| {
+            let missing = node.applied(ROUTES, peer).is_none_or(|head| head.seq < routes.written);
+            missing && now < routes.patience + NO_PATIENCE
         });
-        self.behind.values().any(|behind| now < behind.patience)
+        self.missing_routes.values().any(|routes| now < routes.patience)
     }
 
     /// Begins a new incarnation of this node, higher than `last`.
@@ -189,7 +190,7 @@ impl Replication {
         }
         // The routes of these replicas have been removed from the trie. Until then, their index must not be reused.
         for replica in &effects.gone {
-            self.behind.remove(replica);
+            self.missing_routes.remove(replica);
             effects.abandoned.extend(self.handle_gone(replica, peers, &mut effects.confirmed, now));
         }
         effects.restarted = std::mem::take(&mut self.restarted);
@@ -370,10 +371,10 @@ impl Cluster {
         if replication.is_due_earlier() {
             self.sets.due_earlier.notify_one();
         }
-        let behind = replication.is_behind(now);
-        let was_behind = self.sets.behind.swap(behind, Ordering::AcqRel);
+        let lacks_routes = replication.lacks_routes(now);
+        let lacked_routes = self.sets.lacks_routes.swap(lacks_routes, Ordering::AcqRel);
         drop(replication);
-        if was_behind && !behind {
+        if lacked_routes && !lacks_routes {
             self.context.host.handle_caught_up();
         }
         effects.run(self, now);

@@ -113,8 +113,8 @@ impl FrameHandler {
                 Some(message) => cluster.copies.handle_message(&self.replica, message),
                 None => cluster.handle_handover(&self.replica, read_body(frame)?),
             },
-            kind::QUESTION => cluster.questions.handle_question(&self.peer, &self.replica, read_body(frame)?),
-            kind::ANSWER => cluster.questions.handle_answer(&self.replica, read_body(frame)?),
+            kind::QUESTION => cluster.admin_rpc.handle_question(&self.peer, &self.replica, read_body(frame)?),
+            kind::ANSWER => cluster.admin_rpc.handle_answer(&self.replica, read_body(frame)?),
             kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
             _ => return Ok(false),
         }

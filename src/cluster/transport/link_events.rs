@@ -58,7 +58,7 @@ impl ClusterTransport {
             error => match error.rejection() {
                 Some(reason) => {
                     self.context.counters.rejected.with_label_values(&[reason]).inc();
-                    if self.complaints.is_news(address, dialled, reason, Instant::now()) {
+                    if self.refusal_log.is_news(address, dialled, reason, Instant::now()) {
                         tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice(reason));
                     } else {
                         tracing::debug!(%address, dialled, %error, "peer turned away again");
@@ -115,7 +115,7 @@ impl Cluster {
         }
         let dialled_by = if dialled { &me.name } else { &theirs.name };
         let link = Arc::new(Link {
-            id: self.transport.links.fetch_add(1, Ordering::Relaxed),
+            id: self.transport.link_count.fetch_add(1, Ordering::Relaxed),
             replica: theirs.clone(),
             origin: origin_of(theirs),
             protocol,

@@ -49,14 +49,14 @@ pub struct ClusterTransport {
     life: Life,
     membership: RwLock<Option<Membership>>,
     /// The members that this node has met. No other lock is taken while this is held.
-    known: Mutex<KnownPeers>,
+    known_peers: Mutex<KnownPeers>,
     dialer: Dialer,
     demand: Demand,
     secrets: RwLock<Secrets>,
     handshakes: Handshakes,
     /// The number of links so far.
-    links: AtomicU64,
-    complaints: RefusalLog,
+    link_count: AtomicU64,
+    refusal_log: RefusalLog,
 }
 
 impl ClusterTransport {
@@ -66,65 +66,65 @@ impl ClusterTransport {
         tls: Option<Arc<LinkTls>>,
     ) -> ClusterTransport {
         let config = &context.config;
-        let known = KnownPeers::new(config.known.clone(), config.gossip.tombstone_ttl, Instant::now());
+        let known_peers = KnownPeers::new(config.known.clone(), config.gossip.tombstone_ttl, Instant::now());
         ClusterTransport {
             life: Life::default(),
             membership: RwLock::default(),
-            dialer: Dialer::new(&seeds(config, &known)),
-            known: Mutex::new(known),
+            dialer: Dialer::new(&seeds(config, &known_peers)),
+            known_peers: Mutex::new(known_peers),
             demand: Demand::default(),
             secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
-            links: AtomicU64::new(0),
-            complaints: RefusalLog::default(),
+            link_count: AtomicU64::new(0),
+            refusal_log: RefusalLog::default(),
             context,
         }
     }
 
     /// Returns the members that this node has met, for its next start.
     pub fn known_peers(&self) -> Vec<KnownPeer> {
-        self.known.lock().all()
+        self.known_peers.lock().all()
     }
 
     /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
     pub(super) fn recent_members(&self, now: Instant) -> BTreeSet<NodeName> {
-        self.known.lock().met_within(self.context.config.gossip.forget_after, now).cloned().collect()
+        self.known_peers.lock().met_within(self.context.config.gossip.forget_after, now).cloned().collect()
     }
 
     /// Returns the addresses to try when no live node is known: those that the operator has given, and those of members
     /// that this node has met.
     fn seeds(&self) -> Vec<String> {
-        seeds(&self.context.config, &self.known.lock())
+        seeds(&self.context.config, &self.known_peers.lock())
     }
 
     /// Notes which members are present.
     pub(super) fn note_present(&self, now: Instant) {
         let present = self.context.members.present(|replica| self.context.has_way_to(replica));
         let me = &self.context.config.replica.name;
-        let mut known = self.known.lock();
-        let mut changed = known.expire(now);
+        let mut known_peers = self.known_peers.lock();
+        let mut changed = known_peers.expire(now);
         for (replica, address) in present.iter().filter(|(replica, _)| replica.name != *me) {
-            changed |= known.note(&replica.name, address, now, wall_clock_ms());
+            changed |= known_peers.note(&replica.name, address, now, wall_clock_ms());
         }
-        drop(known);
+        drop(known_peers);
         if changed && let Some(membership) = &*self.membership.read() {
             membership.set_seeds(self.seeds());
         }
     }
 
-    /// Calls `look` with the counters of the membership. Returns `None` if it does not run.
-    pub fn with_membership<R>(&self, look: impl FnOnce(&GossipCounters) -> R) -> Option<R> {
-        self.membership.read().as_ref().map(|membership| look(membership.counters()))
+    /// Calls `read` with the counters of the membership. Returns `None` if it does not run.
+    pub fn with_membership<R>(&self, read: impl FnOnce(&GossipCounters) -> R) -> Option<R> {
+        self.membership.read().as_ref().map(|membership| read(membership.counters()))
     }
 
     /// Forgets a member that has left for good.
     pub(super) fn forget_member(&self, name: &NodeName) {
-        self.known.lock().remove(name);
+        self.known_peers.lock().remove(name);
     }
 }
 
 /// Returns the seeds that the operator has given, followed by the addresses of members that the node has met.
-fn seeds(config: &ClusterConfig, known: &KnownPeers) -> Vec<String> {
-    let met = known.addresses().filter(|address| !config.seeds.iter().any(|seed| seed == address));
+fn seeds(config: &ClusterConfig, known_peers: &KnownPeers) -> Vec<String> {
+    let met = known_peers.addresses().filter(|address| !config.seeds.iter().any(|seed| seed == address));
     config.seeds.iter().cloned().chain(met.map(str::to_owned)).collect()
 }

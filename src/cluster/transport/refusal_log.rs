@@ -66,18 +66,18 @@ mod tests {
 
     #[test]
     fn the_same_complaint_is_logged_once_a_minute() {
-        let complaints = RefusalLog::default();
+        let refusal_log = RefusalLog::default();
         let start = Instant::now();
         let at = |port| SocketAddr::from(([10, 0, 0, 1], port));
-        assert!(complaints.is_news(at(7), true, "a", start));
-        assert!(!complaints.is_news(at(7), true, "a", start));
-        assert!(complaints.is_news(at(7), true, "b", start) && complaints.is_news(at(8), true, "a", start));
-        assert!(complaints.is_news(at(50_001), false, "a", start));
-        assert!(!complaints.is_news(at(50_002), false, "a", start + INTERVAL / 2));
-        assert!(complaints.is_news(at(50_003), false, "a", start + INTERVAL));
+        assert!(refusal_log.is_news(at(7), true, "a", start));
+        assert!(!refusal_log.is_news(at(7), true, "a", start));
+        assert!(refusal_log.is_news(at(7), true, "b", start) && refusal_log.is_news(at(8), true, "a", start));
+        assert!(refusal_log.is_news(at(50_001), false, "a", start));
+        assert!(!refusal_log.is_news(at(50_002), false, "a", start + INTERVAL / 2));
+        assert!(refusal_log.is_news(at(50_003), false, "a", start + INTERVAL));
         for port in 0..1000 {
-            complaints.is_news(at(port), true, "c", start + INTERVAL);
+            refusal_log.is_news(at(port), true, "c", start + INTERVAL);
         }
-        assert_eq!(complaints.0.lock().count(), MAX);
+        assert_eq!(refusal_log.0.lock().count(), MAX);
     }
 }

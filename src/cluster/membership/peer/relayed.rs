@@ -280,9 +280,9 @@ impl PeerState {
 /// Appends the frames of a queue that would not be sent again.
 fn carry_over(mut queue: &[u8], to: &mut Vec<u8>) {
     while let Ok(Some((frame, length))) = Frame::parse(queue) {
-        let (whole, rest) = queue.split_at(length);
+        let (frames, rest) = queue.split_at(length);
         if matches!(frame.kind, kind::HANDOVER | kind::GOODBYE) {
-            to.extend_from_slice(whole);
+            to.extend_from_slice(frames);
         }
         queue = rest;
     }
