@@ -49,6 +49,27 @@ fn identity(incarnation: u64) -> StoredIdentity {
     }
 }
 
+/// The file is all that 26e8e3f keeps in a data directory.
+#[test]
+fn an_identity_of_the_first_release_is_read() {
+    let stored = r#"rumormq identity, format 1, sha256 d1d50a9dad34b82e3ac8bb71067719027d16d37da526f2e39589237ba421307d
+{
+  "node": "n@h",
+  "incarnation": 7,
+  "peers": [
+    {
+      "name": "peer1@h",
+      "address": "h:1",
+      "last_seen_ms": 1
+    }
+  ]
+}
+"#;
+    let mut expected = identity(7);
+    expected.peers.truncate(1);
+    assert_eq!(StoredIdentity::decode(stored.as_bytes()), Ok(expected));
+}
+
 #[test]
 fn what_was_saved_last_is_found() {
     let place = Place::new();
