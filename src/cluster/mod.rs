@@ -11,7 +11,7 @@
 //! | [`shared`] | [`SharedCopies`] | keeps messages of shared subscriptions until a member has them |
 //! | [`handover`] | [`Handovers`] | moves sessions between nodes |
 //! | [`copies`] | [`Copies`] | lets sessions survive the loss of their machine |
-//! | [`observe`] | `AdminRpc` | has counters and events, and asks all nodes an operator's questions |
+//! | [`observe`] | [`AdminRpc`] | has counters and events, and asks all nodes an operator's questions |
 
 pub mod config;
 mod context;

@@ -75,7 +75,6 @@ use replays::{ReplayRequest, Replays};
 use stale_sessions::StaleSessions;
 use wire::{HandoverMessage, OfferMessage};
 
-use super::host::Host;
 
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const ANSWERS_MAX: usize = 4096;

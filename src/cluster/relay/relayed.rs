@@ -77,7 +77,7 @@ impl Relayed {
         }
     }
 
-    /// Returns the source that handles the frames of `origin`, or `None` if it is not a member.
+    /// Returns the handler for the frames of `origin`, or `None` if it is not a member.
     fn frame_handler(&mut self, cluster: &Cluster, origin: &ReplicaId) -> Option<&mut FrameHandler> {
         let received = match cluster.streams.inbound().find(origin) {
             Some(received) => received,
