@@ -349,7 +349,7 @@ impl View {
     fn matching_shares(&self, topic: Topic<'_>, me: &NodeName) -> Vec<RouteView> {
         let matching = self.broker.router.matching_shares(topic);
         let indices = matching.iter().flat_map(|share| share.peers.iter().map(|peer| peer.peer));
-        let replicas = self.cluster.sets.visible_replicas(indices);
+        let replicas = self.cluster.sets.replicas_by_presence(indices).0;
         let shown = matching.into_iter().filter_map(|share| {
             let visible = share.peers.iter().filter_map(|peer| {
                 let replica = replicas.get(&peer.peer)?;

@@ -13,7 +13,7 @@ use smallvec::SmallVec;
 use crate::cluster::link::frame::{self, FrameError};
 use crate::cluster::link::kind;
 use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, CarriedProperties, Message, remaining_expiry_secs};
+use crate::message::{ApplicationMessage, CarriedProperties, remaining_expiry_secs};
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// The part of a forward before the payload. The payload is the rest of the frame.
@@ -219,17 +219,6 @@ pub fn append(
         append_postcard(out, &head);
         out.extend_from_slice(application.payload);
     })
-}
-
-/// Appends a message that is kept in a stream.
-pub fn append_message(
-    out: &mut Vec<u8>,
-    place: StreamPosition,
-    message: &Message,
-    shares: Option<&Shares>,
-    now: Instant,
-) -> Result<(), FrameError> {
-    message.with_application(|application| append(out, place, application, shares, now)).unwrap_or(Ok(()))
 }
 
 /// Appends a small frame.

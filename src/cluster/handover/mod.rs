@@ -75,7 +75,6 @@ use replays::{ReplayRequest, Replays};
 use stale_sessions::StaleSessions;
 use wire::{HandoverMessage, OfferMessage};
 
-
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const ANSWERS_MAX: usize = 4096;
 /// How many messages of one handover may wait for its task.

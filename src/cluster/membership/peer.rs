@@ -440,7 +440,7 @@ impl Peer {
                     let Forwarding { place, message, shares, again, late } = forwarding;
                     let start = queue.len();
                     // A message within the packet limit fits a frame.
-                    let _ = wire::append_message(queue, place, message, shares, now);
+                    let _ = message.with_application(|it| wire::append(queue, place, it, shares, now));
                     if late {
                         frame::mark_late(&mut queue[start..]);
                     }

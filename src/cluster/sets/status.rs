@@ -105,14 +105,6 @@ impl Sets {
         }
     }
 
-    /// Returns the live replicas that indices in matches stand for.
-    pub fn visible_replicas(
-        &self,
-        indices: impl IntoIterator<Item = PeerIndex>,
-    ) -> BTreeMap<PeerIndex, ReplicaId> {
-        self.replicas_by_presence(indices).0
-    }
-
     /// Returns the replicas that indices in matches stand for: the live ones, and those that are away.
     pub fn replicas_by_presence(
         &self,

@@ -50,7 +50,7 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
         while !scraper.is_finished() {
             let began = Instant::now();
             assert_eq!(broker.router.matching_filters(topic).len(), 1);
-            let _ = cluster.sets.visible_replicas([]);
+            let _ = cluster.sets.replicas_by_presence([]);
             stalls.push(began.elapsed());
         }
         scrapes = scraper.join().expect("no panic");
