@@ -136,7 +136,7 @@ impl SessionHost for ClusterHost {
 
     fn client_awareness(&self, id: &str) -> ClientAwareness {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
-        client.map_or(ClientAwareness::Known, |client| client.lock().acquaintance())
+        client.map_or(ClientAwareness::Known, |client| client.lock().awareness())
     }
 
     fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession> {

@@ -543,7 +543,7 @@ fn topics_that_only_the_first_release_accepted_reach_no_client() {
 fn output_waits_for_the_disk() {
     let broker = broker();
     broker.note_unsaved();
-    broker.storage.withheld.wait_for_disk();
+    broker.storage.gate.wait_for_disk();
     let save = |succeeds| {
         let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default(), true);
         broker.storage.note_disk(succeeds);

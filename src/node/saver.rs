@@ -68,7 +68,7 @@ impl Saver {
         };
         let waits_for_disk = fsync == Some(Fsync::Always);
         if waits_for_disk {
-            broker.storage.withheld.wait_for_disk();
+            broker.storage.gate.wait_for_disk();
             cluster.streams.wait_for_disk(true);
         }
         let (requests, asked) = mpsc::unbounded_channel();
@@ -154,9 +154,9 @@ struct Collector {
 /// The copy on another node, the keeper.
 struct Copying {
     /// The sessions that the keeper has still to get.
-    whole: FullSync,
+    full_sync: FullSync,
     /// Changes that the keeper has still to get, encoded.
-    behind: Vec<u8>,
+    unsent: Vec<u8>,
     /// Whether clients learn of a change only when the keeper has it. This begins shortly before the keeper has
     /// everything.
     is_awaited: bool,
@@ -172,7 +172,7 @@ impl Collector {
             tokio::select! {
                 () = wakeups::sleep(pause) => self.save().await,
                 // Clients that begin to wait during a batch share the next one.
-                () = self.broker.storage.withheld.noted() => self.save().await,
+                () = self.broker.storage.gate.batch_wanted() => self.save().await,
                 request = requests.recv() => match request {
                     Some(Request::Flush(done)) => {
                         self.save().await;
@@ -204,11 +204,11 @@ impl Collector {
         if let Some(copying) = &mut self.copying
             && self.scope == CopyScope::Sessions
             && !copying.is_awaited
-            && copying.whole.is_complete()
+            && copying.full_sync.is_complete()
         {
             // Only the last changes are missing, so the next batch completes the copy.
             copying.is_awaited = true;
-            self.broker.storage.withheld.wait_for_copy(true);
+            self.broker.storage.gate.wait_for_copy(true);
             self.save_batch().await;
         }
     }
@@ -236,11 +236,11 @@ impl Collector {
     fn collect(&mut self, fills: bool) -> (Changes, Saving) {
         let covers = fills || !self.awaits_keeper();
         let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
-        let whole =
-            self.copying.as_mut().filter(|_| fills).map_or(&mut nothing, |copying| &mut copying.whole);
-        let Saving { waiting, stored } = self.broker.take_unsaved(whole, &mut changes, covers);
+        let full_sync =
+            self.copying.as_mut().filter(|_| fills).map_or(&mut nothing, |copying| &mut copying.full_sync);
+        let Saving { waiting, stored } = self.broker.take_unsaved(full_sync, &mut changes, covers);
         if let Some(copying) = &mut self.copying {
-            copying.behind.extend(write_changes(&changes, self.scope));
+            copying.unsent.extend(write_changes(&changes, self.scope));
         }
         let mut progress = std::mem::take(&mut self.early);
         progress.append(stored);
@@ -288,8 +288,8 @@ impl Collector {
             Some(_) => {
                 self.end_copying();
                 self.copying = Some(Copying {
-                    whole: self.broker.begin_full_sync(self.scope),
-                    behind: Vec::new(),
+                    full_sync: self.broker.begin_full_sync(self.scope),
+                    unsent: Vec::new(),
                     is_awaited: false,
                     is_named: false,
                 });
@@ -300,13 +300,13 @@ impl Collector {
     /// Ends the copy. Clients do not wait for it any more.
     fn end_copying(&mut self) {
         self.copying = None;
-        self.broker.storage.withheld.wait_for_copy(false);
+        self.broker.storage.gate.wait_for_copy(false);
     }
 
     /// Sends the keeper what it has still to get. Further changes reach the disk meanwhile. If no client waits for the
     /// keeper, clients learn of them.
     async fn copy(&mut self) {
-        let Some(changes) = self.take_behind() else { return };
+        let Some(changes) = self.take_unsent() else { return };
         let (cluster, is_awaited) = (self.cluster.clone(), self.awaits_keeper());
         let mut copied = pin!(cluster.copies.copy(&changes));
         let is_copied = loop {
@@ -314,7 +314,7 @@ impl Collector {
                 biased;
                 is_copied = &mut copied => break is_copied,
                 () = tokio::time::sleep(WRITE_EVERY), if self.disk.is_some() => {}
-                () = self.broker.storage.withheld.noted(), if !is_awaited => {}
+                () = self.broker.storage.gate.batch_wanted(), if !is_awaited => {}
             }
             let (changes, saving) = self.collect(false);
             if is_awaited {
@@ -328,16 +328,16 @@ impl Collector {
     }
 
     /// Takes the changes for the next batch to the keeper. Returns `None` if none is due.
-    fn take_behind(&mut self) -> Option<Vec<u8>> {
+    fn take_unsent(&mut self) -> Option<Vec<u8>> {
         let copying = self.copying.as_mut()?;
         // The first batches are sent even if they are empty, because they show that the keeper has everything.
-        let is_due = !copying.is_named || !copying.behind.is_empty();
-        is_due.then(|| std::mem::take(&mut copying.behind))
+        let is_due = !copying.is_named || !copying.unsent.is_empty();
+        is_due.then(|| std::mem::take(&mut copying.unsent))
     }
 
     fn handle_copied(&mut self, is_copied: bool) {
         let Some(copying) = self.copying.as_mut().filter(|_| is_copied) else { return self.end_copying() };
-        let is_complete = copying.whole.is_complete() && copying.behind.is_empty();
+        let is_complete = copying.full_sync.is_complete() && copying.unsent.is_empty();
         // No client waits for the copy of a will.
         if is_complete && !copying.is_named && (copying.is_awaited || self.scope == CopyScope::Wills) {
             copying.is_named = true;

@@ -59,10 +59,10 @@ mod tests {
 
     #[test]
     fn names_are_noted_as_long_as_there_is_room() {
-        let mut noted = SeenPublishes::default();
-        (0..5).for_each(|name| noted.insert(name, 3));
-        assert_eq!([0, 2, 3].map(|name| noted.contains(name)), [true, true, false]);
-        assert_eq!(noted.iter().count(), 3);
+        let mut seen = SeenPublishes::default();
+        (0..5).for_each(|name| seen.insert(name, 3));
+        assert_eq!([0, 2, 3].map(|name| seen.contains(name)), [true, true, false]);
+        assert_eq!(seen.iter().count(), 3);
         assert!(ALL.load(Ordering::Relaxed) >= 3);
     }
 }

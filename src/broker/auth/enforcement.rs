@@ -169,7 +169,7 @@ impl Broker {
         }
         let has_rules = identity.has_own_rules() || state.record.identity.has_own_rules();
         state.record.identity = identity;
-        self.sessions.timers.lock().cancel(state.record.timers.allocate().token.take());
+        self.sessions.cancel_timer(state.record.timers.allocate().token.take());
         self.sessions.set_token_timer(client, &mut state);
         drop(state);
         if has_rules {

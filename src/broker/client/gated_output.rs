@@ -82,29 +82,29 @@ impl DurabilityGate {
     }
 
     /// Resolves when a client waits for the next batch.
-    pub async fn noted(&self) {
+    pub async fn batch_wanted(&self) {
         self.wake.notified().await;
     }
 }
 
 impl ClientState {
     /// Holds back the output of `client`, whose lock this is, until the next batch is stored.
-    pub fn withhold(&mut self, client: &Arc<Client>, withheld: &DurabilityGate) {
-        if !withheld.is_on() {
+    pub fn withhold(&mut self, client: &Arc<Client>, gate: &DurabilityGate) {
+        if !gate.is_on() {
             return;
         }
-        let output = self.withheld.get_or_insert_default();
+        let output = self.gated.get_or_insert_default();
         if !std::mem::replace(&mut output.is_listed, true) {
-            withheld.clients.lock().push(client.clone());
-            withheld.wake.notify_one();
+            gate.clients.lock().push(client.clone());
+            gate.wake.notify_one();
         }
     }
 
     /// Returns the output that may be written to the socket.
     pub fn output(&mut self) -> &mut Outbox {
-        match &mut self.withheld {
+        match &mut self.gated {
             None => self.session.outbox(),
-            Some(withheld) => &mut withheld.open,
+            Some(gated) => &mut gated.open,
         }
     }
 
@@ -112,11 +112,11 @@ impl ClientState {
     /// node is lost, the claim on the session tells what has become of earlier ones, and a session that has just moved
     /// here is still on its former node.
     pub fn send_connack(&mut self, connack: Outbox, how: &DurabilityGate) {
-        match &mut self.withheld {
-            Some(withheld) if !how.waits_for_disk() => withheld.open = connack,
-            withheld => {
-                if let Some(withheld) = withheld {
-                    withheld.has_connack = true;
+        match &mut self.gated {
+            Some(gated) if !how.waits_for_disk() => gated.open = connack,
+            gated => {
+                if let Some(gated) = gated {
+                    gated.has_connack = true;
                 }
                 self.session.outbox().put_back(connack);
             }
@@ -124,30 +124,30 @@ impl ClientState {
     }
 
     /// Returns whether the client has not been told yet that it is connected.
-    pub fn is_connack_withheld(&self) -> bool {
-        self.withheld.as_ref().is_some_and(|withheld| withheld.has_connack)
+    pub fn is_connack_gated(&self) -> bool {
+        self.gated.as_ref().is_some_and(|gated| gated.has_connack)
     }
 
     /// Sets aside the output that is sent after the next batch.
     pub fn cover_output(&mut self) {
-        let Some(withheld) = &mut self.withheld else { return };
-        withheld.is_listed = false;
+        let Some(gated) = &mut self.gated else { return };
+        gated.is_listed = false;
         // If the previous batch failed, its output is still there.
         let mut output = self.session.outbox().take();
-        output.put_back(withheld.covered.take());
-        withheld.covered = output;
+        output.put_back(gated.covered.take());
+        gated.covered = output;
     }
 
     /// Releases the output that was set aside.
     pub fn release_output(&mut self) {
-        let Some(withheld) = &mut self.withheld else { return };
-        let mut output = withheld.covered.take();
-        withheld.has_connack &= output.is_empty();
-        output.put_back(withheld.open.take());
-        match withheld.is_listed {
-            true => withheld.open = output,
+        let Some(gated) = &mut self.gated else { return };
+        let mut output = gated.covered.take();
+        gated.has_connack &= output.is_empty();
+        output.put_back(gated.open.take());
+        match gated.is_listed {
+            true => gated.open = output,
             false => {
-                self.withheld = None;
+                self.gated = None;
                 self.session.outbox().put_back(output);
             }
         }

@@ -80,7 +80,7 @@ pub struct ClientState {
     /// The copy on disk, if the session has one.
     pub(super) stored_copy: Option<Box<StoredCopy>>,
     /// The output while part of it waits for the disk.
-    pub(super) withheld: Option<Box<GatedOutput>>,
+    pub(super) gated: Option<Box<GatedOutput>>,
 }
 
 impl Client {
@@ -105,7 +105,7 @@ impl Client {
             read_at: ReadAt::default(),
             tap: None,
             stored_copy: None,
-            withheld: None,
+            gated: None,
         };
         Client {
             id: id.into(),
@@ -184,7 +184,7 @@ impl ClientState {
         self.within_frame = false;
         self.throttled = false;
         self.read_at = ReadAt::default();
-        self.withheld = None;
+        self.gated = None;
         self.attachment = Some(attachment);
         self.epoch
     }
@@ -192,7 +192,7 @@ impl ClientState {
     /// Detaches the current connection, and starts a new epoch without a connection.
     pub fn detach(&mut self) {
         self.epoch += 1;
-        self.withheld = None;
+        self.gated = None;
         self.attachment = None;
         self.session.handle_disconnected();
     }

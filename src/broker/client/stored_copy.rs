@@ -13,7 +13,7 @@ pub struct StoredCopy {
     pub client: Weak<Client>,
     /// The broker's list of changed sessions.
     pub changed: Weak<Mutex<Vec<Arc<Client>>>>,
-    pub withheld: Arc<DurabilityGate>,
+    pub gate: Arc<DurabilityGate>,
     /// Whether the session is in `changed`.
     pub is_noted: bool,
     /// Whether something other than the session's messages has changed, too.
@@ -46,12 +46,12 @@ impl ClientState {
     pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
         let copy = self.stored_copy.as_mut().filter(|copy| !copy.is_will_only)?;
         copy.note();
-        if !copy.withheld.is_on() {
+        if !copy.gate.is_on() {
             return None;
         }
-        let (client, withheld) = (copy.client.upgrade()?, copy.withheld.clone());
-        self.withhold(&client, &withheld);
-        Some(withheld)
+        let (client, gate) = (copy.client.upgrade()?, copy.gate.clone());
+        self.withhold(&client, &gate);
+        Some(gate)
     }
 
     /// Like [`ClientState::note_unsaved`], for a change that at most this client learns of. Its output is already in
@@ -62,7 +62,7 @@ impl ClientState {
             && !copy.is_will_only
         {
             copy.note();
-            if copy.withheld.is_on() && !self.session.outbox().is_empty() {
+            if copy.gate.is_on() && !self.session.outbox().is_empty() {
                 self.note_unsaved();
             }
         }
@@ -73,7 +73,7 @@ impl ClientState {
         if let Some(copy) = &mut self.stored_copy {
             copy.is_record_changed = true;
             copy.note();
-            if copy.withheld.waits_for_disk() || self.session.inflight() > 0 {
+            if copy.gate.waits_for_disk() || self.session.inflight() > 0 {
                 self.note_unsaved();
             }
         }

@@ -104,7 +104,7 @@ impl ClientState {
 
     /// Returns what was written since the last call.
     pub fn take_written(&mut self) -> Written {
-        let all = self.session.outbox().is_empty() && self.withheld.is_none() && !self.flushing;
+        let all = self.session.outbox().is_empty() && self.gated.is_none() && !self.flushing;
         Written {
             bytes: std::mem::take(&mut self.written),
             packets: self.session.take_sent(),
@@ -140,7 +140,7 @@ impl ClientState {
     fn part(&mut self, why: Farewell) {
         let Some(Attachment { signal, .. }) = self.attachment.take() else { return };
         if !self.flushing {
-            return signal.close(why(!self.within_frame && !self.is_connack_withheld()));
+            return signal.close(why(!self.within_frame && !self.is_connack_gated()));
         }
         // The task that is writing will know whether its last write ended with a packet.
         let former = Former { epoch: self.epoch, signal, why };

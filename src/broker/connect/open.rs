@@ -279,7 +279,7 @@ impl Broker {
         state.session.resume(batch.now);
         self.storage.tie_to_copy(client, &mut state);
         state.note_opened();
-        state.send_connack(connack, &self.storage.withheld);
+        state.send_connack(connack, &self.storage.gate);
         let is_subscribed = !state.record.subscriptions.is_empty();
         drop(state);
         let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
@@ -358,10 +358,10 @@ impl Broker {
     ) -> bool {
         state.note_heard();
         if state.record.timers.token.is_some() {
-            self.sessions.timers.lock().cancel(state.record.timers.allocate().token.take());
+            self.sessions.cancel_timer(state.record.timers.allocate().token.take());
         }
         state.attachment = None;
-        state.withheld = None;
+        state.gated = None;
         state.session.handle_disconnected();
         if let Some(connection) = &mut state.record.connection {
             connection.since_ms = wall_clock_ms();

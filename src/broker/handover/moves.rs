@@ -28,7 +28,7 @@ const HEARD_MS: u64 = 10_000;
 
 impl ClientState {
     /// Returns whether the client knows of this session.
-    pub(crate) fn acquaintance(&self) -> ClientAwareness {
+    pub(crate) fn awareness(&self) -> ClientAwareness {
         let record = &self.record;
         let is_new = record.is_unconfirmed() && record.subscriptions.is_empty();
         match &self.attachment {
@@ -89,7 +89,7 @@ impl Broker {
             let waits = purpose == Purpose::Keep && state.record.timers.will.is_some();
             let will = state.record.will.take_if(|_| !waits).filter(|will| will.delay.is_zero());
             let called_off = state.record.timers.allocate().will.take_if(|_| !waits);
-            self.sessions.timers.lock().cancel(called_off);
+            self.sessions.cancel_timer(called_off);
             // The expiry began when the connection ended. Offering the session again does not restart it.
             if state.record.timers.expiry.is_none() {
                 self.sessions.set_expiry_timer(&client, &mut state, batch.now);
@@ -247,7 +247,7 @@ impl Departing for Kept {
         }
         let timer = state.record.timers.allocate().will.take();
         if let Some(broker) = self.broker.upgrade() {
-            broker.sessions.timers.lock().cancel(timer);
+            broker.sessions.cancel_timer(timer);
         }
         state.record.timers.allocate().will_due = timer.map(TimerKey::at);
         let mut head = SessionHead { claim: self.claim.0, ..SessionHead::of(&self.client, &state, now) };
@@ -285,7 +285,7 @@ impl Arriving for Expected {
     }
 
     fn is_unknown(&self) -> bool {
-        self.client.as_ref().is_some_and(|client| client.lock().acquaintance() == ClientAwareness::Unknown)
+        self.client.as_ref().is_some_and(|client| client.lock().awareness() == ClientAwareness::Unknown)
     }
 
     fn finish(

@@ -18,8 +18,8 @@ use crate::broker::client::{Client, Close};
 
 impl Storage {
     /// Sets aside the output that waits. The changes that are collected after this include those behind the output.
-    pub(super) fn cover_withheld(&self) -> Vec<Arc<Client>> {
-        let clients = self.withheld.take_clients();
+    pub(super) fn cover_gated(&self) -> Vec<Arc<Client>> {
+        let clients = self.gate.take_clients();
         for client in &clients {
             client.lock().cover_output();
         }
@@ -27,7 +27,7 @@ impl Storage {
     }
 
     /// Sends what was set aside for these clients.
-    pub(super) fn release_withheld(&self, clients: Vec<Arc<Client>>) {
+    pub(super) fn release_gated(&self, clients: Vec<Arc<Client>>) {
         let now = Instant::now();
         for client in clients {
             client.lock().release_output();
@@ -38,11 +38,11 @@ impl Storage {
 
     /// Disconnects the clients whose output waits, because the disk has failed. They have not been told that anything
     /// succeeded, so they ask again on their next connection.
-    pub(super) fn give_up_withheld(&self, covered: Vec<Arc<Client>>) {
-        self.withheld.pause();
-        for client in covered.into_iter().chain(self.withheld.take_clients()) {
+    pub(super) fn give_up_gated(&self, covered: Vec<Arc<Client>>) {
+        self.gate.pause();
+        for client in covered.into_iter().chain(self.gate.take_clients()) {
             let state = client.lock();
-            if let (Some(_), Some(attachment)) = (&state.withheld, &state.attachment) {
+            if let (Some(_), Some(attachment)) = (&state.gated, &state.attachment) {
                 attachment.signal.close(Close::DiskFailed);
             }
         }

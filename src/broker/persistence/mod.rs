@@ -195,14 +195,14 @@ impl Unsaved {
     /// Adds the noted changes of a replicated set to `changes`.
     fn take_entries(
         &self,
-        noted: &Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
+        changed: &Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
         table: Table,
         changes: &mut Changes,
     ) {
         let entries = {
-            let mut noted = noted.lock();
-            self.begin(noted.len());
-            std::mem::take(&mut *noted)
+            let mut changed = changed.lock();
+            self.begin(changed.len());
+            std::mem::take(&mut *changed)
         };
         for (key, entry) in entries {
             let write = |entry: Entry| Some([&entry.stamp().0.to_le_bytes(), entry.value()?].concat());
@@ -226,18 +226,16 @@ impl Broker {
             let streams = &cluster.streams;
             cluster.handovers.unsaved_pins() + streams.unsaved_forwards() + cluster.shared.unsaved_shares()
         });
-        let noted = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
+        let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
         // This is read last, because changes are counted here before they are taken from the lists above.
-        noted + unsaved.under_way.load(Ordering::Acquire)
+        changed + unsaved.under_way.load(Ordering::Acquire)
     }
 
-    /// Adds to `changes` what has changed since the last call, and the next part of `whole`. Unless `covers` is set,
+    /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`. Unless `covers` is set,
     /// everything that waits for the changes goes on waiting for a later batch.
-    pub fn take_unsaved(&self, whole: &mut FullSync, changes: &mut Changes, covers: bool) -> Saving {
+    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes, covers: bool) -> Saving {
         let (awaited, waiting) = match covers {
-            true => {
-                (std::mem::take(&mut *self.storage.unsaved.awaited.lock()), self.storage.cover_withheld())
-            }
+            true => (std::mem::take(&mut *self.storage.unsaved.awaited.lock()), self.storage.cover_gated()),
             false => Default::default(),
         };
         let clocks = Clocks::read();
@@ -274,7 +272,7 @@ impl Broker {
                 changes.set(BUFFERED, &buffered_key(node, sequence), saved.map(|saved| write(&saved)));
             });
         }
-        let positions = self.take_unsaved_sessions(whole, changes, clocks, atomic);
+        let positions = self.take_unsaved_sessions(full_sync, changes, clocks, atomic);
         if !changes.is_empty() {
             self.storage.unsaved.positions.take(&positions, changes);
         }
@@ -315,17 +313,17 @@ impl Storage {
             return then();
         }
         self.unsaved.awaited.lock().push(then);
-        self.withheld.wake_writer();
+        self.gate.wake_writer();
     }
 
     /// Sends the output that has waited for a batch.
     pub fn release_waiting(&self, waiting: Waiting) {
-        self.release_withheld(waiting.0);
+        self.release_gated(waiting.0);
     }
 
     /// Disconnects clients whose output has waited for a batch that is not stored.
     pub fn give_up_waiting(&self, waiting: Waiting) {
-        self.give_up_withheld(waiting.0);
+        self.give_up_gated(waiting.0);
     }
 
     /// Notes whether the last write to the disk has succeeded. After a failure, QoS 1 and 2 publishes that need the
@@ -333,10 +331,10 @@ impl Storage {
     pub fn note_disk(&self, works: bool) {
         if works {
             // This comes first, so that no publish is accepted whose acknowledgement does not wait.
-            self.withheld.resume();
+            self.gate.resume();
         }
         if let Some(cluster) = self.context.cluster.get() {
-            cluster.streams.wait_for_disk(works && self.withheld.waits_for_disk());
+            cluster.streams.wait_for_disk(works && self.gate.waits_for_disk());
         }
         self.unsaved.is_failing.store(!works, Ordering::Release);
     }

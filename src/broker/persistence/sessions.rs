@@ -51,7 +51,7 @@ impl UnsavedSessions {
     pub(super) fn tie(
         &self,
         client: &Arc<Client>,
-        withheld: &Arc<DurabilityGate>,
+        gate: &Arc<DurabilityGate>,
         known: Option<(u64, SavedMessages)>,
     ) -> Box<StoredCopy> {
         let (number, messages) = match known {
@@ -62,7 +62,7 @@ impl UnsavedSessions {
             number,
             client: Arc::downgrade(client),
             changed: Arc::downgrade(&self.changed),
-            withheld: withheld.clone(),
+            gate: gate.clone(),
             is_noted: false,
             is_record_changed: false,
             messages,
@@ -96,10 +96,10 @@ impl UnsavedSessions {
         changes: &mut Changes,
         session: u64,
         (number, queued): (u64, &QueuedMessage),
-        is_whole: bool,
+        is_complete: bool,
         clocks: Clocks,
     ) {
-        let message = self.put_message(changes, &queued.message, is_whole, clocks);
+        let message = self.put_message(changes, &queued.message, is_complete, clocks);
         changes.put(QUEUED, &queued_key(session, number), write(&(message, SavedQueued::of(queued))));
     }
 
@@ -108,7 +108,7 @@ impl UnsavedSessions {
         &self,
         changes: &mut Changes,
         message: &Message,
-        is_whole: bool,
+        is_complete: bool,
         clocks: Clocks,
     ) -> u64 {
         let known = message.on_disk.number();
@@ -118,7 +118,7 @@ impl UnsavedSessions {
             number
         });
         let key = number.to_be_bytes();
-        if known.is_none() || is_whole && !changes.puts(MESSAGES, &key) {
+        if known.is_none() || is_complete && !changes.puts(MESSAGES, &key) {
             changes.put(MESSAGES, &key, write(&SavedMessage::of(message, clocks)));
         }
         number
@@ -140,7 +140,7 @@ impl Storage {
         number: u64,
         saved: SavedMessages,
     ) {
-        state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.withheld, Some((number, saved))));
+        state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.gate, Some((number, saved))));
     }
 
     /// Like [`Storage::keep_stored`], for a session that has not changed.
@@ -150,7 +150,7 @@ impl Storage {
             && state.stored_copy.is_none()
             && (!is_will_only || state.record.will.is_some())
         {
-            let copy = self.unsaved.sessions.tie(client, &self.withheld, None);
+            let copy = self.unsaved.sessions.tie(client, &self.gate, None);
             state.stored_copy = Some(Box::new(StoredCopy { is_will_only, ..*copy }));
         }
     }
@@ -161,7 +161,7 @@ impl Broker {
     /// is released when both are known.
     pub(super) fn take_unsaved_sessions(
         &self,
-        whole: &mut FullSync,
+        full_sync: &mut FullSync,
         changes: &mut Changes,
         clocks: Clocks,
         atomic: RwLockWriteGuard<'_, ()>,
@@ -183,9 +183,9 @@ impl Broker {
                 std::mem::take(&mut *changed)
             };
             let changed = changed.into_iter().map(|client| (client, false));
-            let all = changed.chain(whole.take_next().into_iter().map(|client| (client, true)));
-            let compared =
-                all.filter_map(|(client, is_whole)| Some((compare(&client, is_whole, clocks)?, client)));
+            let all = changed.chain(full_sync.take_next().into_iter().map(|client| (client, true)));
+            let compared = all
+                .filter_map(|(client, is_complete)| Some((compare(&client, is_complete, clocks)?, client)));
             compared.collect::<Vec<_>>()
         };
         let (positions, changed) = match self.context.cluster.get() {
@@ -208,7 +208,7 @@ impl Broker {
         changes: &mut Changes,
         clocks: Clocks,
     ) {
-        let (Difference { progress, added, removed }, record, is_whole) = match change {
+        let (Difference { progress, added, removed }, record, is_complete) = match change {
             SessionChange::Will(will) => return put_will(session, will, changes),
             SessionChange::Ended(messages) => {
                 changes.remove(SESSIONS, &session.to_be_bytes());
@@ -216,7 +216,7 @@ impl Broker {
                 messages.numbers().for_each(|number| changes.remove(QUEUED, &queued_key(session, number)));
                 return;
             }
-            SessionChange::Changed { difference, record, is_whole } => (difference, record, is_whole),
+            SessionChange::Changed { difference, record, is_complete } => (difference, record, is_complete),
         };
         if let Some(mut record) = record {
             let claim = self.context.cluster.get().map(|cluster| cluster.sets.discards_below(client.id()));
@@ -228,7 +228,7 @@ impl Broker {
             changes.remove(QUEUED, &queued_key(session, number));
         }
         for (number, queued) in added {
-            self.storage.unsaved.sessions.add(changes, session, (number, &queued), is_whole, clocks);
+            self.storage.unsaved.sessions.add(changes, session, (number, &queued), is_complete, clocks);
         }
         if let Some(progress) = progress {
             changes.put(PROGRESS, &session.to_be_bytes(), write(&progress));
@@ -245,13 +245,13 @@ enum SessionChange {
         difference: Difference,
         record: Option<Box<SessionHead>>,
         /// Whether this is the whole session.
-        is_whole: bool,
+        is_complete: bool,
     },
 }
 
 /// Compares the session with its copy on disk, and returns the copy's number and the change. Returns `None` if there is
 /// no copy.
-fn compare(client: &Client, is_whole: bool, clocks: Clocks) -> Option<(u64, SessionChange)> {
+fn compare(client: &Client, is_complete: bool, clocks: Clocks) -> Option<(u64, SessionChange)> {
     let mut state = client.lock();
     let mut copy = state.stored_copy.take()?;
     copy.is_noted = false;
@@ -267,10 +267,10 @@ fn compare(client: &Client, is_whole: bool, clocks: Clocks) -> Option<(u64, Sess
         return Some((session, SessionChange::Ended(copy.messages)));
     }
     let mut difference = state.session.save(&mut copy.messages, clocks.now);
-    if is_whole {
+    if is_complete {
         difference = Difference { removed: difference.removed, ..state.session.saved(&copy.messages) };
     }
-    let is_record_changed = std::mem::take(&mut copy.is_record_changed) || is_whole;
+    let is_record_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
     let record = is_record_changed.then(|| {
         Box::new(SessionHead {
             ends_ms: state.record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
@@ -279,7 +279,7 @@ fn compare(client: &Client, is_whole: bool, clocks: Clocks) -> Option<(u64, Sess
         })
     });
     state.stored_copy = Some(copy);
-    Some((session, SessionChange::Changed { difference, record, is_whole }))
+    Some((session, SessionChange::Changed { difference, record, is_complete }))
 }
 
 fn queued_key(session: u64, number: u64) -> [u8; 16] {

@@ -12,7 +12,7 @@ pub struct Storage {
     /// Changes that are not stored yet.
     pub(crate) unsaved: Unsaved,
     /// Clients whose output waits until a change is stored.
-    pub withheld: Arc<DurabilityGate>,
+    pub gate: Arc<DurabilityGate>,
     /// Sessions of other nodes.
     pub(super) copies: CopiedStates,
 }
@@ -22,7 +22,7 @@ impl Storage {
         Storage {
             context,
             unsaved: Unsaved::default(),
-            withheld: Arc::default(),
+            gate: Arc::default(),
             copies: CopiedStates::default(),
         }
     }

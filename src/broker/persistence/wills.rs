@@ -137,7 +137,7 @@ impl Broker {
             let mut state = client.lock();
             // If the client has connected since, it has another will.
             if state.record.timers.will == Some(timer) {
-                self.sessions.timers.lock().cancel(state.record.timers.allocate().will.take());
+                self.sessions.cancel_timer(state.record.timers.allocate().will.take());
                 state.record.will = None;
                 state.note_record_unsaved();
             }

@@ -81,7 +81,7 @@ impl Broker {
             let message = message.unwrap_or_else(|| Arc::new(application.to_message()));
             let publication = publication.unwrap_or_else(|| cluster.streams.next_publication(retained));
             if cluster.streams.forward(destinations, publication, message, receipt, batch.now) {
-                self.storage.withheld.wake_writer();
+                self.storage.gate.wake_writer();
             }
         }
         if let Some((retained, receipt)) = retained.zip(receipt()) {
@@ -166,7 +166,7 @@ impl Publisher<'_> {
             Incoming::New => Ok(true),
             // The publish was accepted before the disk failed, so it can neither be acknowledged nor refused.
             Incoming::Duplicate
-                if broker.storage.is_disk_failing() && broker.storage.withheld.waits_for_disk() =>
+                if broker.storage.is_disk_failing() && broker.storage.gate.waits_for_disk() =>
             {
                 Err(ReasonCode::QuotaExceeded)
             }

@@ -110,7 +110,7 @@ impl Broker {
             let mut state = client.lock();
             // With this flag, the task that confirms or stores the publish wakes this one.
             state.throttled = true;
-            match state.session.unacknowledged() == 0 && state.withheld.is_none() {
+            match state.session.unacknowledged() == 0 && state.gated.is_none() {
                 // A write has failed. A client would be disconnected without its acknowledgement.
                 _ if signal.closing().is_some() => Poll::Ready(false),
                 true => Poll::Ready(true),

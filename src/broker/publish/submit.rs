@@ -102,7 +102,7 @@ impl Broker {
             cached = source.cache_position(message.topic);
         }
         if publisher.is_some() && (message.retain || delay.is_some()) {
-            batch.note_change(&self.storage.withheld);
+            batch.note_change(&self.storage.gate);
         }
         if let Some((delay, client)) = delay.zip(client) {
             let kept = self.delayed.push(batch.now + delay, message.to_message(), Arc::downgrade(client));

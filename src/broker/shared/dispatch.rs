@@ -112,7 +112,7 @@ impl Broker {
                 }
                 Outcome::Waits => {
                     keep(None);
-                    batch.note_change(&self.storage.withheld);
+                    batch.note_change(&self.storage.gate);
                 }
             }
         }

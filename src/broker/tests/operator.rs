@@ -12,7 +12,7 @@ fn broker_with_disk() -> Arc<Broker> {
     let broker =
         Broker::with_extras(Limits::default(), Extras { max_delayed_messages: 9, ..Extras::default() });
     broker.note_unsaved();
-    broker.storage.withheld.wait_for_disk();
+    broker.storage.gate.wait_for_disk();
     Arc::new(broker)
 }
 

@@ -70,7 +70,7 @@ impl<T: Transport> Connection<T> {
                 let reason = stop.reason();
                 let mut state = client.lock();
                 let superseded = state.epoch != *epoch;
-                let interrupted = (state.is_interrupted() || state.is_connack_withheld()) && !superseded;
+                let interrupted = (state.is_interrupted() || state.is_connack_gated()) && !superseded;
                 let negotiated = state.session.negotiated().filter(|_| !superseded);
                 let max_packet_size = negotiated.map_or(u32::MAX, |negotiated| negotiated.max_packet_size);
                 if !superseded && !interrupted {
