@@ -152,7 +152,7 @@ impl ClientConnection {
         match packet {
             Packet::Publish(publish) => {
                 return match self.mounted.clone() {
-                    None => self.handle_publish(broker, publish, backing, batch),
+                    None => self.handle_publish(broker, publish, None, backing, batch),
                     Some(scope) => self.handle_mounted(&scope.mountpoint, broker, publish, backing, batch),
                 };
             }
@@ -361,9 +361,9 @@ impl ClientConnection {
         batch: &mut Batch,
     ) -> Result<(), End> {
         let handle = |topic: Option<Topic<'_>>, properties: Properties<'_>| {
-            let Publish { dup, qos, retain, packet_id, payload, .. } = *publish;
+            let Publish { dup, qos, retain, packet_id, payload, topic: written, .. } = *publish;
             let publish = Publish { dup, qos, retain, topic, packet_id, properties, payload };
-            self.handle_publish(broker, &publish, backing, batch)
+            self.handle_publish(broker, &publish, written, backing, batch)
         };
         broker
             .topics
@@ -371,10 +371,12 @@ impl ClientConnection {
             .unwrap_or(Err(End::Violation(ReasonCode::TopicNameInvalid)))
     }
 
+    /// Handles a publish. `written` is its topic before a mountpoint was put in.
     fn handle_publish(
         &mut self,
         broker: &Broker,
         publish: &Publish<'_>,
+        written: Option<Topic<'_>>,
         backing: Option<&Bytes>,
         batch: &mut Batch,
     ) -> Result<(), End> {
@@ -406,7 +408,8 @@ impl ClientConnection {
         let source = Source::Connection {
             client: &self.client,
             publisher,
-            written: without_mountpoint(topic.as_str(), self.mounted.as_deref()),
+            written: written
+                .map_or_else(|| without_mountpoint(topic.as_str(), self.mounted.as_deref()), Topic::as_str),
             authorizer: &mut self.authorizer,
             recent: self.recent.get_or_insert_with(|| RecentTopics::new(&self.client)),
         };

@@ -5,6 +5,7 @@ use rumormq::codec::packet::{Connect, Packet};
 use crate::confirmed::asks;
 use crate::directory::Directory;
 use crate::processes::{Launch, Process, await_converged};
+use crate::service::{Service, ok};
 use crate::support::client::{Client, Q1, connect, lasting, options, publish};
 
 const TABLE: &str = "[[listener]]\nname = \"tenants\"\nprotocol = \"mqtt\"\naddress = \"127.0.0.1:0\"\n\
@@ -153,4 +154,18 @@ fn the_setting_needs_a_mountpoint() {
     let (code, said) = Launch::new("n1").flag("--config", &files.write("rumormq.toml", TABLE)).fails();
     assert_eq!(code, Some(2));
     assert!(said.contains("separate_client_ids has no effect without a mountpoint"), "{said}");
+}
+
+#[test]
+fn a_service_decides_about_a_delayed_publish_as_a_tenant_has_written_it() {
+    let files = Directory::new("tenants-delayed");
+    let result = |question: &str| if question.contains("\"$delayed/1/a\"") { "allow" } else { "deny" };
+    let service = Service::start(move |question| ok(&format!("{{\"result\": \"{}\"}}", result(question))));
+    let launch = launch(&files, "n1", "").flag("--acl-url", &service.url);
+    let node = launch.flag("--max-delayed-messages", "10").start();
+    let mut alice = gets(&node, "alice", "gauge", "CONNACK 0x00");
+    for (topic, answer) in [("$delayed/1/a", "PUBACK 1"), ("$delayed/1/b", "PUBACK 1 0x87")] {
+        alice.sends(Packet::Publish(publish(1, Q1, topic, "")));
+        alice.gets(answer);
+    }
 }
