@@ -110,11 +110,11 @@ pub(super) struct Collector<'a, S> {
 }
 
 /// The combined options of one subscriber's subscriptions.
-struct CombinedOptions {
-    qos: QoS,
-    retain_as_published: bool,
-    restricted: bool,
-    identifiers: SmallVec<[NonZeroU32; 4]>,
+pub struct CombinedOptions {
+    pub(crate) qos: QoS,
+    pub(crate) retain_as_published: bool,
+    pub(crate) restricted: bool,
+    pub(crate) identifiers: SmallVec<[NonZeroU32; 4]>,
 }
 
 impl<'a, S: SubscriberKey> Collector<'a, S> {
@@ -153,6 +153,13 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
 }
 
 impl CombinedOptions {
+    /// Combines these subscriptions, if there are any.
+    pub fn of_all<'a>(mut subscriptions: impl Iterator<Item = &'a MatchOptions>) -> Option<Self> {
+        let mut combined = Self::of(subscriptions.next()?);
+        subscriptions.for_each(|subscription| combined.add(subscription));
+        Some(combined)
+    }
+
     fn of(subscription: &MatchOptions) -> Self {
         CombinedOptions {
             qos: subscription.qos,

@@ -25,7 +25,7 @@ use parking_lot::RwLock;
 use prefetch_index::prefetch_index;
 
 pub use cache::MatchCache;
-pub use matched::{Local, Match, MatchingFilter, MatchingShare};
+pub use matched::{CombinedOptions, Local, Match, MatchingFilter, MatchingShare};
 pub use peer::{PeerIndex, PeerSet};
 pub use retained::{RetainedSlot, RetainedTrie, Search};
 pub use share::{Choice, MemberCount, PeerMembers, ShareGroup, ShareMember, ShareTarget, Strategy};

@@ -10,17 +10,19 @@ use super::replays::with_session_here;
 use super::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
+use crate::broker::publish::{Occasion, deliver_copy};
 use crate::broker::sessions::TimerKey;
-use crate::broker::{Broker, Sessions, observe};
+use crate::broker::{Broker, Sessions};
 use crate::cluster::host::{
     Arriving, ClientAwareness, Departing, FinishArrival, MalformedSession, Portion, Purpose,
 };
 use crate::cluster::wall_clock_ms;
 use crate::message::QueuedMessage;
 use crate::observation::trace::{Happening, TraceEvent};
+use crate::router::CombinedOptions;
 use crate::session::frames::Frames;
 use crate::session::pending_replays::{MessageSource, SessionPart};
-use crate::session::{Delivered, Delivery, Session};
+use crate::session::{Delivered, Session};
 use crate::topic::Topic;
 
 /// After this time on a connection, in milliseconds, a client has received its CONNACK.
@@ -124,7 +126,7 @@ impl Broker {
     pub(super) fn deliver_moved(
         &self,
         client: &Arc<Client>,
-        mut state: MutexGuard<'_, ClientState>,
+        state: MutexGuard<'_, ClientState>,
         queued: &QueuedMessage,
         source: MessageSource,
         batch: &mut Batch,
@@ -140,38 +142,21 @@ impl Broker {
         });
         let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
         let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
-        let mut qos = None;
-        let mut retain = queued.retain && source == MessageSource::StaleSession;
-        let mut identifiers = Vec::new();
-        for (_, subscription) in matching {
-            retain |= queued.retain && subscription.retain_as_published;
-            qos = qos.max(Some(subscription.qos));
-            identifiers.extend(subscription.identifier);
-        }
-        let (mut taken, mut begins_to_lose) = (false, None);
-        if let Some(qos) = qos {
-            queued.message.with_application(|application| {
-                let mut frames = Frames::new(application, batch.now);
-                frames.set_message(Some(queued.message.clone()));
-                let delivery =
-                    Delivery { qos, retain, identifiers: &identifiers, token: queued.token.as_ref() };
-                let delivered = state.session.deliver_from(source, &mut frames, delivery);
-                state.trace_unsent(client.id(), &frames, delivered);
-                batch.count_delivered(delivered, application.qos.min(qos));
-                taken = !matches!(delivered, Delivered::Dropped(_));
-                begins_to_lose = state.record.note_outcome(delivered, batch.now);
-            });
-        }
-        state.note_unsaved();
-        let crowded = batch.notes_crowd && state.attachment.is_some() && state.session.queued() > 0;
-        drop(state);
-        if let Some(reason) = begins_to_lose {
-            observe::report(client.id(), reason);
-        }
-        if crowded {
-            batch.note_crowded(client);
-        }
-        taken
+        let Some(all) = CombinedOptions::of_all(matching.map(|(_, with)| with)) else { return false };
+        let delivered = queued.message.with_application(|application| {
+            let mut frames = Frames::new(application, batch.now);
+            frames.set_message(Some(queued.message.clone()));
+            deliver_copy(
+                &self.permissions,
+                client,
+                state,
+                &all,
+                Occasion::Late(source, queued),
+                &mut frames,
+                batch,
+            )
+        });
+        matches!(delivered, Some(Ok(Delivered::Sent | Delivered::Queued | Delivered::Known)))
     }
 }
 

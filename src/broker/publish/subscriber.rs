@@ -11,9 +11,10 @@ use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::{Permissions, observe};
 use crate::codec::packet::QoS;
-use crate::message::DeliveryToken;
-use crate::router::{Local, MatchOptions};
+use crate::message::{DeliveryToken, QueuedMessage};
+use crate::router::{CombinedOptions, Local, MatchOptions};
 use crate::session::frames::Frames;
+use crate::session::pending_replays::MessageSource;
 use crate::session::{Delivered, Delivery, Session};
 
 /// A client as a key of the router. It is equal only to itself.
@@ -29,6 +30,8 @@ pub(crate) enum Occasion<'a> {
     Retained,
     /// The client is chosen for a shared subscription, if the function accepts its session for the copy's QoS.
     Shared(&'a Arc<DeliveryToken>, fn(&Session, QoS) -> bool),
+    /// Another node had this message for the session.
+    Late(MessageSource, &'a QueuedMessage),
 }
 
 /// The reason why a session is not given a message.
@@ -50,6 +53,12 @@ impl Subscription for MatchOptions {
     #[inline(always)]
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
         (self.qos, self.retain_as_published, self.identifier.as_slice(), self.restricted)
+    }
+}
+
+impl Subscription for CombinedOptions {
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
+        (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
     }
 }
 
@@ -89,12 +98,21 @@ pub(crate) fn deliver_copy(
         Occasion::Shared(token, is_fit) if state.record.is_here() && is_fit(&state.session, qos) => {
             (retain, Some(token))
         }
+        // A stale session has applied the subscriptions to the retain flag already.
+        Occasion::Late(source, queued) => (
+            queued.retain && (retain_as_published || source == MessageSource::StaleSession),
+            queued.token.as_ref(),
+        ),
         Occasion::Live | Occasion::Shared(..) => return Err(Skipped::Unfit),
     };
     if qos > QoS::AtMostOnce {
         batch.note_unsaved(state);
     }
-    let delivered = state.session.deliver(frames, Delivery { qos: granted, retain, identifiers, token });
+    let delivery = Delivery { qos: granted, retain, identifiers, token };
+    let delivered = match occasion {
+        Occasion::Late(source, _) => state.session.deliver_from(source, frames, delivery),
+        _ => state.session.deliver(frames, delivery),
+    };
     let mut begins_to_lose = None;
     let (touch, crowded) = match delivered {
         Delivered::Sent => (state.touch(), false),
