@@ -15,9 +15,7 @@ impl Sessions {
         let left = ends_at.duration_since(SystemTime::now()).unwrap_or_default();
         // A token that outlives the clock does not expire.
         let Some(due) = Instant::now().checked_add(left) else { return };
-        let mut timers = self.timers.lock();
-        timers.cancel(state.record.timers.allocate().token.take());
-        state.record.timers.allocate().token =
-            Some(timers.set(due, Due::TokenExpiry, Arc::downgrade(client)));
+        let timer = self.set_timer(due, Due::TokenExpiry, client);
+        self.cancel_timer(state.record.timers.allocate().token.replace(timer));
     }
 }

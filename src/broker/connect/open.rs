@@ -12,7 +12,7 @@ use crate::access::actions::Actions;
 use crate::broker::auth::Proof;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, Client, ClientState};
-use crate::broker::sessions::{ConnectionRecord, Due, PendingWill, SessionRecord};
+use crate::broker::sessions::{ConnectionRecord, PendingWill, SessionRecord};
 use crate::broker::{Broker, Limits, Sessions, observe};
 use crate::cluster::wall_clock_ms;
 use crate::codec;
@@ -433,25 +433,6 @@ impl Broker {
 }
 
 impl Sessions {
-    /// Lets the session end when its expiry interval has passed from now.
-    pub(crate) fn set_expiry_timer(&self, client: &Arc<Client>, state: &mut ClientState, now: Instant) {
-        self.set_expiry_timer_at(client, state, now + state.record.expiry);
-    }
-
-    /// Lets the session end at this time.
-    pub(crate) fn set_expiry_timer_at(&self, client: &Arc<Client>, state: &mut ClientState, at: Instant) {
-        let timer = self.timers.lock().set(at, Due::SessionExpiry, Arc::downgrade(client));
-        state.record.timers.allocate().expiry = Some(timer);
-        state.note_record_unsaved();
-    }
-
-    /// Lets the will be published at this time.
-    pub(crate) fn set_will_timer(&self, client: &Arc<Client>, state: &mut ClientState, due: Instant) {
-        let timer = self.timers.lock().set(due, Due::Will, Arc::downgrade(client));
-        state.record.timers.allocate().will = Some(timer);
-        state.note_record_unsaved();
-    }
-
     fn assign_client_id(&self) -> String {
         loop {
             let random = getrandom::u64().unwrap_or_default();

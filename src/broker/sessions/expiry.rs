@@ -1,11 +1,11 @@
 //! The ends of sessions, and of wills and tokens that wait for their time.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::MutexGuard;
 
-use super::timers::Due;
+use super::timers::{Due, TimerKey};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState, Close};
 use crate::broker::retained::OwedRetained;
@@ -92,6 +92,34 @@ impl Broker {
 }
 
 impl Sessions {
+    /// Lets the session end when its expiry interval has passed from now.
+    pub(crate) fn set_expiry_timer(&self, client: &Arc<Client>, state: &mut ClientState, now: Instant) {
+        self.set_expiry_timer_at(client, state, now + state.record.expiry);
+    }
+
+    /// Lets the session end at this time.
+    pub(crate) fn set_expiry_timer_at(&self, client: &Arc<Client>, state: &mut ClientState, at: Instant) {
+        let timer = self.set_timer(at, Due::SessionExpiry, client);
+        state.record.timers.allocate().expiry = Some(timer);
+        state.note_record_unsaved();
+    }
+
+    /// Lets the will be published at this time.
+    pub(crate) fn set_will_timer(&self, client: &Arc<Client>, state: &mut ClientState, due: Instant) {
+        let timer = self.set_timer(due, Due::Will, client);
+        state.record.timers.allocate().will = Some(timer);
+        state.note_record_unsaved();
+    }
+
+    /// Sets a timer of a client.
+    pub(crate) fn set_timer(&self, at: Instant, due: Due, client: &Arc<Client>) -> TimerKey {
+        self.timers.lock().set(at, due, Arc::downgrade(client))
+    }
+
+    pub(crate) fn cancel_timer(&self, timer: Option<TimerKey>) {
+        self.timers.lock().cancel(timer);
+    }
+
     pub(crate) fn cancel_timers(&self, state: &mut ClientState) {
         let Some(set) = state.record.timers.if_allocated() else { return };
         let mut timers = self.timers.lock();

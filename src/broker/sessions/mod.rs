@@ -33,7 +33,7 @@ pub struct Sessions {
     pub(super) registry: Registry,
     /// The timers of sessions without a connection. This lock is taken under a client's lock, never the other way
     /// round.
-    pub(super) timers: Mutex<Timers<Weak<Client>>>,
+    timers: Mutex<Timers<Weak<Client>>>,
     /// Wills of clients whose connections ended with their node.
     pub(super) orphaned_wills: OrphanedWills,
 }
