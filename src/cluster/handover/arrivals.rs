@@ -207,15 +207,17 @@ impl Cluster {
         {
             return;
         }
-        self.begin_arrival(id, None, false, || self.write_next_claim(id, now), now);
+        self.begin_arrival(id, None, false, None, || self.write_next_claim(id, now), now);
     }
 
-    /// Claims a session and begins to fetch it, unless that has already begun.
+    /// Claims a session and begins to fetch it, unless that has already begun. `holder` is asked for it if no other
+    /// node has claimed it.
     pub(super) fn begin_arrival(
         self: &Arc<Self>,
         id: &str,
         waiter: Option<u64>,
         discards: bool,
+        holder: Option<ReplicaId>,
         claim: impl FnOnce() -> Written,
         now: Instant,
     ) -> watch::Receiver<bool> {
@@ -241,7 +243,8 @@ impl Cluster {
             hash_map::Entry::Vacant(place) => place.insert(entry),
         };
         let Written { seq, stamp, replaced } = claim();
-        let former = replaced.map(|winner| winner.replica).filter(|former| *former != self.sets.me());
+        let former =
+            replaced.map(|winner| winner.replica).filter(|former| *former != self.sets.me()).or(holder);
         if let Some(entry) = arrivals.entries.lock().get_mut(id) {
             entry.claim = stamp;
             entry.asked.extend(former.clone());

@@ -66,7 +66,7 @@ impl Cluster {
             return None;
         }
         let claim = || self.write_claim(id, discard, true, now);
-        let finished = self.begin_arrival(id, Some(waiter), discard, claim, now);
+        let finished = self.begin_arrival(id, Some(waiter), discard, None, claim, now);
         Some(PendingSession { cluster: self.clone(), id: id.into(), waiter, finished })
     }
 }

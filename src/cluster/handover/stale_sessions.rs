@@ -108,8 +108,8 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
         }
         // The client knows only the stale session, so this node claims that one.
         ClientAwareness::Unknown => {
-            let now = Instant::now();
-            cluster.begin_arrival(id, None, false, || cluster.write_next_claim(id, now), now);
+            let (now, holder) = (Instant::now(), Some(holder.replica.clone()));
+            cluster.begin_arrival(id, None, false, holder, || cluster.write_next_claim(id, now), now);
             return;
         }
     }
