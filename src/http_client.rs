@@ -56,7 +56,11 @@ pub struct InvalidServiceUrl;
 
 /// Sends requests. Clones share their connections.
 #[derive(Clone)]
-pub struct HttpClient(Client<HttpsConnector<HttpConnector>, Full<Bytes>>);
+pub struct HttpClient {
+    client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    /// Whether a GET without TLS follows a redirect to another server without TLS.
+    follows_open: bool,
+}
 
 /// The limits of a request.
 #[derive(Clone, Copy, Debug)]
@@ -115,19 +119,22 @@ impl HttpClient {
         HttpClient::with(connector)
     }
 
-    /// Creates a client for one address. It reads the authorities of the system only if the address needs them.
-    pub fn for_url(url: &ServiceUrl) -> HttpClient {
-        if url.0.scheme_str() == Some("https") {
-            HttpClient::new()
-        } else {
-            HttpClient::with(trusting_nobody())
+    /// Creates a client for a command that asks a node at this address. It reads the authorities of the system only if
+    /// the address needs them. Without TLS, it follows a front end that redirects to a node.
+    pub fn for_command(url: &ServiceUrl) -> HttpClient {
+        match url.0.scheme_str() {
+            Some("https") => HttpClient::new(),
+            _ => HttpClient { follows_open: true, ..HttpClient::with(trusting_nobody()) },
         }
     }
 
     fn with(connector: HttpsConnectorBuilder<WantsSchemes>) -> HttpClient {
         let mut builder = Client::builder(TokioExecutor::new());
         builder.pool_idle_timeout(IDLE_MAX).pool_timer(TokioTimer::new());
-        HttpClient(builder.build(connector.https_or_http().enable_http1().build()))
+        HttpClient {
+            client: builder.build(connector.https_or_http().enable_http1().build()),
+            follows_open: false,
+        }
     }
 
     /// Requests a document.
@@ -181,11 +188,12 @@ impl HttpClient {
                 headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
             }
             headers.extend(credentials.cloned().unwrap_or_default());
-            let response = self.0.request(request).await.map_err(|error| failure(&error))?;
+            let response = self.client.request(request).await.map_err(|error| failure(&error))?;
             let (status, location) = (response.status(), response.headers().get(LOCATION).cloned());
             let Some(location) = location.filter(|_| status.is_redirection()) else { return Ok(response) };
             let _ = read_body(response.into_body(), REDIRECT_LENGTH_MAX).await; // This keeps the connection.
-            url = redirect::follow(&method, &url, status, &String::from_utf8_lossy(location.as_bytes()))?;
+            let location = String::from_utf8_lossy(location.as_bytes());
+            url = redirect::follow(&method, &url, status, &location, self.follows_open)?;
             credentials = credentials.filter(|_| url.has_origin_of(first_url));
         }
         Err(HttpError::Redirect("again and again"))
@@ -269,9 +277,14 @@ impl FromStr for ServiceUrl {
 
     fn from_str(text: &str) -> Result<ServiceUrl, InvalidServiceUrl> {
         let url: Uri = text.parse().map_err(|_| InvalidServiceUrl)?;
-        let has_user = url.authority().is_some_and(|authority| authority.as_str().contains('@'));
+        let authority = url.authority().ok_or(InvalidServiceUrl)?;
+        // Text around the host is a user, or a port. One that is out of range would count as the default port.
+        let is_plain = match authority.as_str().strip_prefix(authority.host()) {
+            Some("" | ":") => true,
+            rest => rest.is_some_and(|rest| !rest.contains('@')) && authority.port().is_some(),
+        };
         let is_http = matches!(url.scheme_str(), Some("http" | "https"));
-        (is_http && !has_user).then_some(ServiceUrl(url)).ok_or(InvalidServiceUrl)
+        (is_http && is_plain).then_some(ServiceUrl(url)).ok_or(InvalidServiceUrl)
     }
 }
 
@@ -330,6 +343,18 @@ mod tests {
         assert!(matches!(client.get(&silent, hurried).await, Err(HttpError::Timeout)));
     }
 
+    #[tokio::test]
+    async fn only_a_command_follows_a_redirect_to_another_server_without_tls() {
+        for is_command in [true, false] {
+            let node = service(vec!["HTTP/1.1 204 No Content\r\n\r\n".to_owned()]).url;
+            let moved = format!("HTTP/1.1 302 Found\r\nLocation: {node}\r\nContent-Length: 0\r\n\r\n");
+            let front = service(vec![moved]).url;
+            let client = if is_command { HttpClient::for_command(&front) } else { HttpClient::new() };
+            let answer = client.send(Method::GET, &front, &HeaderMap::new(), Bytes::new()).await;
+            assert_eq!(answer.ok().map(|answer| answer.status().as_u16()), is_command.then_some(204));
+        }
+    }
+
     #[test]
     fn an_address_has_a_scheme_and_no_password() {
         for (text, is_open) in [
@@ -338,6 +363,8 @@ mod tests {
             ("http://127.0.0.1:8080/keys", Some(false)),
             ("http://[::1]:8080", Some(false)),
             ("http://user:password@auth/", None),
+            ("http://auth:password@auth:80/", None),
+            ("http://auth:99999/", None),
             ("ftp://auth/", None),
             ("auth/keys", None),
             ("", None),

@@ -182,7 +182,8 @@ impl AskedNode {
         if let Some(value) = token.map(|token| format!("Bearer {token}")).or(basic) {
             headers.insert(AUTHORIZATION, value.parse().map_err(|_| unusable("the token is not one line"))?);
         }
-        let response = HttpClient::for_url(&url).send(method, &url, &headers, body.to_owned().into()).await;
+        let response =
+            HttpClient::for_command(&url).send(method, &url, &headers, body.to_owned().into()).await;
         response.map_err(|error| self.no_answer(error))
     }
 

@@ -6,18 +6,19 @@ use iri_string::types::{UriAbsoluteStr, UriReferenceStr};
 use super::{HttpError, ServiceUrl};
 
 /// Returns the address at which a request goes on. A GET follows to HTTPS anywhere, and without TLS only to the same
-/// server. A POST has what clients have told the node, so it never leaves the server.
+/// server, unless `follows_open` is set. A POST has what clients have told the node, so it never leaves the server.
 pub(super) fn follow(
     method: &Method,
     from: &ServiceUrl,
     status: StatusCode,
     location: &str,
+    follows_open: bool,
 ) -> Result<ServiceUrl, HttpError> {
     let refused = |reason| Err(HttpError::Redirect(reason));
     let Some(to) = resolve(from, location) else { return refused("to something that is not an address") };
     let is_same_server = to.has_origin_of(from);
     if *method == Method::GET {
-        let is_safe = is_same_server || to.0.scheme_str() == Some("https");
+        let is_safe = is_same_server || follows_open || to.0.scheme_str() == Some("https");
         return if is_safe { Ok(to) } else { refused("to an address without https") };
     }
     match status {
@@ -58,7 +59,7 @@ mod tests {
             (Method::POST, secure, 302, "/login", None),
         ] {
             let status = StatusCode::from_u16(status).expect("a status");
-            let to = follow(&method, &from.parse().expect("an address"), status, location);
+            let to = follow(&method, &from.parse().expect("an address"), status, location, false);
             assert_eq!(to.ok().map(|to| to.to_string()).as_deref(), expected, "{method} {from} {location}");
         }
     }
