@@ -52,6 +52,7 @@
 //   http_client  requests to services that the operator names
 //   pki          certificates and keys, from files
 //   text_file    files that people give; limits          sparse   state that is allocated at its first change
+//   machine      clocks, sockets, files and threads: those of the system, or simulated ones
 //   expiring_map a table with a limit and deadlines      log_throttle   one log line in a given time
 //
 //   gossip       (crate rumormq_gossip) replicated OR-set, membership, anti-entropy; it does not know MQTT
@@ -63,16 +64,20 @@
 //
 // `session`, `router` and `codec` use no clock, socket, task or randomness: `now` is an argument.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 #[doc(hidden)]
 pub mod access;
 pub mod admin;
 #[doc(hidden)]
+#[allow(clippy::disallowed_methods, reason = "it is no part of a node")]
 pub mod bench;
 #[doc(hidden)]
 pub mod bridge;
 #[doc(hidden)]
 pub mod broker;
 #[doc(hidden)]
+#[allow(clippy::disallowed_methods, reason = "it is no part of a node")]
 pub mod cli;
 #[doc(hidden)]
 pub mod cluster;
@@ -87,6 +92,8 @@ pub mod fuzz;
 pub mod http_client;
 #[doc(hidden)]
 pub mod log_throttle;
+#[doc(hidden)]
+pub mod machine;
 #[doc(hidden)]
 pub mod message;
 #[doc(hidden)]

@@ -12,7 +12,7 @@ mod tests;
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use serde_json::json;
@@ -24,6 +24,7 @@ use super::pattern::Subject;
 use super::token_rules::TokenRules;
 use super::{Access, Authenticator, Credentials, Denial, Identity, Verdict};
 use crate::http_client::ServiceEndpoint;
+use crate::machine::clock;
 use cache::Cache;
 use reply::{ServiceDecision, ServiceReply};
 use service::{Away, Service};
@@ -79,10 +80,10 @@ impl Callout {
             "peerhost": credentials.peer,
         });
         let question = question.to_string().into_bytes();
-        let now = Instant::now();
+        let now = clock::now();
         match self.cache.lock().find(&question, now) {
             Some(ServiceVerdict::Allow(identity))
-                if identity.ends_at().is_some_and(|at| at <= SystemTime::now()) => {}
+                if identity.ends_at().is_some_and(|at| at <= clock::wall()) => {}
             Some(ServiceVerdict::Allow(identity)) => return Some(Verdict::Known(identity)),
             Some(ServiceVerdict::Deny) => return Some(Verdict::Denied(Denial::Service)),
             Some(ServiceVerdict::Ignore) => return None,
@@ -131,7 +132,7 @@ impl Callout {
                 Denial::NoService
             })?;
         if let Some(max_age) = max_age {
-            self.cache.lock().insert(&question, verdict.clone(), max_age, Instant::now());
+            self.cache.lock().insert(&question, verdict.clone(), max_age, clock::now());
         }
         Ok(verdict)
     }
@@ -153,7 +154,7 @@ fn verdict(reply: ServiceReply, credentials: Credentials<'_>) -> Result<ServiceV
         .take()
         .map(|acl| TokenRules::parse(acl, subject).ok_or("the acl in its answer cannot be used"));
     let rules = rules.transpose()?;
-    let now = SystemTime::now();
+    let now = clock::wall();
     let ends_at = fields.ends_at(now)?;
     if ends_at.is_some_and(|ends_at| ends_at <= now) {
         return Ok(ServiceVerdict::Deny);

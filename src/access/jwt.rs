@@ -11,7 +11,7 @@ mod tests;
 
 use std::fmt;
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -25,6 +25,8 @@ use super::{Credentials, Denial, Identity, Verdict};
 use claims::Claims;
 
 use keys::{JwtKey, TRIED_MAX};
+
+use crate::machine::clock;
 pub use keys::{JwtKeyError, JwtKeys};
 pub use remote_keys::RemoteKeys;
 
@@ -152,7 +154,7 @@ impl JwtCheck {
             Ok(identity) => return Decision::Final(Ok(identity)),
             Err(fault) => fault,
         };
-        match self.issuer_of_missing_key(fault, header).filter(|remote| remote.ask(Instant::now())) {
+        match self.issuer_of_missing_key(fault, header).filter(|remote| remote.ask(clock::now())) {
             Some(remote) => Decision::AfterFetch(remote.clone()),
             None => Decision::Final(Err(self.denial(fault, header))),
         }
@@ -184,7 +186,7 @@ impl JwtCheck {
         let exp = claims.exp.map(|exp| if exp >= MILLISECONDS_FROM { exp / 1000.0 } else { exp });
         let ends_at = exp.map(|exp| UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(exp).ok()?));
         let ends_at = ends_at.flatten();
-        if ends_at.is_some_and(|ends_at| ends_at <= SystemTime::now()) {
+        if ends_at.is_some_and(|ends_at| ends_at <= clock::wall()) {
             return Err(TokenFault::Expired);
         }
         claims.identity(client_id, self.username_claim.as_deref(), ends_at)

@@ -26,6 +26,7 @@ use super::view::{
     UsersPage,
 };
 use super::{LeaveRequest, NodeView, Readiness, status_page};
+use crate::machine::spawn_blocking;
 
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.
 pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
@@ -204,7 +205,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
 }
 
 async fn metrics(State(shared): ApiView) -> impl IntoResponse {
-    let page = tokio::task::spawn_blocking(move || shared.view.metrics()).await;
+    let page = spawn_blocking(move || shared.view.metrics()).await;
     // The task does not panic. If it did, the answer would be empty.
     ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], page.unwrap_or_default())
 }

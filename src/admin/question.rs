@@ -16,6 +16,7 @@ use super::view::{
 };
 use super::{Kick, NodeView};
 use crate::cluster::AccessWatermark;
+use crate::machine::spawn_blocking;
 
 /// A question that every node answers for itself. Nodes of other versions may not know it, or may know more fields.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -102,7 +103,7 @@ impl Question {
     /// Asks this node.
     pub(super) async fn ask_node(self, view: &Arc<dyn NodeView>) -> Reply {
         let view = view.clone();
-        let answer = tokio::task::spawn_blocking(move || self.answer(&*view)).await;
+        let answer = spawn_blocking(move || self.answer(&*view)).await;
         // The task does not panic. If it did, there would be no answer.
         answer.unwrap_or(Reply::Unknown)
     }

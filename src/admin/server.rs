@@ -10,18 +10,18 @@ use axum::Extension;
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
 use super::guard::{Caller, Guard};
 use super::{NodeView, router};
+use crate::machine::socket::{SocketListener, SocketStream};
 
 /// A bound address that answers HTTP/1.1 requests.
 #[derive(Debug)]
 pub struct HttpServer {
-    listener: TcpListener,
+    listener: SocketListener,
 }
 
 /// A server that runs in a task. If it is dropped, its connections end at once.
@@ -51,12 +51,12 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 impl HttpServer {
     /// Binds `address`. Port 0 is any free one.
     pub async fn bind(address: SocketAddr) -> io::Result<HttpServer> {
-        Ok(HttpServer { listener: TcpListener::bind(address).await? })
+        Ok(HttpServer { listener: SocketListener::bind(address)? })
     }
 
     /// Returns the bound address.
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
-        self.listener.local_addr()
+        Ok(self.listener.address())
     }
 
     /// Answers requests until it is dropped, which also ends its connections.
@@ -90,7 +90,7 @@ impl HttpServer {
             let Ok(permit) = permits.clone().acquire_owned().await else { return };
             match self.listener.accept().await {
                 Ok((stream, address)) => {
-                    let Ok(reached) = stream.local_addr() else { continue };
+                    let Ok(reached) = stream.local_address() else { continue };
                     let router = router.clone().layer(Extension(Caller { address, reached }));
                     let stopping = stopping.clone();
                     connections.spawn(async move {
@@ -124,7 +124,7 @@ impl Drop for RunningServer {
     }
 }
 
-async fn serve(stream: TcpStream, router: axum::Router, mut stopping: watch::Receiver<()>) {
+async fn serve(stream: SocketStream, router: axum::Router, mut stopping: watch::Receiver<()>) {
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(REQUEST_MAX)

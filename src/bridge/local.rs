@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::io;
 use std::num::NonZeroU16;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::greeting::{encode, subscribe};
 use super::relay::LOCAL_VERSION;
@@ -15,6 +15,7 @@ use crate::codec;
 use crate::codec::packet::{
     Connect, Disconnect, Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, RetainHandling,
 };
+use crate::machine::clock;
 use crate::net::packet_stream::PacketStream;
 use crate::net::pipe;
 use crate::topic::{Topic, TopicFilter};
@@ -66,7 +67,7 @@ impl LocalSession {
             unanswered -= usize::from(matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))));
         }
         let filters: Vec<&str> = self.filters.iter().map(|(filter, _)| filter.as_str()).collect();
-        for filter in self.broker.keep_subscriptions(&self.id, &filters, Instant::now()) {
+        for filter in self.broker.keep_subscriptions(&self.id, &filters, clock::now()) {
             tracing::info!(
                 client = self.id,
                 filter,
@@ -118,7 +119,7 @@ impl LocalSession {
     pub fn retained_topics(&self) -> Vec<String> {
         let mut topics = Vec::new();
         for filter in self.filters.iter().filter_map(|(filter, _)| TopicFilter::parse(filter).ok()) {
-            self.broker.retained.for_each(Some(&filter), Instant::now(), |message, _| {
+            self.broker.retained.for_each(Some(&filter), clock::now(), |message, _| {
                 topics.push(message.topic.as_str().to_owned());
             });
         }
@@ -133,15 +134,15 @@ impl LocalSession {
             self.connect(NonZeroU16::MIN).await?;
         }
         // After a move, other nodes may still have acknowledged messages for it. They need its subscriptions.
-        let deadline = Instant::now() + REPLAY_MAX;
+        let deadline = clock::now() + REPLAY_MAX;
         while self.broker.sessions.client(&self.id).is_some_and(|client| !client.lock().session.is_covered())
         {
-            if Instant::now() >= deadline {
+            if clock::now() >= deadline {
                 return Err(LocalError::Incomplete);
             }
             tokio::time::sleep(REPLAY_MAX / 200).await;
         }
-        self.broker.keep_subscriptions(&self.id, &[], Instant::now());
+        self.broker.keep_subscriptions(&self.id, &[], clock::now());
         match self.backlog() {
             0 => drop(self.broker.kick(&self.id, Kick::Session)),
             messages => tracing::warn!(
@@ -158,13 +159,13 @@ impl LocalSession {
 
 impl Near for LocalSession {
     fn value(&self, topic: Topic<'_>) -> Digest {
-        self.broker.retained.with_payload(topic, Instant::now(), digest).unwrap_or(NONE)
+        self.broker.retained.with_payload(topic, clock::now(), digest).unwrap_or(NONE)
     }
 
     fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool {
         // The node's own values are not in the store, and must not count as cleared.
         is_system(topic.as_str()) && self.value(topic) == NONE
-            || self.broker.offer_retained(&self.id, topic, qos, Instant::now())
+            || self.broker.offer_retained(&self.id, topic, qos, clock::now())
     }
 
     fn backlog(&self) -> usize {

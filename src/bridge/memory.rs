@@ -6,11 +6,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
-use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::task::JoinHandle;
 
 use super::config::{BridgeConfig, BridgeTopic};
 use super::exchange::Lasting;
 use super::retained::RetainedEntry;
+use crate::machine::{clock, spawn_blocking};
 use crate::store::DataDir;
 
 const PREFIX: &str = "bridge-";
@@ -66,7 +67,7 @@ impl Memory {
         if saved.topics != head.topics {
             saved.retained.clear();
         }
-        (Memory { dir, name, head, next_write: Instant::now(), writing: None }, saved)
+        (Memory { dir, name, head, next_write: clock::now(), writing: None }, saved)
     }
 
     /// Begins to write changes if it is time. Returns when to call it again.
@@ -82,7 +83,7 @@ impl Memory {
     /// Writes changes, and waits until they are on disk.
     pub async fn flush(&mut self, lasting: &mut Lasting) {
         self.finish().await;
-        self.write(lasting, Instant::now());
+        self.write(lasting, clock::now());
         self.finish().await;
     }
 
@@ -120,8 +121,7 @@ impl Memory {
 
 /// Removes the files of bridges that are not among `configured`, and names their sessions at other brokers. It blocks.
 pub fn forget_others(dir: &DataDir, configured: &[String]) {
-    let files = std::fs::read_dir(dir.path()).into_iter().flatten().flatten();
-    for file in files.filter_map(|file| file.file_name().into_string().ok()) {
+    for file in dir.files().names().unwrap_or_default() {
         let bridge = file.strip_prefix(PREFIX).and_then(|rest| rest.strip_suffix(SUFFIX));
         let Some(bridge) = bridge.filter(|bridge| !configured.iter().any(|name| name == bridge)) else {
             continue;
@@ -137,13 +137,13 @@ pub fn forget_others(dir: &DataDir, configured: &[String]) {
             );
         }
         // If this fails, the next start tries again.
-        let _ = std::fs::remove_file(dir.path().join(&file));
+        let _ = dir.files().remove(&file);
     }
 }
 
 fn read(dir: &DataDir, name: &str) -> Saved {
     let path = dir.path().join(name);
-    match std::fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
+    match dir.files().read(name).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
         Ok(saved) => saved,
         Err(error) => {
             if error.kind() != std::io::ErrorKind::NotFound {

@@ -38,6 +38,7 @@ pub use config::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use remote::RemoteError;
 
 use crate::broker::Broker;
+use crate::machine::spawn_blocking;
 use crate::store::DataDir;
 
 /// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
@@ -123,7 +124,7 @@ impl Bridges {
             let mut kept: HashSet<String> = names.iter().cloned().collect();
             local::retire_others(&broker, &node, &mut kept).await;
             if let Some(dir) = dir {
-                let _ = tokio::task::spawn_blocking(move || memory::forget_others(&dir, &names)).await;
+                let _ = spawn_blocking(move || memory::forget_others(&dir, &names)).await;
             }
             drop(preparing);
             for secs in RETIRE_PAUSES_SECS {

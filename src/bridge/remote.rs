@@ -4,12 +4,12 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::ClientConfig;
 use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::config::{BridgeConfig, BridgeTls};
+use crate::machine::socket;
 use crate::net::packet_stream::Stream;
 use crate::pki::{FileError, files, tls_cryptography};
 
@@ -61,9 +61,7 @@ impl Remote {
 
     /// Opens a connection.
     pub async fn connect(&self) -> io::Result<Box<dyn Stream>> {
-        let stream = TcpStream::connect(&self.address).await?;
-        // A socket that refuses this has been closed already.
-        let _ = stream.set_nodelay(true);
+        let stream = socket::connect_by_name(&self.address).await?;
         match &self.tls {
             None => Ok(Box::new(stream)),
             Some((connector, name)) => match connector.connect(name.clone(), stream).await {

@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::io;
 use std::num::NonZeroU32;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::sync::{mpsc, watch};
 use tracing::Instrument;
@@ -27,6 +27,7 @@ use crate::codec::packet::{
     Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode, RetainHandling,
 };
 use crate::codec::{self, DecodeError};
+use crate::machine::{clock, spawn_blocking};
 use crate::net::packet_stream::{PacketStream, StreamProgress};
 use crate::store::DataDir;
 use crate::text_file;
@@ -218,14 +219,14 @@ impl Bridge {
     async fn keep_connected(&mut self) {
         let name = self.config.name.clone();
         loop {
-            let began = Instant::now();
+            let began = clock::now();
             let Err(error) = self.connect_and_relay().await;
             self.node.metrics.up.with_label_values(&[&name]).set(0);
             if matches!(error, RunError::NoBridgeBit) {
                 self.bridge_bit = false;
                 continue;
             }
-            if began.elapsed() > RETRY_MAX {
+            if clock::since(began) > RETRY_MAX {
                 self.wait = RETRY_MIN;
             }
             tracing::warn!(bridge = name, retry_in = ?self.wait, "{error}; the bridge tries again: check [[bridge]] and the other broker");
@@ -252,7 +253,7 @@ impl Bridge {
         let Err(error) =
             self.relay(&mut exchange, &mut remote, &mut local, keep_alive).instrument(span).await;
         drop(remote);
-        let ended = Instant::now();
+        let ended = clock::now();
         self.node.metrics.count(&self.config.name, exchange.relay.counts);
         local.output.extend_from_slice(&exchange.relay.to_local);
         local::close(local).await;
@@ -279,18 +280,18 @@ impl Bridge {
         let (outward, inward) =
             (BridgedTopics::outward(&self.config.topics), BridgedTopics::inward(&self.config.topics));
         let (backlog, local) = (self.local.backlog(), self.local.clone());
-        let topics = tokio::task::spawn_blocking(move || local.retained_topics()).await.unwrap_or_default();
+        let topics = spawn_blocking(move || local.retained_topics()).await.unwrap_or_default();
         let if_retained = |topics: &BridgedTopics, retains: bool| {
             if retains { topics.clone() } else { BridgedTopics::default() }
         };
         let ways = (if_retained(&outward, retain && peer.retain), if_retained(&inward, retain));
-        let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, Instant::now());
+        let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, clock::now());
 
         let messages = receive_maximum.min(limits.session.max_inflight).get().into();
         let gate = Gate::new(
             peer.version,
             GateWindow { messages, bytes: limits.session.max_queued_bytes },
-            Instant::now(),
+            clock::now(),
         );
         let cluster = match peer.cluster.take_if(|name| *name == self.node.cluster) {
             Some(_) => self.own_mark.clone(),
@@ -407,18 +408,18 @@ impl Bridge {
         local: &mut PacketStream,
         keep_alive: Duration,
     ) -> Result<Infallible, RunError> {
-        let mut heard = Instant::now();
+        let mut heard = clock::now();
         let mut pings = tokio::time::interval(keep_alive);
         pings.tick().await;
         // Messages that have waited there may have come together with CONNACK.
         self.read_remote(exchange, remote)?;
         loop {
             while let Some(frame) = local.next_frame().map_err(LocalError::Lost)? {
-                exchange.handle_local(&frame, &mut self.lasting, &self.local, Instant::now())?;
+                exchange.handle_local(&frame, &mut self.lasting, &self.local, clock::now())?;
             }
-            let due = exchange.poll(&mut self.lasting, &self.local, Instant::now());
+            let due = exchange.poll(&mut self.lasting, &self.local, clock::now());
             let write_due =
-                self.memory.as_mut().and_then(|memory| memory.poll(&mut self.lasting, Instant::now()));
+                self.memory.as_mut().and_then(|memory| memory.poll(&mut self.lasting, clock::now()));
             let due = due.into_iter().chain(write_due).min();
             remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
             local.output.extend_from_slice(&std::mem::take(&mut exchange.relay.to_local));
@@ -427,20 +428,20 @@ impl Bridge {
             let read_local = remote.output.len() + exchange.gate.waiting_bytes() < BACKLOG_MAX;
             tokio::select! {
                 progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == StreamProgress::Read {
-                    heard = Instant::now();
+                    heard = clock::now();
                     self.read_remote(exchange, remote)?;
                 },
                 progress = local.progress(read_local) => drop(progress.map_err(LocalError::Lost)?),
                 () = tokio::time::sleep_until(due.unwrap_or(heard).into()), if due.is_some() => {}
                 _ = pings.tick() => {
-                    if heard.elapsed() > keep_alive * 3 / 2 {
+                    if clock::since(heard) > keep_alive * 3 / 2 {
                         return Err(RunError::Silent);
                     }
                     exchange.gate.ping();
                 }
             }
             if !read_remote {
-                exchange.handle_delay(Instant::now());
+                exchange.handle_delay(clock::now());
             }
         }
     }
@@ -457,7 +458,7 @@ impl Bridge {
                 Ok(None) => return Ok(()),
                 Ok(Some(frame)) => {
                     let handled =
-                        exchange.handle_remote(&frame, &mut self.lasting, &self.local, Instant::now());
+                        exchange.handle_remote(&frame, &mut self.lasting, &self.local, clock::now());
                     if handled.is_err()
                         && codec::is_publish(&frame)
                         && exchange.relay.skip_unreadable(&frame, frame.len())

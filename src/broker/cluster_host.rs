@@ -15,6 +15,7 @@ use crate::cluster::host::{
     Merged, Purpose, Receipt, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
 };
 use crate::cluster::shared::SharedMessage;
+use crate::machine::clock;
 use crate::message::{PortableMessage, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::session::ack_ring::Slot;
@@ -112,7 +113,7 @@ impl ForwardHost for ClusterHost {
 
     fn delay(&self, due_ms: u64, message: PortableMessage) {
         if let Some(broker) = self.0.upgrade() {
-            broker.delayed.adopt(due_ms, message, Instant::now());
+            broker.delayed.adopt(due_ms, message, clock::now());
         }
     }
 }

@@ -2,7 +2,6 @@
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
-use std::time::Instant;
 
 use parking_lot::RwLock;
 use rumormq_gossip::MemberState;
@@ -10,6 +9,7 @@ use rumormq_gossip::MemberState;
 use super::Limits;
 use super::observe::Metrics;
 use crate::cluster::Cluster;
+use crate::machine::clock;
 use crate::observation::slow::SlowSubscribers;
 use crate::observation::top_topics::TopTopics;
 use crate::observation::trace::Tracer;
@@ -57,7 +57,7 @@ impl BrokerContext {
     /// Returns the names of the live nodes, including this one.
     pub(super) fn live_nodes(&self) -> Vec<String> {
         let Some(cluster) = self.cluster.get() else { return vec![self.node_name().to_owned()] };
-        let snapshot = cluster.sets.status(Instant::now());
+        let snapshot = cluster.sets.status(clock::now());
         let alive = snapshot.members.iter().filter(|member| member.state == Some(MemberState::Alive));
         let mut names: Vec<String> = alive.map(|member| member.replica.name.to_string()).collect();
         names.push(self.node_name().to_owned());

@@ -1,7 +1,6 @@
 //! The settings, the broker, the other nodes, the counters and the events, which all parts of the cluster use.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use rumormq_gossip::{NodeName, ReplicaId};
 use smallvec::SmallVec;
@@ -13,6 +12,7 @@ use super::link::SPOKEN;
 use super::membership::{Members, Peers};
 use super::observe::{ClusterCounters, Events};
 use super::shared::identity_of;
+use crate::machine::clock;
 use crate::router::PeerSet;
 
 /// The settings, the broker, the other nodes, the counters and the events.
@@ -92,6 +92,6 @@ impl ClusterContext {
 
     /// Returns whether there is a way to the replica, and it has answered on that way lately.
     pub(super) fn answers(&self, replica: &ReplicaId) -> bool {
-        self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica, Instant::now()))
+        self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica, clock::now()))
     }
 }

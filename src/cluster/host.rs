@@ -1,6 +1,7 @@
 //! The interface through which the cluster calls the broker. The broker implements it, and the cluster knows nothing
 //! else about the broker.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -10,6 +11,7 @@ use tokio::sync::oneshot;
 use super::forward::Replayed;
 use super::forward::wire::Addressees;
 use super::shared::SharedMessage;
+use crate::machine::FastHasher;
 use crate::message::{ApplicationMessage, PortableMessage, PublishId, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::session::pending_replays::{NotNeeded, SessionPart, Wanted};
@@ -359,8 +361,15 @@ impl std::fmt::Debug for Receipt {
 #[inline]
 pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
     let publisher = |receipt: &Receipt| Arc::as_ptr(&receipt.to).addr();
-    // One acknowledgement of a peer may be for thousands of publishers.
-    receipts.sort_by_key(publisher);
+    // One acknowledgement of a peer may be for thousands of publishers. Their order must not depend on their addresses,
+    // which a simulation cannot repeat.
+    if receipts.chunk_by(|one, next| publisher(one) == publisher(next)).nth(2).is_some() {
+        let mut order = HashMap::with_hasher(FastHasher::default());
+        receipts.sort_by_cached_key(|receipt| {
+            let next = order.len();
+            *order.entry(publisher(receipt)).or_insert(next)
+        });
+    }
     for of_one in receipts.chunk_by(|one, next| publisher(one) == publisher(next)) {
         of_one[0].to.confirm(of_one, now);
     }

@@ -9,6 +9,7 @@ use super::membership::Peer;
 use super::transport::Endpoint;
 use super::wakeups::wait_while;
 use super::{Cluster, handover, tick};
+use crate::machine::clock;
 
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
@@ -27,7 +28,7 @@ impl Cluster {
             .await;
         // Peers close their links when they hear of it. These must not be dialled again.
         self.transport.refuse_links();
-        self.with_replication(Instant::now(), |replication| replication.node.announce_left());
+        self.with_replication(clock::now(), |replication| replication.node.announce_left());
         self.transport.announce("status", "left".to_owned());
         self.transport.end().await;
     }

@@ -31,7 +31,7 @@ pub mod transport;
 pub mod wakeups;
 
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 use rumormq_gossip::Stamp;
 
@@ -46,6 +46,8 @@ use observe::AdminRpc;
 pub use observe::{Answered, Answerer, Unanswered};
 pub use sets::{AccessWatermark, ClusterStatus, Retained, Sets, state_label};
 use shared::SharedCopies;
+
+use crate::machine::clock;
 pub use transport::{ClusterTransport, Endpoint, NameTaken, SecretsError};
 
 /// A node as a member of its cluster. Each part has its own state and locks. Work for several parts at once is done
@@ -98,5 +100,5 @@ fn wall_clock_stamp() -> Stamp {
 }
 
 fn since_1970() -> Duration {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
+    clock::wall().duration_since(UNIX_EPOCH).unwrap_or_default()
 }

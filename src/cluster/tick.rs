@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use super::membership::Introduced;
 use super::observe::{CHECK_EVERY, HealthWatch};
 use super::{Cluster, copies, handover, wakeups, wall_clock_ms};
+use crate::machine::clock;
 
 /// Time between two rounds.
 const ROUND: Duration = Duration::from_millis(100);
@@ -17,18 +18,18 @@ const ROUND_ALONE: Duration = Duration::from_millis(500);
 pub(super) async fn run(cluster: Arc<Cluster>) {
     const NOTE_EVERY: Duration = Duration::from_secs(1);
     const INTRODUCE_EVERY: Duration = Duration::from_millis(500);
-    let mut next_round = Instant::now();
+    let mut next_round = clock::now();
     let mut next_note = next_round;
     let mut next_introductions = next_round;
     let mut introduced = Introduced::default();
     let mut next_health_check = next_round;
     let mut health_watch = HealthWatch::default();
     loop {
-        let now = Instant::now();
+        let now = clock::now();
         if cluster.sets.wait_for_work(next_round).await {
             next_round = next_round.min(wakeups::next(now, ROUND));
         }
-        let now = Instant::now();
+        let now = clock::now();
         cluster.with_replication(now, |replication| {
             replication.node.handle_wall_clock(wall_clock_ms());
             replication.node.handle_tick(now);
@@ -47,7 +48,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             cluster.context.events.note_all(health_watch.poll_news(&cluster.sets.status(now), now));
             cluster.context.events.sum_up();
             // With many members, a check takes some time. It may take at most a hundredth of all time.
-            next_health_check = wakeups::next(now + 100 * now.elapsed(), CHECK_EVERY);
+            next_health_check = wakeups::next(now + 100 * clock::since(now), CHECK_EVERY);
         }
         if now >= next_note {
             next_note = wakeups::next(now, NOTE_EVERY);

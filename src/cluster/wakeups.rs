@@ -1,13 +1,12 @@
 //! Common times at which the periodic tasks of a node wake. If they wake together, a small machine sleeps longer.
 
-use std::sync::OnceLock;
 use std::time::{Duration, Instant};
+
+use crate::machine::clock;
 
 /// Returns the next common time after `now` for a task that wakes once every `period`.
 pub fn next(now: Instant, period: Duration) -> Instant {
-    static BEGINNING: OnceLock<Instant> = OnceLock::new();
-    let beginning = *BEGINNING.get_or_init(|| now);
-    let passed = now.saturating_duration_since(beginning).as_nanos() % period.as_nanos();
+    let passed = now.saturating_duration_since(clock::beginning()).as_nanos() % period.as_nanos();
     now + period - Duration::from_nanos(passed as u64)
 }
 
@@ -19,7 +18,7 @@ pub async fn sleep(period: Duration) {
 
 /// Checks every few milliseconds whether `is_waiting` still holds, at most until `deadline`.
 pub(super) async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
-    while is_waiting() && Instant::now() < deadline {
+    while is_waiting() && clock::now() < deadline {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
@@ -30,7 +29,7 @@ mod tests {
     #[test]
     fn tasks_with_related_periods_wake_together() {
         let (short, long) = (Duration::from_millis(100), Duration::from_millis(500));
-        let mut now = Instant::now();
+        let mut now = clock::beginning();
         let together = next(now, long);
         while now < together {
             let later = next(now, short);

@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use super::token_bucket::TokenBucket;
 use crate::access::network_of;
 use crate::broker::RateLimits;
+use crate::machine::clock;
 
 /// The addresses with connections.
 #[derive(Debug, Default)]
@@ -94,7 +95,7 @@ impl Drop for AddressPermit {
         let mut known = self.addresses.0.lock();
         if let Some(address) = known.addresses.get_mut(&self.network) {
             address.open = address.open.saturating_sub(1);
-            if address.is_idle(Instant::now()) {
+            if address.is_idle(clock::now()) {
                 known.addresses.remove(&self.network);
             }
         }

@@ -16,6 +16,7 @@ use super::token_bucket::TokenBucket;
 use crate::broker::Broker;
 use crate::cluster::transport::Handshakes;
 use crate::log_throttle::LogThrottle;
+use crate::machine::clock;
 
 /// Most handshakes of clients that run at a time, on all listeners.
 const HANDSHAKES_MAX: usize = 4096;
@@ -97,7 +98,7 @@ impl Admission {
         Arc::new(Admission {
             broker,
             in_use: Arc::default(),
-            accepted: Mutex::new(TokenBucket::new(Instant::now())),
+            accepted: Mutex::new(TokenBucket::new(clock::now())),
             addresses: Arc::default(),
             refusals: Arc::new(Semaphore::new(REFUSALS_MAX)),
             closes: Semaphore::new(CLOSES_A_TURN),
@@ -152,7 +153,7 @@ impl Admission {
     /// Counts a connection for which there is no room, and logs one in each second.
     fn report_full(&self, listener: &str) {
         self.broker.context.metrics.connects.with_label_values(&["full"]).inc();
-        let Some(unreported) = self.reports.lock().admit(Instant::now()) else { return };
+        let Some(unreported) = self.reports.lock().admit(clock::now()) else { return };
         tracing::warn!(
             listener,
             others_since_last = unreported,

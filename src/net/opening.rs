@@ -4,9 +4,6 @@
 use std::future::Future;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::Instant;
-
-use tokio::net::TcpStream;
 
 use super::admission::{Admission, ConnectionPermit};
 use super::connection::Connection;
@@ -14,12 +11,14 @@ use super::opening_error::OpeningError;
 use super::protocol::Protocol;
 use super::transport::{Tcp, Transport};
 use super::web_socket::WebSocket;
+use crate::machine::clock;
+use crate::machine::socket::SocketStream;
 
 /// Serves an accepted connection on its own task.
 pub(super) fn serve(
     admission: &Arc<Admission>,
     protocol: &Protocol,
-    stream: TcpStream,
+    stream: SocketStream,
     peer: SocketAddr,
     permit: ConnectionPermit,
 ) {
@@ -37,7 +36,7 @@ pub(super) fn serve(
 
 /// Begins the protocol of the listener, after a proxy has named the client.
 fn begin_protocol(admission: &Arc<Admission>, protocol: &Protocol, tcp: Tcp, permit: ConnectionPermit) {
-    let Some(permit) = admission.enter_from(tcp.peer_address(), permit, Instant::now()) else { return };
+    let Some(permit) = admission.enter_from(tcp.peer_address(), permit, clock::now()) else { return };
     match protocol {
         Protocol::Mqtt => connect(admission, tcp, permit),
         Protocol::Mqtts(tls) => {
@@ -75,7 +74,7 @@ fn open<T: Send + 'static>(
             Ok(opened) => then(&admission, opened, permit),
             Err(error) => {
                 let listener = permit.listener.as_deref().unwrap_or_default();
-                admission.handle_failure(listener, &error, Instant::now());
+                admission.handle_failure(listener, &error, clock::now());
             }
         }
     });

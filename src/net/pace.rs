@@ -10,6 +10,7 @@ use tokio::time::Sleep;
 use super::token_bucket::TokenBucket;
 use crate::broker::RateLimits;
 use crate::codec;
+use crate::machine::clock;
 
 /// The limits of one connection. A connection without limits has none.
 pub(super) struct Pace {
@@ -82,7 +83,7 @@ impl Pace {
         });
         if timer.as_mut().poll(cx).is_ready() {
             // `now` is the beginning of this turn. The next one sees whether the pause is over.
-            timer.as_mut().reset((Instant::now() + PAUSE_MIN).into());
+            timer.as_mut().reset((clock::now() + PAUSE_MIN).into());
             cx.waker().wake_by_ref();
         }
         Poll::Pending

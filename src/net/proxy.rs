@@ -14,10 +14,10 @@ use std::net::{IpAddr, SocketAddr};
 use ipnet::IpNet;
 use proxy_header::{ParseConfig, ProxyHeader};
 use tokio::io::AsyncReadExt;
-use tokio::net::TcpStream;
 
 use super::opening_error::OpeningError;
 use super::transport::Tcp;
+use crate::machine::socket::SocketStream;
 
 /// Longest header that is read, in bytes. The addresses take at most 52 of them. The rest is other information from the
 /// proxy, which is skipped.
@@ -51,11 +51,11 @@ impl TrustedProxies {
     #[allow(clippy::indexing_slicing, reason = "a read fills at most the slice that it is given")]
     pub(super) async fn introduce(
         &self,
-        mut stream: TcpStream,
+        mut stream: SocketStream,
         peer: SocketAddr,
     ) -> Result<Option<Tcp>, OpeningError> {
         if !self.trusts(peer.ip()) {
-            return match begins_as_header(&stream).await.map_err(OpeningError::Proxy)? {
+            return match begins_as_header(&mut stream).await.map_err(OpeningError::Proxy)? {
                 true => Err(OpeningError::UntrustedProxy(peer.ip())),
                 false => Ok(Some(Tcp::new(stream, peer))),
             };
@@ -87,7 +87,7 @@ impl TrustedProxies {
 }
 
 /// Returns whether the first bytes are those of a header. In all protocols the client sends first.
-async fn begins_as_header(stream: &TcpStream) -> io::Result<bool> {
+async fn begins_as_header(stream: &mut SocketStream) -> io::Result<bool> {
     let mut first = [0; 16];
     let count = stream.peek(&mut first).await?;
     let first = first.get(..count).unwrap_or_default();

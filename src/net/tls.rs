@@ -8,7 +8,6 @@ use std::pin::Pin;
 use std::str::FromStr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use std::time::SystemTime;
 
 use parking_lot::RwLock;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -20,6 +19,7 @@ use tokio_rustls::{TlsAcceptor, server};
 
 use super::opening_error::OpeningError;
 use super::transport::{Tcp, Transport};
+use crate::machine::clock;
 use crate::pki::revocation::{Revoked, ShownCertificate};
 use crate::pki::{FileError, certificate, files, tls_cryptography};
 
@@ -146,7 +146,7 @@ impl TlsFiles {
     /// Reads the files into a configuration for TLS 1.2 and 1.3.
     fn read(&self) -> Result<(Arc<ServerConfig>, Revoked), TlsError> {
         let chain = files::chain(&self.certificate, "--tls-certificate-file")?;
-        if let Some(warning) = certificate::validity_warning(&chain[0], SystemTime::now()) {
+        if let Some(warning) = certificate::validity_warning(&chain[0], clock::wall()) {
             tracing::warn!(
                 "the certificate in {} {warning}: replace the file, and send SIGHUP",
                 self.certificate.display()

@@ -2,17 +2,15 @@
 //! can write to directly.
 
 use std::io::{self, IoSlice};
-use std::mem::MaybeUninit;
 use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::TcpStream;
-use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 
 use crate::broker::client::DirectWrite;
+use crate::machine::socket::{SocketReader, SocketStream, SocketWriter};
 use crate::pki::revocation::ShownCertificate;
 
 /// A stream that carries MQTT.
@@ -46,27 +44,20 @@ pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
 
 /// Plain TCP.
 pub struct Tcp {
-    read: OwnedReadHalf,
-    write: Arc<TcpWriter>,
+    read: SocketReader,
+    write: Arc<SocketWriter>,
     peer: SocketAddr,
 }
 
-struct TcpWriter(OwnedWriteHalf);
-
 impl Tcp {
     /// Creates a transport from a connected stream. `peer` is the client's address.
-    pub fn new(stream: TcpStream, peer: SocketAddr) -> Tcp {
-        let (read, write) = stream.into_split();
-        Tcp { read, write: Arc::new(TcpWriter(write)), peer }
+    pub fn new(stream: SocketStream, peer: SocketAddr) -> Tcp {
+        Tcp { read: stream.reader, write: Arc::new(stream.writer), peer }
     }
 
     /// Returns the client's address.
     pub(super) fn peer_address(&self) -> SocketAddr {
         self.peer
-    }
-
-    fn stream(&self) -> &TcpStream {
-        self.write.0.as_ref()
     }
 }
 
@@ -76,7 +67,7 @@ impl Transport for Tcp {
     }
 
     fn has_unread(&self) -> bool {
-        socket2::SockRef::from(self.stream()).peek(&mut [MaybeUninit::uninit()]).is_ok()
+        self.read.has_unread()
     }
 
     fn peer(&self) -> Option<SocketAddr> {
@@ -84,12 +75,9 @@ impl Transport for Tcp {
     }
 }
 
-impl DirectWrite for TcpWriter {
+impl DirectWrite for SocketWriter {
     fn try_write_vectored(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
-        match slices {
-            [one] => self.0.try_write(one),
-            many => self.0.try_write_vectored(many),
-        }
+        self.try_write(slices)
     }
 }
 
@@ -113,13 +101,7 @@ impl AsyncWrite for Tcp {
         cx: &mut Context<'_>,
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        loop {
-            ready!(self.stream().poll_write_ready(cx))?;
-            match self.write.try_write_vectored(slices) {
-                Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
-                result => return Poll::Ready(result),
-            }
-        }
+        self.write.poll_write_slices(cx, slices)
     }
 
     fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -127,6 +109,6 @@ impl AsyncWrite for Tcp {
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(socket2::SockRef::from(self.stream()).shutdown(std::net::Shutdown::Write))
+        Poll::Ready(self.write.shut_down())
     }
 }

@@ -3,12 +3,12 @@
 use std::error::Error;
 use std::ops::ControlFlow;
 use std::sync::Arc;
-use std::time::Instant;
 
 use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
 use crate::broker::{Broker, NotRestored, RestoredMessages, SessionsBackup};
+use crate::machine::clock;
 
 /// Bytes after which a page ends. It has more if the last session is large.
 const PAGE: usize = 4 << 20;
@@ -47,7 +47,7 @@ pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Optio
 /// Returns the retained messages of the topics that follow `after`.
 pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
     let mut first = FirstEntries::of(&PageRange { after, limit: ENTRIES_MAX });
-    broker.retained.for_each(None, Instant::now(), |message, _| {
+    broker.retained.for_each(None, clock::now(), |message, _| {
         let topic = message.topic.as_str();
         if first.admits(topic) {
             first.insert(topic.to_owned(), topic.to_owned());

@@ -7,6 +7,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::admin::{DrainStage, DrainView, LeaveRequest};
+use crate::machine::clock;
 
 /// The timing of a drain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,7 +79,7 @@ impl NodeExit {
         };
         *drain = Some(Drain {
             plan,
-            since: Instant::now(),
+            since: clock::now(),
             progress: DrainProgress { clients, ..DrainProgress::default() },
         });
         self.drain_asked.notify_one();
@@ -133,7 +134,7 @@ impl NodeExit {
             sessions: drain.progress.sessions as u64,
             clients_sent_away: drain.progress.clients_sent_away,
             sessions_moved: drain.progress.sessions_moved,
-            seconds: drain.since.elapsed().as_secs_f64(),
+            seconds: clock::since(drain.since).as_secs_f64(),
         })
     }
 

@@ -9,6 +9,7 @@ use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use crate::broker::{Broker, Stored};
+use crate::machine::clock;
 use crate::store::{Changes, StateFile};
 
 /// The time between two writes, unless a client waits for one.
@@ -112,7 +113,7 @@ impl Writer {
             None if self.changes.is_empty() && self.stored.is_empty() => return None,
             None => WRITE_EVERY,
         };
-        Some(self.began.map_or(Duration::ZERO, |began| pause.saturating_sub(began.elapsed())))
+        Some(self.began.map_or(Duration::ZERO, |began| pause.saturating_sub(clock::since(began))))
     }
 
     async fn delete(self) {
@@ -125,7 +126,7 @@ impl Writer {
 
     /// Writes the changes. If that fails, the node keeps serving, and the write is tried again.
     async fn write(&mut self) {
-        let began = Instant::now();
+        let began = clock::now();
         self.began = Some(began);
         let (state, changes) = (self.state.clone(), std::mem::take(&mut self.changes));
         let (written, changes) = blocking(move || {
@@ -136,7 +137,7 @@ impl Writer {
         match &written {
             Ok(()) => {
                 let stored = std::mem::take(&mut self.stored);
-                let age_us = stored.collected.unwrap_or(began).elapsed().as_micros();
+                let age_us = clock::since(stored.collected.unwrap_or(began)).as_micros();
                 tracing::trace!(age_us, "changes are written");
                 self.broker.storage.handle_stored(stored);
                 self.broker.storage.note_disk(true);
@@ -148,7 +149,7 @@ impl Writer {
                 self.changes = changes;
                 self.broker.storage.note_disk(false);
                 self.errors.inc();
-                if self.failing.replace(RETRY_AFTER.max(4 * began.elapsed())).is_none() {
+                if self.failing.replace(RETRY_AFTER.max(4 * clock::since(began))).is_none() {
                     tracing::error!(
                         %error,
                         "the node's state cannot be written: check that its disk has room and works; the node tries again, and refuses \

@@ -15,6 +15,7 @@ use crate::broker::client::Client;
 use crate::broker::{Broker, Whereabouts};
 use crate::cluster::Cluster;
 use crate::cluster::handover::DrainTarget;
+use crate::machine::clock;
 
 /// How long a drained node stays, so that its progress can still be read.
 const FAREWELL: Duration = Duration::from_secs(1);
@@ -74,7 +75,7 @@ impl DrainDriver {
         };
         progress.stage = DrainStage::Flushing;
         self.note(progress);
-        self.cluster.handovers.hand_over_delayed(self.broker.delayed.take_all(Instant::now())).await;
+        self.cluster.handovers.hand_over_delayed(self.broker.delayed.take_all(clock::now())).await;
         self.cluster.flush().await;
         tracing::info!(sessions = progress.sessions_moved, "the node is drained");
         super::note(&self.cluster, "has been drained");
@@ -97,7 +98,7 @@ impl DrainDriver {
     async fn cluster_shut_down(&self) {
         let mut alone_since = None;
         loop {
-            let now = Instant::now();
+            let now = clock::now();
             alone_since = self.cluster.sets.all_others_go().then(|| alone_since.unwrap_or(now));
             if alone_since.is_some_and(|since| now - since >= SHUT_DOWN) {
                 return;
@@ -109,7 +110,7 @@ impl DrainDriver {
     /// Moves all clients. Returns when none is left.
     async fn move_all(&self, plan: DrainPlan) -> DrainProgress {
         let (mut remaining, mut progress) = (RemainingClients::default(), DrainProgress::default());
-        let (mut last, mut may_go) = (Instant::now(), 0.0);
+        let (mut last, mut may_go) = (clock::now(), 0.0);
         let mut ticks = tokio::time::interval(TICK);
         loop {
             let now = ticks.tick().await.into_std();

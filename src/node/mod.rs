@@ -26,7 +26,7 @@ mod view;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
@@ -45,6 +45,7 @@ use crate::cluster::link::{Addresses, LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::{Answerer, Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS, advertised};
+use crate::machine::{clock, socket, spawn_blocking};
 pub use crate::message::Message;
 use crate::net::tls::TlsError;
 use crate::net::{Admission, TrustedProxies};
@@ -220,7 +221,7 @@ impl Node {
         let listeners: Vec<_> = clients.iter().map(|(name, listener)| (*name, listener.address())).collect();
         let mqtt = listeners[0].1;
         let http_addr = http.local_addr().map_err(bind("http", config.http))?;
-        let cluster_addr = endpoint.local_addr().map_err(bind("cluster", config.cluster))?;
+        let cluster_addr = endpoint.address();
 
         let advertise = Addresses {
             cluster: advertised(config.advertise_cluster.as_ref(), &name, cluster_addr)
@@ -409,7 +410,7 @@ impl Node {
         if let Some(saver) = &self.saver {
             saver.flush().await;
         }
-        self.cluster.transport.stop(Instant::now() + GOODBYE_MAX).await;
+        self.cluster.transport.stop(clock::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {
             saver.stop().await;
         }
@@ -439,7 +440,7 @@ impl Node {
             // The node with a copy must not take what has moved to others.
             saver.flush().await;
         }
-        self.cluster.leave(Instant::now() + GOODBYE_MAX).await;
+        self.cluster.leave(clock::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;
         }
@@ -459,8 +460,8 @@ impl Node {
         self.listening.iter().for_each(JoinHandle::abort);
         self.cluster.transport.announce_stop();
         self.broker.sessions.close_all(why);
-        let deadline = Instant::now() + GOODBYE_MAX;
-        while self.broker.context.metrics.connections.get() > 0 && Instant::now() < deadline {
+        let deadline = clock::now() + GOODBYE_MAX;
+        while self.broker.context.metrics.connections.get() > 0 && clock::now() < deadline {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     }
@@ -477,8 +478,7 @@ impl Drop for Node {
 /// Resolves a host name to an address, of the same family as the bound one if possible. Returns the bound address if
 /// the name cannot be resolved and other machines can reach that address.
 async fn resolve(host: &str, bound: SocketAddr) -> Option<SocketAddr> {
-    let found: Vec<SocketAddr> =
-        tokio::net::lookup_host(host).await.map(Iterator::collect).unwrap_or_default();
+    let found: Vec<SocketAddr> = socket::resolve(host).await.unwrap_or_default();
     let of_family = found.iter().find(|address| address.is_ipv4() == bound.is_ipv4());
     let bound = (!bound.ip().is_unspecified()).then_some(bound);
     of_family.or(found.first()).copied().or(bound)
@@ -502,11 +502,11 @@ async fn tick(broker: Arc<Broker>) {
             let memory = resident_bytes().unwrap_or(0);
             broker.intake.note_load(Load { memory, lag });
         }
-        broker.handle_tick(Instant::now());
+        broker.handle_tick(clock::now());
         if broker.permissions.has_new_bans() {
             let broker = broker.clone();
             // The next tick need not wait for this.
-            drop(tokio::task::spawn_blocking(move || broker.enforce_bans()));
+            drop(spawn_blocking(move || broker.enforce_bans()));
         }
     }
 }

@@ -7,6 +7,7 @@ use super::tls_files::TlsFilesInUse;
 use super::{Node, ReloadError, StartError, keys, preflight};
 use crate::cluster::link::LinkTls;
 use crate::config::{Change, Config};
+use crate::machine::spawn_blocking;
 
 impl Node {
     /// Applies all settings of a configuration that may change on a running node: certificates, cookies, users and
@@ -26,7 +27,7 @@ impl Node {
         let (link_files, me) = (next.cluster_tls_files()?, self.name.clone());
         let listeners = next.clone();
         // Deriving keys is slow on purpose, and files may be slow.
-        let read = tokio::task::spawn_blocking(move || {
+        let read = spawn_blocking(move || {
             let files = TlsFilesInUse::read(&listeners);
             let links = link_files.map(|files| LinkTls::load(&files, &me)).transpose()?;
             let clients = ListenerTls::read(&listeners)?;
@@ -40,7 +41,7 @@ impl Node {
         changes.extend(self.view.tls_files.lock().changes(&files));
         self.view.tls_files.lock().adopt(files);
         let (broker, revoked) = (self.broker.clone(), self.tls.revoked());
-        let ended = tokio::task::spawn_blocking(move || broker.replace_revoked(revoked));
+        let ended = spawn_blocking(move || broker.replace_revoked(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;
         preflight::warn_of_doubts(&next, &self.broker);
         for advice in in_force.doubts_about_reload(config) {
@@ -68,7 +69,7 @@ impl Node {
         };
         if has_other_rules {
             let broker = self.broker.clone();
-            let ended = tokio::task::spawn_blocking(move || broker.apply_rules());
+            let ended = spawn_blocking(move || broker.apply_rules());
             let ended = ended.await.map_err(|_| ReloadError::Panicked)?;
             if ended > 0 {
                 tracing::info!(ended, "subscriptions that the rules do not allow any more have ended");

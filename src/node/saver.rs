@@ -13,6 +13,7 @@ use super::disk::DiskWriter;
 use crate::broker::{Broker, FullSync, Saving, Stored, write_changes};
 use crate::cluster::copies::{CopyScope, Keeper};
 use crate::cluster::{Cluster, wakeups};
+use crate::machine::clock;
 use crate::store::{Changes, DataDir, Fsync, StateFile, StoreError, Sync};
 
 /// The time between two batches for the data directory. A change is on disk after this time, as long as the disk keeps
@@ -277,11 +278,11 @@ impl Collector {
     fn choose_keeper(&mut self) {
         if self.has_ended
             || self.copying.is_none()
-                && self.searched_at.is_some_and(|searched_at| searched_at.elapsed() < CHECK_EVERY)
+                && self.searched_at.is_some_and(|searched_at| clock::since(searched_at) < CHECK_EVERY)
         {
             return;
         }
-        self.searched_at = Some(Instant::now());
+        self.searched_at = Some(clock::now());
         match self.cluster.keeper(self.scope) {
             None => self.end_copying(),
             Some(Keeper { is_new: false, .. }) if self.copying.is_some() => {}

@@ -8,6 +8,7 @@ use super::members::{link_of, state_of};
 use crate::admin::view::{NodeStats, PeerStats};
 use crate::broker::{Broker, Census};
 use crate::cluster::{Cluster, ClusterStatus};
+use crate::machine::clock;
 
 /// Data that is kept between two requests.
 pub(super) struct Stats {
@@ -30,12 +31,12 @@ const CENSUS_EVERY: Duration = Duration::from_secs(2);
 impl Stats {
     /// Creates the statistics at the start of the node.
     pub(super) fn new() -> Stats {
-        Stats { started: Instant::now(), census: Mutex::default() }
+        Stats { started: clock::now(), census: Mutex::default() }
     }
 
     /// Returns the current statistics.
     pub(super) fn look(&self, broker: &Broker, cluster: &Cluster, ready: bool) -> NodeStats {
-        let now = Instant::now();
+        let now = clock::now();
         let snapshot = cluster.sets.status(now);
         let census = self.census(broker, now);
         let metrics = &broker.context.metrics;
@@ -71,9 +72,9 @@ impl Stats {
         if let Some(counted) = self.census.lock().filter(|counted| now < counted.until) {
             return counted.census;
         }
-        let begun = Instant::now();
+        let begun = clock::now();
         let census = broker.census();
-        let until = now + CENSUS_EVERY.max(50 * begun.elapsed());
+        let until = now + CENSUS_EVERY.max(50 * clock::since(begun));
         *self.census.lock() = Some(Counted { census, until });
         census
     }

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::num::NonZeroU16;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -13,6 +13,7 @@ use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
     RetainHandling, Subscribe, SubscriptionOptions,
 };
+use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
 use crate::net::packet_stream::PacketStream;
 use crate::net::pipe;
@@ -120,7 +121,7 @@ impl Subscription {
                         qos: publish.qos,
                         retain: publish.retain,
                         properties: &publish.properties,
-                        expires_at: expiry.map(|secs| Instant::now() + Duration::from_secs(secs.into())),
+                        expires_at: expiry.map(|secs| clock::now() + Duration::from_secs(secs.into())),
                     };
                     return Some(application.to_message());
                 }

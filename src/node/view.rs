@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{Head, LaneStatus, MemberState as State, MemberStatus, NodeName, ReplicaId};
@@ -30,6 +30,7 @@ use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished
 use crate::cluster::observe::{EventSubject, Newest, Occurrence};
 use crate::cluster::sets::SETS;
 use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
+use crate::machine::clock;
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
 use crate::observation::trace::{Order, Part as TracePart, TracerFull};
@@ -89,7 +90,7 @@ impl NodeView for View {
     }
 
     fn cluster(&self) -> ClusterView {
-        let snapshot = self.cluster.sets.status(Instant::now());
+        let snapshot = self.cluster.sets.status(clock::now());
         let me = &snapshot.me;
         let replicas = snapshot.members.iter().map(|status| &status.replica).chain([me]);
         let mut members: Vec<MemberView> = snapshot.members.iter().map(member).collect();
@@ -159,7 +160,7 @@ impl NodeView for View {
     }
 
     fn retained(&self, query: &RetainedQuery) -> RetainedPage {
-        let (mut first, now) = (FirstEntries::of(&query.part), Instant::now());
+        let (mut first, now) = (FirstEntries::of(&query.part), clock::now());
         self.broker.retained.for_each(query.filter.as_ref(), now, |message, expires_at| {
             let topic = message.topic.as_str();
             if first.admits(topic) {
@@ -183,7 +184,7 @@ impl NodeView for View {
     }
 
     fn clear_retained(&self, topic: Topic<'_>) -> bool {
-        self.broker.retained.clear(topic, Instant::now())
+        self.broker.retained.clear(topic, clock::now())
     }
 
     fn clients(&self, query: &ClientsQuery) -> ClientsPage {
@@ -260,11 +261,11 @@ impl NodeView for View {
     }
 
     fn count_topics(&self, count: &str, seconds: u64) -> Result<(), CountsFull> {
-        self.broker.context.top_topics.begin(count, Duration::from_secs(seconds.min(3600)), Instant::now())
+        self.broker.context.top_topics.begin(count, Duration::from_secs(seconds.min(3600)), clock::now())
     }
 
     fn counted_topics(&self, count: &str) -> Option<Counted> {
-        self.broker.context.top_topics.fetch(count, Instant::now())
+        self.broker.context.top_topics.fetch(count, clock::now())
     }
 
     fn stats(&self) -> NodeStats {
@@ -334,7 +335,7 @@ impl NodeView for View {
         if !self.ready.load(Ordering::Acquire) {
             return Readiness::NotReady("the first synchronisation with a peer is not done".to_owned());
         }
-        let snapshot = self.cluster.sets.status(Instant::now());
+        let snapshot = self.cluster.sets.status(clock::now());
         let live = snapshot.members.iter().filter(|member| member.state.is_some_and(State::is_live));
         let lag = live.flat_map(|member| &member.lanes).filter_map(|lane| lane.lag).max();
         match lag.filter(|lag| *lag > BEHIND_MAX) {

@@ -1,7 +1,6 @@
 //! Reads certificates, keys and authorities from PEM files.
 
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 use tokio_rustls::rustls::RootCertStore;
 use tokio_rustls::rustls::pki_types::pem::{Error as PemError, PemObject};
@@ -12,6 +11,7 @@ use super::chain::in_order;
 use super::handshake_failure::ISSUE_VERSION_3;
 use super::pem::Pem;
 use super::revocation::{ListError, RevocationLists};
+use crate::machine::clock;
 use crate::text_file::{self, Kind};
 
 /// The reason why a file cannot be used. The operator must correct all of these.
@@ -123,7 +123,7 @@ pub fn authorities(path: &Path, flag: &'static str) -> Result<RootCertStore, Fil
 pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLists, FileError> {
     let what = "revocation list";
     let content = read(path, Kind::REVOCATION_LISTS, what, flag)?;
-    let lists = RevocationLists::parse(&content, SystemTime::now()).map_err(|error| match error {
+    let lists = RevocationLists::parse(&content, clock::wall()).map_err(|error| match error {
         ListError::Pem(error) => blame(error, &content, &Pem::new(&content), what, path, flag),
         ListError::Damaged => {
             FileError::Lists { path: path.to_owned(), reason: "a list is damaged".to_owned(), flag }

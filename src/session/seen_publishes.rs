@@ -5,6 +5,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use hashbrown::HashSet;
 
+use crate::machine::FastHasher;
+
 /// Most names that all sessions of the process note together. They take about 100 MB.
 const ALL_MAX: usize = 1 << 22;
 
@@ -13,12 +15,12 @@ static ALL: AtomicUsize = AtomicUsize::new(0);
 /// A set of names. When it is full, new names are not added.
 #[derive(Debug)]
 pub struct SeenPublishes<T> {
-    names: HashSet<T>,
+    names: HashSet<T, FastHasher>,
 }
 
 impl<T> Default for SeenPublishes<T> {
     fn default() -> SeenPublishes<T> {
-        SeenPublishes { names: HashSet::new() }
+        SeenPublishes { names: HashSet::default() }
     }
 }
 

@@ -7,6 +7,7 @@ use parking_lot::Mutex;
 
 use super::StoreError;
 use super::identity::{FORMAT, StoredIdentity, Unreadable};
+use crate::machine::files::{self, Files, SystemFiles};
 
 const IDENTITY: &str = "identity";
 const LOCK: &str = "lock";
@@ -15,8 +16,9 @@ const LOCK: &str = "lock";
 #[derive(Debug)]
 pub struct DataDir {
     path: PathBuf,
-    /// Holds the lock. The system releases it however the process ends.
-    _lock: File,
+    files: Box<dyn Files>,
+    /// Holds the lock. The system releases it however the process ends. A simulated machine has only one process.
+    _lock: Option<File>,
     /// Held while a file is replaced, because all files are written under one temporary name.
     writing: Mutex<()>,
 }
@@ -38,6 +40,14 @@ pub enum FoundIdentity {
 impl DataDir {
     /// Opens and locks the directory. Creates it, accessible only to its owner, if it does not exist.
     pub fn open(path: &Path) -> Result<DataDir, StoreError> {
+        let (files, lock) = match files::simulated() {
+            Some(files) => (files, None),
+            None => (Box::new(SystemFiles(path.to_owned())) as _, Some(DataDir::lock(path)?)),
+        };
+        Ok(DataDir { path: path.to_owned(), files, _lock: lock, writing: Mutex::new(()) })
+    }
+
+    fn lock(path: &Path) -> Result<File, StoreError> {
         let failed =
             |action| move |path: &Path, error| StoreError::Io { action, path: path.to_owned(), error };
         DirBuilder::new()
@@ -71,7 +81,17 @@ impl DataDir {
         }
         // The process id is only for the message of a process that is refused. The lock holds without it.
         let _ = note_pid(&mut lock);
-        Ok(DataDir { path: path.to_owned(), _lock: lock, writing: Mutex::new(()) })
+        Ok(lock)
+    }
+
+    /// Returns the files in the directory.
+    pub fn files(&self) -> &dyn Files {
+        &*self.files
+    }
+
+    /// Returns whether the directory has a file with this name. If that cannot be told, reading it will say why.
+    pub fn has(&self, name: &str) -> bool {
+        self.files.names().map_or(true, |names| names.iter().any(|other| other == name))
     }
 
     /// Returns the path of the directory.
@@ -82,7 +102,7 @@ impl DataDir {
     /// Reads the identity of the node. A damaged file is set aside, so that the node can start without it.
     pub fn load_identity(&self) -> Result<FoundIdentity, StoreError> {
         let path = self.path.join(IDENTITY);
-        let bytes = match fs::read(&path) {
+        let bytes = match self.files.read(IDENTITY) {
             Ok(bytes) => bytes,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(FoundIdentity::Nothing),
             Err(error) => return Err(StoreError::Io { action: "read", path, error }),
@@ -92,8 +112,8 @@ impl DataDir {
             Err(Unreadable::TooNew(found)) => Err(StoreError::TooNew { path, found, known: FORMAT }),
             Err(Unreadable::Damaged) => {
                 let kept_as = self.free_name(&format!("{IDENTITY}.damaged"));
-                match fs::rename(&path, &kept_as) {
-                    Ok(()) => Ok(FoundIdentity::Damaged { kept_as }),
+                match self.files.rename(IDENTITY, &kept_as) {
+                    Ok(()) => Ok(FoundIdentity::Damaged { kept_as: self.path.join(kept_as) }),
                     Err(error) => Err(StoreError::Io { action: "set aside the damaged file", path, error }),
                 }
             }
@@ -108,25 +128,22 @@ impl DataDir {
     /// Replaces a file as a whole.
     pub fn replace(&self, name: &str, content: &[u8]) -> Result<(), StoreError> {
         let _writing = self.writing.lock();
-        let new = self.path.join(format!("{name}.new"));
-        let failed = |error| StoreError::Io { action: "write", path: self.path.join(name), error };
-        let written = OpenOptions::new()
-            .write(true)
-            .create(true)
-            .truncate(true)
-            .mode(0o600)
-            .open(&new)
-            .and_then(|mut file| file.write_all(content).and_then(|()| file.sync_all()));
-        written.map_err(failed)?;
-        fs::rename(&new, self.path.join(name)).map_err(failed)?;
-        // A new name is on disk only when its directory is.
-        File::open(&self.path).and_then(|directory| directory.sync_all()).map_err(failed)
+        let new = format!("{name}.new");
+        let write = || {
+            let file = self.files.open(&new)?;
+            file.resize(0)?;
+            file.write(0, content)?;
+            file.sync()?;
+            self.files.rename(&new, name)
+        };
+        write().map_err(|error| StoreError::Io { action: "write", path: self.path.join(name), error })
     }
 
-    fn free_name(&self, name: &str) -> PathBuf {
-        let numbered = (1..).map(|number| self.path.join(format!("{name}.{number}")));
-        let mut names = std::iter::once(self.path.join(name)).chain(numbered);
-        names.find(|path| !path.exists()).unwrap_or_else(|| self.path.join(name))
+    fn free_name(&self, name: &str) -> String {
+        let taken = self.files.names().unwrap_or_default();
+        let mut names =
+            std::iter::once(name.to_owned()).chain((1..).map(|number| format!("{name}.{number}")));
+        names.find(|name| !taken.contains(name)).unwrap_or_default()
     }
 }
 

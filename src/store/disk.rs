@@ -1,9 +1,8 @@
 //! The file that the engine of a state file reads and writes.
 
-use std::fs::File;
-use std::os::unix::fs::FileExt;
-
 use redb::{BackendError, StorageBackend};
+
+use crate::machine::files::File;
 
 /// Whether a write waits until the data is on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,38 +17,38 @@ pub enum Sync {
 /// A file whose writes reach the disk according to [`Sync`].
 #[derive(Debug)]
 pub struct SyncedFile {
-    file: File,
+    file: Box<dyn File>,
     sync: Sync,
 }
 
 impl SyncedFile {
     /// Takes a file that is open for reading and writing.
-    pub fn new(file: File, sync: Sync) -> SyncedFile {
+    pub fn new(file: Box<dyn File>, sync: Sync) -> SyncedFile {
         SyncedFile { file, sync }
     }
 }
 
 impl StorageBackend for SyncedFile {
     fn len(&self) -> Result<u64, BackendError> {
-        Ok(self.file.metadata()?.len())
+        Ok(self.file.size()?)
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
-        Ok(self.file.read_exact_at(out, offset)?)
+        Ok(self.file.read(offset, out)?)
     }
 
     fn set_len(&self, len: u64) -> Result<(), BackendError> {
-        Ok(self.file.set_len(len)?)
+        Ok(self.file.resize(len)?)
     }
 
     fn sync_data(&self) -> Result<(), BackendError> {
         match self.sync {
-            Sync::Yes => Ok(self.file.sync_data()?),
+            Sync::Yes => Ok(self.file.sync()?),
             Sync::No => Ok(()),
         }
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
-        Ok(self.file.write_all_at(data, offset)?)
+        Ok(self.file.write(offset, data)?)
     }
 }

@@ -3,9 +3,7 @@
 //! The engine is redb, a copy-on-write tree. If the process or the machine ends during a batch, the next start sees
 //! nothing of that batch.
 
-use std::fs::{self, File, OpenOptions};
 use std::io;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -16,6 +14,7 @@ use super::disk::{Sync, SyncedFile};
 use super::{Changes, DataDir, StoreError, Table};
 
 const NAME: &str = "state";
+const NEW: &str = "state.new";
 /// The format that is written, and the highest that can be read.
 const FORMAT: u32 = 1;
 const ABOUT: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
@@ -33,7 +32,7 @@ pub struct StateFile {
     /// `None` after an error. Then the next write opens the file again, which repairs what the failed write has left.
     database: Mutex<Option<Database>>,
     /// Keeps the directory locked while this file is open.
-    _dir: Option<Arc<DataDir>>,
+    dir: Option<Arc<DataDir>>,
 }
 
 impl StateFile {
@@ -43,34 +42,29 @@ impl StateFile {
     /// The file is damaged or of a later version, or the system refuses access.
     pub fn open(dir: Arc<DataDir>, sync: Sync) -> Result<StateFile, StoreError> {
         let path = dir.path().join(NAME);
-        if !path.exists() {
+        let failed = |action, error| StoreError::Io { action, path: path.clone(), error };
+        if !dir.has(NAME) {
             // The file gets its own name only when it is complete.
-            let new = dir.path().join(format!("{NAME}.new"));
-            let failed = |error| StoreError::Io { action: "write", path: path.clone(), error };
-            match fs::remove_file(&new) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(failed(error)),
-                _ => {}
-            }
-            drop(StateFile::with(new.clone(), on_disk(&new, sync))?);
-            fs::rename(&new, &path).map_err(failed)?;
-            File::open(dir.path()).and_then(|directory| directory.sync_all()).map_err(failed)?;
+            dir.files().open(NEW).and_then(|new| new.resize(0)).map_err(|error| failed("write", error))?;
+            drop(StateFile::with(dir.path().join(NEW), on_disk(dir.clone(), NEW, sync))?);
+            dir.files().rename(NEW, NAME).map_err(|error| failed("write", error))?;
         }
         // The engine would take an empty file for a new one.
-        if fs::metadata(&path).is_ok_and(|metadata| metadata.len() == 0) {
+        if dir.files().open(NAME).and_then(|file| file.size()).map_err(|error| failed("use", error))? == 0 {
             return Err(StoreError::Damaged { path, reason: "it is empty".to_owned() });
         }
-        let file = StateFile::with(path.clone(), on_disk(&path, sync))?;
-        Ok(StateFile { _dir: Some(dir), ..file })
+        let file = StateFile::with(path, on_disk(dir.clone(), NAME, sync))?;
+        Ok(StateFile { dir: Some(dir), ..file })
     }
 
     /// Returns whether an earlier start has left such a file.
     pub fn exists(dir: &DataDir) -> bool {
-        dir.path().join(NAME).exists()
+        dir.has(NAME)
     }
 
     pub(super) fn with(path: PathBuf, open: Open) -> Result<StateFile, StoreError> {
         let database = open_database(&path, &open)?;
-        Ok(StateFile { path, open, database: Mutex::new(Some(database)), _dir: None })
+        Ok(StateFile { path, open, database: Mutex::new(Some(database)), dir: None })
     }
 
     /// Returns the path of the file.
@@ -125,7 +119,7 @@ impl StateFile {
     /// The system refuses.
     pub fn delete(self) -> Result<(), StoreError> {
         drop(self.database);
-        fs::remove_file(&self.path).map_err(|error| StoreError::Io {
+        self.dir.map_or(Ok(()), |dir| dir.files().remove(NAME)).map_err(|error| StoreError::Io {
             action: "remove",
             path: self.path,
             error,
@@ -147,13 +141,8 @@ impl StateFile {
     }
 }
 
-fn on_disk(path: &Path, sync: Sync) -> Open {
-    let path = path.to_owned();
-    Box::new(move |builder| {
-        let mut options = OpenOptions::new();
-        let file = options.read(true).write(true).create(true).truncate(false).mode(0o600).open(&path)?;
-        Ok(builder.create_with_backend(SyncedFile::new(file, sync))?)
-    })
+fn on_disk(dir: Arc<DataDir>, name: &'static str, sync: Sync) -> Open {
+    Box::new(move |builder| Ok(builder.create_with_backend(SyncedFile::new(dir.files().open(name)?, sync))?))
 }
 
 fn open_database(path: &Path, open: &Open) -> Result<Database, StoreError> {

@@ -2,13 +2,12 @@
 
 use std::hash::BuildHasher;
 
-use hashbrown::DefaultHashBuilder;
-
 use super::{Topic, TopicFilter};
+use crate::machine::FastHasher;
 
 /// Hashes single levels. All shards use one seed, so that a level has the same hash everywhere.
 #[derive(Default, Clone)]
-pub(crate) struct LevelHasher(DefaultHashBuilder);
+pub(crate) struct LevelHasher(FastHasher);
 
 impl LevelHasher {
     pub(crate) fn level(&self, level: &str) -> u64 {

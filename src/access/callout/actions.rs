@@ -2,7 +2,7 @@
 
 use std::fmt;
 use std::sync::Once;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use serde_json::json;
 
@@ -11,6 +11,7 @@ use super::service::Service;
 use crate::access::actions::Actions;
 use crate::access::origin::ClientOrigin;
 use crate::http_client::ServiceEndpoint;
+use crate::machine::clock;
 
 /// How long an answer counts if the service does not say it.
 const AGE: Duration = Duration::from_secs(60);
@@ -88,7 +89,7 @@ impl ActionService {
         // Each connection waits at most once.
         let place = self.service.enter(origin.address, usize::MAX)?;
         let _turn = place.wait().await?;
-        if !self.service.may_ask(Instant::now()) {
+        if !self.service.may_ask(clock::now()) {
             return None;
         }
         let mut question = json!({

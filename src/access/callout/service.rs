@@ -10,6 +10,7 @@ use super::breaker::Breaker;
 use crate::access::password::fair_queue::{FairQueue, QueuePlace};
 use crate::http_client::{HttpAnswer, HttpClient, HttpError, RequestLimits, ServiceEndpoint};
 use crate::log_throttle::LogThrottle;
+use crate::machine::clock;
 
 /// Most requests at a time. More clients wait for their turn.
 const PARALLEL_MAX: usize = 64;
@@ -90,13 +91,13 @@ impl Service {
             _ => None,
         };
         let result = failure.as_deref().map_or(Ok(()), Err);
-        self.breaker.lock().handle_answer(result, &self.endpoint.url, self.setting, Instant::now());
+        self.breaker.lock().handle_answer(result, &self.endpoint.url, self.setting, clock::now());
         if failure.is_some() { Err(Away) } else { Ok(answer) }
     }
 
     /// Logs that an answer about a client cannot be used, but not too often.
     pub fn complain(&self, client: &str, error: &str) {
-        let Some(_) = self.complaints.lock().admit(Instant::now()) else { return };
+        let Some(_) = self.complaints.lock().admit(clock::now()) else { return };
         let setting = self.setting;
         tracing::warn!(
             url = %self.endpoint.url,

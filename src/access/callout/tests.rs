@@ -220,7 +220,7 @@ async fn nonsense_from_the_service_accepts_nobody() {
             assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
         }
         let callout = access.callout.as_ref().expect("a service");
-        assert!(callout.service.may_ask(Instant::now()));
+        assert!(callout.service.may_ask(clock::now()));
     }
 }
 

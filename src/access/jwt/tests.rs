@@ -36,7 +36,7 @@ fn keys(content: &[u8]) -> JwtConfig {
 }
 
 fn in_secs(secs: i64) -> i64 {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
+    let now = clock::wall().duration_since(UNIX_EPOCH).expect("after 1970");
     now.as_secs() as i64 + secs
 }
 

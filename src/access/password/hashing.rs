@@ -12,6 +12,7 @@ use super::fair_queue::FairQueue;
 use super::file::PasswordFile;
 use super::shared_check::{PasswordQuestion, SharedChecks};
 use crate::access::{Denial, Identity};
+use crate::machine::spawn_blocking;
 
 /// The queue of password checks. Its length is limited, and a client that finds it full is refused. Clients that give
 /// the same user name and password at the same time share one check.
@@ -73,7 +74,7 @@ impl Hashing {
                 {
                     let name = name.clone();
                     // The check continues if the client that began it gives up, because others may wait for it.
-                    tokio::task::spawn_blocking(move || {
+                    spawn_blocking(move || {
                         let is_right = is_password_of(&passwords, &name, run.password(), digest);
                         drop((permit, place));
                         run.finish(is_right);

@@ -11,6 +11,7 @@ use crate::admin::parameters::part;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BackupPage, BackupRequest, RestoredView};
+use crate::machine::spawn_blocking;
 use crate::text_file::Kind;
 
 pub(in crate::admin) async fn back_up(
@@ -19,7 +20,7 @@ pub(in crate::admin) async fn back_up(
 ) -> Result<Json<BackupPage>, ApiError> {
     let request: BackupRequest = json(&whole(body).await?)?;
     let after = part(None, request.cursor)?.after;
-    let page = tokio::task::spawn_blocking(move || shared.view.back_up(request.list, after)).await;
+    let page = spawn_blocking(move || shared.view.back_up(request.list, after)).await;
     // The task does not panic. If it did, there would be no answer that looks like a backup.
     page.map(Json).map_err(failed)
 }
@@ -30,7 +31,7 @@ pub(in crate::admin) async fn restore(
 ) -> Result<Json<RestoredView>, ApiError> {
     let page: BackupPage = read_page(&whole_of(body, Kind::BACKUP_PAGE.max_len()).await?)?;
     let (view, has_access) = (shared.view.clone(), !page.access.is_empty());
-    let restored = tokio::task::spawn_blocking(move || view.restore(&page)).await;
+    let restored = spawn_blocking(move || view.restore(&page)).await;
     if has_access {
         confirm_access(&shared.view).await;
     }

@@ -18,6 +18,7 @@ use crate::admin::view::{
 };
 use crate::broker::Published;
 use crate::codec::packet::{PropertySet, QoS};
+use crate::machine::{clock, spawn_blocking};
 use crate::message::{ApplicationMessage, Message};
 use crate::topic::{Topic, TopicFilter, discouraged_character};
 
@@ -45,7 +46,7 @@ pub(in crate::admin) async fn retained(
     let filter = given.filter.map(|filter| TopicFilter::parse(&filter)).transpose();
     let filter = filter.map_err(|error| ApiError::bad_request(format!("filter: {error}")))?;
     let query = RetainedQuery { filter, part };
-    let page = tokio::task::spawn_blocking(move || shared.view.retained(&query)).await;
+    let page = spawn_blocking(move || shared.view.retained(&query)).await;
     // The task does not panic. If it did, the answer would be empty.
     Ok(Json(page.unwrap_or_default()))
 }
@@ -65,7 +66,7 @@ pub(in crate::admin) async fn publish(
     body: Body,
 ) -> Result<Json<PublishedView>, ApiError> {
     let request: PublishRequest = json(&whole(body).await?)?;
-    let message = message(&request, Instant::now())?;
+    let message = message(&request, clock::now())?;
     let Published { matched, acknowledged } = shared.view.publish_for_api(message).await?;
     Ok(Json(PublishedView { topic: request.topic, matched, acknowledged }))
 }

@@ -16,6 +16,7 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{Confirmed, RemovedUserView, UserRequest, UserView, UsersPage};
 use crate::broker::UserRefused;
+use crate::machine::spawn_blocking;
 
 pub(in crate::admin) async fn list(
     State(shared): ApiView,
@@ -45,7 +46,7 @@ pub(in crate::admin) async fn add(
 
 /// Hashes a password, which is slow on purpose.
 async fn hash(password: Zeroizing<String>) -> Result<String, ApiError> {
-    let hashed = tokio::task::spawn_blocking(move || PasswordVerifier::hash(password.as_bytes())).await;
+    let hashed = spawn_blocking(move || PasswordVerifier::hash(password.as_bytes())).await;
     let failed = || ApiError(StatusCode::SERVICE_UNAVAILABLE, "the password cannot be hashed now".to_owned());
     hashed.map_err(|_| failed())?.map_err(|_| failed())
 }

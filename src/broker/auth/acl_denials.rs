@@ -1,12 +1,12 @@
 //! Reports what the ACL denies to clients, in the log and in traces of the client or the topic.
 
 use std::net::SocketAddr;
-use std::time::Instant;
 
 use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::broker::Permissions;
 use crate::broker::client::Client;
+use crate::machine::clock;
 use crate::topic::Topic;
 
 impl Permissions {
@@ -44,7 +44,7 @@ impl Permissions {
         let mut state = client.lock();
         let record = &mut state.record;
         // It is common that a subscription matches more than its client may read, and there can be many such messages.
-        if !record.begins_loss(Instant::now()) {
+        if !record.begins_loss(clock::now()) {
             return;
         }
         let (username, id) = (record.identity.username().map(str::to_owned), client.id());

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 use std::net::SocketAddr;
-use std::time::Instant;
 
 use crate::access::jwt::looks_like_token;
 use crate::access::method::{AuthStep, Exchange};
@@ -12,6 +11,7 @@ use crate::broker::Permissions;
 use crate::broker::client::Attachment;
 use crate::broker::connect::Refused;
 use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
+use crate::machine::clock;
 
 /// The identity that a client has proved.
 #[derive(Debug)]
@@ -102,7 +102,7 @@ impl Permissions {
         self.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
         self.context.trace_denied(connect.client_id, denial);
         self.note_denied(denial, peer);
-        if let Some(suppressed) = self.denials.may_log(denial, Instant::now()) {
+        if let Some(suppressed) = self.denials.may_log(denial, clock::now()) {
             let (client, username) = (connect.client_id, connect.username.unwrap_or_default());
             // A user name may be a token, which gives access to whoever reads the log.
             let username = if looks_like_token(username.as_bytes()) { "(token)" } else { username };

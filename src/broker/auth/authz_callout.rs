@@ -18,6 +18,7 @@ use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client};
 use crate::broker::{Permissions, observe};
 use crate::codec::packet::{Connect, ReasonCode};
+use crate::machine::clock;
 
 /// With more topics and filters than this, all are forgotten before the next question.
 const KNOWN_MAX: usize = 256;
@@ -76,7 +77,7 @@ impl AuthzCallout {
             known: HashMap::new(),
             answers: None,
             is_answered: false,
-            packet_time: Some(Instant::now()),
+            packet_time: Some(clock::now()),
         })
     }
 
@@ -132,7 +133,7 @@ impl AuthzCallout {
         let answers = ready!(answers.as_mut().poll(cx));
         self.answers = None;
         self.is_answered = true;
-        let now = Instant::now();
+        let now = clock::now();
         for (topic, action, verdict) in answers {
             // While the service is away, its last verdict counts.
             if let Some(verdict) = verdict {

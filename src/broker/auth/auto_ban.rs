@@ -8,6 +8,7 @@ use crate::access::bans::{Ban, BanTarget};
 use crate::access::{Denial, network_of};
 use crate::broker::Permissions;
 use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 
 /// The time in which failures or connects are counted together.
 const WINDOW: Duration = Duration::from_secs(60);
@@ -34,7 +35,7 @@ impl Permissions {
         let Some(peer) = peer.filter(|_| limit > 0 && denial.is_failure()) else { return };
         let network = network_of(peer.ip());
         let name = network.to_string();
-        if self.auto_ban.failures.note(&name, Instant::now()) >= limit {
+        if self.auto_ban.failures.note(&name, clock::now()) >= limit {
             self.auto_ban.failures.forget(&name);
             let reason = format!("{limit} failed authentications in a minute");
             self.ban_automatically(&BanTarget::Address(network), reason, "ban_after_failures");

@@ -14,6 +14,7 @@ use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState, Close};
 use crate::broker::publish::{Names, Rewritten};
 use crate::codec::packet::QoS;
+use crate::machine::clock;
 use crate::pki::revocation::Revoked;
 use crate::router::MatchOptions;
 use crate::topic::{SubscriptionFilter, Topic};
@@ -38,7 +39,7 @@ impl Broker {
     /// clients are disconnected, because there is no other way to tell them. Returns the number of ended subscriptions.
     /// It looks at every session, so it takes some time.
     pub fn apply_rules(&self) -> usize {
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         let ended = self.sessions.registry.clients().map(|client| {
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             let ended = self.apply_rules_to(&client, refuses, &mut batch);
@@ -173,7 +174,7 @@ impl Broker {
         self.sessions.set_token_timer(client, &mut state);
         drop(state);
         if has_rules {
-            let mut batch = Batch::new(Instant::now());
+            let mut batch = Batch::new(clock::now());
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             self.apply_rules_to(client, refuses, &mut batch);
             batch.finish(&self.context.metrics);

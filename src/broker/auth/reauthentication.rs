@@ -1,13 +1,12 @@
 //! Re-authentication of a client while it is connected (4.12.1).
 
-use std::time::Instant;
-
 use super::authentication::{AuthAnswer, answer};
 use crate::access::method::Exchange;
 use crate::access::{Denial, Identity};
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::codec::packet::{Auth, ReasonCode};
+use crate::machine::clock;
 
 /// The state of a connection that was opened with an Authentication Method.
 pub(crate) struct ReAuthentication {
@@ -84,7 +83,7 @@ impl ReAuthentication {
 /// [MQTT-4.12.1-2].
 fn refuse(broker: &Broker, client: &Client, denial: Denial) -> ReasonCode {
     broker.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
-    if let Some(suppressed) = broker.permissions.denials.may_log(denial, Instant::now()) {
+    if let Some(suppressed) = broker.permissions.denials.may_log(denial, clock::now()) {
         let advice = denial.advice();
         tracing::warn!(
             client = client.id(),

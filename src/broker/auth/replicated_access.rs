@@ -17,6 +17,7 @@ use crate::access::bans::{Ban, BanTarget, Bans};
 use crate::access::password::file::{Fault, User};
 use crate::broker::Permissions;
 use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 
 /// The prefix of the keys of bans.
 pub(super) const BAN: &str = "ban/";
@@ -219,7 +220,7 @@ impl Permissions {
         // Plain data can always be converted to JSON.
         let value = &value.and_then(|value| serde_json::to_vec(value).ok()).unwrap_or_default();
         match self.context.cluster.get() {
-            Some(cluster) => cluster.write_access(key.as_bytes(), value, Instant::now()),
+            Some(cluster) => cluster.write_access(key.as_bytes(), value, clock::now()),
             None => self.show_access(key.as_bytes(), value, Stamp::at_ms(wall_clock_ms())),
         }
     }

@@ -4,7 +4,6 @@ use std::future::Future;
 use std::net::SocketAddr;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
-use std::time::Instant;
 
 use super::open::Connected;
 use super::refused::Refused;
@@ -19,6 +18,7 @@ use crate::broker::client::Attachment;
 use crate::cluster::handover::{PendingSession, Superseded};
 use crate::codec;
 use crate::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
+use crate::machine::clock;
 use crate::observation::trace::Happening;
 use crate::session::outbox::Outbox;
 use crate::topic::discouraged_character;
@@ -159,7 +159,7 @@ impl Broker {
         self.check_will(connect, id, &identity, *peer)?;
         let will = self.permissions.ask_about_will(connect, &identity, attachment);
         let (cluster, clean_start) = (self.context.cluster.get().cloned(), connect.clean_start);
-        let ask = move |id: &str| cluster?.ask_for_session(id, clean_start, Instant::now());
+        let ask = move |id: &str| cluster?.ask_for_session(id, clean_start, clock::now());
         let awaited: Option<Wait<Awaited>> = match self.follow(&whole_id, signal) {
             Some(mut follower) => Some(Box::pin(async move {
                 follower.wait().await;

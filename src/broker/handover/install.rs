@@ -13,6 +13,7 @@ use crate::broker::client::Client;
 use crate::broker::persistence::Clocks;
 use crate::broker::publish::Subscriber;
 use crate::cluster::host::MalformedSession;
+use crate::machine::clock;
 use crate::session::Session;
 use crate::session::pending_replays::SessionPart;
 use crate::session::saved::SavedMessages;
@@ -37,7 +38,7 @@ impl Broker {
         claim: Stamp,
         source: ImageSource<'_>,
     ) -> Result<(), MalformedSession> {
-        let (client, _) = self.create_from_record(&image.head.client, &image.head.record, Instant::now())?;
+        let (client, _) = self.create_from_record(&image.head.client, &image.head.record, clock::now())?;
         self.install(&client, image, claim, source).inspect_err(|_| self.abandon(&client))
     }
 
@@ -75,7 +76,7 @@ impl Broker {
 
     /// Ends a client that was [created from a record](Broker::create_from_record), and whose image does not come.
     pub(super) fn abandon(&self, client: &Arc<Client>) {
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         self.end_session(client, client.lock(), &mut batch);
         // The messages that it had for groups have gone to other members.
         batch.flush();

@@ -1,7 +1,6 @@
 //! The broker's part in moving sessions from and to other nodes.
 
 use std::sync::{Arc, Weak};
-use std::time::Instant;
 
 use parking_lot::MutexGuard;
 use rumormq_gossip::Stamp;
@@ -17,6 +16,7 @@ use crate::cluster::host::{
     Arriving, ClientAwareness, Departing, FinishArrival, MalformedSession, Portion, Purpose,
 };
 use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::message::QueuedMessage;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::router::CombinedOptions;
@@ -64,7 +64,7 @@ impl Broker {
         purpose: Purpose,
     ) -> Option<Box<dyn Departing>> {
         let client = self.sessions.registry.find(id)?;
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         let node = self
             .context
             .cluster
@@ -116,7 +116,7 @@ impl Broker {
         id: &str,
         record: &[u8],
     ) -> Result<Box<dyn Arriving>, MalformedSession> {
-        let (client, routed_by) = self.create_from_record(id, record, Instant::now())?;
+        let (client, routed_by) = self.create_from_record(id, record, clock::now())?;
         Ok(Box::new(Expected { broker: Arc::downgrade(self), client: Some(client), routed_by }))
     }
 
@@ -226,7 +226,7 @@ impl Departing for Kept {
         }
         state.record.shipped = true;
         state.record.was_shipped = true;
-        let now = Instant::now();
+        let now = clock::now();
         if portion == Portion::StaleSession {
             state.record.will = None; // The client is connected, or has another will.
         }
@@ -243,7 +243,7 @@ impl Departing for Kept {
 
     fn forget(&self) {
         let Some(broker) = self.broker.upgrade() else { return };
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         broker.routing.hand_over_exclusive(&self.client);
         let mut state = self.client.lock();
         if !state.record.ended && state.epoch == self.epoch {
@@ -284,7 +284,7 @@ impl Arriving for Expected {
         // The origins of messages for groups are told when these are accepted.
         broker.check_newest(client.id(), claim)?;
         let SessionImage { head, body } = SessionImage::read(state)?;
-        let image = SessionImage { head, body: body.accept(&*broker, Instant::now()) };
+        let image = SessionImage { head, body: body.accept(&*broker, clock::now()) };
         broker.install(&client, image, claim, ImageSource::Move(missing))?;
         self.client = None;
         let client = Arc::downgrade(&client);

@@ -2,7 +2,6 @@
 //! themselves.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
@@ -10,6 +9,7 @@ use crate::broker::cluster_host::ClusterHost;
 use crate::broker::{Broker, Sessions};
 use crate::cluster::forward::Replayed;
 use crate::cluster::host::ReplayHost;
+use crate::machine::clock;
 use crate::message::{Message, QueuedMessage};
 use crate::session::pending_replays::{MessageSource, NotNeeded, Wanted};
 
@@ -17,7 +17,7 @@ impl ReplayHost for ClusterHost {
     fn poll_pending_replays(&self, id: &str) -> Option<Vec<Wanted>> {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
         let Some(client) = client else { return Some(Vec::new()) };
-        with_session_here(&client, |state| state.session.poll_pending_replays(Instant::now()))
+        with_session_here(&client, |state| state.session.poll_pending_replays(clock::now()))
     }
 
     fn begin_replay(&self, id: &str, origin: u64, request: u64) {
@@ -29,7 +29,7 @@ impl ReplayHost for ClusterHost {
     fn replay(&self, id: &str, request: u64, publishes: Vec<Replayed>) {
         let Some(broker) = self.0.upgrade() else { return };
         let Some(cluster) = broker.context.cluster.get() else { return };
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         for Replayed { publication, message } in publishes {
             let Some(named) = message.with_application(|application| application.to_message()) else {
                 continue;
@@ -57,7 +57,7 @@ pub(super) fn with_session_here<T>(client: &Client, work: impl FnOnce(&mut Clien
     let mut state = client.lock();
     let done = state.record.is_here().then(|| work(&mut state))?;
     drop(state);
-    client.flush_uncounted(Instant::now());
+    client.flush_uncounted(clock::now());
     Some(done)
 }
 
@@ -73,7 +73,7 @@ impl Sessions {
     pub(crate) fn cover(&self, id: &str, origin: u64, request: Option<u64>) -> Vec<NotNeeded> {
         let not_needed = self.with_resident(id, |state| {
             state.note_unsaved();
-            state.session.cover(origin, request, Instant::now())
+            state.session.cover(origin, request, clock::now())
         });
         not_needed.flatten().unwrap_or_default()
     }

@@ -14,6 +14,7 @@ use crate::broker::batch::Batch;
 use crate::broker::client::Client;
 use crate::broker::publish::Subscriber;
 use crate::cluster::host::{MalformedSession, Merged};
+use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::session::Session;
 use crate::session::image::MessageImage;
@@ -29,7 +30,7 @@ impl Broker {
         if client.lock().record.shipped {
             return Err(MalformedSession); // The session's next owner is offered it.
         }
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         let now = batch.now;
         if client.lock().record.identity != stale.identity {
             return Ok(Merged::All); // Another user never gets these messages.

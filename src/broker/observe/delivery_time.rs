@@ -5,6 +5,8 @@ use std::num::NonZeroU32;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
+use crate::machine::clock;
+
 /// Each thread measures at most one turn in this time. The turns in between are assumed to be similar.
 const EVERY: Duration = Duration::from_millis(1);
 
@@ -20,7 +22,7 @@ pub fn is_due(now: Instant) -> bool {
 /// Returns the duration of a turn that began at `now`.
 pub fn time(now: Instant) -> Duration {
     TIMED_LAST.set(Some(now));
-    now.elapsed()
+    clock::since(now)
 }
 
 /// The time when the oldest unwritten message was read, if it is measured. It has four bytes, because every client has
@@ -29,7 +31,7 @@ pub fn time(now: Instant) -> Duration {
 pub struct ReadAt(Option<NonZeroU32>);
 
 /// [`ReadAt`] counts microseconds from this time.
-static BEGINNING: LazyLock<Instant> = LazyLock::new(Instant::now);
+static BEGINNING: LazyLock<Instant> = LazyLock::new(clock::now);
 
 impl ReadAt {
     /// Notes that a message was read at `now`. If an earlier message still waits, its time stays.
@@ -47,7 +49,7 @@ impl ReadAt {
     #[inline]
     pub fn take(&mut self) -> Option<Duration> {
         let read_at = self.0.take()?;
-        Some(Duration::from_micros(u64::from(micros(Instant::now()).wrapping_sub(read_at.get()))))
+        Some(Duration::from_micros(u64::from(micros(clock::now()).wrapping_sub(read_at.get()))))
     }
 }
 

@@ -2,11 +2,11 @@
 
 use std::fmt;
 use std::net::SocketAddr;
-use std::time::Instant;
 
 use crate::broker::client::Close;
 use crate::broker::{Broker, BrokerContext};
 use crate::codec::packet::ReasonCode;
+use crate::machine::clock;
 
 /// The reason why a connection of a client has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -226,7 +226,7 @@ impl Broker {
             detail,
             "client disconnected: {what}; {advice}"
         );
-        if reason == TakenOver && self.intake.contested.note(client, Instant::now()) {
+        if reason == TakenOver && self.intake.contested.note(client, clock::now()) {
             let successor = self.sessions.registry.find(client).and_then(|successor| {
                 let state = successor.lock();
                 state.attachment.as_ref().and_then(|attachment| attachment.peer)

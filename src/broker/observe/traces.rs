@@ -3,7 +3,6 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::Instant;
 
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
@@ -11,6 +10,7 @@ use crate::broker::publish::Subscriber;
 use crate::broker::{BrokerContext, Sessions};
 use crate::cluster::wall_clock_ms;
 use crate::codec::packet::{Connect, Packet, ReasonCode};
+use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{
     Happening, Order, Part, Selector, Tap, Trace, TraceEvent, TracerFull, cut, message, packet,
@@ -35,7 +35,7 @@ impl Sessions {
     /// Begins a trace, or continues the one with this identifier. Returns the events after number `after`, with at most
     /// `bytes_max` bytes. Beginning a trace may take a while, because the clients that match are looked up.
     pub fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<Part, TracerFull> {
-        let now = Instant::now();
+        let now = clock::now();
         let (trace, begun) = self.context.tracer.begin(order, after, now, wall_clock_ms())?;
         if begun && let Selector::Client(pattern) = trace.selector() {
             match pattern.exact().filter(|id| self.registry.is_unambiguous(id)) {

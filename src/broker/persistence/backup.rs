@@ -5,7 +5,6 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::Instant;
 
 use rumormq_gossip::{Entry, Stamp};
 
@@ -15,6 +14,7 @@ use crate::broker::client::Client;
 use crate::broker::handover::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::broker::retained::value;
 use crate::cluster::host::MalformedSession;
+use crate::machine::clock;
 use crate::message::Message;
 use crate::session::image::{MessageImage, MessageProgress};
 use crate::session::saved::SavedQueued;
@@ -148,7 +148,7 @@ impl Broker {
         let cluster = self.context.cluster.get().ok_or(NotRestored::Malformed)?;
         // The record is checked before the claim, because other nodes learn of the claim.
         PortableRecord::read(&record)?.into_record()?;
-        let claim = cluster.claim_missing(id, Instant::now()).ok_or(NotRestored::Exists)?;
+        let claim = cluster.claim_missing(id, clock::now()).ok_or(NotRestored::Exists)?;
         let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
         Ok(self.create_from_image(SessionImage { head, body }, claim, ImageSource::Backup)?)
     }

@@ -11,10 +11,10 @@
 //! disk.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use crate::broker::Storage;
 use crate::broker::client::{Client, Close};
+use crate::machine::clock;
 
 impl Storage {
     /// Sets aside the output that waits. The changes that are collected after this include those behind the output.
@@ -28,7 +28,7 @@ impl Storage {
 
     /// Sends what was set aside for these clients.
     pub(super) fn release_gated(&self, clients: Vec<Arc<Client>>) {
-        let now = Instant::now();
+        let now = clock::now();
         for client in clients {
             client.lock().release_output();
             client.flush_uncounted(now);

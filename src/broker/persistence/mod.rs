@@ -31,6 +31,7 @@ use super::publish::Subscriber;
 use crate::broker::Broker;
 use crate::cluster::host::WhenStored;
 use crate::cluster::{SavedStreams, wall_clock_ms};
+use crate::machine::clock;
 use crate::message::{Message, PortableMessage};
 use crate::router::{Match, ShareGroup};
 use crate::session::pending_replays::StreamPosition;
@@ -301,7 +302,7 @@ impl Storage {
         // Sessions that are not stored have no position that is.
         if let Some(cluster) = self.context.cluster.get().filter(|_| self.unsaved.is_on()) {
             cluster.streams.handle_stored(&stored.positions);
-            cluster.streams.handle_forwards_stored(&stored.streams, Instant::now());
+            cluster.streams.handle_forwards_stored(&stored.streams, clock::now());
         }
         stored.awaited.into_iter().for_each(|then| then());
     }
@@ -373,7 +374,7 @@ impl SavedMessage {
 
 impl Clocks {
     pub fn read() -> Clocks {
-        Clocks { now: Instant::now(), wall_ms: wall_clock_ms() }
+        Clocks { now: clock::now(), wall_ms: wall_clock_ms() }
     }
 
     /// Returns what the wall clock will show at `at`, which is not in the past.

@@ -17,6 +17,7 @@ use crate::broker::client::{Client, ClientState};
 use crate::broker::handover::PortableWill;
 use crate::broker::sessions::{PendingWill, SessionRecord, TimerKey};
 use crate::broker::{Broker, Sessions};
+use crate::machine::clock;
 use crate::session::Session;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
@@ -86,7 +87,7 @@ impl Sessions {
     /// Restores the wills that an earlier start has left, and gives their clients time to connect again. Returns the
     /// highest number of a will.
     pub(super) fn restore_wills(&self, state: &StateFile, unreadable: &mut usize) -> Result<u64, StoreError> {
-        let (now, mut last) = (Instant::now(), 0);
+        let (now, mut last) = (clock::now(), 0);
         for_each(state, WILLS, unreadable, |number, saved: SavedWill| {
             let number = read_number(number)?;
             last = last.max(number);
@@ -98,7 +99,7 @@ impl Sessions {
 
     /// Takes over the wills of a lost node, and gives their clients time to connect again.
     pub(super) fn adopt_wills(&self, wills: Vec<SavedWill>, grace: Duration) {
-        let now = Instant::now();
+        let now = clock::now();
         let wills = wills.into_iter().filter_map(|will| will.into_orphan(None, grace, now));
         self.orphaned_wills.wills.lock().extend(wills);
     }

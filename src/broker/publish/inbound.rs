@@ -10,6 +10,7 @@ use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::cluster::forward::wire::{Addressed, Addressees};
 use crate::cluster::host::Inbound;
+use crate::machine::clock;
 use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
 use crate::router::MatchCache;
 use crate::session::Session;
@@ -96,7 +97,7 @@ impl LinkInbound {
             broker,
             origin,
             matches: MatchCache::new(None, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES),
-            batch: Batch::between_turns(Instant::now()),
+            batch: Batch::between_turns(clock::now()),
             not_needed: Vec::new(),
         }
     }

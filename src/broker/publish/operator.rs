@@ -3,7 +3,7 @@
 use std::future::poll_fn;
 use std::sync::Arc;
 use std::task::Poll;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::distribution::Publisher;
 use super::submit::{Rejection, Source};
@@ -14,6 +14,7 @@ use crate::broker::client::{Attachment, Client, Signal};
 use crate::broker::sessions::SessionRecord;
 use crate::codec;
 use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
+use crate::machine::clock;
 use crate::message::Message;
 use crate::session::Session;
 
@@ -150,7 +151,7 @@ impl Broker {
 
     /// Submits the message. Returns whether there is a subscriber.
     fn submit_as(&self, client: &Arc<Client>, epoch: u64, message: &Message) -> Result<bool, NotPublished> {
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         let publisher = Publisher { client, epoch, packet_id: PacketId::MIN };
         let source =
             Source::Operator { client, publisher: (message.qos > QoS::AtMostOnce).then_some(&publisher) };

@@ -1,12 +1,13 @@
 //! Clients as operators see them, and ways to disconnect them.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::record::ConnectionRecord;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, Close};
 use crate::broker::{Broker, Sessions};
+use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::SubscriptionFilter;
 
@@ -73,7 +74,7 @@ impl Broker {
                 Some(attachment) => attachment.signal.close(Close::Kicked { between_frames: true }),
             },
             Kick::Session => {
-                let mut batch = Batch::new(Instant::now());
+                let mut batch = Batch::new(clock::now());
                 state.kick();
                 self.end_session(&client, state, &mut batch);
                 batch.flush();

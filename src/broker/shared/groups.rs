@@ -12,6 +12,7 @@ use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::Subscriber;
 use crate::cluster::shared::SharedMessage;
 use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
 use crate::message::QueuedMessage;
 use crate::router::{Choice, PeerMembers, Router, ShareGroup, Strategy};
 use crate::topic::SubscriptionFilter;
@@ -44,7 +45,7 @@ impl ShareGroups {
         let Some(name) = &share.share else { return };
         self.router.set_peer_members(name, &share.filter, members);
         if members.members.connected > 0 && self.group(share).is_some_and(|group| !group.offline.is_empty()) {
-            self.held.note(share, Instant::now());
+            self.held.note(share, clock::now());
         }
     }
 

@@ -11,6 +11,7 @@ use tokio::sync::Notify;
 use crate::broker::Routing;
 use crate::broker::client::Client;
 use crate::broker::publish::Subscriber;
+use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
 
 /// How many routes are removed when a session ends.
@@ -50,7 +51,7 @@ impl Routing {
     pub async fn remove_leftovers(&self) {
         loop {
             self.leftover_routes.are_there.notified().await;
-            while self.remove_some_leftovers(A_TURN, Instant::now()) {
+            while self.remove_some_leftovers(A_TURN, clock::now()) {
                 tokio::task::yield_now().await;
             }
         }

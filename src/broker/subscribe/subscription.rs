@@ -14,6 +14,7 @@ use crate::broker::{Broker, Limits, observe};
 use crate::codec::packet::{
     Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, SubscriptionOptions,
 };
+use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
 
@@ -132,7 +133,7 @@ impl Broker {
         let then = move |missed| {
             subscribed.client.lock().pending_subscribes -= 1;
             subscribed.client.unthrottle();
-            broker.finish_subscribe(subscribed, missed, Instant::now());
+            broker.finish_subscribe(subscribed, missed, clock::now());
         };
         cluster.when_routed(sequence, now, Box::new(then));
     }

@@ -11,6 +11,7 @@ use super::wire::{CopyMessage, Piece};
 use crate::cluster::host::Copied;
 use crate::cluster::transport::SESSION_MAX;
 use crate::cluster::{Cluster, ClusterContext};
+use crate::machine::clock;
 use crate::session::pending_replays::StreamPosition;
 
 /// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
@@ -165,9 +166,9 @@ impl Cluster {
     /// Takes over the sessions of a lost node, a few at a time. Returns whether there are more.
     fn take_lost(&self, of: &ReplicaId, now: Instant) -> bool {
         let clients = self.context.host.copied_clients(of, TAKE_MAX);
-        let began = Instant::now();
+        let began = clock::now();
         for client in &clients {
-            if began.elapsed() > TAKE_TIME {
+            if clock::since(began) > TAKE_TIME {
                 break;
             }
             let Some(copied) = self.context.host.copied(client).into_iter().find(|copied| copied.of == *of)

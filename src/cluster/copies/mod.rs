@@ -33,6 +33,7 @@ use super::handover::preferred_node;
 use super::membership::{KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
 use super::transport::pieces_of;
 use super::{Cluster, ClusterContext};
+use crate::machine::clock;
 
 /// A batch that is not acknowledged is sent again after this time.
 const RETRY: Duration = Duration::from_millis(500);
@@ -141,20 +142,20 @@ impl Copies {
         };
         let has_it = |(of, pieces): &(u64, u64)| *of == series && *pieces >= numbers.end;
         let mut acknowledged = self.acknowledged.subscribe();
-        let (mut heard, mut last_heard) = (*acknowledged.borrow(), Instant::now());
-        while last_heard.elapsed() < SILENCE_MAX {
+        let (mut heard, mut last_heard) = (*acknowledged.borrow(), clock::now());
+        while clock::since(last_heard) < SILENCE_MAX {
             self.context.send_pieces(&keeper, changes, message).await;
             if let Ok(Ok(_)) = timeout(RETRY, acknowledged.wait_for(has_it)).await {
                 return true;
             }
             let now_heard = *acknowledged.borrow();
             if now_heard != heard {
-                (heard, last_heard) = (now_heard, Instant::now());
+                (heard, last_heard) = (now_heard, clock::now());
             }
         }
         let mut own = self.own.lock();
         if own.series == series {
-            own.silent = own.keeper.take().map(|keeper| (keeper, Instant::now()));
+            own.silent = own.keeper.take().map(|keeper| (keeper, clock::now()));
         }
         false
     }
@@ -189,7 +190,7 @@ impl Cluster {
         }
         let had = own.keeper.take();
         let mut able = self.handovers.drain_targets();
-        let silent = own.silent.take().filter(|(_, since)| since.elapsed() < SILENT_FOR);
+        let silent = own.silent.take().filter(|(_, since)| clock::since(*since) < SILENT_FOR);
         own.silent = silent.clone();
         able.retain(|target| {
             silent.as_ref().is_none_or(|(silent, _)| *silent != target.replica)

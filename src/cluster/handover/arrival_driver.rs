@@ -14,6 +14,7 @@ use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX};
 use crate::cluster::host::{Arriving, FinishArrival};
 use crate::cluster::observe::Move;
 use crate::cluster::{Cluster, forward};
+use crate::machine::clock;
 
 /// Fetches a session from the node that has it.
 pub(super) async fn run(cluster: Arc<Cluster>, beginning: Beginning) {
@@ -92,7 +93,7 @@ impl<'a> Driver<'a> {
             ArrivalStep::Take(ref holder) => {
                 let offer = Offer::new(cluster, id, holder.clone());
                 self.transfer =
-                    Some(Transfer { offer, began: Instant::now(), received: Vec::new(), subscribed: None });
+                    Some(Transfer { offer, began: clock::now(), received: Vec::new(), subscribed: None });
                 self.take(step).await
             }
             ArrivalStep::Subscribe | ArrivalStep::TakeSnapshot | ArrivalStep::Install => {
@@ -218,11 +219,11 @@ impl Transfer<'_> {
             false => cluster.handovers.await_replays(id),
         }
         let holder = &self.offer.holder;
-        cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, Instant::now());
+        cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, clock::now());
         self.offer.confirm();
         cluster.handovers.arrivals.handle_arrived(id);
         cluster.context.counters.takeovers_arrived.inc();
-        cluster.context.counters.session_move_seconds.observe(self.began.elapsed().as_secs_f64());
+        cluster.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
         cluster.context.events.note_move(Move::Arrived, id, &holder.replica.name);
         tracing::debug!(client = id, from = %holder.replica, "session taken over");
         Ok(())
@@ -286,7 +287,7 @@ impl<'a> Offer<'a> {
     /// Receives all pieces up to the last one. Each piece extends the deadline.
     pub(super) async fn receive(&mut self, patience: Duration) -> Result<Vec<u8>, Failed> {
         let (mut received, mut pieces) = (Vec::new(), 0..);
-        let mut deadline = Instant::now() + patience;
+        let mut deadline = clock::now() + patience;
         loop {
             match timeout(CHECK_EVERY, self.steps.recv()).await {
                 Ok(Some(wire::OfferMessage::NumberedPiece { number, bytes, last })) => {
@@ -300,12 +301,11 @@ impl<'a> Offer<'a> {
                     if last {
                         return Ok(received);
                     }
-                    deadline = Instant::now() + patience;
+                    deadline = clock::now() + patience;
                 }
                 Ok(_) => return Err(Failed::Gone),
                 Err(_)
-                    if Instant::now() > deadline
-                        || !self.cluster.context.has_way_to(&self.holder.replica) =>
+                    if clock::now() > deadline || !self.cluster.context.has_way_to(&self.holder.replica) =>
                 {
                     return Err(Failed::Silent);
                 }

@@ -14,6 +14,7 @@ use super::wire::OfferMessage;
 use super::{Holder, INBOX_MAX, Job};
 use crate::cluster::sets::{ROUTES, SESSIONS};
 use crate::cluster::{Cluster, Handovers, Sets};
+use crate::machine::clock;
 
 /// Sessions that are on their way here, by client identifier. No other lock is taken while this one is held.
 #[derive(Default)]
@@ -183,20 +184,20 @@ impl Cluster {
             && self.context.host.session_claim(id) != Some(claimed.stamp)
         {
             // Other nodes keep the session, or stale ones.
-            self.retire_claim(id, claimed.stamp, Stamp::default(), Instant::now());
+            self.retire_claim(id, claimed.stamp, Stamp::default(), clock::now());
         }
     }
 
     /// Waits until every reachable node knows this route of this node.
     pub(super) async fn await_routed(&self, sequence: u64) {
-        let mut routed = self.settled(ROUTES, sequence, Instant::now());
+        let mut routed = self.settled(ROUTES, sequence, clock::now());
         let _ = timeout(2 * self.handovers.timeout, routed.changed()).await;
     }
 
     /// Takes a session from a node that is about to leave. Nothing happens if a reachable node has claimed the session
     /// since. If the client connects elsewhere at this moment, that claim is later.
     pub(super) fn adopt(self: &Arc<Self>, from: &ReplicaId, id: &str) {
-        let now = Instant::now();
+        let now = clock::now();
         let is_free = self
             .sets
             .session_owner(id)
@@ -266,7 +267,7 @@ impl Sets {
 impl Handovers {
     /// Postpones merging a stale session. Its holder offers it again.
     pub(super) fn put_off_merge(&self, id: &str, holder: &Holder) {
-        self.note_possible_stale_session(id, Instant::now());
+        self.note_possible_stale_session(id, clock::now());
         self.context.send_step(&holder.replica, id, holder.offer, OfferMessage::Declined);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use rumormq_gossip::ReplicaId;
 use tokio::sync::mpsc;
@@ -17,6 +17,7 @@ use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE};
 use crate::cluster::Cluster;
 use crate::cluster::host::{Departing, Portion};
 use crate::cluster::observe::Move;
+use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
 const OFFER_AGAIN: Duration = Duration::from_millis(500);
@@ -147,8 +148,8 @@ impl Driver<'_> {
 
     async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
         let (cluster, session) = (self.cluster, self.session.as_deref());
-        let settled = Instant::now() + cluster.handovers.timeout / 2;
-        while session.is_some_and(|session| !session.is_acknowledged()) && Instant::now() < settled {
+        let settled = clock::now() + cluster.handovers.timeout / 2;
+        while session.is_some_and(|session| !session.is_acknowledged()) && clock::now() < settled {
             sleep(Duration::from_millis(1)).await;
         }
         let to = after.map(|after| (self.owner.clone(), after.routes));
@@ -225,15 +226,15 @@ impl Driver<'_> {
         {
             return Some((message.offer, message.step));
         }
-        let (mut deadline, mut is_superseded) = (Instant::now() + patience, false);
+        let (mut deadline, mut is_superseded) = (clock::now() + patience, false);
         while self.cluster.context.has_way_to(&owner) {
             if !is_superseded
                 && self.cluster.sets.owner_elsewhere(self.id).is_some_and(|it| it.owner != owner)
             {
                 is_superseded = true;
-                deadline = deadline.min(Instant::now() + patience_if_superseded);
+                deadline = deadline.min(clock::now() + patience_if_superseded);
             }
-            if Instant::now() >= deadline {
+            if clock::now() >= deadline {
                 return None;
             }
             match timeout(CHECK_EVERY, self.messages.recv()).await {

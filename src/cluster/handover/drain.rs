@@ -4,13 +4,14 @@
 //! a claim that gives way to a real connection. So a client that returns meanwhile, on any node, gets its session.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use rumormq_gossip::ReplicaId;
 
 use super::wire::HandoverMessage;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, Handovers};
+use crate::machine::clock;
 use crate::message::PortableMessage;
 
 /// How long to wait at most until the other nodes have everything that this node has to send.
@@ -56,13 +57,13 @@ impl Handovers {
 
     /// Gives delayed publishes to other nodes, each with the rest of its delay.
     pub async fn hand_over_delayed(&self, delayed: impl Iterator<Item = (Duration, PortableMessage)>) {
-        let deadline = Instant::now() + FLUSH_MAX;
+        let deadline = clock::now() + FLUSH_MAX;
         for (number, (due, message)) in delayed.enumerate() {
             let target = loop {
                 if let Some(target) = preferred_node(&self.drain_targets(), &number.to_string()) {
                     break target.clone();
                 }
-                if Instant::now() > deadline {
+                if clock::now() > deadline {
                     tracing::error!(
                         "publishes with a delay are lost, no other node takes them: bring one back before a node is drained"
                     );
@@ -81,7 +82,7 @@ impl Cluster {
     /// Waits until the other nodes have everything that this node has forwarded and written, and until late publishes
     /// for sessions that were here have been passed on. The wait is limited, in case a node does not answer.
     pub async fn flush(&self) {
-        let deadline = Instant::now() + FLUSH_MAX;
+        let deadline = clock::now() + FLUSH_MAX;
         if self.handovers.pins.are_open() {
             tokio::time::sleep(self.handovers.timeout).await;
         }

@@ -27,6 +27,7 @@ use crate::cluster::host::confirm_all;
 use crate::cluster::sets::ROUTES;
 use crate::cluster::{Cluster, Handovers};
 use crate::codec::packet::{PropertySet, QoS};
+use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
 use crate::session::pending_replays::{NotNeeded, ReplayStream, Wanted};
 use crate::topic::{Topic, TopicFilter};
@@ -162,7 +163,7 @@ impl Cluster {
         }
         forward::wait().await;
         let Some(peer) = self.context.peers.find(&asker.name) else { return };
-        let (now, mut done) = (Instant::now(), Vec::new());
+        let (now, mut done) = (clock::now(), Vec::new());
         let address = |is_end| Shares {
             only: true,
             replay: Some(Box::new(ReplayAddress { client: client.clone(), request, is_end })),

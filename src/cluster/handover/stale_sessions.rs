@@ -15,6 +15,7 @@ use crate::cluster::host::{ClientAwareness, Merged};
 use crate::cluster::observe::Move;
 use crate::cluster::{Cluster, ClusterContext, Handovers};
 use crate::expiring_map::{ExpiringMap, WhenFull};
+use crate::machine::clock;
 
 /// The maximum number of sessions that are remembered. For others, a stale session is merged without notes of the
 /// publishes that the newer one had.
@@ -108,7 +109,7 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
         }
         // The client knows only the stale session, so this node claims that one.
         ClientAwareness::Unknown => {
-            let (now, holder) = (Instant::now(), Some(holder.replica.clone()));
+            let (now, holder) = (clock::now(), Some(holder.replica.clone()));
             cluster.begin_arrival(id, None, false, holder, || cluster.write_next_claim(id, now), now);
             return;
         }
@@ -124,7 +125,7 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
         }
         Ok(Ok(Merged::All)) => {
             cluster.handovers.await_replays(id);
-            cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, Instant::now());
+            cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, clock::now());
             cluster.context.counters.takeovers_merged.inc();
             cluster.context.events.note_move(Move::Merged, id, &holder.replica.name);
             offer.confirm();

@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use bytes::BytesMut;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, timeout};
 
@@ -14,15 +13,17 @@ use super::error::LinkError;
 use super::frame::Frame;
 use super::gossip::GossipDecoder;
 use super::handshake::{Established, open_into, shake_hands};
+use super::kind;
 use super::loss_probes::LossProbes;
 use super::secure::{RecordOpener, RecordSealer};
 use super::tls::{ReadHalf, WriteHalf};
-use super::{kind, socket};
 use crate::cluster::Cluster;
 use crate::cluster::forward::wire;
 use crate::cluster::membership::{Introduction, Link, Peer};
 use crate::cluster::relay::Relayed;
 use crate::cluster::transport::{FrameHandler, read_body};
+use crate::machine::clock;
+use crate::machine::socket::SocketStream;
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
@@ -41,8 +42,8 @@ const IDLE_AFTER: Duration = Duration::from_millis(5);
 const READ_MAX: usize = 256 << 10;
 
 /// Runs a link until it ends. `dialled` says whether this node opened the connection.
-pub async fn run(cluster: Arc<Cluster>, stream: TcpStream, dialled: bool) -> Result<(), LinkError> {
-    socket::tune(&stream)?;
+pub async fn run(cluster: Arc<Cluster>, stream: SocketStream, dialled: bool) -> Result<(), LinkError> {
+    stream.repeat_evenly();
     let credentials = cluster.transport.credentials();
     let mut greeted_as = None;
     let shake = shake_hands(stream, dialled, &credentials, || {
@@ -110,8 +111,8 @@ async fn write_frames(
     let (mut frames, mut sealed, mut relayed) = (Vec::new(), Vec::new(), Vec::new());
     let mut ping = tokio::time::interval(PING_INTERVAL);
     ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let mut pinged = Instant::now();
-    let mut probes = LossProbes::new(Instant::now());
+    let mut pinged = clock::now();
+    let mut probes = LossProbes::new(clock::now());
     let probe = tokio::time::sleep_until(link.started.into());
     tokio::pin!(probe);
     loop {
@@ -120,14 +121,14 @@ async fn write_frames(
             () = link.wake.notified() => {}
             _ = ping.tick() => due = true,
             () = &mut probe, if probes.due().is_some() => {
-                due = probes.handle_due(link.heard(), link.round_trip(), Instant::now());
+                due = probes.handle_due(link.heard(), link.round_trip(), clock::now());
                 if let Some(due) = probes.due() {
                     probe.as_mut().reset(due.into());
                 }
             }
         }
         loop {
-            let now = Instant::now();
+            let now = clock::now();
             frames.clear();
             if !peer.take_queue(link.id, &mut frames, now) {
                 return Err(LinkError::Superseded);
@@ -143,7 +144,7 @@ async fn write_frames(
             if std::mem::take(&mut due) {
                 pinged = now;
                 ping.reset();
-                let sent_micros = link.started.elapsed().as_micros() as u64;
+                let sent_micros = clock::since(link.started).as_micros() as u64;
                 wire::append_small(&mut frames, kind::PING, &sent_micros);
             }
             if frames.is_empty() {
@@ -151,7 +152,7 @@ async fn write_frames(
             }
             if !is_pong(&frames) {
                 let was_due = probes.due();
-                probes.handle_written(link.round_trip(), Instant::now());
+                probes.handle_written(link.round_trip(), clock::now());
                 if let Some(due) = probes.due().filter(|_| was_due.is_none()) {
                     probe.as_mut().reset(due.into());
                 }
@@ -202,23 +203,23 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     async fn run(mut self, mut read: ReadHalf) -> Result<(), LinkError> {
-        let mut handled = Instant::now();
+        let mut handled = clock::now();
         loop {
             open_into(&mut self.opener, &mut self.input, &mut self.plain)?;
-            let now = Instant::now();
+            let now = clock::now();
             self.handle_frames(now)?;
             // However much there is to read, the writer and other tasks get a chance to run. On an idle link they do
             // anyway, and yielding would wake another thread.
             if now < handled + IDLE_AFTER {
                 tokio::task::yield_now().await;
             }
-            handled = Instant::now();
+            handled = clock::now();
             self.input.reserve(READ_MAX);
             let count = loop {
                 let patience = if self.is_held() { HELD_CHECK_EVERY } else { SILENCE_MAX };
                 match timeout(patience, read.read_buf(&mut self.input)).await {
                     Ok(count) => break count?,
-                    Err(_) if self.is_held() => self.acknowledge_held(Instant::now()),
+                    Err(_) if self.is_held() => self.acknowledge_held(clock::now()),
                     Err(_) => return Err(LinkError::Silent),
                 }
             };

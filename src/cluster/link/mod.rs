@@ -24,7 +24,6 @@ pub mod kind;
 mod loss_probes;
 mod preamble;
 mod secure;
-mod socket;
 mod tls;
 
 pub(super) use driver::run;

@@ -8,11 +8,10 @@ use std::path::PathBuf;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use rumormq_gossip::NodeName;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadBuf};
-use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use tokio_rustls::rustls::client::{Resumption, verify_server_cert_signed_by_trust_anchor};
@@ -30,6 +29,8 @@ use tokio_rustls::rustls::{
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
 use super::identity::NodeIdentity;
+use crate::machine::clock;
+use crate::machine::socket::SocketStream;
 use crate::pki::revocation::{CertificateId, Revoked};
 use crate::pki::{FileError, certificate, files, tls_cryptography};
 
@@ -134,7 +135,7 @@ impl LinkTls {
         let servers = Arc::new(AnyMember { roots, algorithms, unrevoked });
 
         let (own, intermediates) = chain.split_first().ok_or_else(|| unfit("there is none".to_owned()))?;
-        if let Some(warning) = certificate::validity_warning(own, SystemTime::now()) {
+        if let Some(warning) = certificate::validity_warning(own, clock::wall()) {
             tracing::warn!(
                 "the certificate in {} {warning}: replace the file, and send SIGHUP",
                 files.certificate.display()
@@ -311,14 +312,11 @@ pub type ReadHalf = Box<dyn AsyncRead + Send + Unpin>;
 /// The writing half of a link's stream. Bytes are sent only after a flush.
 pub type WriteHalf = Box<dyn AsyncWrite + Send + Unpin>;
 
-impl LinkStream<TcpStream> {
+impl LinkStream<SocketStream> {
     /// Divides the stream between a reader and a writer.
     pub fn into_halves(self) -> (ReadHalf, WriteHalf) {
         match self {
-            LinkStream::Clear(stream) => {
-                let (read, write) = stream.into_split();
-                (Box::new(read), Box::new(write))
-            }
+            LinkStream::Clear(stream) => (Box::new(stream.reader), Box::new(stream.writer)),
             LinkStream::Tls(stream) => {
                 let (read, write) = tokio::io::split(*stream);
                 (Box::new(read), Box::new(write))

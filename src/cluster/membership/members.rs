@@ -3,18 +3,17 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::chitchat::{self, Liveness};
+use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
 use rumormq_gossip::{Head, Observation, ReplicaId, SetId, Status};
-use tokio::net::UdpSocket;
 use tokio::sync::mpsc;
 
 use super::announced::{DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::sets::SETS;
+use crate::machine::clock;
 
 /// The other members by incarnation. Membership limits their number.
 #[derive(Debug, Default)]
@@ -157,7 +156,7 @@ impl Members {
 pub type Observations = mpsc::Receiver<chitchat::Observation>;
 
 /// Passes on the events of the membership protocol. Restarts the protocol when the node has a new incarnation.
-pub async fn run(cluster: Arc<Cluster>, socket: Arc<UdpSocket>, mut observations: Observations) {
+pub async fn run(cluster: Arc<Cluster>, socket: Arc<dyn Datagrams>, mut observations: Observations) {
     loop {
         tokio::select! {
             () = observe(&cluster, &mut observations) => return,
@@ -182,7 +181,7 @@ fn status(observation: &chitchat::Observation) -> Status {
 
 async fn observe(cluster: &Cluster, observations: &mut Observations) {
     while let Some(observation) = observations.recv().await {
-        let now = Instant::now();
+        let now = clock::now();
         // Heartbeats of a member can still arrive after it has left.
         if !cluster.sets.node().has_left(&observation.replica) {
             cluster.context.members.note(&observation);

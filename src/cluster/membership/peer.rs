@@ -25,6 +25,7 @@ use crate::cluster::link::{frame, kind};
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::relay::WayChooser;
 use crate::cluster::shared::{ShareReportAck, ShareReports};
+use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
 pub use link::{Carried, Link};
 use relayed::Relay;
@@ -76,7 +77,7 @@ struct PeerState {
 impl Peer {
     /// Creates a peer without a link.
     pub fn new(name: NodeName, limits: ForwardLimits, budget: Arc<ForwardBudget>) -> Peer {
-        let (stream, now) = (ForwardStream::new(limits, budget), Instant::now());
+        let (stream, now) = (ForwardStream::new(limits, budget), clock::now());
         let state = PeerState {
             link: None,
             queue: Vec::new(),

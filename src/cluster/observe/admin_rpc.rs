@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
@@ -17,6 +17,7 @@ use tokio::time::timeout_at;
 use crate::cluster::forward::wire;
 use crate::cluster::link::kind;
 use crate::cluster::{Cluster, Peer};
+use crate::machine::{clock, spawn_blocking};
 
 /// Longest time to wait for an answer.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -123,7 +124,7 @@ impl Cluster {
         let deadline = tokio::time::Instant::now() + PATIENCE;
         let mut results: BTreeMap<NodeName, Result<Vec<u8>, Unanswered>> = BTreeMap::new();
         let mut asked: BTreeMap<ReplicaId, Arc<Peer>> = BTreeMap::new();
-        for (name, replica) in self.sets.askable(self.transport.recent_members(Instant::now())) {
+        for (name, replica) in self.sets.askable(self.transport.recent_members(clock::now())) {
             let peer = self.context.peers.find(&name);
             match (replica, peer) {
                 (None, _) => drop(results.insert(name, Err(Unanswered::Dead))),
@@ -174,7 +175,7 @@ impl AdminRpc {
             return answer(peer, from, question.id, None);
         };
         let (peer, from) = (peer.clone(), from.clone());
-        tokio::task::spawn_blocking(move || {
+        spawn_blocking(move || {
             answer(&peer, &from, question.id, Some(answerer.answer(&question.body, ANSWER_MAX)));
             drop(turn);
         });

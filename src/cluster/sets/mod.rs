@@ -30,6 +30,8 @@ pub use access::AccessWatermark;
 pub(super) use interest::{RETAINED, SESSIONS};
 pub use interest::{ROUTES, SETS};
 use replication::Replication;
+
+use crate::machine::clock;
 pub use replication::state_label;
 pub use retained::Retained;
 pub use status::ClusterStatus;
@@ -56,7 +58,7 @@ pub struct Sets {
 impl Sets {
     pub(super) fn new(context: Arc<ClusterContext>) -> Sets {
         Sets {
-            replication: Mutex::new(Replication::new(&context.config, Instant::now())),
+            replication: Mutex::new(Replication::new(&context.config, clock::now())),
             due_earlier: Notify::new(),
             lacks_routes: AtomicBool::new(false),
             restarted: Notify::new(),
@@ -81,12 +83,12 @@ impl Sets {
         if sequence == 0 {
             return true; // It has none.
         }
-        let deadline = Instant::now() + ROUTES_PATIENCE;
+        let deadline = clock::now() + ROUTES_PATIENCE;
         let knows = |node: &Node| {
             !node.is_member(owner) || node.applied(ROUTES, owner).is_some_and(|head| head.seq >= sequence)
         };
         while !knows(&self.node()) {
-            if Instant::now() > deadline {
+            if clock::now() > deadline {
                 return false;
             }
             tokio::time::sleep(CHECK_EVERY).await;

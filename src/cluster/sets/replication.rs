@@ -22,6 +22,7 @@ use crate::cluster::link::GossipEncoder;
 use crate::cluster::membership::{Peer, Peers};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::{Cluster, ClusterContext, wall_clock_ms};
+use crate::machine::clock;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
@@ -386,7 +387,7 @@ impl Cluster {
     pub(crate) async fn settle_own(&self, set: SetId) {
         let last = self.sets.last_change(set);
         if last > 0 {
-            let _ = self.settled(set, last, Instant::now()).changed().await;
+            let _ = self.settled(set, last, clock::now()).changed().await;
         }
     }
 }

@@ -1,16 +1,15 @@
 //! Merges routes of a peer without a link, for benchmarks.
 
-use std::time::Instant;
-
 use rumormq_gossip::{Config, Incarnation, Node, NodeName, ReplicaId};
 
 use super::interest::{ROUTES, SETS};
 use crate::cluster::Cluster;
+use crate::machine::clock;
 
 impl Cluster {
     /// Adds a peer with this name and merges its routes. No messages are sent to it.
     pub fn merge_peer(&self, name: &str, routes: impl Iterator<Item = String>) {
-        let now = Instant::now();
+        let now = clock::now();
         let name = NodeName::parse(name).expect("a name");
         let replica = ReplicaId { name, incarnation: Incarnation(1) };
         let mut peer = Node::new(Config::default(), replica.clone(), &SETS, now);

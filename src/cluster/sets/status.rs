@@ -10,6 +10,7 @@ use rumormq_gossip::{
 
 use super::interest::{ROUTES, member_count};
 use crate::cluster::{Sets, wall_clock_ms};
+use crate::machine::clock;
 use crate::router::PeerIndex;
 
 /// The cluster as this node sees it at one moment.
@@ -124,7 +125,7 @@ impl Sets {
 
     /// Returns whether all linked peers have applied everything that this node has written.
     pub(crate) fn is_followed(&self) -> bool {
-        let ClusterStatus { heads, members, .. } = self.status(Instant::now());
+        let ClusterStatus { heads, members, .. } = self.status(clock::now());
         let linked = members.iter().filter(|member| member.link == LinkState::Direct);
         linked.flat_map(|member| &member.lanes).all(|lane| {
             let own = heads.iter().find(|(set, _)| *set == lane.set);
@@ -135,7 +136,7 @@ impl Sets {
     /// Returns whether every other node is leaving: it is drained, has stopped or has left. A dead node has not
     /// announced anything and may return.
     pub fn all_others_go(&self) -> bool {
-        self.status(Instant::now()).members.iter().all(|member| match member.state {
+        self.status(clock::now()).members.iter().all(|member| match member.state {
             Some(MemberState::Stopped | MemberState::Left) => true,
             Some(MemberState::Alive | MemberState::Suspect) => {
                 self.context.members.published_by(&member.replica).draining
@@ -147,7 +148,7 @@ impl Sets {
     /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
     /// not. The members that were `met` include those from before this node's start, which the sets may not know.
     pub(crate) fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<ReplicaId>> {
-        let snapshot = self.status(Instant::now());
+        let snapshot = self.status(clock::now());
         for member in &snapshot.members {
             met.remove(&member.replica.name);
         }

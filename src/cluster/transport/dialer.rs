@@ -17,6 +17,7 @@ use self::attempts::{Attempts, TargetStatus, Urgency};
 use self::connect::CONNECT_MAX;
 use self::host::{DialOutcome, dial_address, dial_host};
 use crate::cluster::{Cluster, ClusterContext, ClusterTransport, wakeups};
+use crate::machine::clock;
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const COURTESY: Duration = Duration::from_millis(500);
@@ -52,7 +53,7 @@ const SEED: TargetStatus =
 impl Dialer {
     /// Creates a dialer that has not dialled any node yet.
     pub fn new(seeds: &[String]) -> Dialer {
-        let now = Instant::now();
+        let now = clock::now();
         let targets = seeds.iter().map(|seed| (Target::Seed(seed.clone()), Attempts::new(SEED, now)));
         Dialer { targets: Mutex::new(targets.collect()), outcomes: Mutex::default() }
     }
@@ -83,7 +84,7 @@ impl Dialer {
     fn end(&self, target: &Target, lasted: Duration, itself: bool) {
         let random = f64::from(getrandom::u32().unwrap_or(u32::MAX / 2)) / f64::from(u32::MAX);
         if let Some(attempts) = self.targets.lock().get_mut(target) {
-            attempts.end(lasted, itself, 0.75 + random / 2.0, Instant::now());
+            attempts.end(lasted, itself, 0.75 + random / 2.0, clock::now());
         }
     }
 
@@ -108,7 +109,7 @@ impl Dialer {
 /// Dials until the task is dropped.
 pub async fn run(cluster: Arc<Cluster>) {
     while !cluster.transport.has_ended() {
-        let now = Instant::now();
+        let now = clock::now();
         cluster.review_links(now);
         let members = cluster.members_to_dial(now);
         cluster.transport.dialer.forget(|name| members.contains_key(name));
@@ -136,7 +137,7 @@ fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
         let outcome = dial_host(&cluster, &seed, turn).await;
         let itself = outcome == DialOutcome::Itself;
         cluster.transport.dialer.outcomes.lock().insert(seed, outcome);
-        cluster.transport.dialer.end(&target, now.elapsed(), itself);
+        cluster.transport.dialer.end(&target, clock::since(now), itself);
     });
 }
 
@@ -154,7 +155,7 @@ fn dial_member(
     let cluster = cluster.clone();
     tokio::spawn(async move {
         let outcome = dial_address(&cluster, address, || !cluster.context.is_answered(&name, now)).await;
-        cluster.transport.dialer.end(&target, now.elapsed(), outcome == DialOutcome::Itself);
+        cluster.transport.dialer.end(&target, clock::since(now), outcome == DialOutcome::Itself);
     });
 }
 

@@ -1,20 +1,19 @@
 //! The sockets for other nodes.
 
 use std::io;
-use std::net::{SocketAddr, TcpListener as StdTcpListener, UdpSocket as StdUdpSocket};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rumormq_gossip::chitchat::StartError;
-use tokio::net::{TcpListener, UdpSocket};
+use rumormq_gossip::chitchat::{Datagrams, StartError};
 
 use crate::cluster::{Cluster, link, membership};
+use crate::machine::socket::{self, SocketListener};
 
 /// The sockets for other nodes: TCP and UDP on the same port.
-#[derive(Debug)]
 pub struct Endpoint {
-    tcp: TcpListener,
-    udp: UdpSocket,
+    tcp: SocketListener,
+    udp: Arc<dyn Datagrams>,
 }
 
 impl Endpoint {
@@ -23,29 +22,24 @@ impl Endpoint {
         const ATTEMPTS: u32 = 16;
         let mut attempt = 1;
         loop {
-            let tcp = StdTcpListener::bind(address)?;
-            match StdUdpSocket::bind(tcp.local_addr()?) {
+            let tcp = SocketListener::bind(address)?;
+            match socket::bind_datagrams(tcp.address()) {
                 Err(_) if address.port() == 0 && attempt < ATTEMPTS => attempt += 1,
-                udp => {
-                    let udp = udp?;
-                    tcp.set_nonblocking(true)?;
-                    udp.set_nonblocking(true)?;
-                    return Ok(Endpoint { tcp: TcpListener::from_std(tcp)?, udp: UdpSocket::from_std(udp)? });
-                }
+                udp => return Ok(Endpoint { tcp, udp: udp? }),
             }
         }
     }
 
     /// Returns the address of both sockets.
-    pub fn local_addr(&self) -> io::Result<SocketAddr> {
-        self.tcp.local_addr()
+    pub fn address(&self) -> SocketAddr {
+        self.tcp.address()
     }
 }
 
 impl Cluster {
     /// Joins the membership, and begins to accept and dial links.
     pub(crate) async fn start_transport(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
-        let socket = Arc::new(endpoint.udp);
+        let socket = endpoint.udp;
         let observations = self.start_membership(socket.clone()).await?;
         self.transport.spawn(membership::run(self.clone(), socket, observations));
         self.transport.spawn(accept(self.clone(), endpoint.tcp));
@@ -55,7 +49,7 @@ impl Cluster {
 }
 
 /// Accepts links from other nodes.
-async fn accept(cluster: Arc<Cluster>, listener: TcpListener) {
+async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
     loop {
         match listener.accept().await {
             Ok((stream, address)) => {

@@ -7,9 +7,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::chitchat::{Membership, MembershipConfig, StartError};
+use rumormq_gossip::chitchat::{Datagrams, Membership, MembershipConfig, StartError};
 use rumormq_gossip::{LinkState, MemberState, MemberStatus, Node, ReplicaId};
-use tokio::net::UdpSocket;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
@@ -52,7 +51,10 @@ pub struct NameTaken {
 
 impl Cluster {
     /// Joins the membership as the current incarnation, in place of an earlier one.
-    pub(crate) async fn start_membership(&self, socket: Arc<UdpSocket>) -> Result<Observations, StartError> {
+    pub(crate) async fn start_membership(
+        &self,
+        socket: Arc<dyn Datagrams>,
+    ) -> Result<Observations, StartError> {
         self.transport.stop_membership().await;
         let settings = MembershipConfig {
             seeds: self.transport.seeds(),

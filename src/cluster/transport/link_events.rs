@@ -17,6 +17,7 @@ use crate::cluster::link::{self, Hello, LinkError, kind};
 use crate::cluster::membership::{Carried, Link, Peer};
 use crate::cluster::relay::LinkProof;
 use crate::cluster::{Cluster, ClusterTransport, NameTaken, origin_of, wall_clock_ms};
+use crate::machine::clock;
 use crate::pki::revocation::CertificateId;
 
 /// If clocks differ by more than this, the operator is warned.
@@ -58,7 +59,7 @@ impl ClusterTransport {
             error => match error.rejection() {
                 Some(reason) => {
                     self.context.counters.rejected.with_label_values(&[reason]).inc();
-                    if self.refusal_log.is_news(address, dialled, reason, Instant::now()) {
+                    if self.refusal_log.is_news(address, dialled, reason, clock::now()) {
                         tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice(reason));
                     } else {
                         tracing::debug!(%address, dialled, %error, "peer turned away again");
@@ -77,7 +78,7 @@ impl Cluster {
         let forwards_received = self.streams.inbound().received();
         let node = self.sets.node();
         // Writing to memory does not fail.
-        let gossip = postcard::to_stdvec(&node.hello(Instant::now())).unwrap_or_default();
+        let gossip = postcard::to_stdvec(&node.hello(clock::now())).unwrap_or_default();
         Hello {
             cluster: self.context.config.cluster.clone(),
             protocol: link::SPOKEN,
@@ -99,7 +100,7 @@ impl Cluster {
         dialled: bool,
         certificates: Box<[CertificateId]>,
     ) -> Result<(Arc<Peer>, Arc<Link>, Received), LinkError> {
-        let now = Instant::now();
+        let now = clock::now();
         let theirs = &hello.replica;
         if theirs == me {
             return Err(LinkError::Itself);
@@ -202,7 +203,7 @@ impl Cluster {
     }
 
     pub(crate) fn handle_link_down(&self, peer: &Peer, link: &Link) {
-        let now = Instant::now();
+        let now = clock::now();
         self.with_replication(now, |replication| {
             if peer.handle_link_down(link.id) {
                 replication.node.handle_link_down(&link.replica, now);

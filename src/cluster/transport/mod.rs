@@ -27,6 +27,7 @@ use super::context::ClusterContext;
 use super::link::LinkTls;
 use super::membership::KnownPeers;
 use super::{ClusterConfig, wall_clock_ms};
+use crate::machine::clock;
 use crate::store::KnownPeer;
 use dialer::Dialer;
 pub use endpoint::Endpoint;
@@ -66,7 +67,7 @@ impl ClusterTransport {
         tls: Option<Arc<LinkTls>>,
     ) -> ClusterTransport {
         let config = &context.config;
-        let known_peers = KnownPeers::new(config.known.clone(), config.gossip.tombstone_ttl, Instant::now());
+        let known_peers = KnownPeers::new(config.known.clone(), config.gossip.tombstone_ttl, clock::now());
         ClusterTransport {
             life: Life::default(),
             membership: RwLock::default(),

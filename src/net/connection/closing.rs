@@ -2,7 +2,7 @@
 
 use std::pin::Pin;
 use std::task::{Context, Poll};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::BytesMut;
 use tokio::io::ReadBuf;
@@ -16,6 +16,7 @@ use crate::broker::connection::{ClientConnection, End};
 use crate::broker::{DisconnectReason, Disconnected, Ending};
 use crate::codec;
 use crate::codec::packet::{ConnAck, Disconnect, Packet, Properties, PropertySet, ReasonCode};
+use crate::machine::clock;
 use crate::net::stop::{ConnectRefusal, Stop};
 use crate::net::transport::Transport;
 use crate::observation::trace::{self, Happening};
@@ -140,7 +141,7 @@ impl<T: Transport> Connection<T> {
         self.phase = Phase::Closing { rest: Box::new(rest), shut: false };
         self.partial = BytesMut::new();
         let _ = self.hold();
-        self.timer.as_mut().reset((Instant::now() + LINGER).into());
+        self.timer.as_mut().reset((clock::now() + LINGER).into());
     }
 
     /// Refuses a CONNECT. The server reference is included if it fits.

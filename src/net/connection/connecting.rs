@@ -2,7 +2,6 @@
 
 use std::pin::Pin;
 use std::task::{Context, Poll};
-use std::time::Instant;
 
 use tokio::io::ReadBuf;
 
@@ -13,6 +12,7 @@ use crate::broker::connection::ClientConnection;
 use crate::broker::{ConnectProgress, Connected, Refused, Request};
 use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
+use crate::machine::clock;
 use crate::net::pace::Pace;
 use crate::net::stop::{ConnectRefusal, Stop};
 use crate::net::transport::Transport;
@@ -128,7 +128,7 @@ impl<T: Transport> Connection<T> {
 
     fn open(&mut self, version: ProtocolVersion, connected: Connected, batch: &mut Batch) {
         let silence_max = connected.silence_max;
-        self.timer.as_mut().reset((Instant::now() + silence_max.unwrap_or(NEVER)).into());
+        self.timer.as_mut().reset((clock::now() + silence_max.unwrap_or(NEVER)).into());
         self.limits = connected.limits.clone();
         let client = ClientConnection::of(&self.broker, connected);
         client.handle_opened(&self.broker, batch);

@@ -25,6 +25,7 @@ use crate::broker::client::{Client, OutputSource, Signal};
 use crate::broker::connection::{ClientConnection, End, Hold};
 use crate::broker::{Broker, DisconnectReason, Ending, Limits, PendingConnect};
 use crate::codec::packet::{ProtocolVersion, ReasonCode};
+use crate::machine::clock;
 use crate::session::outbox::Outbox;
 
 /// A client's connection, from accept to close. It is a single future that is small while it is idle: the read buffer
@@ -120,7 +121,7 @@ impl<T: Transport> Connection<T> {
             waits: false,
             touched: Vec::new(),
             timer,
-            last_read: Instant::now(),
+            last_read: clock::now(),
             progress: PacketProgress::default(),
             held: 0,
             limits,
@@ -139,7 +140,7 @@ impl<T: Transport> Connection<T> {
         if let Some(why) = self.due_close() {
             if self.puts_off_close(why) {
                 batch.flush();
-                self.timer.as_mut().reset((Instant::now() + CLOSE_AGAIN).into());
+                self.timer.as_mut().reset((clock::now() + CLOSE_AGAIN).into());
                 if self.timer.as_mut().poll(cx).is_ready() {
                     cx.waker().wake_by_ref();
                 }
@@ -299,13 +300,13 @@ impl<T: Transport> Connection<T> {
             };
             let due = self.last_read + open.silence_max.unwrap_or(NEVER);
             // The time of the batch is too early: the timer may have fired after the batch began.
-            if due <= Instant::now() {
+            if due <= clock::now() {
                 self.end(Stop::End(End::Violation(ReasonCode::KeepAliveTimeout)), batch);
                 batch.flush();
                 return self.poll_closing(cx);
             }
             let quiet = self.last_read + MATCHES_KEPT;
-            if quiet <= Instant::now() {
+            if quiet <= clock::now() {
                 open.client.forget_matches();
             }
             open.remembers = open.client.remembers_matches();
@@ -354,7 +355,7 @@ impl<T: Transport> Future for Connection<T> {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         let this = &mut *self;
         this.signal.waker.register(cx.waker());
-        let mut batch = Batch::new(Instant::now());
+        let mut batch = Batch::new(clock::now());
         batch.take_on(std::mem::take(&mut this.touched));
         let done = this.drive(cx, &mut batch);
         if done.is_ready() {
@@ -374,7 +375,7 @@ impl<T> Drop for Connection<T> {
     fn drop(&mut self) {
         let _ = self.broker.intake.connecting.change(self.held, 0);
         if let Phase::Open(open) = &self.phase {
-            let mut batch = Batch::new(Instant::now());
+            let mut batch = Batch::new(clock::now());
             let ending = Ending { publish_will: true, expiry_secs: None, cause: "shutdown" };
             self.broker.disconnect(&open.client.client, open.client.epoch, ending, &mut batch);
             batch.flush();

@@ -11,7 +11,6 @@ mod process;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::time::{Instant, SystemTime};
 
 use page::Page;
 use parking_lot::Mutex;
@@ -21,11 +20,12 @@ use prometheus::proto::MetricFamily;
 use super::tls_files::TlsFilesInUse;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
+use crate::machine::clock;
 
 /// Returns all metrics in the text format of Prometheus.
 pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFilesInUse>) -> String {
     let mut page = Page::default();
-    let now = Instant::now();
+    let now = clock::now();
     let snapshot = cluster.sets.status(now);
     page.convergence(&snapshot);
     page.members(&snapshot);
@@ -35,7 +35,7 @@ pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFi
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census());
     page.tracer(&broker.context.tracer);
-    page.certificates(&tls_files.lock(), SystemTime::now());
+    page.certificates(&tls_files.lock(), clock::wall());
     page.0.extend(process::collect());
     page.0.extend(broker.context.metrics.registry.gather());
     page.0.extend(cluster.context.counters.registry.gather());

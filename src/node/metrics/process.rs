@@ -8,6 +8,8 @@ use prometheus::process_collector::ProcessCollector;
 use prometheus::proto::{Gauge, MetricFamily};
 use rustix::time::{ClockId, clock_gettime};
 
+use crate::machine::clock;
+
 /// Number of time units in `/proc/PID/stat` in a second.
 const TICKS: f64 = 100.0;
 
@@ -32,7 +34,10 @@ fn started() -> Option<f64> {
     let ticks: f64 = stat.rsplit_once(')')?.1.split_whitespace().nth(19)?.parse().ok()?;
     let up = clock_gettime(ClockId::Boottime);
     let up = Duration::new(up.tv_sec.try_into().ok()?, up.tv_nsec.try_into().ok()?);
-    Some((UNIX_EPOCH.elapsed().ok()?.as_secs_f64() - up.as_secs_f64() + ticks / TICKS).floor())
+    Some(
+        (clock::wall().duration_since(UNIX_EPOCH).ok()?.as_secs_f64() - up.as_secs_f64() + ticks / TICKS)
+            .floor(),
+    )
 }
 
 #[cfg(test)]

@@ -40,7 +40,7 @@ async fn clients_with_a_new_key_wait_until_it_is_fetched_also_beside_a_key_file(
         }
         assert!(matches!(begin(&check, &naming("old")), Verdict::Denied(Denial::Token(_))));
         assert!(remote.wanted().now_or_never().is_none(), "the issuer was asked a moment ago");
-        assert!(remote.ask(Instant::now() + Duration::from_secs(30)));
+        assert!(remote.ask(clock::now() + Duration::from_secs(30)));
     }
 }
 
@@ -63,7 +63,7 @@ async fn a_client_is_not_blamed_while_its_key_is_away() {
 #[test]
 fn a_set_without_keys_withdraws_all_and_other_text_is_no_set() {
     let (check, remote) = fetched(JwtConfig::default());
-    assert!(remote.ask(Instant::now()));
+    assert!(remote.ask(clock::now()));
     remote.handle_fetched(set(&[]));
     assert!(matches!(begin(&check, &naming("old")), Verdict::Denied(Denial::NoKeys)));
     for text in [SECRET, b"{}", b"{\"error\": \"busy\"}", b"[]", b""] {

@@ -22,6 +22,7 @@ use crate::broker::batch::Batch;
 use crate::broker::client::Client;
 use crate::broker::publish::{Occasion, Source, deliver_copy};
 use crate::codec::packet::QoS;
+use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::session::frames::Frames;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
@@ -53,7 +54,7 @@ struct State {
 impl SystemTopics {
     /// Creates the topics. Their values are published every `interval`; if it is zero, there are none.
     pub fn new(interval: Duration) -> SystemTopics {
-        let started = Instant::now();
+        let started = clock::now();
         let state =
             State { next: started + interval, loads: Loads::default(), clients_maximum: 0, values: None };
         SystemTopics { interval, started, state: Mutex::new(state) }

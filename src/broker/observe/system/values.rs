@@ -5,6 +5,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use super::counts::SystemCounts;
 use super::load::Loads;
 use crate::broker::Broker;
+use crate::machine::clock;
 
 /// The topics with their values.
 pub struct Values {
@@ -72,7 +73,7 @@ impl Broker {
         let mut of_cluster: Vec<(String, String)> = [
             ("version", version.to_owned()),
             ("uptime", uptime.as_millis().to_string()),
-            ("datetime", utc(SystemTime::now())),
+            ("datetime", utc(clock::wall())),
             ("sysdescr", "RumorMQ".to_owned()),
             ("stats/connections/count", counts.connected.to_string()),
             ("stats/live_connections/count", counts.connected.to_string()),

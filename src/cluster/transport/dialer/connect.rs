@@ -4,9 +4,10 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
+
+use crate::machine::socket::{self, SocketStream};
 
 /// Longest time for a connection to open.
 pub const CONNECT_MAX: Duration = Duration::from_millis(1500);
@@ -15,12 +16,12 @@ pub const CONNECT_MAX: Duration = Duration::from_millis(1500);
 const ANOTHER_AFTER: Duration = Duration::from_millis(250);
 
 /// Connects to `address`.
-pub async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
+pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
     let deadline = Instant::now() + CONNECT_MAX;
     let mut attempts = JoinSet::new();
     let mut failure = io::Error::from(io::ErrorKind::TimedOut);
     loop {
-        attempts.spawn(TcpStream::connect(address));
+        attempts.spawn(socket::connect(address));
         let another = Instant::now() + ANOTHER_AFTER;
         loop {
             tokio::select! {

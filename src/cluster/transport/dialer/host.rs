@@ -4,13 +4,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::net::lookup_host;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use super::connect::connect;
 use crate::cluster::Cluster;
 use crate::cluster::link::{self, LinkError};
+use crate::machine::socket;
 
 /// Longest time for resolving a name.
 const RESOLVE_MAX: Duration = Duration::from_secs(5);
@@ -34,8 +34,8 @@ pub enum DialOutcome {
 /// Returns when all of these attempts have ended. The result is [`DialOutcome::Itself`] if every address leads to this
 /// node. Each `turn` with the same name begins with another address.
 pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialOutcome {
-    let mut addresses: Vec<SocketAddr> = match timeout(RESOLVE_MAX, lookup_host(host)).await {
-        Ok(Ok(found)) => found.collect(),
+    let mut addresses: Vec<SocketAddr> = match timeout(RESOLVE_MAX, socket::resolve(host)).await {
+        Ok(Ok(found)) => found,
         Ok(Err(error)) => {
             tracing::debug!(%host, %error, "cannot resolve");
             return DialOutcome::Failed(format!("the name cannot be resolved: {error}"));

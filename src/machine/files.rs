@@ -1,0 +1,100 @@
+//! The files of one directory. Calls block.
+
+use std::fmt::Debug;
+use std::fs::{self, OpenOptions};
+use std::io;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::path::PathBuf;
+
+/// The files of a directory, by name.
+pub trait Files: Debug + Send + Sync {
+    /// Returns the names of all files.
+    fn names(&self) -> io::Result<Vec<String>>;
+
+    /// Returns the content of a file.
+    fn read(&self, name: &str) -> io::Result<Vec<u8>>;
+
+    /// Opens a file for reading and writing. A missing file is created, accessible only to its owner.
+    fn open(&self, name: &str) -> io::Result<Box<dyn File>>;
+
+    /// Renames a file, and replaces one that has the new name. When this returns, the new name is on disk.
+    fn rename(&self, from: &str, to: &str) -> io::Result<()>;
+
+    /// Removes a file.
+    fn remove(&self, name: &str) -> io::Result<()>;
+}
+
+/// An open file.
+pub trait File: Debug + Send + Sync {
+    /// Returns its size in bytes.
+    fn size(&self) -> io::Result<u64>;
+
+    /// Cuts it off, or adds zeros.
+    fn resize(&self, size: u64) -> io::Result<()>;
+
+    /// Fills `out` with the bytes from `offset` on.
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()>;
+
+    /// Writes all of `bytes` from `offset` on.
+    fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()>;
+
+    /// Waits until everything that was written is on disk.
+    fn sync(&self) -> io::Result<()>;
+}
+
+/// Returns the data directory of the simulated machine, if this thread is on one.
+pub fn simulated() -> Option<Box<dyn Files>> {
+    super::simulated().map(|machine| machine.files())
+}
+
+/// A directory of the operating system.
+#[derive(Debug)]
+pub struct SystemFiles(pub PathBuf);
+
+impl Files for SystemFiles {
+    fn names(&self) -> io::Result<Vec<String>> {
+        fs::read_dir(&self.0)?.map(|file| Ok(file?.file_name().to_string_lossy().into_owned())).collect()
+    }
+
+    fn read(&self, name: &str) -> io::Result<Vec<u8>> {
+        fs::read(self.0.join(name))
+    }
+
+    fn open(&self, name: &str) -> io::Result<Box<dyn File>> {
+        let mut options = OpenOptions::new();
+        options.read(true).write(true).create(true).truncate(false).mode(0o600);
+        Ok(Box::new(options.open(self.0.join(name))?))
+    }
+
+    fn rename(&self, from: &str, to: &str) -> io::Result<()> {
+        fs::rename(self.0.join(from), self.0.join(to))?;
+        // A new name is on disk only when its directory is.
+        fs::File::open(&self.0)?.sync_all()
+    }
+
+    fn remove(&self, name: &str) -> io::Result<()> {
+        fs::remove_file(self.0.join(name))
+    }
+}
+
+impl File for fs::File {
+    fn size(&self) -> io::Result<u64> {
+        Ok(self.metadata()?.len())
+    }
+
+    fn resize(&self, size: u64) -> io::Result<()> {
+        self.set_len(size)
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.read_exact_at(out, offset)
+    }
+
+    fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        self.write_all_at(bytes, offset)
+    }
+
+    fn sync(&self) -> io::Result<()> {
+        self.sync_data()
+    }
+}

@@ -1,0 +1,79 @@
+//! The machine that a node runs on: its clocks, sockets, files and threads.
+//!
+//! All other modules of a node reach these only through this one; clippy's `disallowed-methods` checks that. So a whole
+//! cluster can run in one thread, on [simulated machines](Simulated). The module knows nothing of MQTT or clusters.
+
+#![allow(clippy::disallowed_methods, reason = "this is the one place that calls the system")]
+
+pub mod clock;
+pub mod files;
+mod hasher;
+pub mod socket;
+
+use std::cell::RefCell;
+use std::io;
+use std::net::SocketAddr;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::time::{Instant, SystemTime};
+
+use rumormq_gossip::chitchat::Datagrams;
+use tokio::task::JoinHandle;
+
+use files::Files;
+pub use hasher::FastHasher;
+use socket::{SimulatedListener, SimulatedStream};
+
+/// A result that a simulated machine has later.
+pub type Pending<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+
+/// A machine in a simulation. Its monotonic clock is that of a paused Tokio runtime.
+pub trait Simulated: Send + Sync {
+    /// Returns when its process was started.
+    fn started(&self) -> Instant;
+
+    /// Returns the time on its wall clock.
+    fn wall_clock(&self) -> SystemTime;
+
+    /// Binds a TCP port.
+    fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>>;
+
+    /// Opens a TCP connection.
+    fn connect(&self, address: SocketAddr) -> Pending<io::Result<Arc<dyn SimulatedStream>>>;
+
+    /// Binds a UDP port.
+    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<Arc<dyn Datagrams>>;
+
+    /// Returns the files of its data directory.
+    fn files(&self) -> Box<dyn Files>;
+
+    /// Resolves when its disk has done what it was asked to do so far.
+    fn disk_done(&self) -> Pending<()>;
+}
+
+thread_local! {
+    static SIMULATED: RefCell<Option<Arc<dyn Simulated>>> = const { RefCell::new(None) };
+}
+
+/// Calls `run` with this thread on a simulated machine.
+pub fn simulate<T>(machine: Arc<dyn Simulated>, run: impl FnOnce() -> T) -> T {
+    let outer = SIMULATED.replace(Some(machine));
+    let result = run();
+    SIMULATED.set(outer);
+    result
+}
+
+/// Returns the simulated machine that this thread is on, if it is on one.
+fn simulated() -> Option<Arc<dyn Simulated>> {
+    SIMULATED.try_with(|machine| machine.borrow().clone()).ok().flatten()
+}
+
+/// Does work on a thread that may block.
+pub fn spawn_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> JoinHandle<T> {
+    let Some(machine) = simulated() else { return tokio::task::spawn_blocking(work) };
+    tokio::spawn(async move {
+        let result = work();
+        machine.disk_done().await;
+        result
+    })
+}

@@ -1,0 +1,128 @@
+//! TCP and UDP sockets. Small packets are sent at once on all connections.
+
+mod stream;
+
+use std::fmt::Debug;
+use std::future::poll_fn;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+
+use rumormq_gossip::chitchat::Datagrams;
+use socket2::{Domain, Protocol, Socket, Type};
+use tokio::net::{TcpListener, TcpStream, UdpSocket};
+
+use super::simulated;
+pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
+
+/// Most connections that the kernel queues before they are accepted.
+const BACKLOG: i32 = 4096;
+
+/// A bound TCP port.
+#[derive(Debug)]
+pub struct SocketListener {
+    port: Port,
+    address: SocketAddr,
+}
+
+#[derive(Debug)]
+enum Port {
+    System(TcpListener),
+    Simulated(Box<dyn SimulatedListener>),
+}
+
+/// A bound TCP port of a simulated machine.
+pub trait SimulatedListener: Debug + Send + Sync {
+    /// Returns the next connection, and the address of its other end.
+    fn poll_accept(&self, cx: &mut Context<'_>) -> Poll<(Arc<dyn SimulatedStream>, SocketAddr)>;
+}
+
+impl SocketListener {
+    /// Binds an IPv4 or IPv6 address. Port 0 is any free one.
+    pub fn bind(address: SocketAddr) -> io::Result<SocketListener> {
+        if let Some(machine) = simulated() {
+            return Ok(SocketListener { port: Port::Simulated(machine.listen(address)?), address });
+        }
+        let socket = Socket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP))?;
+        socket.set_reuse_address(true)?;
+        socket.set_nonblocking(true)?;
+        socket.set_tcp_nodelay(true)?; // Accepted sockets inherit the option.
+        socket.bind(&address.into())?;
+        socket.listen(BACKLOG)?;
+        let listener = TcpListener::from_std(socket.into())?;
+        Ok(SocketListener { address: listener.local_addr()?, port: Port::System(listener) })
+    }
+
+    /// Returns the bound address.
+    pub fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    /// Returns the next connection, and the address of its other end.
+    pub async fn accept(&self) -> io::Result<(SocketStream, SocketAddr)> {
+        match &self.port {
+            Port::System(listener) => listener.accept().await.map(|(stream, peer)| (stream.into(), peer)),
+            Port::Simulated(listener) => {
+                let (stream, peer) = poll_fn(|cx| listener.poll_accept(cx)).await;
+                Ok((stream.into(), peer))
+            }
+        }
+    }
+}
+
+/// Opens a TCP connection.
+pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
+    if let Some(machine) = simulated() {
+        return Ok(machine.connect(address).await?.into());
+    }
+    let stream = TcpStream::connect(address).await?;
+    stream.set_nodelay(true)?;
+    Ok(stream.into())
+}
+
+/// Opens a TCP connection to the first address of `HOST:PORT` that accepts one.
+pub async fn connect_by_name(host: &str) -> io::Result<SocketStream> {
+    let mut failure = io::Error::new(io::ErrorKind::InvalidInput, "the name has no address");
+    for address in resolve(host).await? {
+        match connect(address).await {
+            Ok(stream) => return Ok(stream),
+            Err(error) => failure = error,
+        }
+    }
+    Err(failure)
+}
+
+/// Returns the addresses of `HOST:PORT`. Simulated machines have no names.
+pub async fn resolve(host: &str) -> io::Result<Vec<SocketAddr>> {
+    match simulated() {
+        Some(_) => Ok(vec![host.parse().map_err(io::Error::other)?]),
+        None => Ok(tokio::net::lookup_host(host).await?.collect()),
+    }
+}
+
+/// Binds a UDP port.
+pub fn bind_datagrams(address: SocketAddr) -> io::Result<Arc<dyn Datagrams>> {
+    if let Some(machine) = simulated() {
+        return machine.bind_datagrams(address);
+    }
+    let socket = std::net::UdpSocket::bind(address)?;
+    socket.set_nonblocking(true)?;
+    Ok(Arc::new(UdpSocket::from_std(socket)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn both_ends_send_small_packets_at_once() {
+        let listener = SocketListener::bind(([127, 0, 0, 1], 0).into()).expect("a port");
+        let dialled = connect(listener.address()).await.expect("a connection");
+        let (accepted, _) = listener.accept().await.expect("a connection");
+        for stream in [dialled, accepted] {
+            let SocketWriter::System(writer) = stream.writer else { panic!("nothing is simulated") };
+            assert!(writer.as_ref().nodelay().expect("an option"));
+        }
+    }
+}
