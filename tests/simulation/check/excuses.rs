@@ -1,0 +1,134 @@
+//! The exceptions of `docs/guarantees.md`: when they apply in a history.
+
+use std::ops::Range;
+
+use crate::history::{DeviceId, History, Incident};
+use crate::operator::Fault;
+use crate::world::{HostId, Millis};
+
+/// The time after a fault until all nodes have noticed it or its end, and have links again.
+pub const NOTICE: Millis = 5_000;
+/// The most recent changes that a node's disk may lack when its process ends, with a slow disk.
+const UNWRITTEN: Millis = 2_000;
+/// The longest time in which the copies of one session meet again after a split.
+const MERGE: Millis = 30_000;
+
+pub struct Excuses<'a> {
+    history: &'a History,
+    /// The times at which the only place of some data may have been destroyed, each with the age of that data.
+    destructions: Vec<(Millis, Range<Millis>)>,
+    /// The times in which a node may reach no place of a session.
+    splits: Vec<Range<Millis>>,
+}
+
+/// Returns the part of a node's state that a fault destroys, by the time at which it was changed.
+fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
+    let at = incident.time.start;
+    match incident.fault {
+        Fault::Kill | Fault::PowerOff if incident.has_disk => Some(at.saturating_sub(UNWRITTEN)..at + NOTICE),
+        Fault::Kill | Fault::PowerOff | Fault::LoseDisk | Fault::OldDisk => Some(0..at + NOTICE),
+        _ => None,
+    }
+}
+
+fn is_apart(incident: &Incident) -> bool {
+    matches!(incident.fault, Fault::Cut | Fault::CutFrom(_) | Fault::Pause | Fault::PoorLines)
+}
+
+fn lasting(incident: &Incident) -> Range<Millis> {
+    incident.time.start..incident.time.end + NOTICE
+}
+
+fn overlap(one: &Range<Millis>, other: &Range<Millis>) -> bool {
+    one.start < other.end && other.start < one.end
+}
+
+impl<'a> Excuses<'a> {
+    pub fn of(history: &'a History) -> Excuses<'a> {
+        let (mut destructions, mut splits) = (Vec::new(), Vec::new());
+        for (index, incident) in history.incidents.iter().enumerate() {
+            let at = incident.time.start;
+            let earlier = history.incidents[..index].iter().filter(|earlier| earlier.node != incident.node);
+            // A node cannot tell at once that its keeper is gone.
+            let unnoticed = earlier.clone().any(|earlier| {
+                (destroyed(earlier).is_some() || is_apart(earlier)) && at < earlier.time.start + NOTICE
+            });
+            let is_alone = !incident.had_copy || unnoticed;
+            // A node that reaches no other one cannot hand anything over.
+            let is_isolated =
+                || earlier.clone().any(|it| is_apart(it) && overlap(&lasting(it), &incident.time));
+            let is_unsaved =
+                matches!(incident.fault, Fault::Leave) || incident.fault.ends_process() && !incident.has_disk;
+            match destroyed(incident) {
+                Some(changes) if is_alone => destructions.push((at, changes)),
+                None if is_unsaved && is_isolated() => destructions.push((at, 0..incident.time.end + NOTICE)),
+                _ => {}
+            }
+            if is_apart(incident) || incident.fault.ends_process() && is_alone {
+                splits.push(lasting(incident));
+            }
+        }
+        Excuses { history, destructions, splits }
+    }
+
+    /// Returns whether all places of a change at this time may have been destroyed.
+    pub fn is_destroyed(&self, changed: Millis) -> bool {
+        self.destructions.iter().any(|(_, changes)| changes.contains(&changed))
+    }
+
+    /// Returns whether the only place of a session may have been destroyed in this time.
+    pub fn may_forget(&self, time: &Range<Millis>) -> bool {
+        self.destructions.iter().any(|(at, _)| overlap(&(*at..at + NOTICE), time))
+    }
+
+    /// Returns whether nodes may have been apart in this time.
+    pub fn is_split(&self, time: &Range<Millis>) -> bool {
+        self.splits.iter().any(|split| overlap(split, time))
+    }
+
+    /// Returns whether a device may have gone on with an older copy of its session in this time, because it has
+    /// connected while nodes were apart.
+    pub fn has_older_copy(&self, device: DeviceId, time: &Range<Millis>) -> bool {
+        let attempts = || self.history.connections.iter().filter(|connection| connection.device == device);
+        self.splits.iter().any(|split| {
+            let within = |asked: Millis| overlap(split, &(asked..asked + NOTICE));
+            overlap(&(split.start..split.end + MERGE), time)
+                && attempts().any(|attempt| within(attempt.asked))
+        })
+    }
+
+    /// Returns whether any fault was recent in this time.
+    pub fn is_troubled(&self, time: &Range<Millis>) -> bool {
+        self.history.incidents.iter().any(|incident| overlap(&lasting(incident), time))
+    }
+
+    /// Returns whether acknowledgements may be slow in this time: a fault has just begun or ended, or slows things.
+    pub fn may_stall(&self, time: &Range<Millis>, node: HostId) -> bool {
+        self.history.incidents.iter().any(|incident| {
+            let Range { start, end } = incident.time;
+            let slows =
+                incident.node == node && incident.fault == Fault::Pause || incident.fault == Fault::PoorLines;
+            slows && overlap(&incident.time, time)
+                || [start, end].iter().any(|at| overlap(&(*at..at + NOTICE), time))
+        })
+    }
+
+    /// Returns whether a node's process has ended or stood still in this time.
+    pub fn is_down(&self, node: HostId, time: &Range<Millis>) -> bool {
+        let is_down =
+            |it: &&Incident| it.node == node && (it.fault.ends_process() || it.fault == Fault::Pause);
+        self.history.incidents.iter().filter(is_down).any(|incident| overlap(&lasting(incident), time))
+    }
+
+    /// Returns whether the clocks of nodes may have differed in this time.
+    pub fn is_skewed(&self, time: &Range<Millis>) -> bool {
+        self.history.incidents.iter().any(|incident| {
+            let Fault::ClockJump(by) = incident.fault else { return false };
+            overlap(
+                &(incident.time.start.saturating_sub(by.unsigned_abs())
+                    ..incident.time.end + by.unsigned_abs()),
+                time,
+            )
+        })
+    }
+}

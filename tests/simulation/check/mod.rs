@@ -1,0 +1,94 @@
+//! Judges a history by the promises of `docs/guarantees.md`. [`excuses`] has that page's exceptions.
+
+#[cfg(test)]
+mod controls;
+mod excuses;
+mod messages;
+mod sessions;
+
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+use crate::history::{DeviceId, History};
+use excuses::Excuses;
+
+/// A promise that can be broken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Broken {
+    /// An acknowledged message has not arrived.
+    Lost,
+    /// A QoS 2 message has arrived more than once.
+    Doubled,
+    /// A message has overtaken an earlier one of its publisher's connection.
+    Reordered,
+    /// An acknowledgement was slow although no fault was recent.
+    Stalled,
+    /// A device was told that it has no session.
+    SessionGone,
+    /// A subscription is missing, or one is back that the device had ended.
+    Subscription,
+    /// A device was disconnected for no reason, or is not connected at the end.
+    Disconnected,
+    /// A will was published twice, not at all, or without reason.
+    Will,
+    /// A retained message is not the latest one, or says that a connected device is offline.
+    Retained,
+    /// A node has no copy of its sessions at the end.
+    NoCopy,
+}
+
+#[derive(Debug)]
+pub struct Finding {
+    pub broken: Broken,
+    /// The device that has noticed it.
+    pub device: Option<DeviceId>,
+    pub text: String,
+}
+
+/// Collects the findings of one history.
+struct Judge<'a> {
+    history: &'a History,
+    excuses: Excuses<'a>,
+    findings: Vec<Finding>,
+}
+
+impl Judge<'_> {
+    fn find(&mut self, broken: Broken, device: DeviceId, text: String) {
+        self.findings.push(Finding { broken, device: Some(device), text });
+    }
+}
+
+/// Returns all broken promises.
+pub fn findings(history: &History) -> Vec<Finding> {
+    let mut judge = Judge { history, excuses: Excuses::of(history), findings: Vec::new() };
+    for device in 0..history.devices.len() {
+        judge.deliveries(device);
+        judge.connections(device);
+        judge.retained(device);
+    }
+    judge.acknowledgements();
+    judge.wills();
+    for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
+        let text = format!("n{node} says session_copies {copies}");
+        judge.findings.push(Finding { broken: Broken::NoCopy, device: None, text });
+    }
+    judge.findings
+}
+
+/// Returns the first findings of each kind, and the connections of the first device among them.
+pub fn report(history: &History, findings: &[Finding]) -> String {
+    let mut kinds: BTreeMap<Broken, Vec<&Finding>> = BTreeMap::new();
+    findings.iter().for_each(|finding| kinds.entry(finding.broken).or_default().push(finding));
+    let mut report = String::new();
+    for (broken, findings) in &kinds {
+        let _ = writeln!(report, "FINDING {broken:?}: {}", findings.len());
+        for finding in findings.iter().take(3) {
+            let _ = writeln!(report, "  {}", finding.text);
+        }
+    }
+    let device = kinds.values().find_map(|findings| findings[0].device);
+    for (id, _) in device.into_iter().flat_map(|device| history.connections_of(device)) {
+        let _ = writeln!(report, "{}", history.connection(id));
+    }
+    report
+}

@@ -1,0 +1,113 @@
+//! Judges what belongs to connections: Session Present, their ends, wills, and retained messages.
+
+use super::excuses::NOTICE;
+use super::{Broken, Judge};
+use crate::history::{Connection, DeviceId, End, Kind, Seconds};
+use crate::world::Millis;
+
+/// The longest time until a node notices that a connection has ended, and publishes its will.
+const WILL_MAX: Millis = 30_000;
+
+impl Judge<'_> {
+    /// Judges the connections of one device.
+    pub(super) fn connections(&mut self, device: DeviceId) {
+        let history = self.history;
+        // Since when the device has had a session with its subscriptions.
+        let mut since = None;
+        for (id, connection) in history.connections_of(device) {
+            let Some((opened, is_present)) = connection.opened else { continue };
+            if !is_present && let Some(since) = since.take() {
+                let is_unreachable = self.excuses.is_split(&(connection.asked..opened + 1));
+                if !is_unreachable && !self.excuses.may_forget(&(since..opened)) {
+                    self.find(Broken::SessionGone, device, history.connection(id));
+                }
+            }
+            since = since.or(connection.subscribed);
+            if let Some((ended, End::Lost)) = connection.ended {
+                let lately = ended.saturating_sub(WILL_MAX)..ended + 1;
+                if !self.excuses.is_down(connection.node, &lately) && !self.excuses.is_split(&lately) {
+                    self.find(Broken::Disconnected, device, history.connection(id));
+                }
+            }
+        }
+        if history.connections_of(device).last().is_none_or(|(_, last)| last.ended.is_some()) {
+            self.find(Broken::Disconnected, device, format!("d{device} is not connected at the end"));
+        }
+    }
+
+    /// Judges the wills that the first device has got.
+    pub(super) fn wills(&mut self) {
+        let history = self.history;
+        for (id, connection) in history.connections.iter().enumerate() {
+            let times: Vec<Millis> =
+                history.wills.iter().filter(|(_, of)| *of == id).map(|(at, _)| *at).collect();
+            if let Some(fault) = self.fault_of_will(connection, &times) {
+                let times: Vec<_> = times.iter().map(|at| Seconds(*at).to_string()).collect();
+                let text = format!("the will of {} {fault}: [{}]", history.connection(id), times.join(", "));
+                self.find(Broken::Will, connection.device, text);
+            }
+        }
+    }
+
+    fn fault_of_will(&self, connection: &Connection, times: &[Millis]) -> Option<&'static str> {
+        let (excuses, asked) = (&self.excuses, connection.asked);
+        let around = |ended: Millis| ended.saturating_sub(NOTICE)..ended + WILL_MAX;
+        match (times, connection.ended) {
+            ([_, .., last], ended) => {
+                let (time, ended) = (asked..last + 1, ended.map_or(*last, |(at, _)| at));
+                // Both sides of a split may publish the will of a connection that ends in it.
+                let is_excused = excuses.has_older_copy(0, &time)
+                    || excuses.may_forget(&time)
+                    || connection.ended.is_some_and(|(_, end)| end != End::Lost)
+                        && excuses.is_split(&around(ended));
+                (!is_excused).then_some("is published twice")
+            }
+            ([_], None) => Some("is published, and the connection stays open"),
+            ([at], Some((_, End::Goodbye))) => {
+                (!excuses.is_troubled(&(asked..at + 1))).then_some("is published")
+            }
+            ([], Some((ended, End::Vanished))) => {
+                let mut later = self.history.connections.iter().filter(|it| it.device == connection.device);
+                let is_back = later.any(|later| (ended..ended + WILL_MAX).contains(&later.asked));
+                let is_excused = excuses.is_destroyed(ended) || excuses.may_forget(&(0..ended + WILL_MAX));
+                (!is_back && !is_excused).then_some("is not published")
+            }
+            _ => None,
+        }
+    }
+
+    /// Judges the retained messages of one device, on all nodes.
+    pub(super) fn retained(&mut self, device: DeviceId) {
+        let history = self.history;
+        let Some((connection, last)) = history.connections_of(device).last() else { return };
+        let online = format!("online {connection}");
+        let own = history
+            .messages
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| it.from == device && it.kind == Kind::Reading);
+        let reading =
+            own.filter_map(|(id, message)| Some((id, message.sent[0].0, message.acknowledged?))).next_back();
+        for (node, retained) in &history.retained {
+            let status = retained.get(&format!("status/{device}"));
+            let announced = last.asked..last.asked + NOTICE;
+            let is_excused = self.excuses.is_skewed(&announced) || self.excuses.is_destroyed(last.asked);
+            if status != Some(&online) && !is_excused {
+                let text = format!("n{node} has {status:?} for {}", history.connection(connection));
+                self.find(Broken::Retained, device, text);
+            }
+            let Some((id, sent, acknowledged)) = reading else { continue };
+            let value =
+                retained.get(&format!("reading/{device}")).and_then(|text| text.parse::<usize>().ok());
+            let is_excused =
+                self.excuses.is_skewed(&(sent..acknowledged + 1)) || self.excuses.is_destroyed(acknowledged);
+            if value < Some(id) && !is_excused {
+                self.find(
+                    Broken::Retained,
+                    device,
+                    format!("n{node} has {value:?} for {}", history.message(id, device)),
+                );
+            }
+        }
+    }
+}

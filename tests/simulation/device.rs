@@ -1,0 +1,367 @@
+//! A device: a client with a lasting session, which publishes now and then, announces itself with a retained message,
+//! and has a will that takes the announcement back. The first device watches the wills of all.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use rumormq::codec::Packet;
+use rumormq::codec::packet::{
+    Disconnect, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, Unsubscribe,
+};
+use tokio::time::{Instant, sleep, sleep_until};
+
+use crate::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
+use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
+use crate::random::Random;
+use crate::world::{self, HostId, Millis};
+
+/// The time between the end of a connection and the next attempt.
+const RECONNECT: Millis = 300;
+/// The time that a slow device takes for a message.
+const SLOW: Millis = 250;
+/// The most publishes that wait for their acknowledgement.
+const UNFINISHED_MAX: usize = 10;
+
+/// How a device uses the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Habit {
+    /// It stays on its node for as long as it can.
+    Steady,
+    /// It is steady, and takes some time for each message.
+    Slow,
+    /// It connects to another node every half minute or so.
+    Moving,
+    /// It is mostly away.
+    Sleeping,
+}
+
+/// The part of a scenario, which tells devices what to do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Stage {
+    /// They connect and subscribe.
+    #[default]
+    Gathering,
+    /// They follow their habits.
+    Working,
+    /// They all connect and stay, and publish nothing new.
+    Settling,
+    /// They test their last change of a subscription.
+    Probing,
+}
+
+/// What the devices and the operator share.
+#[derive(Default)]
+pub struct Plant {
+    pub history: History,
+    pub stage: Stage,
+    /// The nodes that devices try.
+    pub nodes: Vec<HostId>,
+}
+
+pub struct Device {
+    id: DeviceId,
+    habit: Habit,
+    plant: Arc<Mutex<Plant>>,
+    random: Random,
+    /// The current connection, or the last one.
+    connection: ConnectionId,
+    last_packet: u16,
+    /// Its publishes that are not complete, oldest first. There is no message after PUBREC.
+    unfinished: Vec<(PacketId, Option<MessageId>)>,
+    /// The QoS 2 publishes that it has got, and that are not released.
+    unreleased: BTreeSet<PacketId>,
+    is_subscribed: bool,
+    /// Whether it wants the messages of its optional filter, and whether the node has confirmed that.
+    option: (bool, bool),
+    has_probed: bool,
+}
+
+fn now() -> Millis {
+    world::running().expect("a device runs on a machine").1
+}
+
+impl Device {
+    pub fn new(id: DeviceId, plant: Arc<Mutex<Plant>>, seed: u64) -> Device {
+        let habit = plant.lock().history.devices[id];
+        Device {
+            id,
+            habit,
+            plant,
+            random: Random::of(seed, 100 + id as u64),
+            connection: 0,
+            last_packet: 0,
+            unfinished: Vec::new(),
+            unreleased: BTreeSet::new(),
+            is_subscribed: false,
+            option: (false, true),
+            has_probed: false,
+        }
+    }
+
+    pub async fn live(mut self) {
+        loop {
+            let end = self.visit().await.unwrap_or(End::Lost);
+            self.record(|connection| connection.ended = Some((now(), end)));
+            let sleeps = self.habit == Habit::Sleeping && end != End::Lost;
+            let back = now() + if sleeps { self.between(20_000, 150_000) } else { 0 };
+            sleep(Duration::from_millis(RECONNECT)).await;
+            while now() < back && self.stage() == Stage::Working {
+                sleep(Duration::from_secs(1)).await;
+            }
+        }
+    }
+
+    /// Connects to any node, and works until the connection ends.
+    async fn visit(&mut self) -> io::Result<End> {
+        let node = {
+            let mut plant = self.plant.lock();
+            let node = *self.random.one_of(&plant.nodes);
+            self.connection = plant.history.connections.len();
+            let asked = now();
+            let connection = history::Connection {
+                device: self.id,
+                node,
+                asked,
+                opened: None,
+                subscribed: None,
+                ended: None,
+            };
+            plant.history.connections.push(connection);
+            node
+        };
+        let (id, status) = (format!("d{}", self.id), format!("status/{}", self.id));
+        let version = if self.id % 3 == 2 { ProtocolVersion::V311 } else { ProtocolVersion::V500 };
+        let offline = format!("offline {}", self.connection);
+        let login = Login { id: &id, version, lasts: true, will: Some((&status, &offline)) };
+        let (mut connection, is_present) = Connection::open(node, login).await?;
+        self.record(|connection| connection.opened = Some((now(), is_present)));
+        self.resume(&mut connection, is_present).await?;
+        let end = self.work(&mut connection).await?;
+        if end == End::Goodbye {
+            let disconnect = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
+            connection.send(Packet::Disconnect(disconnect)).await?;
+            // A socket that is closed with unread bytes is reset, and the node might not read the DISCONNECT.
+            let closed = async { while connection.receive().await.is_ok() {} };
+            let _ = tokio::time::timeout(Duration::from_secs(1), closed).await;
+        }
+        Ok(end)
+    }
+
+    /// Repeats what the last connection has left unfinished, and announces the device.
+    async fn resume(&mut self, connection: &mut Connection, is_present: bool) -> io::Result<()> {
+        if !is_present {
+            (self.unfinished, self.unreleased) = Default::default();
+            (self.is_subscribed, self.option.1) = (false, false);
+        }
+        if !self.is_subscribed {
+            let inbox = format!("inbox/{}", self.id);
+            let filters = [&*inbox, "all", "status/+"];
+            let filters = &filters[..if self.id == 0 { 3 } else { 2 }];
+            connection.send(mqtt::subscribe(filters, QoS::ExactlyOnce, PacketId::MIN)).await?;
+        }
+        if !self.option.1 {
+            self.send_option(connection).await?;
+        }
+        for (packet_id, message) in self.unfinished.clone() {
+            match message {
+                Some(message) => self.send(connection, message, packet_id).await?,
+                None => connection.send(Packet::PubRel(ack(packet_id))).await?,
+            }
+        }
+        self.publish(connection, Kind::Online(self.connection), QoS::AtLeastOnce).await
+    }
+
+    async fn work(&mut self, connection: &mut Connection) -> io::Result<End> {
+        let keep_alive = Duration::from_secs(KEEP_ALIVE_SECS.into());
+        let leaves = match self.habit {
+            Habit::Steady | Habit::Slow => Millis::MAX,
+            Habit::Moving => now() + self.between(5_000, 50_000),
+            Habit::Sleeping => now() + self.between(2_000, 15_000),
+        };
+        let (mut next, mut heard, mut pinged) = (Instant::now(), Instant::now(), Instant::now());
+        loop {
+            tokio::select! {
+                biased;
+                () = sleep_until(next) => {}
+                frame = connection.receive() => {
+                    heard = Instant::now();
+                    self.handle(connection, &frame?).await?;
+                    continue;
+                }
+            }
+            next = Instant::now() + Duration::from_millis(self.between(50, 3_000));
+            if heard.elapsed() > keep_alive * 3 / 2 {
+                return Ok(End::Lost);
+            }
+            if pinged.elapsed() >= keep_alive / 2 {
+                pinged = Instant::now();
+                connection.send(Packet::PingReq).await?;
+            }
+            match self.stage() {
+                Stage::Working if now() >= leaves => {
+                    return Ok(*self.random.one_of(&[End::Goodbye, End::Vanished]));
+                }
+                Stage::Working if self.unfinished.len() < UNFINISHED_MAX => self.act(connection).await?,
+                Stage::Probing if self.option.1 && !self.has_probed => {
+                    self.has_probed = true;
+                    self.publish(connection, Kind::Probe(self.option.0), QoS::AtLeastOnce).await?;
+                }
+                _ => {}
+            }
+        }
+    }
+
+    async fn act(&mut self, connection: &mut Connection) -> io::Result<()> {
+        let devices = self.plant.lock().history.devices.len();
+        let kind = match self.random.below(20) {
+            0 if self.option.1 => {
+                self.option = (!self.option.0, false);
+                return self.send_option(connection).await;
+            }
+            0 | 1 => Kind::Reading,
+            2 => Kind::Broadcast,
+            _ => Kind::Direct(self.random.below(devices)),
+        };
+        let qos = *self.random.one_of(&[QoS::AtLeastOnce, QoS::ExactlyOnce]);
+        self.publish(connection, kind, qos).await
+    }
+
+    /// Subscribes to the optional filter, or unsubscribes.
+    async fn send_option(&mut self, connection: &mut Connection) -> io::Result<()> {
+        let (filter, packet_id) = (format!("option/{}", self.id), PacketId::MAX);
+        let packet = match self.option.0 {
+            true => mqtt::subscribe(&[&filter], QoS::AtLeastOnce, packet_id),
+            false => Packet::Unsubscribe(Unsubscribe {
+                packet_id,
+                filters: vec![&filter],
+                properties: Properties::NONE,
+            }),
+        };
+        connection.send(packet).await
+    }
+
+    async fn publish(&mut self, connection: &mut Connection, kind: Kind, qos: QoS) -> io::Result<()> {
+        let message = {
+            let messages = &mut self.plant.lock().history.messages;
+            messages.push(Message {
+                from: self.id,
+                kind,
+                qos,
+                sent: Vec::new(),
+                acknowledged: None,
+                delivered: Vec::new(),
+            });
+            messages.len() - 1
+        };
+        // The lowest and the highest identifier are those of subscriptions.
+        self.last_packet = (self.last_packet + 1) % 60_000;
+        let packet_id = PacketId::MIN.saturating_add(1 + self.last_packet);
+        self.unfinished.push((packet_id, Some(message)));
+        self.send(connection, message, packet_id).await
+    }
+
+    async fn send(
+        &mut self,
+        connection: &mut Connection,
+        id: MessageId,
+        packet_id: PacketId,
+    ) -> io::Result<()> {
+        let (kind, qos, dup) = {
+            let message = &mut self.plant.lock().history.messages[id];
+            message.sent.push((now(), self.connection));
+            (message.kind, message.qos, message.sent.len() > 1)
+        };
+        let (topic, payload, retain) = match kind {
+            Kind::Direct(to) => (format!("inbox/{to}"), id.to_string(), false),
+            Kind::Broadcast => ("all".to_owned(), id.to_string(), false),
+            Kind::Probe(_) => (format!("option/{}", self.id), id.to_string(), false),
+            Kind::Reading => (format!("reading/{}", self.id), id.to_string(), true),
+            Kind::Online(connection) => (format!("status/{}", self.id), format!("online {connection}"), true),
+        };
+        connection
+            .send(Packet::Publish(Publish { dup, retain, ..mqtt::publish(&topic, &payload, qos, packet_id) }))
+            .await
+    }
+
+    async fn handle(&mut self, connection: &mut Connection, frame: &[u8]) -> io::Result<()> {
+        let answer = match connection.decode(frame) {
+            Packet::Publish(publish) => {
+                let packet_id = publish.packet_id.expect("no message has QoS 0");
+                if publish.qos == QoS::AtLeastOnce || self.unreleased.insert(packet_id) {
+                    self.take(&publish);
+                }
+                if self.habit == Habit::Slow {
+                    sleep(Duration::from_millis(SLOW)).await;
+                }
+                (if publish.qos == QoS::AtLeastOnce { Packet::PubAck } else { Packet::PubRec })(ack(
+                    packet_id,
+                ))
+            }
+            Packet::PubRel(released) => {
+                self.unreleased.remove(&released.packet_id);
+                Packet::PubComp(ack(released.packet_id))
+            }
+            Packet::PubRec(answer) if !answer.reason.is_error() => {
+                self.acknowledge(answer.packet_id);
+                Packet::PubRel(ack(answer.packet_id))
+            }
+            Packet::PubAck(answer) | Packet::PubRec(answer) | Packet::PubComp(answer) => {
+                if !answer.reason.is_error() {
+                    self.acknowledge(answer.packet_id);
+                }
+                self.unfinished.retain(|(id, _)| *id != answer.packet_id);
+                return Ok(());
+            }
+            Packet::SubAck(answer) | Packet::UnsubAck(answer) => {
+                assert!(!answer.reasons.iter().any(|reason| reason.is_error()), "{answer:?}");
+                if answer.packet_id == PacketId::MIN {
+                    self.is_subscribed = true;
+                    self.record(|connection| connection.subscribed = Some(now()));
+                } else {
+                    self.option.1 = true;
+                }
+                return Ok(());
+            }
+            Packet::Disconnect(_) => return Err(io::ErrorKind::ConnectionAborted.into()),
+            _ => return Ok(()),
+        };
+        connection.send(answer).await
+    }
+
+    /// Notes a message that the device's application gets.
+    fn take(&self, publish: &Publish<'_>) {
+        let payload = std::str::from_utf8(publish.payload).expect("all payloads are text");
+        let history = &mut self.plant.lock().history;
+        match payload.split_once(' ') {
+            None => history.messages[payload.parse::<MessageId>().expect("a message")]
+                .delivered
+                .push((now(), self.connection)),
+            Some(("offline", of)) if !publish.retain => {
+                history.wills.push((now(), of.parse().expect("a connection")))
+            }
+            Some(_) => {}
+        }
+    }
+
+    fn acknowledge(&mut self, packet_id: PacketId) {
+        let unfinished = self.unfinished.iter_mut().find(|(id, _)| *id == packet_id);
+        if let Some(message) = unfinished.and_then(|(_, message)| message.take()) {
+            self.plant.lock().history.messages[message].acknowledged = Some(now());
+        }
+    }
+
+    fn record(&self, change: impl FnOnce(&mut history::Connection)) {
+        change(&mut self.plant.lock().history.connections[self.connection]);
+    }
+
+    fn stage(&self) -> Stage {
+        self.plant.lock().stage
+    }
+
+    fn between(&mut self, from: Millis, to: Millis) -> Millis {
+        from + self.random.number() % (to - from)
+    }
+}

@@ -1,0 +1,153 @@
+//! What the devices and the operator have done and seen.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::ops::Range;
+
+use rumormq::codec::packet::QoS;
+
+use crate::device::Habit;
+use crate::operator::Fault;
+use crate::world::{HostId, Millis};
+
+/// The index of a device, of a connection and of a message in the [`History`].
+pub type DeviceId = usize;
+pub type ConnectionId = usize;
+pub type MessageId = usize;
+
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    pub devices: Vec<Habit>,
+    pub connections: Vec<Connection>,
+    pub messages: Vec<Message>,
+    /// The times at which the first device has got the will of a connection.
+    pub wills: Vec<(Millis, ConnectionId)>,
+    pub incidents: Vec<Incident>,
+    /// The retained messages of each node at the end, by topic.
+    pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
+    /// The `session_copies` of each node at the end.
+    pub copies: BTreeMap<HostId, u64>,
+}
+
+/// A device's attempt to connect, and the connection if it has opened.
+#[derive(Clone, Debug)]
+pub struct Connection {
+    pub device: DeviceId,
+    pub node: HostId,
+    pub asked: Millis,
+    /// When CONNACK arrived, and its Session Present.
+    pub opened: Option<(Millis, bool)>,
+    /// When the SUBACK for a new session arrived.
+    pub subscribed: Option<Millis>,
+    pub ended: Option<(Millis, End)>,
+}
+
+/// How a connection has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    /// The device has sent DISCONNECT.
+    Goodbye,
+    /// The device has closed it without DISCONNECT.
+    Vanished,
+    /// The node has closed it, or has stopped answering.
+    Lost,
+}
+
+/// A publish with QoS 1 or 2.
+#[derive(Clone, Debug)]
+pub struct Message {
+    pub from: DeviceId,
+    pub kind: Kind,
+    pub qos: QoS,
+    /// When and on which connections it was sent.
+    pub sent: Vec<(Millis, ConnectionId)>,
+    /// When PUBACK or PUBREC arrived without an error.
+    pub acknowledged: Option<Millis>,
+    /// When and on which connections devices have got it.
+    pub delivered: Vec<(Millis, ConnectionId)>,
+}
+
+/// The purpose of a message, from which its topic follows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// For one device.
+    Direct(DeviceId),
+    /// For all devices.
+    Broadcast,
+    /// The retained reading of its publisher.
+    Reading,
+    /// The retained announcement that this connection is open.
+    Online(ConnectionId),
+    /// For the filter that its publisher subscribes to and unsubscribes from, with whether it is subscribed.
+    Probe(bool),
+}
+
+/// A fault as it has happened.
+#[derive(Clone, Debug)]
+pub struct Incident {
+    /// The number of the operator's step.
+    pub step: u64,
+    pub fault: Fault,
+    pub node: HostId,
+    /// From the fault until it was mended. For a node that was away, until it was ready again.
+    pub time: Range<Millis>,
+    /// Whether the node has a data directory.
+    pub has_disk: bool,
+    /// Whether the node has said `session_copies` 2 just before.
+    pub had_copy: bool,
+}
+
+/// Displays a time.
+pub struct Seconds(pub Millis);
+
+impl fmt::Display for Seconds {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{:03}", self.0 / 1000, self.0 % 1000)
+    }
+}
+
+impl fmt::Display for Incident {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Incident { step, fault, node, time, .. } = self;
+        write!(f, "step {step}: {} to {} n{node} {fault:?}", Seconds(time.start), Seconds(time.end))?;
+        let disk = if self.has_disk { "" } else { ", no data directory" };
+        write!(f, "{disk}{}", if self.had_copy { "" } else { ", session_copies 1" })
+    }
+}
+
+impl History {
+    /// Returns the connections of a device that have opened, oldest first.
+    pub fn connections_of(&self, device: DeviceId) -> impl Iterator<Item = (ConnectionId, &Connection)> {
+        self.connections.iter().enumerate().filter(move |(_, it)| it.device == device && it.opened.is_some())
+    }
+
+    /// Describes a connection.
+    pub fn connection(&self, id: ConnectionId) -> String {
+        let Connection { device, node, asked, opened, ended, .. } = &self.connections[id];
+        let session = match opened {
+            None => "not opened",
+            Some((_, false)) => "new session",
+            Some((_, true)) => "session present",
+        };
+        let end = ended.map_or("open".to_owned(), |(at, end)| format!("{end:?} at {}", Seconds(at)));
+        format!("connection {id} of d{device} to n{node} at {} ({session}, {end})", Seconds(*asked))
+    }
+
+    /// Describes a message, with its deliveries to one device.
+    pub fn message(&self, id: MessageId, to: DeviceId) -> String {
+        let Message { from, kind, qos, sent, acknowledged, delivered } = &self.messages[id];
+        let places = |all: &[(Millis, ConnectionId)], device| {
+            let own = all.iter().filter(|(_, on)| self.connections[*on].device == device);
+            own.map(|(at, on)| format!("{} n{}", Seconds(*at), self.connections[*on].node))
+                .collect::<Vec<_>>()
+                .join(", ")
+        };
+        let acknowledged = acknowledged.map_or("never".to_owned(), |at| Seconds(at).to_string());
+        format!(
+            "message {id} ({kind:?}, QoS {}) of d{from}: sent [{}], acknowledged {acknowledged}, at d{to} [{}]",
+            *qos as u8,
+            places(sent, *from),
+            places(delivered, to)
+        )
+    }
+}

@@ -1,0 +1,27 @@
+//! The whole cluster in deterministic simulation: real nodes with default settings, on simulated time, network and disks.
+//!
+//! | module | job |
+//! |---|---|
+//! | [`world`] | runs processes on simulated machines |
+//! | [`nodes`] | starts, stops and asks the nodes |
+//! | [`device`] | is a client with a lasting session and a will |
+//! | [`operator`] | causes faults at random |
+//! | [`history`] | has what the clients and the operator have done and seen |
+//! | [`check`] | judges a history |
+//! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
+//!
+//! CONTRIBUTING.md says how to search for findings and how to look at one.
+
+mod check;
+mod device;
+mod history;
+mod isolation;
+mod mqtt;
+mod nodes;
+mod operator;
+#[allow(dead_code, reason = "other tests use the rest")]
+#[path = "../support/random.rs"]
+mod random;
+mod scenario;
+mod search;
+mod world;

@@ -1,0 +1,122 @@
+//! The nodes of a simulated cluster, as an operator handles them. They have default settings.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use rumormq::admin::{LeaveRequest, NodeView};
+use rumormq::config::Config;
+use rumormq::node::Node;
+use rumormq_gossip::NodeName;
+use tokio::sync::Notify;
+
+use crate::world::{self, HostId, Millis, World, address_of};
+
+pub const MQTT_PORT: u16 = 1883;
+const CLUSTER_PORT: u16 = 7883;
+const HTTP_PORT: u16 = 8080;
+
+pub struct Nodes {
+    pub world: World,
+    /// Whether the nodes have data directories.
+    pub have_disks: bool,
+    /// The nodes that belong to the cluster, whether they run or not.
+    members: BTreeMap<HostId, Arc<Process>>,
+}
+
+/// The last process of a node.
+#[derive(Default)]
+struct Process {
+    /// Set once the node is ready for clients.
+    view: Mutex<Option<Arc<dyn NodeView>>>,
+    terminate: Notify,
+}
+
+impl Nodes {
+    pub fn new(seed: u64, have_disks: bool) -> Nodes {
+        Nodes { world: World::new(seed), have_disks, members: BTreeMap::new() }
+    }
+
+    pub fn members(&self) -> Vec<HostId> {
+        self.members.keys().copied().collect()
+    }
+
+    /// Starts a node, which joins all other members.
+    pub fn start(&mut self, node: HostId) {
+        let others = self.members.keys().filter(|other| **other != node);
+        let cluster = address_of(node, CLUSTER_PORT);
+        let config = Config {
+            node: Some(NodeName::parse(&format!("n{node}@{}", cluster.ip())).expect("a name")),
+            join: others.map(|other| address_of(*other, CLUSTER_PORT).into()).collect(),
+            data_dir: self.have_disks.then(|| "/data".into()),
+            cluster,
+            mqtt: address_of(node, MQTT_PORT),
+            http: address_of(node, HTTP_PORT),
+            ..Config::default()
+        };
+        let process = Arc::new(Process::default());
+        self.members.insert(node, process.clone());
+        self.world.start(node, run(config, process));
+    }
+
+    /// Sends a node SIGTERM.
+    pub fn terminate(&mut self, node: HostId) {
+        self.members[&node].terminate.notify_one();
+    }
+
+    /// Asks a node to leave for good. Returns whether it will.
+    pub fn leave(&mut self, node: HostId, drain: bool) -> bool {
+        self.ask(node, |view| view.leave(&LeaveRequest { drain, ..LeaveRequest::default() }).is_ok())
+            == Some(true)
+    }
+
+    /// Notes that a node has left.
+    pub fn remove(&mut self, node: HostId) {
+        self.members.remove(&node);
+    }
+
+    pub fn is_ready(&self, node: HostId) -> bool {
+        self.world.is_running(node) && self.members[&node].view.lock().is_some()
+    }
+
+    /// Calls `ask` with the data of a node's HTTP API, if the node answers.
+    pub fn ask<T>(&mut self, node: HostId, ask: impl FnOnce(&dyn NodeView) -> T) -> Option<T> {
+        let view = self.members.get(&node)?.view.lock().clone()?;
+        self.world.within(node, || ask(&*view))
+    }
+
+    /// Returns a metric of a node, without the prefix `rumormq_`.
+    pub fn metric(&mut self, node: HostId, name: &str) -> Option<f64> {
+        let page = self.ask(node, |view| view.metrics())?;
+        page.lines().find_map(|line| {
+            line.strip_prefix("rumormq_")?.strip_prefix(name)?.strip_prefix(' ')?.parse().ok()
+        })
+    }
+
+    /// Lets time pass until a condition holds, for at most `limit`. Returns whether it does.
+    pub fn run_until(&mut self, limit: Millis, mut holds: impl FnMut(&mut Nodes) -> bool) -> bool {
+        let end = self.world.now() + limit;
+        while !holds(self) {
+            if self.world.now() >= end {
+                return false;
+            }
+            self.world.run(100);
+        }
+        true
+    }
+}
+
+/// Does what the command `rumormq run` does.
+async fn run(config: Config, process: Arc<Process>) {
+    let node = tokio::select! {
+        node = Node::start(config) => node,
+        () = process.terminate.notified() => return,
+    };
+    let node =
+        node.unwrap_or_else(|error| panic!("a node does not start at {:?}: {error}", world::running()));
+    *process.view.lock() = Some(node.view());
+    tokio::select! {
+        () = process.terminate.notified() => node.stop().await,
+        () = node.asked_to_leave() => node.leave().await,
+    }
+}

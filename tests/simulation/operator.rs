@@ -1,0 +1,294 @@
+//! An operator who causes faults and mends them, often before the cluster has recovered from the last one.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+
+use crate::device::Plant;
+use crate::history::Incident;
+use crate::nodes::Nodes;
+use crate::random::Random;
+use crate::world::{Contents, HostId, Line, Millis};
+
+/// The most members of a cluster.
+const MEMBERS_MAX: usize = 5;
+/// The longest time that a stop, a start or a drain may take.
+const PATIENCE: Millis = 300_000;
+/// A line that is long, thin and lossy.
+const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
+
+/// What happens to a node, for some time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// It gets SIGTERM.
+    Stop,
+    /// It gets SIGKILL.
+    Kill,
+    /// Its machine loses its power.
+    PowerOff,
+    /// Its machine loses its power, and comes back with an empty disk.
+    LoseDisk,
+    /// It gets SIGTERM, and comes back with an earlier snapshot of its data directory.
+    OldDisk,
+    /// It gets SIGSTOP.
+    Pause,
+    /// It gets SIGTERM and is started at once. When it is ready, the next node follows.
+    RollingRestart,
+    /// It is drained and leaves.
+    Drain,
+    /// It leaves without a drain.
+    Leave,
+    /// It is a new member.
+    Add,
+    /// It reaches no other node.
+    Cut,
+    /// It does not reach this node.
+    CutFrom(HostId),
+    /// Its lines to other nodes are [poor](POOR).
+    PoorLines,
+    SlowDisk,
+    FullDisk,
+    /// Its wall clock is ahead by so many milliseconds.
+    ClockJump(i64),
+}
+
+/// One action of the operator.
+#[derive(Clone, Copy, Debug)]
+pub struct Step {
+    pub number: u64,
+    /// The time since the step before.
+    pub after: Millis,
+    pub fault: Fault,
+    /// Chooses the node among the members.
+    pub choice: usize,
+    pub lasts: Millis,
+}
+
+impl Step {
+    /// Returns a step at random. It does not depend on the steps before, so that these can be left out.
+    pub fn random(seed: u64, number: u64) -> Step {
+        use Fault::*;
+        let mut random = Random::of(seed, 1000 + number);
+        let (other, ahead) = (random.below(MEMBERS_MAX), *random.one_of(&[-20_000, -2_000, 2_000, 20_000]));
+        let faults = [
+            Stop,
+            Stop,
+            Stop,
+            Kill,
+            Kill,
+            PowerOff,
+            LoseDisk,
+            LoseDisk,
+            OldDisk,
+            Pause,
+            RollingRestart,
+            Drain,
+            Leave,
+            Add,
+            Cut,
+            Cut,
+            CutFrom(other),
+            PoorLines,
+            SlowDisk,
+            FullDisk,
+            ClockJump(ahead),
+        ];
+        Step {
+            number,
+            after: *random.one_of(&[300, 2_000, 6_000, 10_000, 20_000, 45_000, 90_000])
+                + random.number() % 1000,
+            fault: *random.one_of(&faults),
+            choice: random.below(60),
+            lasts: *random.one_of(&[0, 0, 2_000, 5_000, 30_000, 30_000, 90_000]),
+        }
+    }
+}
+
+pub struct Operator {
+    pub nodes: Nodes,
+    plant: Arc<Mutex<Plant>>,
+    /// The faults that are not over, by their node.
+    open: BTreeMap<HostId, OpenFault>,
+    /// The nodes that a rolling restart has still to reach, and the step that has begun it.
+    rolling: (Vec<HostId>, u64),
+    /// A snapshot of each data directory.
+    snapshots: BTreeMap<HostId, Contents>,
+    last_node: HostId,
+}
+
+struct OpenFault {
+    /// Its index in the history.
+    incident: usize,
+    fault: Fault,
+    mend_at: Millis,
+    is_mended: bool,
+}
+
+impl Operator {
+    /// Starts a cluster with this many nodes.
+    pub fn new(mut nodes: Nodes, count: usize, plant: Arc<Mutex<Plant>>) -> Operator {
+        for node in 1..=count {
+            nodes.start(node);
+            assert!(nodes.run_until(PATIENCE, |nodes| nodes.is_ready(node)), "n{node} does not start");
+        }
+        plant.lock().nodes = nodes.members();
+        let (open, rolling, snapshots) = Default::default();
+        Operator { nodes, plant, open, rolling, snapshots, last_node: count }
+    }
+
+    pub fn now(&self) -> Millis {
+        self.nodes.world.now()
+    }
+
+    /// Lets time pass, and mends the faults whose time is over.
+    pub fn wait(&mut self, time: Millis) {
+        let end = self.now() + time;
+        while self.now() < end {
+            let is_busy = !self.open.is_empty() || !self.rolling.0.is_empty();
+            self.nodes.world.run((end - self.now()).min(if is_busy { 50 } else { 1000 }));
+            for node in self.open.keys().copied().collect::<Vec<_>>() {
+                self.review(node);
+            }
+            if !self.open.values().any(|open| open.fault == Fault::RollingRestart)
+                && let Some(node) = self.rolling.0.pop()
+            {
+                self.cause(self.rolling.1, Fault::RollingRestart, node, 0);
+            }
+        }
+    }
+
+    /// Waits until all faults are over.
+    pub fn finish(&mut self) {
+        while !self.open.is_empty() || !self.rolling.0.is_empty() {
+            self.wait(1000);
+        }
+    }
+
+    /// Takes a snapshot of each data directory.
+    pub fn take_snapshots(&mut self) {
+        for node in self.nodes.members() {
+            self.snapshots.insert(node, self.nodes.world.disk(node).snapshot());
+        }
+    }
+
+    /// Does a step, unless it makes no sense now.
+    pub fn take(&mut self, step: Step) {
+        let members = self.nodes.members();
+        let node = members[step.choice % members.len()];
+        match step.fault {
+            Fault::Add if members.len() < MEMBERS_MAX => {
+                self.last_node += 1;
+                self.cause(step.number, Fault::Add, self.last_node, 0);
+            }
+            Fault::RollingRestart if self.rolling.0.is_empty() => self.rolling = (members, step.number),
+            Fault::CutFrom(other) if members[other % members.len()] != node => {
+                self.cause(step.number, Fault::CutFrom(members[other % members.len()]), node, step.lasts);
+            }
+            Fault::Add | Fault::RollingRestart | Fault::CutFrom(_) => {}
+            fault => self.cause(step.number, fault, node, step.lasts),
+        }
+    }
+
+    /// Returns whether a fault can happen to a node. One node always runs, and two stay members.
+    fn is_possible(&self, fault: Fault, node: HostId) -> bool {
+        let others: Vec<_> = self.nodes.members().into_iter().filter(|other| *other != node).collect();
+        let has = |other: &HostId, is: fn(Fault) -> bool| self.open.get(other).is_some_and(|it| is(it.fault));
+        let is_needed = others.iter().all(|other| has(other, Fault::ends_process));
+        let staying =
+            others.iter().filter(|other| !has(other, |it| matches!(it, Fault::Drain | Fault::Leave)));
+        !self.open.contains_key(&node)
+            && (fault == Fault::Add || self.nodes.members().contains(&node))
+            && !(fault.ends_process() && is_needed)
+            && match fault {
+                Fault::Drain | Fault::Leave => staying.count() >= 2,
+                Fault::OldDisk => self.nodes.have_disks && self.snapshots.contains_key(&node),
+                Fault::SlowDisk | Fault::FullDisk => self.nodes.have_disks,
+                _ => true,
+            }
+    }
+
+    fn cause(&mut self, step: u64, fault: Fault, node: HostId, lasts: Millis) {
+        if !self.is_possible(fault, node) {
+            return;
+        }
+        let now = self.now();
+        let had_copy = self.nodes.metric(node, "session_copies") == Some(2.0) || fault == Fault::Add;
+        let incident =
+            Incident { step, fault, node, time: now..now, has_disk: self.nodes.have_disks, had_copy };
+        match fault {
+            Fault::Stop | Fault::OldDisk | Fault::RollingRestart => self.nodes.terminate(node),
+            Fault::Kill => self.nodes.world.kill(node),
+            Fault::PowerOff | Fault::LoseDisk => self.nodes.world.power_off(node),
+            Fault::Drain | Fault::Leave if !self.nodes.leave(node, fault == Fault::Drain) => return,
+            fault => self.switch(fault, node, true),
+        }
+        let incidents = &mut self.plant.lock().history.incidents;
+        let open = OpenFault { incident: incidents.len(), fault, mend_at: now + lasts, is_mended: false };
+        self.open.insert(node, open);
+        incidents.push(incident);
+    }
+
+    /// Begins or ends a fault that leaves the process alone.
+    fn switch(&mut self, fault: Fault, node: HostId, is_on: bool) {
+        let world = &mut self.nodes.world;
+        let others = match fault {
+            Fault::CutFrom(other) => other..other + 1,
+            _ => 1..usize::from(u8::MAX),
+        };
+        let ways = others.filter(|other| *other != node).flat_map(|other| [(node, other), (other, node)]);
+        match (fault, is_on) {
+            (Fault::Pause, true) => world.pause(node),
+            (Fault::Pause, false) => world.resume(node),
+            (Fault::Cut | Fault::CutFrom(_), _) => ways.for_each(|way| world.network().cut(way, is_on)),
+            (Fault::PoorLines, true) => world.network().lines.extend(ways.map(|way| (way, POOR))),
+            (Fault::PoorLines, false) => {
+                world.network().lines.retain(|(from, to), _| ![from, to].contains(&&node))
+            }
+            (Fault::SlowDisk, _) => world.disk(node).slowness = if is_on { 700 } else { 0 },
+            (Fault::FullDisk, _) => world.disk(node).is_full = is_on,
+            (Fault::ClockJump(ahead), _) => world.set_clock(node, if is_on { ahead } else { 0 }),
+            _ => {}
+        }
+    }
+
+    /// Mends a fault if its time is over, and notes when the node is ready again.
+    fn review(&mut self, node: HostId) {
+        let (now, is_running) = (self.now(), self.nodes.world.is_running(node));
+        let OpenFault { incident, fault, mend_at, is_mended } = self.open[&node];
+        assert!(now < mend_at + PATIENCE, "n{node} does not get over {fault:?}");
+        if !is_mended {
+            if now < mend_at || fault.ends_process() && is_running {
+                return;
+            }
+            self.mend(fault, node);
+            self.open.entry(node).and_modify(|open| open.is_mended = true);
+        }
+        if !self.nodes.members().contains(&node) || self.nodes.is_ready(node) {
+            self.open.remove(&node);
+            let mut plant = self.plant.lock();
+            plant.history.incidents[incident].time.end = now;
+            plant.nodes = self.nodes.members();
+        }
+    }
+
+    fn mend(&mut self, fault: Fault, node: HostId) {
+        match fault {
+            Fault::Drain | Fault::Leave => return self.nodes.remove(node),
+            Fault::LoseDisk => self.nodes.world.disk(node).restore(Contents::new()),
+            Fault::OldDisk => self.nodes.world.disk(node).restore(self.snapshots[&node].clone()),
+            fault => self.switch(fault, node, false),
+        }
+        if !self.nodes.world.is_running(node) {
+            self.nodes.start(node);
+        }
+    }
+}
+
+impl Fault {
+    /// Returns whether the node's process ends.
+    pub fn ends_process(self) -> bool {
+        use Fault::*;
+        matches!(self, Stop | Kill | PowerOff | LoseDisk | OldDisk | RollingRestart | Drain | Leave)
+    }
+}

@@ -1,0 +1,100 @@
+//! Runs devices and an operator, lets the cluster settle, and returns the history.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use rumormq::codec::Packet;
+use rumormq::codec::packet::{PacketId, ProtocolVersion, QoS};
+use tokio::time::timeout;
+
+use crate::device::{Device, Habit, Plant, Stage};
+use crate::history::History;
+use crate::mqtt::{self, Connection, Login};
+use crate::nodes::Nodes;
+use crate::operator::{Operator, Step};
+use crate::random::Random;
+use crate::world::{HostId, Millis};
+
+/// The machine of all devices, and that of the client which reads the retained messages.
+const DEVICES: HostId = 0;
+const INSPECTOR: HostId = 255;
+/// The time after the last fault in which everything has to arrive.
+const SETTLE: Millis = 90_000;
+const HABITS: [Habit; 9] = {
+    use Habit::*;
+    [Steady, Steady, Steady, Slow, Moving, Moving, Sleeping, Sleeping, Sleeping]
+};
+
+pub struct Scenario {
+    pub seed: u64,
+    pub nodes: usize,
+    pub have_disks: bool,
+    /// The operator's steps. Those without a fault only take their time.
+    pub steps: Vec<(Millis, Option<Step>)>,
+}
+
+impl Scenario {
+    /// Returns a scenario in which the operator works at random for about this time.
+    pub fn random(seed: u64, time: Millis) -> Scenario {
+        let mut random = Random::of(seed, 3);
+        let mut passed = 0;
+        let steps = (0..).map(|number| Step::random(seed, number)).take_while(|step| {
+            passed += step.after;
+            passed <= time
+        });
+        let steps = steps.map(|step| (step.after, Some(step))).collect();
+        Scenario { seed, nodes: *random.one_of(&[3, 3, 3, 4]), have_disks: random.below(3) > 0, steps }
+    }
+
+    /// Returns the history, and a hash of all traffic.
+    pub fn run(&self) -> (History, u64) {
+        let history = History { devices: HABITS.to_vec(), ..History::default() };
+        let plant = Arc::new(Mutex::new(Plant { history, ..Plant::default() }));
+        let mut operator = Operator::new(Nodes::new(self.seed, self.have_disks), self.nodes, plant.clone());
+        let devices: Vec<_> = (0..HABITS.len()).map(|id| Device::new(id, plant.clone(), self.seed)).collect();
+        operator.nodes.world.start(DEVICES, async move {
+            devices.into_iter().for_each(|device| drop(tokio::spawn(device.live())));
+            std::future::pending().await
+        });
+        operator.wait(3_000);
+        plant.lock().stage = Stage::Working;
+        operator.wait(15_000);
+        operator.take_snapshots();
+        for (after, step) in &self.steps {
+            operator.wait(*after);
+            step.iter().for_each(|step| operator.take(*step));
+        }
+        operator.finish();
+        operator.wait(20_000);
+        plant.lock().stage = Stage::Settling;
+        operator.wait(SETTLE - 20_000);
+        plant.lock().stage = Stage::Probing;
+        operator.wait(5_000);
+        let nodes = &mut operator.nodes;
+        for node in nodes.members() {
+            nodes.world.start(INSPECTOR, read_retained(node, plant.clone()));
+            nodes.run_until(20_000, |nodes| !nodes.world.is_running(INSPECTOR));
+            let copies = nodes.metric(node, "session_copies").expect("the node answers");
+            plant.lock().history.copies.insert(node, copies as u64);
+        }
+        let history = plant.lock().history.clone();
+        (history, nodes.world.network().traffic())
+    }
+}
+
+async fn read_retained(node: HostId, plant: Arc<Mutex<Plant>>) {
+    let login = Login { id: "inspector", version: ProtocolVersion::V500, lasts: false, will: None };
+    let (mut connection, _) = Connection::open(node, login).await.expect("the node lets clients in");
+    let subscribe = mqtt::subscribe(&["status/+", "reading/+"], QoS::AtMostOnce, PacketId::MIN);
+    connection.send(subscribe).await.expect("the connection is open");
+    let mut retained = BTreeMap::new();
+    while let Ok(Ok(frame)) = timeout(Duration::from_millis(500), connection.receive()).await {
+        if let Packet::Publish(publish) = connection.decode(&frame) {
+            let topic = publish.topic.expect("no aliases").as_str().to_owned();
+            retained.insert(topic, String::from_utf8_lossy(publish.payload).into_owned());
+        }
+    }
+    plant.lock().history.retained.insert(node, retained);
+}

@@ -1,0 +1,101 @@
+//! Searches seeds for findings.
+
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hasher};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+use crate::check;
+use crate::isolation::{isolate, run_if_isolated, setting, text, this_test};
+use crate::random;
+use crate::scenario::Scenario;
+
+/// Runs a scenario, and prints what has happened. The process fails if there is a finding.
+pub fn judge(scenario: &Scenario) {
+    let (history, traffic) = scenario.run();
+    let findings = check::findings(&history);
+    let Scenario { seed, nodes, .. } = scenario;
+    println!("SEED={seed}: {nodes} nodes, {} messages, traffic {traffic:016x}", history.messages.len());
+    history.incidents.iter().for_each(|incident| println!("{incident}"));
+    if !findings.is_empty() {
+        print!("{}", check::report(&history, &findings));
+        std::process::exit(1);
+    }
+}
+
+/// Judges an operator who works at random for `MINUTES`, or else for this many. With `STEPS`, a list such as `2,5`, all
+/// other steps are left out.
+fn judge_random(seed: u64, minutes: u64) {
+    let mut scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(minutes));
+    if let Ok(kept) = std::env::var("STEPS") {
+        let is_kept = |number: u64| kept.split(',').any(|kept| kept == number.to_string());
+        for (_, step) in &mut scenario.steps {
+            step.take_if(|step| !is_kept(step.number));
+        }
+        while scenario.steps.pop_if(|(_, step)| step.is_none()).is_some() {}
+    }
+    judge(&scenario);
+}
+
+/// Runs the current test for each seed, on all processors. Prints the histories with findings, and fails if there is any.
+fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
+    let (test, seeds) = (this_test(), Mutex::new(seeds));
+    let counts = Mutex::new(BTreeMap::<String, usize>::new());
+    let work = || {
+        while let Some(seed) = { seeds.lock().next() } {
+            let output = isolate(&test, seed);
+            let text = text(&output);
+            let mut counts = counts.lock();
+            let mut count = |what: &str| *counts.entry(what.to_owned()).or_default() += 1;
+            count("seeds");
+            text.lines().filter(|line| line.starts_with("step ")).for_each(|_| count("faults"));
+            text.lines()
+                .filter_map(|line| line.strip_prefix("FINDING ")?.split(':').next())
+                .for_each(&mut count);
+            if !output.status.success() {
+                count("failed");
+            }
+            if !output.status.success() || setting("SEED").is_some() {
+                println!("--- SEED={seed}\n{}", text.trim());
+            }
+        }
+    };
+    let processors = std::thread::available_parallelism().map_or(1, usize::from);
+    std::thread::scope(|scope| (0..processors).for_each(|_| drop(scope.spawn(work))));
+    let counts = counts.into_inner();
+    println!("{counts:?}");
+    assert!(counts.contains_key("seeds") && !counts.contains_key("failed"));
+}
+
+/// Runs fresh seeds for `SEARCH` seconds (60), or only `SEED`. `FIRST` is the first seed.
+#[test]
+#[ignore = "long"]
+fn random_operators() {
+    if run_if_isolated(|seed| judge_random(seed, 10)) {
+        return;
+    }
+    let end = Instant::now() + Duration::from_secs(setting("SEARCH").unwrap_or(60));
+    match setting("SEED") {
+        Some(seed) => run_seeds([seed].into_iter()),
+        None => {
+            run_seeds((setting("FIRST").unwrap_or_else(random::seed)..).take_while(|_| Instant::now() < end))
+        }
+    }
+}
+
+#[test]
+fn a_seed_gives_the_same_history_twice() {
+    if run_if_isolated(|seed| println!("traffic {:016x}", Scenario::random(seed, 60_000).run().1)) {
+        return;
+    }
+    let traffic = |seed| {
+        let text = text(&isolate(&this_test(), seed));
+        text.lines().find(|line| line.starts_with("traffic")).unwrap_or_else(|| panic!("{text}")).to_owned()
+    };
+    let seed = setting("SEED").unwrap_or(1);
+    println!("SEED={seed}");
+    let first = traffic(seed);
+    assert_eq!(first, traffic(seed));
+    assert!(!first.ends_with(&format!("{:016x}", DefaultHasher::new().finish())), "nothing was sent");
+}

@@ -1,0 +1,183 @@
+//! The disk of a simulated machine. It can be slow or full, and loses what was not synced when the power fails.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use rumormq::machine::files::{File, Files};
+
+use super::Millis;
+use crate::random::Random;
+
+/// The contents of all files, by name.
+pub type Contents = BTreeMap<String, Vec<u8>>;
+
+#[derive(Debug, Default)]
+pub struct Disk {
+    /// What the machine reads.
+    files: Contents,
+    /// What is on the medium.
+    durable: Contents,
+    /// What was done to `files` and not to `durable`.
+    steps: Vec<Step>,
+    /// The process that may use the disk. Files that an earlier one has opened fail.
+    process: u64,
+    /// The time that work with the disk takes beyond the usual one.
+    pub slowness: Millis,
+    pub is_full: bool,
+}
+
+#[derive(Clone, Debug)]
+enum Step {
+    Resize(String, usize),
+    Write(String, usize, Vec<u8>),
+    Rename(String, String),
+    Remove(String),
+    Sync,
+}
+
+impl Step {
+    fn apply(&self, files: &mut Contents) {
+        match self {
+            Step::Resize(name, size) => files.entry(name.clone()).or_default().resize(*size, 0),
+            Step::Write(name, offset, bytes) => {
+                let file = files.entry(name.clone()).or_default();
+                file.resize(file.len().max(offset + bytes.len()), 0);
+                file[*offset..offset + bytes.len()].copy_from_slice(bytes);
+            }
+            Step::Rename(from, to) => {
+                let file = files.remove(from).unwrap_or_default();
+                files.insert(to.clone(), file);
+            }
+            Step::Remove(name) => drop(files.remove(name)),
+            Step::Sync => {}
+        }
+    }
+}
+
+impl Disk {
+    /// Lets the steps reach the medium that a sync has waited for.
+    pub fn finish(&mut self) {
+        self.keep_synced(self.steps.len());
+    }
+
+    fn keep_synced(&mut self, within: usize) -> usize {
+        let synced = self.steps[..within].iter().rposition(|step| matches!(step, Step::Sync));
+        let count = synced.map_or(0, |at| at + 1);
+        self.steps.drain(..count).for_each(|step| step.apply(&mut self.durable));
+        within - count
+    }
+
+    /// Ends the work of the process at any step. Of the writes after the last sync, any may be on the medium.
+    pub fn lose_power(&mut self, random: &mut Random) {
+        let unsynced = self.keep_synced(random.below(self.steps.len() + 1));
+        for step in std::mem::take(&mut self.steps).into_iter().take(unsynced) {
+            if !matches!(step, Step::Write(..)) || random.share() < 0.5 {
+                step.apply(&mut self.durable);
+            }
+        }
+        self.files = self.durable.clone();
+    }
+
+    pub fn end_process(&mut self) {
+        self.process += 1;
+    }
+
+    /// Returns a copy of all files, as a snapshot of the volume has them.
+    pub fn snapshot(&self) -> Contents {
+        self.durable.clone()
+    }
+
+    /// Replaces all files.
+    pub fn restore(&mut self, contents: Contents) {
+        (self.files, self.durable, self.steps) = (contents.clone(), contents, Vec::new());
+    }
+}
+
+/// The disk as one process uses it.
+#[derive(Clone, Debug)]
+pub struct Mounted {
+    disk: Arc<Mutex<Disk>>,
+    process: u64,
+}
+
+impl Mounted {
+    pub fn new(disk: Arc<Mutex<Disk>>) -> Mounted {
+        let process = disk.lock().process;
+        Mounted { disk, process }
+    }
+
+    fn take(&self, step: Step) -> io::Result<()> {
+        let mut disk = self.disk.lock();
+        if disk.process != self.process {
+            return Err(io::Error::other("the process has ended"));
+        }
+        if disk.is_full && matches!(step, Step::Write(..)) {
+            return Err(io::ErrorKind::StorageFull.into());
+        }
+        step.apply(&mut disk.files);
+        disk.steps.push(step);
+        Ok(())
+    }
+
+    fn with_file<T>(&self, name: &str, look: impl FnOnce(&[u8]) -> T) -> io::Result<T> {
+        self.disk.lock().files.get(name).map(|file| look(file)).ok_or(io::ErrorKind::NotFound.into())
+    }
+}
+
+impl Files for Mounted {
+    fn names(&self) -> io::Result<Vec<String>> {
+        Ok(self.disk.lock().files.keys().cloned().collect())
+    }
+
+    fn read(&self, name: &str) -> io::Result<Vec<u8>> {
+        self.with_file(name, <[u8]>::to_vec)
+    }
+
+    fn open(&self, name: &str) -> io::Result<Box<dyn File>> {
+        if self.with_file(name, |_| ()).is_err() {
+            self.take(Step::Resize(name.to_owned(), 0))?;
+        }
+        Ok(Box::new(OpenFile(self.clone(), name.to_owned())))
+    }
+
+    fn rename(&self, from: &str, to: &str) -> io::Result<()> {
+        self.with_file(from, |_| ())?;
+        self.take(Step::Rename(from.to_owned(), to.to_owned()))?;
+        self.take(Step::Sync)
+    }
+
+    fn remove(&self, name: &str) -> io::Result<()> {
+        self.with_file(name, |_| ())?;
+        self.take(Step::Remove(name.to_owned()))
+    }
+}
+
+#[derive(Debug)]
+struct OpenFile(Mounted, String);
+
+impl File for OpenFile {
+    fn size(&self) -> io::Result<u64> {
+        self.0.with_file(&self.1, |file| file.len() as u64)
+    }
+
+    fn resize(&self, size: u64) -> io::Result<()> {
+        self.0.take(Step::Resize(self.1.clone(), size as usize))
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        let range = offset as usize..offset as usize + out.len();
+        let read =
+            self.0.with_file(&self.1, |file| file.get(range).map(|bytes| out.copy_from_slice(bytes)))?;
+        read.ok_or(io::ErrorKind::UnexpectedEof.into())
+    }
+
+    fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        self.0.take(Step::Write(self.1.clone(), offset as usize, bytes.to_vec()))
+    }
+
+    fn sync(&self) -> io::Result<()> {
+        self.0.take(Step::Sync)
+    }
+}

@@ -1,0 +1,411 @@
+//! The network between simulated machines, and their kernels' part of TCP and UDP.
+//!
+//! TCP repeats what a cut or a loss has kept from arriving, with pauses that grow, and gives up after 15 minutes. So a
+//! connection outlives a short cut, and a machine that has lost its power closes none.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::task::{Poll, Waker};
+
+use super::{HostId, Millis};
+use crate::random::Random;
+
+/// Most bytes of one direction of a connection that are written and not read.
+const WINDOW: usize = 256 << 10;
+const FIRST_REPEAT: Millis = 200;
+const LONGEST_REPEAT: Millis = 120_000;
+const GIVE_UP: Millis = 900_000;
+/// Most datagrams that wait for their receiver.
+const DATAGRAMS_MAX: usize = 200;
+
+/// The quality of the way between two machines.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Line {
+    pub delay: Millis,
+    /// The share of packets that are lost.
+    pub loss: f64,
+    /// Bytes in a millisecond, in each direction.
+    pub rate: u64,
+}
+
+impl Line {
+    pub const LAN: Line = Line { delay: 1, loss: 0.0, rate: 125_000 };
+}
+
+/// One end of a connection. The ends `2 * n` and `2 * n + 1` belong together.
+pub type EndId = usize;
+
+#[derive(Default)]
+struct End {
+    host: HostId,
+    /// What this end has written and the other has not got, with the earliest time of arrival. An empty piece is the end
+    /// of the stream.
+    unsent: VecDeque<(Millis, Vec<u8>)>,
+    unsent_bytes: usize,
+    /// Since when the first piece has failed to arrive, and how often.
+    failing: Option<(Millis, u32)>,
+    received: VecDeque<u8>,
+    has_sent_all: bool,
+    has_received_all: bool,
+    is_reset: bool,
+    /// Whether its process has closed it, or has ended.
+    is_closed: bool,
+    reader: Option<Waker>,
+    writer: Option<Waker>,
+}
+
+/// The sender and the content of a datagram.
+type Datagram = (SocketAddr, Vec<u8>);
+
+/// A bound port with what has arrived there.
+struct Inbox<T> {
+    waiting: VecDeque<T>,
+    waker: Option<Waker>,
+}
+
+/// Something that happens to one machine.
+enum Arrival {
+    /// The pieces that this end has written arrive at the other end.
+    Pieces(EndId),
+    Reset(EndId),
+    Connection(u16, EndId),
+    Datagram(u16, SocketAddr, Vec<u8>),
+}
+
+pub struct Network {
+    pub now: Millis,
+    random: Random,
+    arrivals: BTreeMap<(Millis, u64), (HostId, Arrival)>,
+    count: u64,
+    ends: Vec<End>,
+    listeners: BTreeMap<(HostId, u16), Inbox<EndId>>,
+    datagrams: BTreeMap<(HostId, u16), Inbox<Datagram>>,
+    /// When each way has sent what it has been given, in microseconds.
+    busy_until: BTreeMap<(HostId, HostId), u64>,
+    /// The ways that are cut, each with the number of faults that cut it.
+    cuts: BTreeMap<(HostId, HostId), usize>,
+    /// The ways that are not a [`Line::LAN`].
+    pub lines: BTreeMap<(HostId, HostId), Line>,
+    pub without_power: BTreeSet<HostId>,
+    /// A hash of all that was sent, with its time.
+    traffic: DefaultHasher,
+}
+
+/// Returns the address of a machine. Addresses for loopback need no cookie and no users.
+pub fn address_of(host: HostId, port: u16) -> SocketAddr {
+    ([127, 0, 1, host as u8], port).into()
+}
+
+fn host_at(address: SocketAddr) -> Option<HostId> {
+    let IpAddr::V4(ip) = address.ip() else { return None };
+    let [127, 0, 1, host] = ip.octets() else { return None };
+    Some(host.into())
+}
+
+impl<T> Inbox<T> {
+    fn bind(all: &mut BTreeMap<(HostId, u16), Inbox<T>>, host: HostId, port: u16) -> io::Result<()> {
+        match all.insert((host, port), Inbox { waiting: VecDeque::new(), waker: None }) {
+            None => Ok(()),
+            Some(_) => Err(io::ErrorKind::AddrInUse.into()),
+        }
+    }
+
+    fn push(&mut self, item: T) {
+        self.waiting.push_back(item);
+        wake(&mut self.waker);
+    }
+
+    fn poll(inbox: Option<&mut Inbox<T>>, waker: &Waker) -> Poll<T> {
+        let Some(inbox) = inbox else { return Poll::Pending };
+        inbox.waker = Some(waker.clone());
+        inbox.waiting.pop_front().map_or(Poll::Pending, Poll::Ready)
+    }
+}
+
+fn wake(waker: &mut Option<Waker>) {
+    if let Some(waker) = waker.take() {
+        waker.wake();
+    }
+}
+
+impl Network {
+    pub fn new(random: Random) -> Network {
+        Network {
+            now: 0,
+            random,
+            arrivals: BTreeMap::new(),
+            count: 0,
+            ends: Vec::new(),
+            listeners: BTreeMap::new(),
+            datagrams: BTreeMap::new(),
+            busy_until: BTreeMap::new(),
+            cuts: BTreeMap::new(),
+            lines: BTreeMap::new(),
+            without_power: BTreeSet::new(),
+            traffic: DefaultHasher::new(),
+        }
+    }
+
+    /// Returns a hash of all that was sent.
+    pub fn traffic(&self) -> u64 {
+        self.traffic.finish()
+    }
+
+    /// Returns when something arrives next.
+    pub fn next_arrival(&self) -> Option<Millis> {
+        self.arrivals.first_key_value().map(|((at, _), _)| *at)
+    }
+
+    /// Returns the machines at which something arrives now.
+    pub fn receivers(&self) -> BTreeSet<HostId> {
+        self.arrivals.range(..(self.now + 1, 0)).map(|(_, (host, _))| *host).collect()
+    }
+
+    /// Lets everything arrive that is due.
+    pub fn deliver(&mut self) {
+        while self.next_arrival().is_some_and(|at| at <= self.now) {
+            let Some((_, (host, arrival))) = self.arrivals.pop_first() else { return };
+            match arrival {
+                Arrival::Pieces(from) => self.transmit(from),
+                Arrival::Reset(end) => self.reset(end),
+                Arrival::Connection(port, end) => match self.listeners.get_mut(&(host, port)) {
+                    Some(listener) if !self.ends[end].is_closed => listener.push(end),
+                    _ => self.close(end),
+                },
+                Arrival::Datagram(port, from, bytes) => {
+                    let inbox = self.datagrams.get_mut(&(host, port));
+                    if let Some(inbox) = inbox.filter(|inbox| inbox.waiting.len() < DATAGRAMS_MAX) {
+                        inbox.push((from, bytes));
+                    }
+                }
+            }
+        }
+    }
+
+    /// Closes all sockets of a process that has ended.
+    pub fn end_process(&mut self, host: HostId) {
+        self.listeners.retain(|(of, _), _| *of != host);
+        self.datagrams.retain(|(of, _), _| *of != host);
+        for end in 0..self.ends.len() {
+            if self.ends[end].host == host {
+                match self.without_power.contains(&host) {
+                    true => self.ends[end] = End { host, is_closed: true, is_reset: true, ..End::default() },
+                    false => self.close(end),
+                }
+            }
+        }
+    }
+
+    /// Cuts the way from one machine to another, or ends one cut of it.
+    pub fn cut(&mut self, way: (HostId, HostId), is_cut: bool) {
+        let count = self.cuts.remove(&way).unwrap_or(0);
+        let count = if is_cut { count + 1 } else { count - 1 };
+        self.cuts.extend((count > 0).then_some((way, count)));
+    }
+
+    fn line(&self, from: HostId, to: HostId) -> Line {
+        self.lines.get(&(from, to)).copied().unwrap_or(Line::LAN)
+    }
+
+    /// Returns whether a packet gets from one machine to another.
+    fn passes(&mut self, from: HostId, to: HostId) -> bool {
+        !self.cuts.contains_key(&(from, to))
+            && !self.without_power.contains(&to)
+            && self.random.share() >= self.line(from, to).loss
+    }
+
+    /// Sends bytes, and returns when they arrive.
+    fn send(&mut self, from: HostId, to: HostId, bytes: &[u8]) -> Millis {
+        (self.now, from, to, bytes).hash(&mut self.traffic);
+        let line = self.line(from, to);
+        let busy = self.busy_until.entry((from, to)).or_default();
+        *busy = (*busy).max(1000 * self.now) + 1000 * bytes.len() as u64 / line.rate;
+        *busy / 1000 + line.delay + self.random.number() % (line.delay / 2 + 2)
+    }
+
+    fn schedule(&mut self, at: Millis, host: HostId, arrival: Arrival) {
+        self.count += 1;
+        self.arrivals.insert((at.max(self.now + 1), self.count), (host, arrival));
+    }
+
+    // UDP.
+
+    pub fn bind_datagrams(&mut self, host: HostId, port: u16) -> io::Result<()> {
+        Inbox::bind(&mut self.datagrams, host, port)
+    }
+
+    pub fn send_datagram(&mut self, from: (HostId, u16), to: SocketAddr, bytes: &[u8]) {
+        if let Some(host) = host_at(to).filter(|host| self.passes(from.0, *host)) {
+            let at = self.send(from.0, host, bytes);
+            self.schedule(at, host, Arrival::Datagram(to.port(), address_of(from.0, from.1), bytes.to_vec()));
+        }
+    }
+
+    pub fn poll_datagram(&mut self, at: (HostId, u16), waker: &Waker) -> Poll<Datagram> {
+        Inbox::poll(self.datagrams.get_mut(&at), waker)
+    }
+
+    // TCP.
+
+    pub fn listen(&mut self, host: HostId, port: u16) -> io::Result<()> {
+        Inbox::bind(&mut self.listeners, host, port)
+    }
+
+    pub fn stop_listening(&mut self, at: (HostId, u16)) {
+        for end in self.listeners.remove(&at).into_iter().flat_map(|listener| listener.waiting) {
+            self.close(end);
+        }
+    }
+
+    pub fn poll_accept(&mut self, at: (HostId, u16), waker: &Waker) -> Poll<(EndId, SocketAddr)> {
+        let accepted = Inbox::poll(self.listeners.get_mut(&at), waker);
+        accepted.map(|end| (end, address_of(self.ends[end ^ 1].host, 32_768 + (end / 2 % 28_000) as u16)))
+    }
+
+    /// Sends a SYN. Returns the answer and the time until it arrives, unless there is none.
+    pub fn dial(&mut self, from: HostId, address: SocketAddr) -> Option<(io::Result<EndId>, Millis)> {
+        let to = host_at(address).filter(|to| self.passes(from, *to) && self.passes(*to, from))?;
+        let round_trip = self.line(from, to).delay + self.line(to, from).delay;
+        if !self.listeners.contains_key(&(to, address.port())) {
+            return Some((Err(io::ErrorKind::ConnectionRefused.into()), round_trip));
+        }
+        let end = self.ends.len();
+        self.ends.extend([from, to].map(|host| End { host, ..End::default() }));
+        self.schedule(self.now + round_trip, to, Arrival::Connection(address.port(), end + 1));
+        Some((Ok(end), round_trip))
+    }
+
+    /// Returns at most `max` bytes that have arrived. They are removed unless `peeks` is set.
+    pub fn poll_read(
+        &mut self,
+        id: EndId,
+        max: usize,
+        peeks: bool,
+        waker: &Waker,
+    ) -> Poll<io::Result<Vec<u8>>> {
+        let end = &mut self.ends[id];
+        if end.received.is_empty() && !end.has_received_all {
+            if end.is_reset {
+                return Poll::Ready(Err(io::ErrorKind::ConnectionReset.into()));
+            }
+            if !waker.will_wake(Waker::noop()) {
+                end.reader = Some(waker.clone());
+            }
+            return Poll::Pending;
+        }
+        let bytes: Vec<u8> = end.received.iter().take(max).copied().collect();
+        if !peeks {
+            end.received.drain(..bytes.len());
+            wake(&mut self.ends[id ^ 1].writer);
+        }
+        Poll::Ready(Ok(bytes))
+    }
+
+    fn room(&self, id: EndId) -> usize {
+        WINDOW.saturating_sub(self.ends[id].unsent_bytes + self.ends[id ^ 1].received.len())
+    }
+
+    pub fn poll_writable(&mut self, id: EndId, waker: &Waker) -> Poll<()> {
+        if self.room(id) > 0 || self.ends[id].is_reset || self.ends[id].has_sent_all {
+            return Poll::Ready(());
+        }
+        self.ends[id].writer = Some(waker.clone());
+        Poll::Pending
+    }
+
+    pub fn write(&mut self, id: EndId, mut bytes: Vec<u8>) -> io::Result<usize> {
+        if self.ends[id].is_reset || self.ends[id].has_sent_all {
+            return Err(io::ErrorKind::BrokenPipe.into());
+        }
+        if self.room(id) == 0 {
+            return Err(io::ErrorKind::WouldBlock.into());
+        }
+        bytes.truncate(self.room(id));
+        let count = bytes.len();
+        if count > 0 {
+            self.enqueue(id, bytes);
+        }
+        Ok(count)
+    }
+
+    pub fn shut_down(&mut self, id: EndId) {
+        if !std::mem::replace(&mut self.ends[id].has_sent_all, true) && !self.ends[id].is_reset {
+            self.enqueue(id, Vec::new());
+        }
+    }
+
+    /// Closes an end. If it has not read everything, the connection is reset.
+    pub fn close(&mut self, id: EndId) {
+        if std::mem::replace(&mut self.ends[id].is_closed, true) {
+            return;
+        }
+        (self.ends[id].reader, self.ends[id].writer) = (None, None);
+        if std::mem::take(&mut self.ends[id].received).is_empty() {
+            return self.shut_down(id);
+        }
+        // What is on its way still arrives.
+        let last = self.ends[id].unsent.back().map_or(self.now, |(at, _)| *at);
+        self.ends[id].has_sent_all = true;
+        self.send_reset(id, last);
+    }
+
+    fn send_reset(&mut self, from: EndId, after: Millis) {
+        let (host, other) = (self.ends[from].host, self.ends[from ^ 1].host);
+        if self.passes(host, other) {
+            self.schedule(after + self.line(host, other).delay, other, Arrival::Reset(from ^ 1));
+        }
+    }
+
+    fn reset(&mut self, id: EndId) {
+        let end = &mut self.ends[id];
+        (end.is_reset, end.unsent_bytes) = (true, 0);
+        end.unsent.clear();
+        wake(&mut end.reader);
+        wake(&mut end.writer);
+    }
+
+    fn enqueue(&mut self, id: EndId, bytes: Vec<u8>) {
+        let to = self.ends[id ^ 1].host;
+        let at = self.send(self.ends[id].host, to, &bytes);
+        let end = &mut self.ends[id];
+        end.unsent_bytes += bytes.len();
+        end.unsent.push_back((at, bytes));
+        if end.unsent.len() == 1 {
+            self.schedule(at, to, Arrival::Pieces(id));
+        }
+    }
+
+    /// Gives the other end the pieces that are due, or plans the next attempt.
+    fn transmit(&mut self, id: EndId) {
+        let (from, to, now) = (self.ends[id].host, self.ends[id ^ 1].host, self.now);
+        if self.ends[id].unsent.is_empty() {
+            return;
+        }
+        if !self.passes(from, to) || self.cuts.contains_key(&(to, from)) {
+            let (since, times) = self.ends[id].failing.unwrap_or((now, 0));
+            self.ends[id].failing = Some((since, times + 1));
+            // The first repetitions are at even intervals, as for thin streams in Linux.
+            let pause = (FIRST_REPEAT << times.saturating_sub(6).min(10)).min(LONGEST_REPEAT);
+            return match now - since < GIVE_UP {
+                true => self.schedule(now + pause, to, Arrival::Pieces(id)),
+                false => self.schedule(now, from, Arrival::Reset(id)),
+            };
+        }
+        self.ends[id].failing = None;
+        if self.ends[id ^ 1].is_closed {
+            return self.schedule(now + self.line(to, from).delay, from, Arrival::Reset(id));
+        }
+        while let Some((_, bytes)) = self.ends[id].unsent.pop_front_if(|(at, _)| *at <= now) {
+            self.ends[id].unsent_bytes -= bytes.len();
+            let other = &mut self.ends[id ^ 1];
+            other.has_received_all |= bytes.is_empty();
+            other.received.extend(bytes);
+            wake(&mut other.reader);
+        }
+        if let Some((at, _)) = self.ends[id].unsent.front() {
+            self.schedule(*at, to, Arrival::Pieces(id));
+        }
+    }
+}

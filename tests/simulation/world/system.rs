@@ -1,0 +1,178 @@
+//! What a simulated process sees of its machine.
+
+use std::fmt;
+use std::future::poll_fn;
+use std::io::{self, IoSlice};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
+use std::task::{Context, Poll};
+use std::time::{Duration, Instant, SystemTime};
+
+use parking_lot::Mutex;
+use rumormq::machine::files::Files;
+use rumormq::machine::socket::{SimulatedListener, SimulatedStream};
+use rumormq::machine::{Pending, Simulated, clock};
+use rumormq_gossip::chitchat::Datagrams;
+use tokio::io::ReadBuf;
+use tokio::time::sleep;
+
+use super::disk::{Disk, Mounted};
+use super::network::{EndId, Network, address_of};
+use super::{HostId, Millis};
+
+/// The wall clock at the beginning, in milliseconds since 1970.
+const EPOCH_MS: u64 = 1_800_000_000_000;
+/// The usual time for work with the disk.
+const DISK_TIME: Millis = 3;
+
+/// The parts of a machine that outlive its processes.
+#[derive(Default)]
+pub struct Hardware {
+    pub disk: Arc<Mutex<Disk>>,
+    /// How many milliseconds the wall clock is ahead.
+    pub skew: AtomicI64,
+}
+
+/// The system calls of one process.
+#[derive(Clone)]
+pub struct System {
+    pub host: HostId,
+    pub network: Arc<Mutex<Network>>,
+    pub hardware: Arc<Hardware>,
+    /// When the process was started, on its own clock and on that of the world.
+    pub started: (Instant, Millis),
+    /// Whether the process has ended. Its tasks are still dropped then, and must have no effect.
+    pub has_ended: Arc<AtomicBool>,
+}
+
+impl System {
+    /// Returns the time of the world, as far as this process has got.
+    pub fn now(&self) -> Millis {
+        self.started.1 + clock::since(self.started.0).as_millis() as Millis
+    }
+
+    fn with_network<T>(&self, call: impl FnOnce(&mut Network) -> T) -> Option<T> {
+        (!self.has_ended.load(Ordering::Relaxed)).then(|| call(&mut self.network.lock()))
+    }
+}
+
+impl Simulated for System {
+    fn started(&self) -> Instant {
+        self.started.0
+    }
+
+    fn wall_clock(&self) -> SystemTime {
+        let ms = (EPOCH_MS + self.now()).saturating_add_signed(self.hardware.skew.load(Ordering::Relaxed));
+        SystemTime::UNIX_EPOCH + Duration::from_millis(ms)
+    }
+
+    fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>> {
+        self.network.lock().listen(self.host, address.port())?;
+        Ok(Box::new(TcpPort(self.clone(), address.port())))
+    }
+
+    fn connect(&self, address: SocketAddr) -> Pending<io::Result<Arc<dyn SimulatedStream>>> {
+        let system = self.clone();
+        Box::pin(async move {
+            for attempt in 0..7 {
+                if let Some(Some((answer, after))) = system.with_network(|it| it.dial(system.host, address)) {
+                    let stream = answer.map(|end| Arc::new(TcpEnd(system, end)) as _);
+                    sleep(Duration::from_millis(after)).await;
+                    return stream;
+                }
+                sleep(Duration::from_secs(1 << attempt)).await;
+            }
+            Err(io::ErrorKind::TimedOut.into())
+        })
+    }
+
+    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<Arc<dyn Datagrams>> {
+        self.network.lock().bind_datagrams(self.host, address.port())?;
+        Ok(Arc::new(UdpPort(self.clone(), address.port())))
+    }
+
+    fn files(&self) -> Box<dyn Files> {
+        Box::new(Mounted::new(self.hardware.disk.clone()))
+    }
+
+    fn disk_done(&self) -> Pending<()> {
+        let disk = self.hardware.disk.clone();
+        let time = Duration::from_millis(DISK_TIME + disk.lock().slowness);
+        Box::pin(async move {
+            sleep(time).await;
+            disk.lock().finish();
+        })
+    }
+}
+
+struct TcpPort(System, u16);
+
+impl SimulatedListener for TcpPort {
+    fn poll_accept(&self, cx: &mut Context<'_>) -> Poll<(Arc<dyn SimulatedStream>, SocketAddr)> {
+        let accepted = self.0.network.lock().poll_accept((self.0.host, self.1), cx.waker());
+        accepted.map(|(end, peer)| (Arc::new(TcpEnd(self.0.clone(), end)) as _, peer))
+    }
+}
+
+impl fmt::Debug for TcpPort {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        address_of(self.0.host, self.1).fmt(f)
+    }
+}
+
+impl Drop for TcpPort {
+    fn drop(&mut self) {
+        self.0.with_network(|network| network.stop_listening((self.0.host, self.1)));
+    }
+}
+
+struct TcpEnd(System, EndId);
+
+impl SimulatedStream for TcpEnd {
+    fn poll_read(&self, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>, peeks: bool) -> Poll<io::Result<()>> {
+        let read = self.0.network.lock().poll_read(self.1, buffer.remaining(), peeks, cx.waker());
+        read.map_ok(|bytes| buffer.put_slice(&bytes))
+    }
+
+    fn poll_writable(&self, cx: &mut Context<'_>) -> Poll<()> {
+        self.0.network.lock().poll_writable(self.1, cx.waker())
+    }
+
+    fn try_write(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
+        let bytes = slices.iter().map(|slice| &**slice).collect::<Vec<_>>().concat();
+        self.0.network.lock().write(self.1, bytes)
+    }
+
+    fn shut_down(&self) {
+        self.0.with_network(|network| network.shut_down(self.1));
+    }
+}
+
+impl Drop for TcpEnd {
+    fn drop(&mut self) {
+        self.0.with_network(|network| network.close(self.1));
+    }
+}
+
+struct UdpPort(System, u16);
+
+#[async_trait::async_trait]
+impl Datagrams for UdpPort {
+    async fn ready(&self) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn try_send_to(&self, datagram: &[u8], to: SocketAddr) -> io::Result<()> {
+        self.0.with_network(|network| network.send_datagram((self.0.host, self.1), to, datagram));
+        Ok(())
+    }
+
+    async fn recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
+        let at = (self.0.host, self.1);
+        let (from, bytes) = poll_fn(|cx| self.0.network.lock().poll_datagram(at, cx.waker())).await;
+        let count = bytes.len().min(buffer.len());
+        buffer[..count].copy_from_slice(&bytes[..count]);
+        Ok((count, from))
+    }
+}
