@@ -8,11 +8,14 @@
 //! | [`operator`] | causes faults at random |
 //! | [`history`] | has what the clients and the operator have done and seen |
 //! | [`check`] | judges a history |
+//! | [`custody`] | has schedules that must have no finding |
+//! | [`search`] | tries random schedules |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
 
 mod check;
+mod custody;
 mod device;
 mod history;
 mod isolation;

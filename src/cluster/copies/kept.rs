@@ -114,6 +114,11 @@ impl Copies {
         });
     }
 
+    /// Returns the number of the copy that is here.
+    fn series_of(&self, of: &ReplicaId) -> Option<u64> {
+        self.kept.copies.lock().get(of).map(|copy| copy.series)
+    }
+
     fn forget_copy(&self, of: &ReplicaId) {
         self.context.host.forget_copy(of);
         self.kept.copies.lock().remove(of);
@@ -213,7 +218,14 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
     cluster.copies.tell_wills_taken();
     for of in cluster.context.host.copies() {
         let published = cluster.context.members.published_by(&of);
-        let keeper = published.keeper.or(published.wills_keeper);
+        let is_replaced = match published.copied {
+            Some(complete) => cluster.copies.series_of(&of).is_some_and(|own| own < complete),
+            // Gossip may be late, and name the keeper before this one. Protocol 4 has no way to tell.
+            None => {
+                let keeper = published.keeper.or(published.wills_keeper);
+                keeper.is_some_and(|keeper| keeper != cluster.context.name_of_node().as_str())
+            }
+        };
         let successor = cluster.context.peers.destination(of.name.as_str()).filter(|replica| *replica != of);
         let (absence, process) = cluster.copies.note_presence(&of, successor.is_some(), now);
         // The next incarnation has found the sessions on its disk, or it is the same process.
@@ -222,9 +234,7 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
             next.restored || process.is_some() && next.process == process
         };
         // Another node has a newer copy, or the node itself has its sessions again.
-        if keeper.is_some_and(|keeper| keeper != cluster.context.name_of_node().as_str())
-            || successor.as_ref().is_some_and(has_its_sessions)
-        {
+        if is_replaced || successor.as_ref().is_some_and(has_its_sessions) {
             cluster.copies.forget_copy(&of);
             continue;
         }

@@ -3,7 +3,8 @@
 //! ```text
 //! node    sends all its sessions, and then each batch of changes     (Piece)
 //! keeper  has the batch, and clients are told what follows from it   (Ack)
-//! node    names its keeper by gossip, once that has everything
+//! node    names its keeper and the number of the copy by gossip, once that has everything
+//! others  drop their copies with lower numbers
 //! ```
 //!
 //! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
@@ -30,7 +31,7 @@ pub(super) use kept::tick;
 use wire::{CopyMessage, Piece};
 
 use super::handover::preferred_node;
-use super::membership::{KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
+use super::membership::{COPIED, KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
 use super::transport::pieces_of;
 use super::{Cluster, ClusterContext};
 use crate::machine::clock;
@@ -214,11 +215,14 @@ impl Cluster {
 
     /// Announces the current keeper to all nodes, because it has everything.
     pub fn name_keeper(&self, scope: CopyScope) {
-        let keeper = {
+        let (keeper, series) = {
             let mut own = self.copies.own.lock();
             own.has_sessions = own.keeper.is_some() && scope == CopyScope::Sessions;
-            own.keeper.clone()
+            (own.keeper.clone(), own.series)
         };
+        if keeper.is_some() {
+            self.transport.announce(COPIED, series.to_string());
+        }
         self.transport
             .announce(scope.key(), keeper.map(|keeper| keeper.name.to_string()).unwrap_or_default());
     }

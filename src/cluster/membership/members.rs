@@ -9,7 +9,7 @@ use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
 use rumormq_gossip::{Head, Observation, ReplicaId, SetId, Status};
 use tokio::sync::mpsc;
 
-use super::announced::{DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
+use super::announced::{COPIED, DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::sets::SETS;
@@ -36,6 +36,8 @@ pub struct Member {
     pub keeper: Option<String>,
     /// The name of the node that has only its clients' wills.
     pub wills_keeper: Option<String>,
+    /// The number of its last complete copy. Nodes with link protocol 4 do not publish it.
+    pub copied: Option<u64>,
     /// A value that stays the same while its process runs.
     pub process: Option<String>,
     /// Whether it has found its sessions on its disk.
@@ -109,6 +111,7 @@ impl Members {
             draining: text("status").as_deref() == Some(DRAINING),
             keeper: text(KEEPER).filter(|name| !name.is_empty()),
             wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
+            copied: text(COPIED).and_then(|number| number.parse().ok()),
             process: text(PROCESS),
             restored: text(RESTORED).is_some(),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),

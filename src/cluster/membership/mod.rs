@@ -9,7 +9,7 @@ mod members;
 mod peer;
 mod peers;
 
-pub(super) use announced::{DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
+pub(super) use announced::{COPIED, DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
 pub(super) use introductions::{Introduced, Introduction};
 pub(super) use known_peers::KnownPeers;
 pub(super) use members::{Members, Observations, run};
