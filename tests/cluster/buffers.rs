@@ -43,7 +43,12 @@ fn buffers_drop_messages_that_are_too_old() {
     awaits("all are too old", PATIENCE, || n1.metric("forward_unacked", &[]) == 0.0);
     assert_eq!(dropped(&n1, "age"), 50.0);
     assert_eq!(n1.metric("forward_unacked_bytes", &[]), 0.0);
-    awaits("the log has it", PATIENCE, || n1.has_logged(&["WARN", "reason=\"age\"", "dropped=50"]));
+    // If they grow old in two rounds, the second warning comes ten seconds after the first.
+    awaits("the log has all", 2 * PATIENCE, || {
+        let count =
+            |line: &str| line.split_once("reason=\"age\" dropped=")?.1.split(' ').next()?.parse::<u32>().ok();
+        n1.log().lines().filter(|line| line.contains("WARN")).filter_map(count).sum::<u32>() == 50
+    });
     n2.restart();
     let mut back = subscriber(&n2, "s", &["a"], Q1);
     await_converged(&[&n1, &n2]);
