@@ -14,7 +14,7 @@ pub struct ExpiringMap<K, V> {
     when_full: WhenFull,
 }
 
-/// What a full table does with a new key.
+/// The treatment of a new key by a full table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WhenFull {
     /// Refuses it. So [`ExpiringMap::pop_expired`] returns every entry that expires.

@@ -278,7 +278,7 @@ impl FromStr for ServiceUrl {
     fn from_str(text: &str) -> Result<ServiceUrl, InvalidServiceUrl> {
         let url: Uri = text.parse().map_err(|_| InvalidServiceUrl)?;
         let authority = url.authority().ok_or(InvalidServiceUrl)?;
-        // Text around the host is a user, or a port. One that is out of range would count as the default port.
+        // Text around the host is a user, or a port. A port that is out of range would count as the default port.
         let is_plain = match authority.as_str().strip_prefix(authority.host()) {
             Some("" | ":") => true,
             rest => rest.is_some_and(|rest| !rest.contains('@')) && authority.port().is_some(),

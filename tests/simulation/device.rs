@@ -52,7 +52,7 @@ pub enum Stage {
     Probing,
 }
 
-/// What the devices and the operator share.
+/// The state that the devices and the operator share.
 #[derive(Default)]
 pub struct Plant {
     pub history: History,

@@ -1,4 +1,4 @@
-//! What the devices and the operator have done and seen.
+//! The actions and observations of the devices and the operator.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -18,7 +18,7 @@ const PATIENCE: Millis = 300_000;
 /// A line that is long, thin and lossy.
 const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
 
-/// What happens to a node, for some time.
+/// A fault of a node, which lasts for some time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// It gets SIGTERM.

@@ -15,11 +15,11 @@ pub type Contents = BTreeMap<String, Vec<u8>>;
 
 #[derive(Debug, Default)]
 pub struct Disk {
-    /// What the machine reads.
+    /// The files as the machine reads them.
     files: Contents,
-    /// What is on the medium.
+    /// The files on the medium.
     durable: Contents,
-    /// What was done to `files` and not to `durable`.
+    /// The steps that were done to `files` and not to `durable`.
     steps: Vec<Step>,
     /// The process that may use the disk. Files that an earlier one has opened fail.
     process: u64,

@@ -40,8 +40,8 @@ pub type EndId = usize;
 #[derive(Default)]
 struct End {
     host: HostId,
-    /// What this end has written and the other has not got, with the earliest time of arrival. An empty piece is the end
-    /// of the stream.
+    /// The pieces that this end has written and the other has not got, with the earliest time of arrival. An empty
+    /// piece is the end of the stream.
     unsent: VecDeque<(Millis, Vec<u8>)>,
     unsent_bytes: usize,
     /// Since when the first piece has failed to arrive, and how often.
@@ -345,7 +345,7 @@ impl Network {
         if std::mem::take(&mut self.ends[id].received).is_empty() {
             return self.shut_down(id);
         }
-        // What is on its way still arrives.
+        // Bytes that are on their way still arrive.
         let last = self.ends[id].unsent.back().map_or(self.now, |(at, _)| *at);
         self.ends[id].has_sent_all = true;
         self.send_reset(id, last);

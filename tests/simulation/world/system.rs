@@ -1,4 +1,4 @@
-//! What a simulated process sees of its machine.
+//! A machine as its simulated process sees it.
 
 use std::fmt;
 use std::future::poll_fn;
