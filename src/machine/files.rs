@@ -11,6 +11,9 @@ pub trait Files: Debug + Send + Sync {
     /// Returns the names of all files.
     fn names(&self) -> io::Result<Vec<String>>;
 
+    /// Returns whether there is a file with this name.
+    fn has(&self, name: &str) -> io::Result<bool>;
+
     /// Returns the content of a file.
     fn read(&self, name: &str) -> io::Result<Vec<u8>>;
 
@@ -54,6 +57,10 @@ pub struct SystemFiles(pub PathBuf);
 impl Files for SystemFiles {
     fn names(&self) -> io::Result<Vec<String>> {
         fs::read_dir(&self.0)?.map(|file| Ok(file?.file_name().to_string_lossy().into_owned())).collect()
+    }
+
+    fn has(&self, name: &str) -> io::Result<bool> {
+        self.0.join(name).try_exists()
     }
 
     fn read(&self, name: &str) -> io::Result<Vec<u8>> {

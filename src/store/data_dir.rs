@@ -89,11 +89,6 @@ impl DataDir {
         &*self.files
     }
 
-    /// Returns whether the directory has a file with this name. If that cannot be told, reading it will say why.
-    pub fn has(&self, name: &str) -> bool {
-        self.files.names().map_or(true, |names| names.iter().any(|other| other == name))
-    }
-
     /// Returns the path of the directory.
     pub fn path(&self) -> &Path {
         &self.path

@@ -43,7 +43,7 @@ impl StateFile {
     pub fn open(dir: Arc<DataDir>, sync: Sync) -> Result<StateFile, StoreError> {
         let path = dir.path().join(NAME);
         let failed = |action, error| StoreError::Io { action, path: path.clone(), error };
-        if !dir.has(NAME) {
+        if !dir.files().has(NAME).map_err(|error| failed("use", error))? {
             // The file gets its own name only when it is complete.
             dir.files().open(NEW).and_then(|new| new.resize(0)).map_err(|error| failed("write", error))?;
             drop(StateFile::with(dir.path().join(NEW), on_disk(dir.clone(), NEW, sync))?);
@@ -59,7 +59,7 @@ impl StateFile {
 
     /// Returns whether an earlier start has left such a file.
     pub fn exists(dir: &DataDir) -> bool {
-        dir.has(NAME)
+        dir.files().has(NAME).unwrap_or_default()
     }
 
     pub(super) fn with(path: PathBuf, open: Open) -> Result<StateFile, StoreError> {

@@ -131,6 +131,10 @@ impl Files for Mounted {
         Ok(self.disk.lock().files.keys().cloned().collect())
     }
 
+    fn has(&self, name: &str) -> io::Result<bool> {
+        Ok(self.disk.lock().files.contains_key(name))
+    }
+
     fn read(&self, name: &str) -> io::Result<Vec<u8>> {
         self.with_file(name, <[u8]>::to_vec)
     }
