@@ -349,7 +349,7 @@ pub struct QueuedMessage {
     identifiers: Option<Arc<[NonZeroU32]>>,
     /// Set for a message of a shared subscription.
     pub token: Option<Arc<DeliveryToken>>,
-    /// The number of the message on its session's disk copy; 0 if it has none.
+    /// The number of the message in its session; 0 if it has none yet.
     pub saved: u64,
 }
 
@@ -367,7 +367,7 @@ impl QueuedMessage {
         QueuedMessage { token: token.cloned(), ..self }
     }
 
-    /// Sets the number of the message on disk.
+    /// Sets the number of the message in its session.
     pub fn saved_as(self, number: u64) -> QueuedMessage {
         QueuedMessage { saved: number, ..self }
     }

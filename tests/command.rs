@@ -330,7 +330,9 @@ fn dev_runs_a_cluster_and_stops_it() {
     // A node can be started again, killed or not, and knows the others.
     dev.types("kill 1");
     dev.line_with("node1 is killed");
-    wait_until("the others see it go", || sees(&format!("127.0.0.1:{}", base + 16_201), "1 dead"));
+    wait_until("the others see it go", || {
+        sees(&format!("127.0.0.1:{}", base + 16_201), "node1@127.0.0.1  dead")
+    });
     dev.types("start 1");
     dev.line_with("node1 is back");
     dev.types("start 3");

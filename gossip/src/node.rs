@@ -70,6 +70,8 @@ pub struct Node {
     me: ReplicaId,
     /// The time at which this incarnation began.
     started: Instant,
+    /// See [`Node::hold_earlier_starts`].
+    hold: Duration,
     sets: Vec<ReplicatedSet>,
     /// The winners of stamped sets, by set; `None` for plain sets.
     registers: Vec<Option<Registers>>,
@@ -209,6 +211,7 @@ impl Node {
             config,
             me,
             started: now,
+            hold: Duration::ZERO,
         }
     }
 

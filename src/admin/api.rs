@@ -25,6 +25,7 @@ use super::view::{
     SubscriptionsPage, TargetGroup, TopTopicsView, TraceRequest, UnbannedView, UserRequest, UserView,
     UsersPage,
 };
+use super::view::{ForgetRequest, ForgottenView};
 use super::{LeaveRequest, NodeView, Readiness, status_page};
 use crate::machine::spawn_blocking;
 
@@ -192,6 +193,11 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .body::<LeaveRequest>()
             .answers::<LeavingView>(StatusCode::ACCEPTED, "It leaves, or is drained before that.")
             .refuses(StatusCode::CONFLICT, "There is no other node to take its clients and sessions."),
+        ApiEndpoint::post("/api/v1/forget", "forget", "Has all nodes forget a member that will not come back.", leaving::forget)
+            .body::<ForgetRequest>()
+            .answers::<ForgottenView>(OK, "It is forgotten, or will be when its sessions are taken over.")
+            .refuses(StatusCode::NOT_FOUND, "There is no such member.")
+            .refuses(StatusCode::CONFLICT, "The member runs."),
         ApiEndpoint::get(
             "/api/v1/prometheus/targets",
             "prometheusTargets",

@@ -13,9 +13,9 @@ use super::view::{
     SubscriptionView, SubscriptionsPage, TargetGroup, UserView, UsersPage,
 };
 use super::{
-    Answers, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, Later, LeaveRefused, LeaveRequest,
-    NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, UserRefused,
-    answer,
+    Answers, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, ForgetRefused, Later, LeaveRefused,
+    LeaveRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery,
+    UserRefused, answer,
 };
 use crate::access::bans::Bans;
 use crate::access::password::file::User;
@@ -350,6 +350,14 @@ impl NodeView for FakeNode {
 
     fn leaving(&self) -> LeavingView {
         LeavingView { node: cluster().node, drain: None }
+    }
+
+    fn forget(&self, node: &str) -> Result<Later<()>, ForgetRefused> {
+        match node {
+            "node1@h" => Err(ForgetRefused::Answers),
+            "node2@h" => Ok(Box::pin(async {})),
+            _ => Err(ForgetRefused::Unknown),
+        }
     }
 
     fn metrics(&self) -> String {

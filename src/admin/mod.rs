@@ -46,7 +46,7 @@ pub use question::answer;
 #[doc(hidden)]
 pub use server::HttpServer;
 pub(crate) use server::RunningServer;
-pub use view::{DrainStage, DrainView, LeaveRefused, LeaveRequest};
+pub use view::{DrainStage, DrainView, ForgetRefused, LeaveRefused, LeaveRequest};
 
 use std::future::Future;
 use std::pin::Pin;
@@ -176,6 +176,12 @@ pub trait NodeView: Send + Sync + 'static {
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused>;
     /// Returns the progress of leaving.
     fn leaving(&self) -> LeavingView;
+    /// Has all nodes forget a member that will not come back. The result resolves when they have; the work goes on if it
+    /// is dropped. A node without this function knows no member.
+    fn forget(&self, node: &str) -> Result<Later<()>, ForgetRefused> {
+        let _ = node;
+        Err(ForgetRefused::Unknown)
+    }
     /// Returns all metrics in the text format of Prometheus. It may take a while, and is called where it delays nothing
     /// else.
     fn metrics(&self) -> String;

@@ -26,7 +26,9 @@ pub use bans::{BanRequest, BanView, BansPage, UnbannedView};
 pub use clients::{ClientView, ClientsPage, KickedView, Missing, SubscriptionView, SubscriptionsPage};
 pub use confirmed::Confirmed;
 pub use events::{EventKind, EventView, EventsView};
-pub use leaving::{DrainStage, DrainView, LeaveRefused, LeaveRequest};
+pub use leaving::{
+    DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
+};
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
 pub use slow::{SlowSubscriberView, SlowSubscribersPage};
 pub use stats::{NodeStats, PeerStats, StatsView};

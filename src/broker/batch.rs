@@ -122,9 +122,10 @@ impl Batch {
         }
     }
 
-    /// Notes that the turn changes stored state that belongs to no session. Other nodes have that anyway.
-    pub fn note_change(&mut self, gate: &Arc<DurabilityGate>) {
-        if gate.is_on() && gate.waits_for_disk() {
+    /// Notes that the turn changes stored state that belongs to no session. Unless it is `only_here`, other nodes
+    /// have it anyway.
+    pub fn note_change(&mut self, gate: &Arc<DurabilityGate>, only_here: bool) {
+        if gate.is_on() && (only_here || gate.waits_for_disk()) {
             self.unsaved = Some(gate.clone());
         }
     }

@@ -123,6 +123,19 @@ impl SessionHost for ClusterHost {
         Some(self.0.upgrade()?.sessions.registry.find(id)?.claim())
     }
 
+    fn connection(&self, id: &str) -> Option<(Stamp, bool)> {
+        let client = self.0.upgrade()?.sessions.registry.find(id)?;
+        let state = client.lock();
+        Some((state.connected(&client), state.attachment.is_some()))
+    }
+
+    fn set_claim(&self, id: &str, claim: Stamp) {
+        if let Some(client) = self.0.upgrade().and_then(|broker| broker.sessions.registry.find(id)) {
+            client.set_claim(claim);
+            client.lock().note_record_unsaved();
+        }
+    }
+
     fn finish_received(&self, id: &str) -> Option<Handled> {
         self.0.upgrade()?.sessions.finish_received(id)
     }

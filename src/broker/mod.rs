@@ -157,7 +157,9 @@ impl Broker {
         self.publish_orphaned_wills(&mut batch);
         self.handle_timers(&mut batch);
         self.end_lost_exclusive(now);
-        self.reassign_held_shares(&mut batch);
+        if !self.context.is_returning() {
+            self.reassign_held_shares(&mut batch);
+        }
         self.publish_delayed(&mut batch);
         self.publish_system(&mut batch);
         batch.finish(&self.context.metrics);

@@ -323,10 +323,10 @@ fn a_newer_session_takes_the_messages_of_an_older_one() {
 }
 
 /// The client lost its connection before it could acknowledge a message, and went on with another session elsewhere. It
-/// may not have the message, and gets it again unless it must not come twice.
+/// may not have the message, and gets it again: a duplicate is better than a loss.
 #[test]
 fn a_newer_session_sends_again_what_was_not_acknowledged_in_an_older_one() {
-    for (qos, queued) in [(QoS::AtLeastOnce, 1), (QoS::ExactlyOnce, 0)] {
+    for qos in [QoS::AtLeastOnce, QoS::ExactlyOnce] {
         let (broker, newer) = (broker(), departing("t"));
         let mut older = connect(&broker, false, 100);
         older.client.set_claim(Stamp(3));
@@ -339,7 +339,7 @@ fn a_newer_session_sends_again_what_was_not_acknowledged_in_an_older_one() {
         let arriving = broker.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
         let present = broker.sessions.registry.find("c").expect("it has come");
-        assert_eq!(present.lock().session.queued(), queued, "{qos:?}");
+        assert_eq!(present.lock().session.queued(), 1, "{qos:?}");
     }
 }
 

@@ -56,6 +56,7 @@ fn execute() -> ExitCode {
         Command::Bans(bans) => bans.execute(),
         Command::Trace(trace) => trace.execute(),
         Command::Leave(leave) => leave.execute(),
+        Command::Forget(forget) => forget.execute(),
         Command::Cookie(cookie) => cookie.execute(),
         Command::Passwd(passwd) => passwd.execute(),
         Command::Users(users) => users.execute(),
@@ -123,6 +124,8 @@ enum Command {
     Trace(remote::trace::TraceArgs),
     /// Make a node leave its cluster for good, and end it
     Leave(remote::leave::Leave),
+    /// Have the cluster forget a node that will not come back; its sessions go on from their copy
+    Forget(remote::forget::Forget),
     /// Create a cookie, the secret that the nodes of a cluster share
     Cookie(cookie::Cookie),
     /// Add a user and its password to a password file, or remove a user

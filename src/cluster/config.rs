@@ -8,7 +8,8 @@ use rumormq_gossip::ReplicaId;
 use rumormq_gossip::seal::ClusterKeys;
 
 use super::forward::ForwardLimits;
-use super::link::{Addresses, LinkTls};
+use super::link::{Addresses, LinkTls, SPOKEN};
+use super::membership::{PROTOCOL, ZONE};
 use crate::store::KnownPeer;
 
 /// The settings of the cluster, resolved.
@@ -42,6 +43,10 @@ pub struct ClusterConfig {
     pub puback_timeout: Duration,
     /// Longest time that a connect waits for a silent node that may have the session.
     pub takeover_timeout: Duration,
+    /// The zone of this node.
+    pub zone: Option<String>,
+    /// How long a node that sees fewer than half of the members leaves their sessions and wills alone.
+    pub minority_wait: Duration,
     /// Limits of the forward buffer of each peer.
     pub forward: ForwardLimits,
     /// Most bytes of all forward buffers together. A message that waits for several peers counts for each of them.
@@ -55,10 +60,14 @@ impl ClusterConfig {
     /// Returns the values that membership gossip publishes about this node.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
         let address = |key: &str, address: &Option<String>| Some((key.to_owned(), address.clone()?));
-        [address("mqtt", &self.advertise.mqtt), address("http", &self.advertise.http)]
-            .into_iter()
-            .flatten()
-            .chain([("status".to_owned(), "running".to_owned())])
-            .collect()
+        [
+            address("mqtt", &self.advertise.mqtt),
+            address("http", &self.advertise.http),
+            address(ZONE, &self.zone),
+        ]
+        .into_iter()
+        .flatten()
+        .chain([("status".to_owned(), "running".to_owned()), (PROTOCOL.to_owned(), SPOKEN.max.to_string())])
+        .collect()
     }
 }

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use rumormq_gossip::{NodeName, ReplicaId};
 use smallvec::SmallVec;
 
-use super::Peer;
 use super::config::ClusterConfig;
 use super::host::Host;
 use super::link::SPOKEN;
 use super::membership::{Members, Peers};
 use super::observe::{ClusterCounters, Events};
 use super::shared::identity_of;
+use super::{Peer, origin_of};
 use crate::machine::clock;
 use crate::router::PeerSet;
 
@@ -77,12 +77,32 @@ impl ClusterContext {
         self.peers.all()
     }
 
-    /// Returns the protocol version that a peer is known to speak. For a peer that is reached through a third node,
-    /// this is the oldest version that this node speaks, once the peer's announcements have arrived. A node that is too
-    /// old for a link announces no process.
+    /// Returns this node and those that count as alive, by their numbers in the names of publishes.
+    pub fn live_origins(&self) -> Vec<u64> {
+        let peers = self.peers.all();
+        let live = peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it)));
+        live.chain([self.config.replica.clone()]).map(|replica| origin_of(&replica)).collect()
+    }
+
+    /// Returns the protocol version that this node and a peer have in common. For a peer that is reached through a third
+    /// node, this is known once the peer's announcements have arrived. A node that is too old for a link announces no
+    /// process.
     pub(super) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {
         let linked = self.peers.find(&replica.name)?.protocol();
-        linked.or_else(|| self.members.published_by(replica).process.map(|_| SPOKEN.min))
+        linked.or_else(|| {
+            let published = self.members.published_by(replica);
+            published.process.map(|_| published.protocol.unwrap_or(SPOKEN.min).min(SPOKEN.max))
+        })
+    }
+
+    /// Returns whether a peer knows the rules of custody, which came with link protocol 5.
+    pub(super) fn knows_custody(&self, replica: &ReplicaId) -> bool {
+        self.protocol_of(replica) > Some(4)
+    }
+
+    /// Returns whether there is a reliable way to the replica, and it counts as alive.
+    pub(super) fn is_reachable(&self, replica: &ReplicaId) -> bool {
+        self.peers.find(&replica.name).is_some_and(|peer| peer.is_reachable_as(replica))
     }
 
     /// Returns whether there is a way to the replica, over a link or through a third node.

@@ -3,11 +3,12 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rumormq_gossip::{Entry, ReplicaId, Stamp};
 use tokio::sync::oneshot;
 
+use super::copies::CopyHost;
 use super::forward::Replayed;
 use super::forward::wire::Addressees;
 use super::shared::SharedMessage;
@@ -16,57 +17,6 @@ use crate::message::{ApplicationMessage, PortableMessage, PublishId, TokenOrigin
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::session::pending_replays::{NotNeeded, SessionPart, Wanted};
 use crate::topic::{SubscriptionFilter, TopicFilter};
-
-/// Copies of other nodes' sessions, for the case that such a node is lost. They take no lock but their own, except in
-/// [`CopyHost::revive`].
-pub trait CopyHost {
-    /// Stores changes of a node's state. The first changes replace its former copy.
-    ///
-    /// # Errors
-    /// The changes are malformed.
-    fn take_copy(&self, of: &ReplicaId, is_first: bool, changes: &[u8]) -> Result<(), MalformedSession>;
-
-    /// Returns the nodes whose copies are here.
-    fn copies(&self) -> Vec<ReplicaId>;
-
-    /// Returns the copies that have a session of this client.
-    fn copied(&self, client: &str) -> Vec<Copied>;
-
-    /// Returns at most `max` clients whose sessions a copy has.
-    fn copied_clients(&self, of: &ReplicaId, max: usize) -> Vec<Box<str>>;
-
-    /// Takes over the wills of a node's clients whose sessions end with their connections. A will is published after
-    /// its delay and `grace` have passed, unless its client connects. Returns whether there were any.
-    fn take_wills(&self, of: &ReplicaId, grace: Duration) -> bool;
-
-    /// Drops the wills that this node has found on its disk, because another node publishes them. `of_sessions` says
-    /// whether that includes those of sessions that outlive their connection.
-    fn drop_restored_wills(&self, of_sessions: bool);
-
-    /// Takes over the delayed publishes of a node.
-    fn take_delayed(&self, of: &ReplicaId);
-
-    /// Drops a copy.
-    fn forget_copy(&self, of: &ReplicaId);
-
-    /// Drops a client's session from a copy.
-    fn forget_copied(&self, copied: &Copied, client: &str);
-
-    /// Continues a client's session here with this claim, as if its node had handed it over.
-    ///
-    /// # Errors
-    /// The copy does not have the session, or it cannot be read, or a later session is here.
-    fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<(), MalformedSession>;
-}
-
-/// A session in a copy.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Copied {
-    /// The node whose copy it is.
-    pub of: ReplicaId,
-    /// The claim with which that node had the session.
-    pub claim: Stamp,
-}
 
 /// The broker as the cluster sees it, with one trait for each subject.
 pub trait Host:
@@ -139,6 +89,12 @@ pub trait SessionHost {
     /// cluster are held, so it must not take a lock under which the cluster is called.
     fn session_claim(&self, id: &str) -> Option<Stamp>;
 
+    /// Returns the claim with which the client has last connected to its session here, and whether it is connected.
+    fn connection(&self, id: &str) -> Option<(Stamp, bool)>;
+
+    /// Notes that this node has claimed a session again.
+    fn set_claim(&self, id: &str, claim: Stamp);
+
     /// Asks the client's connection to handle all packets that it has received. The receiver resolves when that is done
     /// or the connection has ended. Returns `None` if the client has no connection here.
     fn finish_received(&self, id: &str) -> Option<oneshot::Receiver<()>>;
@@ -180,6 +136,12 @@ pub trait ReplayHost {
 
     /// Delivers publishes to a session here for which this node is an origin itself.
     fn replay(&self, id: &str, request: u64, publishes: Vec<Replayed>);
+
+    /// Delivers publishes of an origin, by number, that an heir has replayed. Returns whether the session is here.
+    fn replay_inherited(&self, id: &str, origin: u64, publishes: Vec<(u64, PortableMessage)>) -> bool;
+
+    /// Returns the origins that have publishes for a former owner which a session here still needs.
+    fn needed_origins(&self, id: &str, former: &str) -> Vec<u64>;
 
     /// Notes that an origin has replayed everything, or has nothing to replay. See
     /// [`Session::cover`](crate::session::Session::cover).
@@ -236,7 +198,7 @@ pub enum ClientAwareness {
 pub enum Purpose {
     /// The client has connected to that node.
     Resume,
-    /// The current owner leaves, and the other node keeps the session until the client connects.
+    /// The client has not connected since, and the other node keeps the session until it does.
     Keep,
     /// The client has started a new session, or its session has ended.
     Discard,

@@ -14,10 +14,25 @@ use crate::machine::clock;
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
     pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
+        self.streams.keep_order(&self.sets.me(), clock::now());
+        self.review_heirs(clock::now());
         self.start_transport(endpoint).await?;
         self.transport.spawn(tick::run(self.clone()));
         self.transport.spawn(handover::run(self.clone()));
         Ok(())
+    }
+
+    /// Waits until the sessions that are on their way have moved, and the linked peers have all forwards, at most until
+    /// `deadline`. The next batch then has all forwards that are not released.
+    pub async fn finish_work(&self, deadline: Instant) {
+        wait_while(deadline, || self.has_moves(None) || self.context.peers.has_backlog()).await;
+        self.streams.save_all();
+    }
+
+    /// Has the keeper take over what this node still has, because it leaves. Call this when the keeper has got its
+    /// last batch.
+    pub async fn hand_over(&self) {
+        self.have_taken_over(self.context.name_of_node()).await;
     }
 
     /// Waits until the linked peers have everything that this node has written and forwarded, at most until `deadline`.

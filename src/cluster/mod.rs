@@ -44,7 +44,7 @@ use host::Host;
 pub use membership::Peer;
 use observe::AdminRpc;
 pub use observe::{Answered, Answerer, Unanswered};
-pub use sets::{AccessWatermark, ClusterStatus, Retained, Sets, state_label};
+pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Retained, Sets, state_label};
 use shared::SharedCopies;
 
 use crate::machine::clock;

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::membership::Introduced;
 use super::observe::{CHECK_EVERY, HealthWatch};
-use super::{Cluster, copies, handover, wakeups, wall_clock_ms};
+use super::{Cluster, copies, forward, handover, wakeups, wall_clock_ms};
 use crate::machine::clock;
 
 /// Time between two rounds.
@@ -37,8 +37,10 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         if now >= next_round {
             next_round = wakeups::next(now, cluster.round());
             cluster.handle_round(now);
-            handover::tick(&cluster, now);
             copies::tick(&cluster, now);
+            forward::tick(&cluster, now);
+            cluster.review_heirs(now);
+            handover::tick(&cluster, now);
         }
         if now >= next_introductions {
             next_introductions = wakeups::next(now, INTRODUCE_EVERY);
@@ -69,6 +71,10 @@ impl Cluster {
             peer.handle_round(now, self.context.config.puback_timeout);
             self.context.counters.late_lost.inc_by(peer.stream().take_unkept());
         }
+        if self.streams.unsaved_forwards() > 0 {
+            self.context.host.want_batch();
+        }
+        self.review_unknown_members(now);
         self.streams.tell_released();
         self.streams.relieve_buffers(now);
         self.streams.warn_of_losses(now);

@@ -252,6 +252,12 @@ pub struct Config {
     /// that the session outlives its machine: an acknowledgement then waits until that node has the change, too. With
     /// 1, another node has only the wills of the clients. In a cluster of one node, there is no copy.
     pub session_copies: usize,
+    /// The rack or availability zone of this node. Its copy is kept in another zone, if there is a node in one.
+    pub zone: Option<String>,
+    /// How long a node that sees fewer than half of the members assumes that it is the one cut off. It publishes no
+    /// wills of their clients and adopts none of their sessions meanwhile. A shorter time brings false wills in a split;
+    /// a longer one delays true wills after the loss of most machines.
+    pub minority_wait: Duration,
     /// How long the routes and the forward buffer of a dead or stopped node are kept for its return. A shorter time
     /// loses messages in a long outage; a longer one keeps memory for machines that never return.
     pub forget_after: Duration,
@@ -366,6 +372,8 @@ impl Default for Config {
             puback_timeout: Duration::from_secs(1),
             takeover_timeout: Duration::from_secs(2),
             session_copies: 2,
+            zone: None,
+            minority_wait: Duration::from_secs(300),
             forget_after: Duration::from_secs(3600),
             tombstone_ttl: Duration::from_secs(24 * 3600),
             forward_buffer_messages: 100_000,

@@ -334,6 +334,17 @@ pub const SETTINGS: &[Setting] = &[
         "How many nodes have each session: with 2 it outlives its machine",
         |c| &mut c.session_copies,
     ),
+    text(Cluster, "zone", "NAME", "The node's rack or zone; its copy is kept in another one", |c| {
+        &mut c.zone
+    }),
+    number(
+        Cluster,
+        "minority_wait",
+        Millis,
+        0..=YEAR,
+        "How long a node that sees fewer than half of the members leaves their wills and sessions alone",
+        |c| &mut c.minority_wait,
+    ),
     number(
         Cluster,
         "forget_after",

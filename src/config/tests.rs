@@ -77,7 +77,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         }
         "jwt_issuer" | "jwt_audience" | "jwt_username_claim" => ["a", "https://b.org", "c d"],
         "authenticators" => ["password,scram", "certificate", "password"],
-        "cluster_name" => ["a", "b", "c"],
+        "cluster_name" | "zone" => ["a", "b", "c"],
         "allow_anonymous" | "certificate_as_username" | "exclusive_subscriptions" => ["true", "true", "true"],
         "refuse_wide_subscriptions" | "deny_ignored_actions" => ["true", "true", "true"],
         "tls_client_certificates" => ["optional", "optional", "optional"],

@@ -80,9 +80,9 @@ impl DeliveryToken {
         &self.share
     }
 
-    /// Returns whether another node keeps a copy.
-    pub fn has_copy(&self) -> bool {
-        self.copy.is_some()
+    /// Returns the other node that keeps a copy, if there is one.
+    pub fn origin(&self) -> Option<&ReplicaId> {
+        self.copy.as_ref().map(|copy| copy.origin.replica())
     }
 
     /// Returns the form that is sent to another node.

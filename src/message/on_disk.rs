@@ -1,5 +1,6 @@
 //! The copy of a message on disk. All sessions share one copy. It is deleted when no session has the message any more.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use parking_lot::Mutex;
@@ -15,6 +16,8 @@ pub struct OnDisk(OnceLock<Box<DiskCopy>>);
 struct DiskCopy {
     number: u64,
     unneeded: Unneeded,
+    /// The number of the last copy of the node's state that has the message.
+    copied: AtomicU64,
 }
 
 impl OnDisk {
@@ -22,7 +25,13 @@ impl OnDisk {
     /// `unneeded`.
     pub fn set(&self, number: u64, unneeded: &Unneeded) {
         // Only one task writes to disk, so the number is not set yet.
-        let _ = self.0.set(Box::new(DiskCopy { number, unneeded: unneeded.clone() }));
+        let _ =
+            self.0.set(Box::new(DiskCopy { number, unneeded: unneeded.clone(), copied: AtomicU64::new(0) }));
+    }
+
+    /// Notes that the copy of the node's state with this number gets the message. Returns whether it had it already.
+    pub fn note_copied(&self, series: u64) -> bool {
+        self.0.get().is_some_and(|copy| copy.copied.swap(series, Ordering::Relaxed) == series)
     }
 
     /// Returns the number of the copy, if there is one.

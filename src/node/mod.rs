@@ -178,6 +178,8 @@ impl From<TlsError> for ReloadError {
 const TICK: Duration = Duration::from_millis(100);
 /// Time for telling clients that the node stops.
 const GOODBYE_MAX: Duration = Duration::from_secs(2);
+/// Time for giving a keeper all that a node has which stops.
+const HAND_ON_MAX: Duration = Duration::from_secs(20);
 
 /// A running node. If it is dropped without [`Node::stop`], it ends like a crash.
 pub struct Node {
@@ -281,6 +283,7 @@ impl Node {
         let identity_writer =
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
         cluster.transport.ready().await?;
+        cluster.await_return().await;
         broker.permissions.apply_users();
         preflight::warn_of_doubts(&config, &broker);
         view.set_ready();
@@ -407,10 +410,8 @@ impl Node {
     pub async fn stop(mut self) {
         note(&self.cluster, "stops");
         self.say_goodbye(Close::ShuttingDown).await;
-        if let Some(saver) = &self.saver {
-            saver.flush().await;
-        }
-        self.cluster.transport.stop(clock::now() + GOODBYE_MAX).await;
+        self.hand_on().await;
+        self.cluster.transport.end().await;
         if let Some(saver) = self.saver.take() {
             saver.stop().await;
         }
@@ -436,10 +437,11 @@ impl Node {
         }
         note(&self.cluster, "leaves the cluster for good");
         self.say_goodbye(Close::Leaving).await;
+        self.hand_on().await;
         if let Some(saver) = &self.saver {
-            // The node with a copy must not take what has moved to others.
-            saver.flush().await;
+            saver.end_copy().await;
         }
+        self.cluster.hand_over().await;
         self.cluster.leave(clock::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;
@@ -451,6 +453,18 @@ impl Node {
         tracing::info!(node = %self.name, "left the cluster");
     }
 
+    /// Finishes the moves of sessions, and waits until all that this node has is in two places without it, if there are
+    /// nodes for that.
+    async fn hand_on(&self) {
+        let (Some(saver), deadline) = (&self.saver, clock::now() + HAND_ON_MAX) else { return };
+        self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
+        saver.flush(&self.cluster, deadline).await;
+        self.cluster.await_whole().await;
+        // Clients have connected to other nodes meanwhile, and the keeper may have begun to stop, too.
+        self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
+        saver.flush(&self.cluster, deadline).await;
+    }
+
     /// Tells the other nodes not to wait for this one, and disconnects the clients.
     async fn say_goodbye(&mut self, why: Close) {
         self.departure.begin_end();
@@ -459,6 +473,7 @@ impl Node {
         std::mem::take(&mut self.bridges).stop().await;
         self.listening.iter().for_each(JoinHandle::abort);
         self.cluster.transport.announce_stop();
+        self.cluster.copies.note_stopping();
         self.broker.sessions.close_all(why);
         let deadline = clock::now() + GOODBYE_MAX;
         while self.broker.context.metrics.connections.get() > 0 && clock::now() < deadline {
@@ -564,6 +579,8 @@ fn cluster_config(
         join_grace: config.join_grace,
         puback_timeout: config.puback_timeout,
         takeover_timeout: config.takeover_timeout,
+        zone: config.zone.clone(),
+        minority_wait: config.minority_wait,
         forward: ForwardLimits {
             messages: config.forward_buffer_messages,
             bytes: config.forward_buffer_bytes,

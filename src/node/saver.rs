@@ -11,7 +11,7 @@ use tokio::task::JoinHandle;
 use super::blocking::blocking;
 use super::disk::DiskWriter;
 use crate::broker::{Broker, FullSync, Saving, Stored, write_changes};
-use crate::cluster::copies::{CopyScope, Keeper};
+use crate::cluster::copies::{CopyBatch, CopyOutcome, CopyScope, Keeper};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 use crate::store::{Changes, DataDir, Fsync, StateFile, StoreError, Sync};
@@ -23,7 +23,9 @@ const WRITE_EVERY: Duration = Duration::from_millis(50);
 /// sent at once.
 const COPY_EVERY: Duration = Duration::from_millis(500);
 /// The time between two searches for a node that can have the copy.
-const CHECK_EVERY: Duration = Duration::from_millis(200);
+const CHECK_EVERY: Duration = Duration::from_millis(20);
+/// The most bytes of changes that wait for a silent keeper. Beyond that, its copy begins anew.
+const UNSENT_MAX: usize = 64 << 20;
 
 /// The data directory of a node.
 pub(super) struct Directory {
@@ -44,6 +46,8 @@ pub(super) struct Saver {
 enum Request {
     /// Saves all changes now.
     Flush(oneshot::Sender<()>),
+    /// Sends the keeper nothing more.
+    EndCopy(oneshot::Sender<()>),
     /// The last request. `keeps_state` is false if the node belongs to no cluster any more.
     End { keeps_state: bool },
 }
@@ -70,7 +74,7 @@ impl Saver {
         let waits_for_disk = fsync == Some(Fsync::Always);
         if waits_for_disk {
             broker.storage.gate.wait_for_disk();
-            cluster.streams.wait_for_disk(true);
+            broker.storage.note_disk(true);
         }
         let (requests, asked) = mpsc::unbounded_channel();
         let collector = Collector {
@@ -87,10 +91,25 @@ impl Saver {
         Ok(Saver { requests, task: tokio::spawn(collector.run(asked)) })
     }
 
-    /// Saves all changes, while other nodes can still be reached.
-    pub(super) async fn flush(&self) {
+    /// Saves all changes, and waits until all that the node answers for is on another node, at most until `deadline`.
+    pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
+        loop {
+            self.ask(Request::Flush).await;
+            if cluster.is_whole() || clock::now() >= deadline {
+                return;
+            }
+            tokio::time::sleep(CHECK_EVERY).await;
+        }
+    }
+
+    /// Sends the keeper nothing more, because it takes over its copy.
+    pub(super) async fn end_copy(&self) {
+        self.ask(Request::EndCopy).await;
+    }
+
+    async fn ask(&self, request: fn(oneshot::Sender<()>) -> Request) {
         let (done, is_done) = oneshot::channel();
-        let _ = self.requests.send(Request::Flush(done));
+        let _ = self.requests.send(request(done));
         let _ = is_done.await;
     }
 
@@ -158,6 +177,12 @@ struct Copying {
     full_sync: FullSync,
     /// Changes that the keeper has still to get, encoded.
     unsent: Vec<u8>,
+    /// The batch before these, if the keeper has not confirmed it.
+    unconfirmed: Option<CopyBatch>,
+    /// Whether the keeper has not answered since it fell silent.
+    is_silent: bool,
+    /// Whether the keeper lacks a part of the copies that are passed on, as of the last batch.
+    is_passing: bool,
     /// Whether clients learn of a change only when the keeper has it. This begins shortly before the keeper has
     /// everything.
     is_awaited: bool,
@@ -179,9 +204,12 @@ impl Collector {
                         self.save().await;
                         let _ = done.send(());
                     }
+                    Some(Request::EndCopy(done)) => {
+                        self.stop_copying();
+                        let _ = done.send(());
+                    }
                     Some(Request::End { keeps_state }) => {
-                        self.has_ended = true;
-                        self.end_copying();
+                        self.stop_copying();
                         if keeps_state {
                             self.save().await;
                         }
@@ -205,12 +233,16 @@ impl Collector {
         if let Some(copying) = &mut self.copying
             && self.scope == CopyScope::Sessions
             && !copying.is_awaited
+            && !copying.is_silent
             && copying.full_sync.is_complete()
         {
             // Only the last changes are missing, so the next batch completes the copy.
             copying.is_awaited = true;
-            self.broker.storage.gate.wait_for_copy(true);
+            self.broker.storage.wait_for_copy(true);
             self.save_batch().await;
+        }
+        if self.copying.as_ref().is_some_and(|it| !it.is_silent && (!it.is_named || it.is_passing)) {
+            self.broker.storage.gate.wake_writer();
         }
     }
 
@@ -239,13 +271,20 @@ impl Collector {
         let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
         let full_sync =
             self.copying.as_mut().filter(|_| fills).map_or(&mut nothing, |copying| &mut copying.full_sync);
-        let Saving { waiting, stored } = self.broker.take_unsaved(full_sync, &mut changes, covers);
+        let mut saving = self.broker.take_unsaved(full_sync, &mut changes, covers);
         if let Some(copying) = &mut self.copying {
             copying.unsent.extend(write_changes(&changes, self.scope));
+            if self.scope == CopyScope::Sessions {
+                copying.unsent.append(&mut saving.passed_on);
+                copying.is_passing = saving.is_passing || copying.is_passing && !fills;
+            }
+            if copying.is_passing {
+                self.cluster.copies.note_whole(false);
+            }
         }
         let mut progress = std::mem::take(&mut self.early);
-        progress.append(stored);
-        (changes, Saving { waiting, stored: progress })
+        progress.append(saving.stored);
+        (changes, Saving { stored: progress, ..saving })
     }
 
     /// Gives changes to the disk before the keeper has them, because the keeper may be silent.
@@ -255,7 +294,7 @@ impl Collector {
         }
     }
 
-    async fn write(&mut self, changes: Changes, Saving { waiting, stored }: Saving) {
+    async fn write(&mut self, changes: Changes, Saving { waiting, stored, .. }: Saving) {
         let is_changed = !changes.is_empty() || !stored.is_empty();
         let is_written = match &self.disk {
             None => {
@@ -283,14 +322,21 @@ impl Collector {
             return;
         }
         self.searched_at = Some(clock::now());
+        if self.copying.as_ref().is_some_and(|it| it.is_silent && it.unsent.len() > UNSENT_MAX) {
+            self.cluster.copies.begin_copy_anew();
+        }
         match self.cluster.keeper(self.scope) {
             None => self.end_copying(),
-            Some(Keeper { is_new: false, .. }) if self.copying.is_some() => {}
-            Some(_) => {
+            Some(Keeper::Working) if self.copying.is_some() => {}
+            Some(Keeper::Silent) => self.handle_silence(),
+            Some(Keeper::New | Keeper::Working) => {
                 self.end_copying();
                 self.copying = Some(Copying {
                     full_sync: self.broker.begin_full_sync(self.scope),
                     unsent: Vec::new(),
+                    unconfirmed: None,
+                    is_silent: false,
+                    is_passing: false,
                     is_awaited: false,
                     is_named: false,
                 });
@@ -298,51 +344,89 @@ impl Collector {
         }
     }
 
+    /// Goes on without the keeper. It may continue the sessions in its copy, so these are ready for a merge.
+    fn handle_silence(&mut self) {
+        let Some(copying) = &mut self.copying else { return };
+        self.cluster.copies.note_whole(false);
+        (copying.is_silent, copying.is_named) = (true, false);
+        if std::mem::take(&mut copying.is_awaited) {
+            if !self.has_ended {
+                self.broker.sessions.expect_stale_sessions();
+            }
+            self.broker.storage.wait_for_copy(false);
+        }
+    }
+
     /// Ends the copy. Clients do not wait for it any more.
     fn end_copying(&mut self) {
+        self.handle_silence();
         self.copying = None;
-        self.broker.storage.gate.wait_for_copy(false);
+    }
+
+    /// Ends the copy for good. Origins keep the forwards that it does not have.
+    fn stop_copying(&mut self) {
+        self.has_ended = true;
+        self.cluster.streams.hold();
+        self.end_copying();
     }
 
     /// Sends the keeper what it has still to get. Further changes reach the disk meanwhile. If no client waits for the
     /// keeper, clients learn of them.
     async fn copy(&mut self) {
-        let Some(changes) = self.take_unsent() else { return };
+        let Some(batch) = self.next_batch() else { return };
         let (cluster, is_awaited) = (self.cluster.clone(), self.awaits_keeper());
-        let mut copied = pin!(cluster.copies.copy(&changes));
-        let is_copied = loop {
-            tokio::select! {
-                biased;
-                is_copied = &mut copied => break is_copied,
-                () = tokio::time::sleep(WRITE_EVERY), if self.disk.is_some() => {}
-                () = self.broker.storage.gate.batch_wanted(), if !is_awaited => {}
-            }
-            let (changes, saving) = self.collect(false);
-            if is_awaited {
-                self.write_early(changes);
-                self.early = saving.stored;
-            } else {
-                self.write(changes, saving).await;
+        let outcome = {
+            let mut copied = pin!(cluster.copies.copy(&batch));
+            loop {
+                tokio::select! {
+                    biased;
+                    outcome = &mut copied => break outcome,
+                    () = tokio::time::sleep(WRITE_EVERY), if self.disk.is_some() => {}
+                    () = self.broker.storage.gate.batch_wanted(), if !is_awaited => {}
+                }
+                let (changes, saving) = self.collect(false);
+                if is_awaited {
+                    self.write_early(changes);
+                    self.early = saving.stored;
+                } else {
+                    self.write(changes, saving).await;
+                }
             }
         };
-        self.handle_copied(is_copied);
+        match (outcome, &mut self.copying) {
+            (CopyOutcome::Copied, _) => self.handle_copied(),
+            (CopyOutcome::Silent, Some(copying)) => {
+                copying.unconfirmed = Some(batch);
+                self.handle_silence();
+            }
+            _ => self.end_copying(),
+        }
     }
 
-    /// Takes the changes for the next batch to the keeper. Returns `None` if none is due.
-    fn take_unsent(&mut self) -> Option<Vec<u8>> {
+    /// Returns the next batch for the keeper. Returns `None` if none is due.
+    fn next_batch(&mut self) -> Option<CopyBatch> {
         let copying = self.copying.as_mut()?;
         // The first batches are sent even if they are empty, because they show that the keeper has everything.
-        let is_due = !copying.is_named || !copying.unsent.is_empty();
-        is_due.then(|| std::mem::take(&mut copying.unsent))
+        if copying.unconfirmed.is_some() || copying.is_named && copying.unsent.is_empty() {
+            self.cluster.copies.note_whole(copying.is_named && !copying.is_passing);
+            return copying.unconfirmed.take();
+        }
+        let batch = self.cluster.copies.next_batch(std::mem::take(&mut copying.unsent));
+        if batch.is_none() {
+            self.end_copying();
+        }
+        batch
     }
 
-    fn handle_copied(&mut self, is_copied: bool) {
-        let Some(copying) = self.copying.as_mut().filter(|_| is_copied) else { return self.end_copying() };
-        let is_complete = copying.full_sync.is_complete() && copying.unsent.is_empty();
+    fn handle_copied(&mut self) {
+        let Some(copying) = &mut self.copying else { return };
+        copying.is_silent = false;
         // No client waits for the copy of a will.
-        if is_complete && !copying.is_named && (copying.is_awaited || self.scope == CopyScope::Wills) {
-            copying.is_named = true;
+        let is_complete =
+            copying.full_sync.is_complete() && (copying.is_awaited || self.scope == CopyScope::Wills);
+        if is_complete && !std::mem::replace(&mut copying.is_named, true) {
             self.cluster.name_keeper(self.scope);
         }
+        self.cluster.copies.note_whole(copying.is_named && !copying.is_passing);
     }
 }

@@ -87,7 +87,7 @@ fn peers(snapshot: &ClusterStatus, cluster: &Cluster, now: Instant) -> Vec<PeerS
         let (link, via) = link_of(member);
         let peer = cluster.context.peer(&member.replica.name);
         let counters = peer.as_ref().map(|peer| &peer.counters);
-        let backlog = peer.as_ref().map(|peer| peer.backlog(now)).unwrap_or_default();
+        let backlog = peer.as_ref().map(|peer| cluster.streams.backlog(peer, now)).unwrap_or_default();
         let stats = PeerStats {
             node: member.replica.name.to_string(),
             state: state_of(member),

@@ -23,8 +23,8 @@ use crate::admin::view::{
     TargetGroup, UserView, UsersPage,
 };
 use crate::admin::{
-    Answers, ClientsQuery, FirstEntries, Later, LeaveRefused, LeaveRequest, NodeView, PageRange, Readiness,
-    RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, answer,
+    Answers, ClientsQuery, FirstEntries, ForgetRefused, Later, LeaveRefused, LeaveRequest, NodeView,
+    PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, answer,
 };
 use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, Occurrence};
@@ -313,6 +313,17 @@ impl NodeView for View {
 
     fn leaving(&self) -> LeavingView {
         LeavingView { node: self.name(), drain: self.departure.view() }
+    }
+
+    fn forget(&self, node: &str) -> Result<Later<()>, ForgetRefused> {
+        let name = NodeName::parse(node).map_err(|_| ForgetRefused::Unknown)?;
+        if self.cluster.member_answers(&name).ok_or(ForgetRefused::Unknown)? {
+            return Err(ForgetRefused::Answers);
+        }
+        tracing::info!(member = %name, "the operator has the member forgotten");
+        let cluster = self.cluster.clone();
+        let forgetting = tokio::spawn(async move { cluster.forget(&name).await });
+        Ok(Box::pin(async move { forgetting.await.unwrap_or_default() }))
     }
 
     fn metrics(&self) -> String {

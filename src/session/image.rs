@@ -16,6 +16,9 @@ use super::{InFlight, Session, SessionLimits};
 use crate::codec::packet::{PacketId, QoS};
 use crate::message::{DeliveryToken, Message, PortableMessage, PortableToken, PublishId, QueuedMessage};
 
+/// No real session reaches a higher number. If a peer claims one, there must still be numbers left.
+pub const NUMBER_MAX: u64 = u64::MAX / 2;
+
 /// The protocol state of a session without a connection. `M` is [`PortableQueued`] on the way to another node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MessageImage<M = QueuedMessage> {
@@ -82,20 +85,23 @@ pub struct InvalidState;
 impl Session {
     /// Returns the session as a disk would have it.
     pub fn image(&self, now: Instant) -> MessageImage {
-        let messages: BTreeMap<_, _> = (1..).zip(self.kept().map(|it| it.clone().saved_as(0))).collect();
-        let mut numbers = 1..;
-        let queue_from = (messages.len() - self.queue.len() + 1) as u64;
-        let progress = self.progress(|_| numbers.next().unwrap_or_default(), queue_from, now);
+        let mut last = self.numbered;
+        let numbered = self.kept().map(|queued| {
+            last += u64::from(queued.saved == 0);
+            (if queued.saved == 0 { last } else { queued.saved }, queued.clone())
+        });
+        let messages: BTreeMap<_, _> = numbered.collect();
+        let queue_from = messages.keys().nth(messages.len() - self.queue.len()).map_or(last + 1, |it| *it);
+        let mut numbers = messages.keys();
+        let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from, now);
         MessageImage { progress, messages, seen: self.seen().map(|seen| seen.iter().collect()) }
     }
 
-    /// Returns the session for its next owner. This node goes on forwarding the client's publishes, and origins replay
-    /// the messages that wait for them. For `own` and `reached`, see [`Session::export_pending_replays`].
+    /// Returns the session for its next owner. This node goes on forwarding the client's publishes. For `own` and `reached`, see [`Session::export_pending_replays`].
     pub fn export(&self, own: &mut SessionPart, reached: &[(u64, u64)], now: Instant) -> MessageImage {
         let mut image = self.image(now);
         image.progress.unreleased = self.received();
         image.progress.replays = Some(self.export_pending_replays(own, reached));
-        image.progress.held.clear();
         image
     }
 
@@ -108,13 +114,16 @@ impl Session {
         limits: Arc<SessionLimits>,
         now: Instant,
     ) -> Result<Session, InvalidState> {
+        let numbered = Some(image.last()).filter(|last| *last <= NUMBER_MAX).ok_or(InvalidState)?;
         let MessageImage { progress, mut messages, seen } = image;
+        messages.iter_mut().for_each(|(number, queued)| queued.saved = *number);
         let waiting = messages.split_off(&progress.queue_from);
         let entries = progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number)));
         let mut session = Session {
             window: Window::restore(progress.first, entries.collect()).ok_or(InvalidState)?,
             queue: waiting.into_values().collect(),
             unreleased: progress.unreleased.into_iter().collect(),
+            numbered,
             ..Session::new(limits)
         };
         if let Some(seen) = seen {
@@ -122,9 +131,8 @@ impl Session {
         }
         session.release_elsewhere(progress.unreleased_elsewhere);
         session.inherit(progress.replays.unwrap_or_default(), false);
-        // Messages that had waited for replays do not wait any more.
         for queued in progress.held.into_iter().filter_map(|held| held.into_queued(&AcceptLocal, now)) {
-            session.push_seen(queued);
+            session.absorb_one(queued, now);
         }
         Ok(session)
     }
@@ -179,6 +187,12 @@ impl<M> MessageImage<M> {
         MessageImage { progress, messages, seen: None }
     }
 
+    /// Returns the highest number that a message has had.
+    pub fn last(&self) -> u64 {
+        let last = self.messages.last_key_value().map_or(0, |(last, _)| *last);
+        last.max(self.progress.queue_from.saturating_sub(1))
+    }
+
     fn map<N>(self, convert: impl Fn(M) -> Option<N>) -> MessageImage<N> {
         let messages = self.messages.into_iter().filter_map(|(number, it)| Some((number, convert(it)?)));
         MessageImage { progress: self.progress, messages: messages.collect(), seen: self.seen }
@@ -217,16 +231,11 @@ impl MessageImage {
         held.map(|(at, _)| Window::id_after(self.progress.first, at)).collect()
     }
 
-    /// Returns the messages that the client may not have, oldest first. Those with QoS 1 that were sent are among them,
-    /// unless they were acknowledged. Those with QoS 2 that were sent are not: they could arrive twice.
-    pub fn into_undelivered(self) -> impl Iterator<Item = QueuedMessage> {
-        self.messages.into_iter().filter_map(move |(number, queued)| {
-            if number < self.progress.queue_from && queued.qos == QoS::ExactlyOnce {
-                queued.consume(); // [MQTT-4.8.2-5]
-                return None;
-            }
-            Some(queued)
-        })
+    /// Returns the messages that the client may not have, oldest first, each with its number or 0. Those that were sent
+    /// and not acknowledged are among them.
+    pub fn into_undelivered(self, now: Instant) -> impl Iterator<Item = (u64, QueuedMessage)> {
+        let held = self.progress.held.into_iter().filter_map(move |it| it.into_queued(&AcceptLocal, now));
+        self.messages.into_iter().chain(held.map(|queued| (0, queued)))
     }
 }
 

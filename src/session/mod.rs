@@ -16,6 +16,7 @@ pub mod frames;
 pub(crate) mod fuzz;
 pub mod image;
 pub mod limits;
+mod merge;
 mod outbound_alias;
 pub mod outbox;
 pub mod pending_replays;
@@ -24,6 +25,7 @@ pub mod saved;
 mod seen_publishes;
 mod sent;
 mod share;
+pub mod version;
 mod window;
 
 #[cfg(test)]
@@ -140,6 +142,8 @@ pub struct Session {
     /// Messages of the window that were not sent on the current connection yet.
     resend: Sparse<VecDeque<PacketId>>,
     queue: Sparse<Queue>,
+    /// The highest number that a message has got, see [`Session::number_messages`].
+    numbered: u64,
     limits: Arc<SessionLimits>,
     /// The beginning of topics that the client does not see; empty if it sees them whole.
     mountpoint: Box<str>,
@@ -163,6 +167,7 @@ impl Session {
             window: Window::default(),
             resend: Sparse::default(),
             queue: Sparse::default(),
+            numbered: 0,
             limits,
             mountpoint: Box::default(),
             is_transient: false,

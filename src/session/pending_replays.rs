@@ -104,6 +104,8 @@ pub enum MessageSource {
     Replay(u64),
     /// A stale session.
     StaleSession,
+    /// A node that has the streams of an origin which is away or has ended.
+    Heir,
 }
 
 /// The publishes that an origin is asked to replay.
@@ -306,7 +308,7 @@ impl Session {
         }
         let is_kept_apart = match (source, self.uncovered(publish.origin)) {
             (MessageSource::Replay(request), Some(uncovered)) if uncovered.request == request => true,
-            (MessageSource::Replay(_), _) => return Some(Delivered::Known),
+            (MessageSource::Replay(_), _) | (MessageSource::Heir, None) => return Some(Delivered::Known),
             (MessageSource::Route, Some(uncovered)) => uncovered.waits,
             _ => false,
         };
@@ -406,7 +408,7 @@ impl Session {
         self.queue.allocate().push(queued);
     }
 
-    fn absorb_one(&mut self, queued: QueuedMessage, now: Instant) {
+    pub(super) fn absorb_one(&mut self, queued: QueuedMessage, now: Instant) {
         let named = queued.message.publish.filter(|_| queued.token.is_none());
         if named.is_some_and(|publish| self.has_had(publish) || self.is_late(publish)) {
             return;
@@ -452,6 +454,12 @@ impl Session {
     pub fn needs(&self, former: &str, claim: u64, origin: u64) -> bool {
         let mut parts = self.replays.iter().flat_map(|replays| &replays.parts);
         parts.any(|part| part.former == former && part.claim == claim && part.after.contains_key(&origin))
+    }
+
+    /// Returns the origins that have publishes for this former owner which the session still needs.
+    pub fn needed_origins(&self, former: &str) -> Vec<u64> {
+        let parts = self.replays.iter().flat_map(|replays| &replays.parts);
+        parts.filter(|part| part.former == former).flat_map(|part| part.after.keys().copied()).collect()
     }
 
     /// Returns the publishes that origins have to replay. Messages that have waited for too long stop waiting.
@@ -544,7 +552,7 @@ impl Session {
     // Moving.
 
     /// Returns the pending replays for the next owner. `own` is the part of this owner: the origins that it cannot reach, with
-    /// its positions in their streams. Origins that the session waits for already are removed from it. The other
+    /// its positions in their streams. If there are many parts, origins that a former one has are removed from it. The other
     /// origins are in `reached`, each with the number below which this owner has received everything.
     pub fn export_pending_replays(
         &self,
@@ -553,13 +561,19 @@ impl Session {
     ) -> PendingReplaysState {
         let nothing = PendingReplays::default();
         let replays = self.replays.as_deref().unwrap_or(&nothing);
-        own.after.retain(|origin, _| !replays.is_waited_for(*origin));
+        // An origin that was asked for its replay may know this owner's routes, and have dropped those of the former.
+        let was_asked = |origin: &u64| replays.uncovered.get(origin).is_some_and(|it| it.request > 0);
+        // So may one that only a merged holding has waited for.
+        let has_room = replays.parts.len() < PARTS_MAX / 2;
+        own.after.retain(|origin, _| has_room || !replays.is_waited_for(*origin) || was_asked(origin));
         let mut from: BTreeMap<u64, u64> =
             replays.uncovered.iter().map(|(origin, uncovered)| (*origin, uncovered.from)).collect();
         for (origin, position) in &mut own.after {
             // The session may have had a part of this owner's stream before it came here.
             let had = from.entry(*origin).or_default();
-            (position.from, *had) = (*had, position.from.max(*had));
+            // The numbers of publishes are noted while the session waits for a former owner's.
+            let is_noted = replays.is_waited_for(*origin);
+            (position.from, *had) = (*had, if is_noted { *had } else { position.from.max(*had) });
         }
         let reached = reached.iter().filter(|(origin, _)| !replays.is_waited_for(*origin));
         from.extend(reached.copied());

@@ -59,9 +59,9 @@ impl Queue {
         self.messages.iter()
     }
 
-    /// Returns the messages at the end that have no number on disk yet.
-    pub fn unsaved_mut(&mut self) -> impl Iterator<Item = &mut QueuedMessage> {
-        let unsaved = self.messages.iter().rev().take_while(|queued| queued.saved == 0).count();
+    /// Returns the messages at the end that have no number, or a higher one than `last`.
+    pub fn after_mut(&mut self, last: u64) -> impl Iterator<Item = &mut QueuedMessage> {
+        let unsaved = self.messages.iter().rev().take_while(|it| !(1..=last).contains(&it.saved)).count();
         self.messages.range_mut(self.messages.len() - unsaved..)
     }
 

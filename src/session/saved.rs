@@ -30,8 +30,10 @@ pub struct SavedQueued {
 #[derive(Debug, Default)]
 pub struct SavedMessages {
     progress: Option<MessageProgress>,
-    /// The highest number given.
+    /// The highest number that was written.
     last: u64,
+    /// The numbers of messages on disk that belong to a holding which has been replaced.
+    replaced: Vec<u64>,
 }
 
 /// The changes that bring the copy on disk up to date.
@@ -77,15 +79,25 @@ impl SavedQueued {
 impl SavedMessages {
     /// Describes an image that was read from the disk.
     pub fn of(image: &MessageImage) -> SavedMessages {
-        let last = image.messages.last_key_value().map_or(0, |(last, _)| *last);
-        let last = last.max(image.progress.queue_from.saturating_sub(1));
-        SavedMessages { progress: Some(image.progress.clone()), last }
+        SavedMessages { progress: Some(image.progress.clone()), last: image.last(), replaced: Vec::new() }
+    }
+
+    /// Returns the progress that was last written.
+    pub fn progress(&self) -> Option<&MessageProgress> {
+        self.progress.as_ref()
+    }
+
+    /// Notes that another holding has replaced the session. It is written as a whole.
+    pub fn begin_anew(&mut self) {
+        *self = SavedMessages { replaced: self.numbers().collect(), ..SavedMessages::default() };
     }
 
     /// Returns the numbers of all messages that may be on disk.
     pub fn numbers(&self) -> impl Iterator<Item = u64> {
         let saved = self.progress.iter();
-        saved.flat_map(|progress| progress.in_flight().chain(progress.queue_from..=self.last))
+        saved
+            .flat_map(|progress| progress.in_flight().chain(progress.queue_from..=self.last))
+            .chain(self.replaced.iter().copied())
     }
 }
 
@@ -93,8 +105,7 @@ impl Session {
     /// Returns everything that the disk has of the session, for another node that has nothing of it. Call this after
     /// [`Session::save`] and under the same lock.
     pub fn saved(&self, saved: &SavedMessages) -> Difference {
-        let all = self.kept().filter(|queued| queued.saved > 0);
-        let kept = all.filter(|queued| !queued.token.as_ref().is_some_and(|token| token.has_copy()));
+        let kept = self.kept().filter(|queued| queued.saved > 0);
         Difference {
             progress: saved.progress.clone(),
             added: kept.map(|queued| (queued.saved, queued.clone())).collect(),
@@ -102,22 +113,40 @@ impl Session {
         }
     }
 
+    /// Gives each message a number, which it keeps on disks, in copies and on other nodes. Returns the highest number
+    /// so far.
+    pub fn number_messages(&mut self) -> u64 {
+        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(u64::MAX));
+        for queued in self.window.published_mut().chain(waiting).filter(|it| it.saved == 0) {
+            self.numbered += 1;
+            queued.saved = self.numbered;
+        }
+        self.numbered
+    }
+
+    /// Removes the queued messages with these numbers, which are sorted.
+    pub fn remove_numbers(&mut self, numbers: &[u64]) {
+        self.take_queued_if(|queued| numbers.binary_search(&queued.saved).is_ok());
+    }
+
+    /// Notes that the numbers up to this one have been given.
+    pub fn skip_numbers(&mut self, last: u64) {
+        self.numbered = self.numbered.max(last);
+    }
+
     /// Compares the session with its copy on disk. Returns the difference, and treats it as written.
     pub fn save(&mut self, saved: &mut SavedMessages, now: Instant) -> Difference {
         let mut difference = Difference::default();
-        let waiting = self.queue.if_allocated().into_iter().flat_map(Queue::unsaved_mut);
-        for queued in self.window.published_mut().chain(waiting).filter(|it| it.saved == 0) {
-            saved.last += 1;
-            queued.saved = saved.last;
-            // A message with a copy elsewhere is not stored. If this node is lost, the node that has a copy of the
-            // message gives it to another member.
-            if !queued.token.as_ref().is_some_and(|token| token.has_copy()) {
-                difference.added.push((queued.saved, queued.clone()));
-            }
+        self.number_messages();
+        let last = std::mem::replace(&mut saved.last, self.numbered);
+        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(last));
+        for queued in self.window.published_mut().chain(waiting).filter(|it| it.saved > last) {
+            difference.added.push((queued.saved, queued.clone()));
         }
         let queue_from = self.queue.iter().next().map_or(saved.last + 1, |queued| queued.saved);
         let progress = self.progress(|queued| queued.saved, queue_from, now);
         difference.removed = self.queue.if_allocated().map(Queue::take_removed).unwrap_or_default();
+        difference.removed.append(&mut saved.replaced);
         if saved.progress.as_ref() != Some(&progress) {
             // Numbers rise from the front of the window to the end of the queue.
             let in_flight: Vec<u64> = progress.in_flight().collect();

@@ -31,9 +31,9 @@ impl Changes {
         self.tables.entry(table).or_default().insert(key.into(), value);
     }
 
-    /// Returns whether the key gets a value.
-    pub fn puts(&self, table: Table, key: &[u8]) -> bool {
-        self.tables.get(&table).and_then(|values| values.get(key)).is_some_and(Option::is_some)
+    /// Returns whether a table has changes.
+    pub fn has(&self, table: Table) -> bool {
+        self.tables.contains_key(&table)
     }
 
     /// Adds later changes.

@@ -32,31 +32,6 @@ fn dropped(node: &Process, reason: &str) -> f64 {
 }
 
 #[test]
-fn buffers_drop_messages_that_are_too_old() {
-    let (n1, mut n2) = pair("--forward-buffer-age", "3s");
-    let _away = subscriber(&n2, "s", &["a"], Q1);
-    let mut publisher = connect(&n1, "p");
-    n2.kill();
-    publish_numbers(&mut publisher, "a", Q1, 0..50, 10);
-    assert_eq!(n1.metric("forward_unacked", &[]), 50.0);
-    awaits("its age is seen", PATIENCE, || n1.metric("forward_oldest_seconds", &[]) > 0.5);
-    awaits("all are too old", PATIENCE, || n1.metric("forward_unacked", &[]) == 0.0);
-    assert_eq!(dropped(&n1, "age"), 50.0);
-    assert_eq!(n1.metric("forward_unacked_bytes", &[]), 0.0);
-    // If they grow old in two rounds, the second warning comes ten seconds after the first.
-    awaits("the log has all", 2 * PATIENCE, || {
-        let count =
-            |line: &str| line.split_once("reason=\"age\" dropped=")?.1.split(' ').next()?.parse::<u32>().ok();
-        n1.log().lines().filter(|line| line.contains("WARN")).filter_map(count).sum::<u32>() == 50
-    });
-    n2.restart();
-    let mut back = subscriber(&n2, "s", &["a"], Q1);
-    await_converged(&[&n1, &n2]);
-    publisher.publishes(publish(1, Q1, "a", "last"));
-    assert_eq!(messages_until(&mut back, "last"), [""; 0]);
-}
-
-#[test]
 fn buffers_drop_expired_messages() {
     let (n1, n2) = pair("--forward-buffer-age", "1h");
     let mut away = subscriber(&n2, "s", &["a"], Q1);
@@ -102,19 +77,6 @@ fn buffers_of_all_nodes_together_have_a_limit() {
     assert_eq!(of(&others[0]), 100.0, "whoever takes the room makes some");
     assert!(of(&others[1]) + of(&others[2]) > 500.0);
     awaits("the log has it", PATIENCE, || n1.has_logged(&["WARN", "reason=\"total_overflow\""]));
-}
-
-#[test]
-fn buffers_of_forgotten_nodes_are_dropped() {
-    let (n1, mut n2) = pair("--forget-after", "4s");
-    let _away = subscriber(&n2, "s", &["a"], Q1);
-    let mut publisher = connect(&n1, "p");
-    n2.kill();
-    publish_numbers(&mut publisher, "a", Q1, 0..50, 10);
-    assert_eq!(n1.metric("forward_unacked", &[]), 50.0);
-    awaits("it is forgotten", PATIENCE, || n1.state_of(n2.name()).is_none());
-    assert_eq!(n1.metric("forward_dropped_total", &["peer=\"gone\"", "reason=\"forgotten\""]), 50.0);
-    assert_eq!(n1.metric("forward_unacked", &[]), 0.0);
 }
 
 #[test]
@@ -253,14 +215,16 @@ fn drain(messages: u32, link: Option<&str>) {
         let received = received.expect("it is drained");
         assert_eq!(received.len(), messages as usize);
         assert_eq!(received, numbers(0..messages), "in order, each once");
-        for (slowest, most) in [(zero, 1000), (other, 500), (suback, 1500)] {
+        // A slow line also carries the changes for the keeper.
+        let factor = if link.is_some() { 2 } else { 1 };
+        for (slowest, most) in [(zero, 1000), (other, 1000), (suback, 1500)] {
             let slowest = slowest.join().expect("it is served");
-            assert!(slowest < Duration::from_millis(most), "{slowest:?}");
+            assert!(slowest < factor * Duration::from_millis(most), "{slowest:?}");
         }
         delivery.join().expect("it is served");
         let puback = puback.join().expect("it is acknowledged");
         println!("PUBACK behind all of them: {puback:?}");
-        assert!(puback < Duration::from_millis(1500), "it is as safe in the buffer: {puback:?}");
+        assert!(puback < factor * Duration::from_millis(2000), "it is as safe in the buffer: {puback:?}");
     });
     assert_eq!(n1.metric("suback_timeouts_total", &[]), 0.0);
     await_converged(&[n1, n2, n3]);

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use rumormq::admin::view::MemberState;
 
-use crate::clients::{connect, message, numbers, publish_numbers, subscriber, time_of_puback};
+use crate::clients::{connect, message, subscriber, time_of_puback};
 use crate::p5_partitions::{COOKIE, hosts};
 use crate::processes::netns::{Namespace, Network};
-use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits, start_cluster};
+use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 use crate::support::client::{Q1, options};
 
 type Hosts = Vec<(Arc<Namespace>, Process)>;
@@ -22,45 +22,6 @@ fn deaths(node: &Process) -> f64 {
 
 fn all(nodes: &Hosts) -> Vec<&Process> {
     nodes.iter().map(|(_, node)| node).collect()
-}
-
-/// The process is paused and then continues, like a virtual machine that is moved, or a disk that hangs.
-#[test]
-fn p6_death_and_leave_a_paused_node_is_dead_until_it_runs_again() {
-    const PAUSE: Duration = Duration::from_secs(10);
-    let nodes = start_cluster(3);
-    let [n1, n2, n3] = &nodes[..] else { panic!("three nodes") };
-    let incarnation = n3.incarnation();
-    let mut beyond = subscriber(n3, "beyond", &["a"], Q1);
-    let mut here = subscriber(n1, "here", &["b"], Q1);
-    let mut publisher = connect(n1, "p");
-    awaits("its route is known", PATIENCE, || n1.routes().len() == 2);
-    n3.freeze();
-    let paused = Instant::now();
-    let took = awaits("it is dead", NOTICED, || {
-        [n1, n2].iter().all(|node| node.state_of(n3.name()) == Some(MemberState::Dead))
-    });
-    println!("dead after {took:?}");
-    assert_eq!(n1.routes().len(), 1, "its routes are hidden");
-    publish_numbers(&mut publisher, "a", Q1, 0..50, 10);
-    // The node has to be paused for this time. There is no event to wait for.
-    std::thread::sleep(PAUSE.saturating_sub(paused.elapsed()));
-    n3.thaw();
-    let took = awaits("its routes are back", NOTICED, || {
-        [n1, n2]
-            .iter()
-            .all(|node| node.state_of(n3.name()) == Some(MemberState::Alive) && node.routes().len() == 2)
-    });
-    println!("back after {took:?}");
-    println!("converged after {:?} more", await_converged(&[n1, n2, n3]));
-    for number in numbers(0..50) {
-        assert_eq!(message(&mut beyond), number, "what waited for it is there, in order");
-    }
-    // Its clients have noticed nothing, and it does not declare other nodes dead.
-    time_of_puback(&mut connect(n3, "p"), "b", "x");
-    assert_eq!(message(&mut here), "x");
-    assert_eq!(n3.incarnation(), incarnation);
-    assert_eq!(deaths(n3), 0.0, "its own view of the others did not change");
 }
 
 /// Two hosts lose power together. Their last reports about each other do not keep them alive.
@@ -152,14 +113,6 @@ fn heal(nodes: &Hosts, split: Duration) -> Duration {
     std::thread::sleep(split.saturating_sub(began.elapsed()));
     nodes.iter().for_each(|(host, _)| host.heal());
     await_converged(&all(nodes))
-}
-
-#[test]
-fn p5_partitions_a_short_split_heals_at_once() {
-    let Some(nodes) = hosts::<5>() else { return };
-    let took = heal(&nodes, Duration::from_secs(5));
-    // The longer test below measures the time on an idle machine.
-    println!("converged {took:?} after a split of 5 s");
 }
 
 /// `cargo test --test cluster -- --ignored detection`

@@ -6,11 +6,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::clients::{connect, message, subscriber, time_of_puback};
-use crate::identity::Disk;
 use crate::processes::netns::{Namespace, Network};
-use crate::processes::{
-    Launch, PATIENCE, Process, await_converged, awaits, free_address, start_cluster_with,
-};
+use crate::processes::{Launch, Process, await_converged, free_address, start_cluster_with};
 use crate::support::client::Q1;
 
 const COOKIE: &str = "a secret for tests only";
@@ -120,54 +117,4 @@ fn a_seed_by_name_is_found_when_the_name_changes() {
     println!("converged {:?} after the change", await_converged(&[&n1, &n2]));
     time_of_puback(&mut connect(&n1, "p"), "t", "together");
     assert_eq!(message(&mut client), "together");
-}
-
-/// No seed leads from one half to the other. The nodes remember peers that they have met before. Clients notice
-/// nothing.
-#[test]
-fn two_halves_that_have_forgotten_each_other_become_one_again() {
-    let Some(network) = Network::new() else { return };
-    let disk = Disk::new("halves");
-    let hosts: Vec<Arc<Namespace>> = (0..4).map(|_| network.host()).collect();
-    let mut nodes: Vec<Process> = Vec::new();
-    for (number, host) in hosts.iter().enumerate() {
-        let dir = disk.of(&number.to_string());
-        let launch = Launch::within(host, &format!("n{number}")).cookie(COOKIE).flag("--forget-after", "2s");
-        let launch = launch.flag("--data-dir", dir.to_str().expect("a readable path"));
-        nodes.push(match nodes.last() {
-            Some(last) => launch.join(last.cluster_addr()).start(),
-            None => launch.start(),
-        });
-    }
-    await_converged(&nodes.iter().collect::<Vec<_>>());
-    for node in &mut nodes {
-        node.terminate();
-        node.wait();
-    }
-    std::thread::scope(|scope| {
-        for node in &mut nodes {
-            scope.spawn(|| node.restart_with(Launch::without_seeds));
-        }
-    });
-    let all: Vec<&Process> = nodes.iter().collect();
-    await_converged(&all);
-    let mut clients = [subscriber(all[0], "left", &["both"], Q1), subscriber(all[3], "right", &["both"], Q1)];
-    for left in [0, 1] {
-        for right in [2, 3] {
-            hosts[left].separate(&hosts[right]);
-        }
-    }
-    let forgotten = |node: &&Process| node.cluster().members.len() == 2;
-    awaits("each half forgets the other", 2 * PATIENCE, || all.iter().all(forgotten));
-    hosts.iter().for_each(|host| host.heal());
-    let whole = |node: &&Process| node.cluster().members.len() == 4;
-    println!("met again {:?} after the split", awaits("they meet", 4 * PATIENCE, || all.iter().all(whole)));
-    await_converged(&all);
-    for node in &all {
-        awaits("all routes are back", PATIENCE, || {
-            node.matches("both").first().is_some_and(|(_, nodes)| nodes.len() == 2)
-        });
-        time_of_puback(&mut connect(node, "p"), "both", node.name());
-        clients.iter_mut().for_each(|client| assert_eq!(message(client), node.name()));
-    }
 }

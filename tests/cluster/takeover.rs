@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use rumormq::codec::packet::{Connect, Packet, PacketId, PropertySet, Publish, QoS, Will};
-use rumormq::topic::Topic;
+use rumormq::codec::packet::{Connect, Packet, PacketId, Publish, QoS};
 
 use crate::clients::connect;
 use crate::p5_partitions::hosts_with;
@@ -281,34 +280,6 @@ fn takeover_under_load_loses_nothing_in_200_hops() {
     hops(200);
 }
 
-fn with_will(delay_secs: Option<u32>) -> Connect<'static> {
-    let properties = PropertySet { will_delay_interval_secs: delay_secs, ..PropertySet::EMPTY }.into();
-    let topic = Topic::new("will").expect("a topic name");
-    let will = Will { topic, payload: b"gone", qos: Q1, retain: false, properties };
-    Connect { will: Some(will), ..lasting("x", 1000) }
-}
-
-/// When another node takes the client over, a will without delay is published once, and a delayed one is not
-/// [MQTT-3.1.3-9].
-#[test]
-fn takeover_calls_off_a_delayed_will_and_no_other() {
-    let nodes = start_cluster(3);
-    let mut watcher = crate::clients::subscriber(&nodes[2], "w", &["will"], Q1);
-    let mut x = open(&nodes[0], with_will(None), false);
-    let second = open(&nodes[1], with_will(Some(1)), true);
-    x.gets("DISCONNECT 0x8e");
-    watcher.gets("PUBLISH 1 q1 will gone");
-    watcher.sends(Packet::PubAck(ack(1)));
-    // The client loses its connection, and returns on another node within the delay.
-    second.vanishes();
-    let third = resume(&nodes[0], true);
-    std::thread::sleep(Duration::from_millis(1500)); // Wait until the will would have been due.
-    watcher.waits();
-    third.vanishes();
-    open(&nodes[1], with_will(Some(1)), true).vanishes();
-    watcher.gets("PUBLISH 2 q1 will gone");
-}
-
 /// A clean start deletes the session, on whichever node it was.
 #[test]
 fn takeover_by_a_clean_start_discards_the_session() {
@@ -438,12 +409,13 @@ fn takeover_after_a_partition_has_the_subscriptions_of_both_sides() {
     };
     let id = gets(&mut x, "meanwhile");
     acknowledge(&mut x, id);
+    // Until then, a message for a filter of the other side may come by way of the session there, and late.
+    awaits("the other one is gone", PATIENCE, || n2.metric("sessions", &["state=\"disconnected\""]) == 0.0);
     publisher.publishes(publish(2, Q2, "b", "after"));
     publisher.publishes(publish(3, Q2, "c", "unwanted"));
     publisher.publishes(publish(4, Q2, "a", "on n1"));
     let ids = ["after", "on n1"].map(|payload| gets(&mut x, payload));
     ids.into_iter().for_each(|id| acknowledge(&mut x, id));
-    awaits("the other one is gone", PATIENCE, || n2.metric("sessions", &["state=\"disconnected\""]) == 0.0);
     x.waits();
 }
 

@@ -54,8 +54,9 @@ fn run(rounds: u32, publishing: Publishing) {
     let mut random = Random::seeded();
     let dir = DataDir::new(&format!("crash-{rounds}-{publishing:?}"));
     // More than the publisher is ahead at most.
-    let launch = dir.launch("n1").flag("--fsync", "always").flag("--max-queued-messages", "10000");
-    let other = (publishing == Publishing::Elsewhere).then(|| Launch::new("n2").start());
+    let roomy = |launch: Launch| launch.flag("--max-queued-messages", "10000");
+    let launch = roomy(dir.launch("n1").flag("--fsync", "always"));
+    let other = (publishing == Publishing::Elsewhere).then(|| roomy(Launch::new("n2")).start());
     let launch = other.iter().fold(launch, |launch, other| launch.join(other.cluster_addr()));
     let mut node = launch.start();
     if let Some(other) = &other {

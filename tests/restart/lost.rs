@@ -372,8 +372,13 @@ fn a_session_outlives_the_end_of_its_node() {
         publisher.publishes(publish(2, Q1, "t", "after"));
         let mut subscriber = Client::start(third.mqtt_addr(), lasting("s", 3600));
         subscriber.gets("CONNACK 0x00 present");
-        // The lost node may have used the first identifiers.
-        subscriber.gets("PUBLISH 25034 q1 t before");
-        subscriber.gets("PUBLISH 25035 q1 t after");
+        // A node that has not handed the session over may have used the first identifiers.
+        for expected in ["before", "after"] {
+            let frame = subscriber.frame().expect("a message");
+            assert!(
+                matches!(frame.packet(), Packet::Publish(it) if it.payload == expected.as_bytes()),
+                "{expected}"
+            );
+        }
     }
 }

@@ -17,16 +17,39 @@ fn survive(have_disks: bool, faults: &[(Millis, Fault, HostId, Millis)]) {
 }
 
 #[test]
-fn acknowledgements_are_fast_again_after_all_nodes_have_restarted_in_turn() {
-    survive(true, &[(0, Fault::RollingRestart, 1, 0)]);
+fn sessions_outlive_their_node_after_its_keeper_has_restarted() {
+    survive(true, &[(0, Fault::Stop, 1, 2_000), (20_000, Fault::Forget, 2, 0)]);
 }
 
 #[test]
 fn acknowledgements_are_fast_again_after_a_keeper_has_paused() {
-    survive(false, &[(0, Fault::Pause, 1, 5_000), (20_000, Fault::Pause, 2, 5_000)]);
+    survive(false, &[(0, Fault::Pause, 1, 5_000), (10_000, Fault::Pause, 2, 5_000)]);
 }
 
 #[test]
-fn sessions_outlive_their_node_after_its_keeper_has_restarted() {
-    survive(true, &[(0, Fault::Stop, 1, 2_000), (20_000, Fault::LoseDisk, 2, 70_000)]);
+fn sessions_outlive_their_node_and_a_restart_of_its_keeper() {
+    survive(
+        true,
+        &[(0, Fault::LoseDisk, 1, 40_000), (20_000, Fault::Kill, 2, 0), (6_000, Fault::Kill, 3, 0)],
+    );
+}
+
+#[test]
+fn sessions_outlive_a_rolling_restart_without_data_directories() {
+    survive(false, &[(0, Fault::RollingRestart, 1, 0)]);
+}
+
+#[test]
+fn sessions_outlive_the_stop_of_two_nodes_of_three() {
+    survive(false, &[(0, Fault::Stop, 1, 20_000), (300, Fault::Stop, 2, 20_000)]);
+}
+
+#[test]
+fn an_older_data_directory_loses_nothing() {
+    survive(true, &[(20_000, Fault::OldDisk, 1, 0), (6_000, Fault::Kill, 2, 0)]);
+}
+
+#[test]
+fn clients_that_stay_connected_in_a_long_split_get_nothing_twice() {
+    survive(true, &[(0, Fault::Cut, 1, 90_000)]);
 }

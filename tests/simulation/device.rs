@@ -1,4 +1,4 @@
-//! A device: a client with a lasting session, which publishes now and then, announces itself with a retained message,
+//! A device: a client, mostly with a lasting session, which publishes now and then, announces itself with a retained message,
 //! and has a will that takes the announcement back. The first device watches the wills of all.
 
 use std::collections::BTreeSet;
@@ -36,6 +36,8 @@ pub enum Habit {
     Moving,
     /// It is mostly away.
     Sleeping,
+    /// It is steady, and its session ends with its connection.
+    Transient,
 }
 
 /// The part of a scenario, which tells devices what to do.
@@ -135,7 +137,12 @@ impl Device {
         let (id, status) = (format!("d{}", self.id), format!("status/{}", self.id));
         let version = if self.id % 3 == 2 { ProtocolVersion::V311 } else { ProtocolVersion::V500 };
         let offline = format!("offline {}", self.connection);
-        let login = Login { id: &id, version, lasts: true, will: Some((&status, &offline)) };
+        let login = Login {
+            id: &id,
+            version,
+            lasts: self.habit != Habit::Transient,
+            will: Some((&status, &offline, None)),
+        };
         let (mut connection, is_present) = Connection::open(node, login).await?;
         self.record(|connection| connection.opened = Some((now(), is_present)));
         self.resume(&mut connection, is_present).await?;
@@ -158,9 +165,10 @@ impl Device {
         }
         if !self.is_subscribed {
             let inbox = format!("inbox/{}", self.id);
-            let filters = [&*inbox, "all", "status/+"];
-            let filters = &filters[..if self.id == 0 { 3 } else { 2 }];
-            connection.send(mqtt::subscribe(filters, QoS::ExactlyOnce, PacketId::MIN)).await?;
+            let mut filters = vec![&*inbox, "all"];
+            filters.extend((self.id == 0).then_some("status/+"));
+            filters.extend((self.habit == Habit::Sleeping).then_some("$share/workers/jobs"));
+            connection.send(mqtt::subscribe(&filters, QoS::ExactlyOnce, PacketId::MIN)).await?;
         }
         if !self.option.1 {
             self.send_option(connection).await?;
@@ -177,7 +185,7 @@ impl Device {
     async fn work(&mut self, connection: &mut Connection) -> io::Result<End> {
         let keep_alive = Duration::from_secs(KEEP_ALIVE_SECS.into());
         let leaves = match self.habit {
-            Habit::Steady | Habit::Slow => Millis::MAX,
+            Habit::Steady | Habit::Slow | Habit::Transient => Millis::MAX,
             Habit::Moving => now() + self.between(5_000, 50_000),
             Habit::Sleeping => now() + self.between(2_000, 15_000),
         };
@@ -223,6 +231,7 @@ impl Device {
             }
             0 | 1 => Kind::Reading,
             2 => Kind::Broadcast,
+            3 => Kind::Job,
             _ => Kind::Direct(self.random.below(devices)),
         };
         let qos = *self.random.one_of(&[QoS::AtLeastOnce, QoS::ExactlyOnce]);
@@ -277,6 +286,7 @@ impl Device {
         let (topic, payload, retain) = match kind {
             Kind::Direct(to) => (format!("inbox/{to}"), id.to_string(), false),
             Kind::Broadcast => ("all".to_owned(), id.to_string(), false),
+            Kind::Job => ("jobs".to_owned(), id.to_string(), false),
             Kind::Probe(_) => (format!("option/{}", self.id), id.to_string(), false),
             Kind::Reading => (format!("reading/{}", self.id), id.to_string(), true),
             Kind::Online(connection) => (format!("status/{}", self.id), format!("online {connection}"), true),

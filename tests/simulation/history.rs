@@ -74,6 +74,8 @@ pub enum Kind {
     Direct(DeviceId),
     /// For all devices.
     Broadcast,
+    /// For any of the sleeping devices, which share a subscription.
+    Job,
     /// The retained reading of its publisher.
     Reading,
     /// The retained announcement that this connection is open.
@@ -91,6 +93,10 @@ pub struct Incident {
     pub node: HostId,
     /// From the fault until it was mended. For a node that was away, until it was ready again.
     pub time: Range<Millis>,
+    /// The other members at that time.
+    pub others: Vec<HostId>,
+    /// When the node's process ended.
+    pub ended: Option<Millis>,
     /// Whether the node has a data directory.
     pub has_disk: bool,
     /// Whether the node has said `session_copies` 2 just before.

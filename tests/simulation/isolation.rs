@@ -4,6 +4,7 @@
 use std::env;
 use std::fmt;
 use std::process::{Command, Output};
+use std::time::Duration;
 
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::fmt::format::Writer;
@@ -15,6 +16,9 @@ use crate::world;
 
 /// Set in the process that runs a history, to the history's seed.
 const ISOLATED: &str = "RUMORMQ_ISOLATED";
+
+/// A history fails if its time does not pass for this long, because a task loops without waiting.
+const STANDSTILL_MAX: Duration = Duration::from_secs(30);
 
 /// Returns the name of the test that runs on this thread.
 pub fn this_test() -> String {
@@ -38,6 +42,13 @@ pub fn run_if_isolated(history: impl FnOnce(u64) + Send) -> bool {
         report(panic);
         std::process::exit(101);
     }));
+    std::thread::spawn(|| {
+        let mut last = world::progress();
+        loop {
+            std::thread::sleep(STANDSTILL_MAX);
+            assert_ne!(std::mem::replace(&mut last, world::progress()), last, "simulated time stands still");
+        }
+    });
     if let Ok(filter) = env::var("LOG") {
         let filter: Targets = filter.parse().expect("LOG is a filter such as rumormq=debug");
         tracing_subscriber::registry()

@@ -10,6 +10,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
+//! | [`script`] | lets a test say each step, as those in [`rules`] and [`timers`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -25,6 +26,9 @@ mod operator;
 #[allow(dead_code, reason = "other tests use the rest")]
 #[path = "../support/random.rs"]
 mod random;
+mod rules;
 mod scenario;
+mod script;
 mod search;
+mod timers;
 mod world;

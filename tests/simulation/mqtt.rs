@@ -33,20 +33,20 @@ pub struct Login<'a> {
     pub version: ProtocolVersion,
     /// Whether the session outlives the connection.
     pub lasts: bool,
-    /// The topic and the payload of a retained will with QoS 2.
-    pub will: Option<(&'a str, &'a str)>,
+    /// The topic, the payload and the delay in seconds of a retained will with QoS 2.
+    pub will: Option<(&'a str, &'a str, Option<u32>)>,
 }
 
 impl Connection {
     /// Connects to a node. Also returns Session Present.
     pub async fn open(node: HostId, login: Login<'_>) -> io::Result<(Connection, bool)> {
         let Login { id, version, lasts, will } = login;
-        let will = will.map(|(name, payload)| Will {
+        let will = will.map(|(name, payload, will_delay_interval_secs)| Will {
             topic: topic(name),
             payload: payload.as_bytes(),
             qos: QoS::ExactlyOnce,
             retain: true,
-            properties: Properties::NONE,
+            properties: PropertySet { will_delay_interval_secs, ..PropertySet::EMPTY }.into(),
         });
         let expiry = lasts.then_some(86_400);
         let connect = Connect {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use rumormq::admin::{LeaveRequest, NodeView};
+use rumormq::admin::{ForgetRefused, LeaveRequest, NodeView};
 use rumormq::config::Config;
 use rumormq::node::Node;
 use rumormq_gossip::NodeName;
@@ -20,6 +20,8 @@ pub struct Nodes {
     pub world: World,
     /// Whether the nodes have data directories.
     pub have_disks: bool,
+    /// Changes the default settings of each node that starts.
+    pub configure: fn(&mut Config),
     /// The nodes that belong to the cluster, whether they run or not.
     members: BTreeMap<HostId, Arc<Process>>,
 }
@@ -34,7 +36,7 @@ struct Process {
 
 impl Nodes {
     pub fn new(seed: u64, have_disks: bool) -> Nodes {
-        Nodes { world: World::new(seed), have_disks, members: BTreeMap::new() }
+        Nodes { world: World::new(seed), have_disks, configure: |_| {}, members: BTreeMap::new() }
     }
 
     pub fn members(&self) -> Vec<HostId> {
@@ -45,8 +47,8 @@ impl Nodes {
     pub fn start(&mut self, node: HostId) {
         let others = self.members.keys().filter(|other| **other != node);
         let cluster = address_of(node, CLUSTER_PORT);
-        let config = Config {
-            node: Some(NodeName::parse(&format!("n{node}@{}", cluster.ip())).expect("a name")),
+        let mut config = Config {
+            node: Some(name_of(node)),
             join: others.map(|other| address_of(*other, CLUSTER_PORT).into()).collect(),
             data_dir: self.have_disks.then(|| "/data".into()),
             cluster,
@@ -54,6 +56,7 @@ impl Nodes {
             http: address_of(node, HTTP_PORT),
             ..Config::default()
         };
+        (self.configure)(&mut config);
         let process = Arc::new(Process::default());
         self.members.insert(node, process.clone());
         self.world.start(node, run(config, process));
@@ -68,6 +71,18 @@ impl Nodes {
     pub fn leave(&mut self, node: HostId, drain: bool) -> bool {
         self.ask(node, |view| view.leave(&LeaveRequest { drain, ..LeaveRequest::default() }).is_ok())
             == Some(true)
+    }
+
+    /// Asks another node to have this one forgotten. Returns whether none objects.
+    pub fn forget(&mut self, node: HostId) -> bool {
+        let name = name_of(node);
+        let mut answers = self
+            .members()
+            .into_iter()
+            .filter_map(|other| self.ask(other, |view| view.forget(name.as_str()).err()));
+        answers
+            .find(|refused| *refused != Some(ForgetRefused::Unknown))
+            .is_none_or(|refused| refused.is_none())
     }
 
     /// Notes that a node has left.
@@ -85,12 +100,20 @@ impl Nodes {
         self.world.within(node, || ask(&*view))
     }
 
-    /// Returns a metric of a node, without the prefix `rumormq_`.
+    /// Returns a metric of a node, without the prefix `rumormq_`. It is the sum over all labels.
     pub fn metric(&mut self, node: HostId, name: &str) -> Option<f64> {
+        self.labelled(node, name, "")
+    }
+
+    /// Returns the sum of a metric over the labels that contain this text.
+    pub fn labelled(&mut self, node: HostId, name: &str, label: &str) -> Option<f64> {
         let page = self.ask(node, |view| view.metrics())?;
-        page.lines().find_map(|line| {
-            line.strip_prefix("rumormq_")?.strip_prefix(name)?.strip_prefix(' ')?.parse().ok()
-        })
+        let values = page.lines().filter_map(|line| {
+            let (labels, value) = line.strip_prefix("rumormq_")?.strip_prefix(name)?.rsplit_once(' ')?;
+            let is_meant = (labels.is_empty() || labels.starts_with('{')) && labels.contains(label);
+            value.parse::<f64>().ok().filter(|_| is_meant)
+        });
+        values.reduce(|sum, value| sum + value)
     }
 
     /// Lets time pass until a condition holds, for at most `limit`. Returns whether it does.
@@ -104,6 +127,10 @@ impl Nodes {
         }
         true
     }
+}
+
+pub fn name_of(node: HostId) -> NodeName {
+    NodeName::parse(&format!("n{node}@{}", address_of(node, CLUSTER_PORT).ip())).expect("a name")
 }
 
 /// Does what the command `rumormq run` does.

@@ -29,6 +29,8 @@ pub enum Fault {
     PowerOff,
     /// Its machine loses its power, and comes back with an empty disk.
     LoseDisk,
+    /// Its machine is lost for good, and the operator says `forget`.
+    Forget,
     /// It gets SIGTERM, and comes back with an earlier snapshot of its data directory.
     OldDisk,
     /// It gets SIGSTOP.
@@ -93,6 +95,7 @@ impl Step {
             SlowDisk,
             FullDisk,
             ClockJump(ahead),
+            Forget,
         ];
         Step {
             number,
@@ -195,13 +198,14 @@ impl Operator {
         let others: Vec<_> = self.nodes.members().into_iter().filter(|other| *other != node).collect();
         let has = |other: &HostId, is: fn(Fault) -> bool| self.open.get(other).is_some_and(|it| is(it.fault));
         let is_needed = others.iter().all(|other| has(other, Fault::ends_process));
-        let staying =
-            others.iter().filter(|other| !has(other, |it| matches!(it, Fault::Drain | Fault::Leave)));
+        let staying = others
+            .iter()
+            .filter(|other| !has(other, |it| matches!(it, Fault::Drain | Fault::Leave | Fault::Forget)));
         !self.open.contains_key(&node)
             && (fault == Fault::Add || self.nodes.members().contains(&node))
             && !(fault.ends_process() && is_needed)
             && match fault {
-                Fault::Drain | Fault::Leave => staying.count() >= 2,
+                Fault::Drain | Fault::Leave | Fault::Forget => staying.count() >= 2,
                 Fault::OldDisk => self.nodes.have_disks && self.snapshots.contains_key(&node),
                 Fault::SlowDisk | Fault::FullDisk => self.nodes.have_disks,
                 _ => true,
@@ -214,12 +218,21 @@ impl Operator {
         }
         let now = self.now();
         let had_copy = self.nodes.metric(node, "session_copies") == Some(2.0) || fault == Fault::Add;
-        let incident =
-            Incident { step, fault, node, time: now..now, has_disk: self.nodes.have_disks, had_copy };
+        let others = self.nodes.members().into_iter().filter(|other| *other != node).collect();
+        let incident = Incident {
+            step,
+            fault,
+            node,
+            time: now..now,
+            others,
+            ended: None,
+            has_disk: self.nodes.have_disks,
+            had_copy,
+        };
         match fault {
             Fault::Stop | Fault::OldDisk | Fault::RollingRestart => self.nodes.terminate(node),
             Fault::Kill => self.nodes.world.kill(node),
-            Fault::PowerOff | Fault::LoseDisk => self.nodes.world.power_off(node),
+            Fault::PowerOff | Fault::LoseDisk | Fault::Forget => self.nodes.world.power_off(node),
             Fault::Drain | Fault::Leave if !self.nodes.leave(node, fault == Fault::Drain) => return,
             fault => self.switch(fault, node, true),
         }
@@ -258,7 +271,16 @@ impl Operator {
         let OpenFault { incident, fault, mend_at, is_mended } = self.open[&node];
         assert!(now < mend_at + PATIENCE, "n{node} does not get over {fault:?}");
         if !is_mended {
+            if !is_running {
+                self.plant.lock().history.incidents[incident].ended.get_or_insert(now);
+            }
             if now < mend_at || fault.ends_process() && is_running {
+                return;
+            }
+            // A careful operator waits until all other nodes are there.
+            if fault == Fault::Forget
+                && (self.open.len() > 1 && now < mend_at + PATIENCE / 2 || !self.nodes.forget(node))
+            {
                 return;
             }
             self.mend(fault, node);
@@ -274,7 +296,7 @@ impl Operator {
 
     fn mend(&mut self, fault: Fault, node: HostId) {
         match fault {
-            Fault::Drain | Fault::Leave => return self.nodes.remove(node),
+            Fault::Drain | Fault::Leave | Fault::Forget => return self.nodes.remove(node),
             Fault::LoseDisk => self.nodes.world.disk(node).restore(Contents::new()),
             Fault::OldDisk => self.nodes.world.disk(node).restore(self.snapshots[&node].clone()),
             fault => self.switch(fault, node, false),
@@ -289,6 +311,6 @@ impl Fault {
     /// Returns whether the node's process ends.
     pub fn ends_process(self) -> bool {
         use Fault::*;
-        matches!(self, Stop | Kill | PowerOff | LoseDisk | OldDisk | RollingRestart | Drain | Leave)
+        matches!(self, Stop | Kill | PowerOff | LoseDisk | OldDisk | RollingRestart | Drain | Leave | Forget)
     }
 }

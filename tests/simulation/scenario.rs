@@ -22,9 +22,9 @@ const DEVICES: HostId = 0;
 const INSPECTOR: HostId = 255;
 /// The time after the last fault in which everything has to arrive.
 const SETTLE: Millis = 90_000;
-const HABITS: [Habit; 9] = {
+const HABITS: [Habit; 11] = {
     use Habit::*;
-    [Steady, Steady, Steady, Slow, Moving, Moving, Sleeping, Sleeping, Sleeping]
+    [Steady, Steady, Steady, Slow, Moving, Moving, Sleeping, Sleeping, Sleeping, Transient, Transient]
 };
 
 pub struct Scenario {

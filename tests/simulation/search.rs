@@ -8,8 +8,12 @@ use parking_lot::Mutex;
 
 use crate::check;
 use crate::isolation::{isolate, run_if_isolated, setting, text, this_test};
+use crate::operator::Step;
 use crate::random;
 use crate::scenario::Scenario;
+
+/// As many seeds as take about two minutes without optimisation.
+const FIXED_SEEDS: u64 = 8;
 
 /// Runs a scenario, and prints what has happened. The process fails if there is a finding.
 pub fn judge(scenario: &Scenario) {
@@ -25,9 +29,17 @@ pub fn judge(scenario: &Scenario) {
 }
 
 /// Judges an operator who works at random for `MINUTES`, or else for this many. With `STEPS`, a list such as `2,5`, all
-/// other steps are left out.
+/// other steps are left out. With `FAULTS`, a list such as `Stop,Cut`, the operator causes only these.
 fn judge_random(seed: u64, minutes: u64) {
     let mut scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(minutes));
+    if let Ok(names) = std::env::var("FAULTS") {
+        let is_named =
+            |step: &Step| names.split(',').any(|name| format!("{:?}", step.fault).starts_with(name));
+        let mut named = (0..1_000_000).map(|number| Step::random(seed, number)).filter(is_named);
+        for step in scenario.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
+            step.fault = named.next().expect("FAULTS names a fault").fault;
+        }
+    }
     if let Ok(kept) = std::env::var("STEPS") {
         let is_kept = |number: u64| kept.split(',').any(|kept| kept == number.to_string());
         for (_, step) in &mut scenario.steps {
@@ -81,6 +93,14 @@ fn random_operators() {
         None => {
             run_seeds((setting("FIRST").unwrap_or_else(random::seed)..).take_while(|_| Instant::now() < end))
         }
+    }
+}
+
+/// Runs the first seeds for two simulated minutes each.
+#[test]
+fn fixed_seeds_have_no_finding() {
+    if !run_if_isolated(|seed| judge_random(seed, 2)) {
+        run_seeds(1..=FIXED_SEEDS);
     }
 }
 

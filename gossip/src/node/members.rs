@@ -45,6 +45,8 @@ pub(super) struct Member {
     conflict_reported: bool,
     /// Whether it was dead and is back. It may know what the nodes know that were with it.
     pub returned: bool,
+    /// Whether it needs the elements of its node's earlier starts no longer. See [`Node::hold_earlier_starts`].
+    has_settled: bool,
 }
 
 /// News of a lane beyond the applied state.
@@ -76,6 +78,7 @@ impl Member {
             changed_round: round,
             conflict_reported: false,
             returned: false,
+            has_settled: false,
         }
     }
 
@@ -256,7 +259,7 @@ impl Node {
         // The elements of an earlier start count until everything that the later start began with is here. The later
         // one may have died before any node had that.
         if let Some(newer) = self.newer_than(replica)
-            && self.has_all_of(&newer)
+            && self.has_all_of(&newer, now)
             && !self.vouches_for(replica, now)
             && !(alive && self.is_established(&newer, now))
         {
@@ -450,7 +453,7 @@ impl Node {
         }
         let Some(newest) = known.iter().max().map(|newest| (*newest).clone()) else { return };
         let older: Vec<ReplicaId> = known.into_iter().filter(|older| **older < newest).cloned().collect();
-        let complete = self.has_all_of(&newest);
+        let complete = self.has_all_of(&newest, now);
         // For a while after a restart, other nodes still have answers of the previous incarnation, even if its number
         // is the higher one.
         let is_outlived = self.members.get(&newest).is_some_and(Member::is_live)
@@ -483,10 +486,31 @@ impl Node {
         }
     }
 
-    /// Returns whether everything that the replica had at its start is here. For this node itself that is true.
-    fn has_all_of(&self, replica: &ReplicaId) -> bool {
+    /// Returns whether the replica's elements can take the place of those of earlier starts. For this node itself that is
+    /// true.
+    fn has_all_of(&self, replica: &ReplicaId, now: Instant) -> bool {
         let applied = |set| self.lane(set, replica).map_or(0, |lane| lane.head().seq);
-        self.members.get(replica).is_none_or(|member| member.is_restored(applied))
+        self.members.get(replica).is_none_or(|member| {
+            let is_held = !member.has_settled && now.saturating_duration_since(member.first_seen) < self.hold;
+            member.is_restored(applied) && !is_held
+        })
+    }
+
+    /// Keeps the elements of a node's earlier starts until [`Node::handle_settled`] is called for its latest one, but at
+    /// most for this time. This is for applications in which a node may start without the state behind these elements.
+    pub fn hold_earlier_starts(&mut self, at_most: Duration) {
+        self.hold = at_most;
+    }
+
+    /// Handles the news that a replica needs the elements of its node's earlier starts no longer.
+    pub fn handle_settled(&mut self, replica: &ReplicaId, now: Instant) {
+        if self
+            .members
+            .get_mut(replica)
+            .is_some_and(|member| !std::mem::replace(&mut member.has_settled, true))
+        {
+            self.supersede(&replica.name, now);
+        }
     }
 
     /// Handles the case that a start of this node with a higher incarnation is known. If that one is alive, two nodes

@@ -1,4 +1,6 @@
-//! The request to leave the cluster, and its progress.
+//! The requests that end a membership, and their progress.
+
+use std::time::Duration;
 
 use axum::Json;
 use axum::body::Body;
@@ -8,10 +10,12 @@ use axum::http::StatusCode;
 use crate::admin::body::whole;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::view::{LeaveRequest, LeavingView};
+use crate::admin::view::{ForgetRefused, ForgetRequest, ForgottenView, LeaveRequest, LeavingView};
 
 /// Longest time of grace, in seconds.
 const GRACE_MAX: f64 = 3600.0;
+/// Longest time for which a request waits until a member is forgotten.
+const FORGET_MAX: Duration = Duration::from_secs(4);
 
 /// Reads the request from the body of `POST /api/v1/leave`.
 fn read(body: &[u8]) -> Result<LeaveRequest, String> {
@@ -43,10 +47,23 @@ pub(in crate::admin) async fn leaving(State(shared): ApiView) -> Json<LeavingVie
     Json(shared.view.leaving())
 }
 
+pub(in crate::admin) async fn forget(
+    State(shared): ApiView,
+    body: Body,
+) -> Result<Json<ForgottenView>, ApiError> {
+    let ForgetRequest { node } = serde_json::from_slice(&whole(body).await?)
+        .map_err(|error| ApiError::bad_request(error.to_string()))?;
+    let forgotten = shared.view.forget(&node).map_err(|refused| match refused {
+        ForgetRefused::Unknown => ApiError(StatusCode::NOT_FOUND, refused.to_string()),
+        ForgetRefused::Answers => ApiError(StatusCode::CONFLICT, refused.to_string()),
+    })?;
+    let done = tokio::time::timeout(FORGET_MAX, forgotten).await.is_ok();
+    Ok(Json(ForgottenView { node, done }))
+}
+
 #[cfg(test)]
 mod tests {
     use std::num::NonZeroU32;
-    use std::time::Duration;
 
     use super::*;
 

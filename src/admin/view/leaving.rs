@@ -1,4 +1,4 @@
-//! The types of `/api/v1/leave`.
+//! The types of `/api/v1/leave` and `/api/v1/forget`.
 
 use std::num::NonZeroU32;
 use std::time::Duration;
@@ -70,4 +70,32 @@ pub enum LeaveRefused {
         "no other live node takes this one's clients and sessions: start one, or leave without a drain, which ends the sessions"
     )]
     NoOtherNode,
+}
+
+/// The body of `POST /api/v1/forget`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ForgetRequest {
+    /// The name of the member that will not come back.
+    pub node: String,
+}
+
+/// The answer to `POST /api/v1/forget`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ForgottenView {
+    /// The member.
+    pub node: String,
+    /// Whether it is forgotten already. Otherwise its sessions are still being taken over.
+    pub done: bool,
+}
+
+/// The reason why a node refuses to forget another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ForgetRefused {
+    /// There is no member with that name.
+    #[error("there is no member with this name: `rumormq nodes` lists them")]
+    Unknown,
+    /// The member answers.
+    #[error("this member runs: use `rumormq leave` on it, or stop it first")]
+    Answers,
 }

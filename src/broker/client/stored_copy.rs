@@ -19,6 +19,8 @@ pub struct StoredCopy {
     /// Whether something other than the session's messages has changed, too.
     pub is_record_changed: bool,
     pub messages: SavedMessages,
+    /// The number of the last copy of the node's state that has got the whole session.
+    pub copied: u64,
     /// Whether only the will is stored, because the session ends with its connection, or sessions are not stored.
     pub is_will_only: bool,
 }

@@ -297,8 +297,16 @@ impl Broker {
             let expects_stale_session =
                 !connect.clean_start && cluster.handovers.note_possible_stale_session(client.id(), batch.now);
             let mut state = client.lock();
+            let ClientState { record, session, .. } = &mut *state;
             if expects_stale_session {
-                state.session.note_publishes();
+                record.lineage.begin_notes(session);
+            }
+            if !record.expiry.is_zero() || !is_new || expects_stale_session {
+                record.lineage.note_connected(claimed.stamp.0);
+            }
+            if let Some(ancestry) = record.lineage.ancestry.if_allocated().filter(|_| !is_present) {
+                // The client counts on no subscription from before.
+                ancestry.notes.since = ancestry.notes.since.and(Some(ancestry.version.rank));
             }
             if !is_present {
                 state.record.lineage.began = Some(claimed.stamp.0);

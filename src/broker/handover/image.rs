@@ -2,7 +2,7 @@
 //!
 //! | where | how the image is written | its version |
 //! |---|---|---|
-//! | disk, keeper | an entry each for the head, the progress and every message | the format of `state` |
+//! | disk, keeper | an entry each for the head and the notes, the progress and the version, and every message | the format of `state` |
 //! | backup | the head's record, the progress and the messages | the format of the backup |
 //! | move | [`SessionImage::write`] | [`VERSION`] |
 //!
@@ -10,15 +10,18 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
 use super::protocol_4;
 use super::record::PortableRecord;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::sessions::{PendingWill, TimerKey};
+use crate::broker::sessions::{Ancestry, PendingWill, TimerKey};
 use crate::cluster::host::MalformedSession;
 use crate::message::{PortableMessage, QueuedMessage};
 use crate::session::image::{MessageImage, PortableQueued};
+use crate::session::pending_replays::SessionPart;
+use crate::session::version::Rank;
 use crate::topic::TopicFilter;
 
 /// The version of an image that moves. It follows a zero byte, with which no session of link protocol 4 begins.
@@ -29,6 +32,8 @@ const VERSION: u8 = 1;
 pub struct SessionImage<M = QueuedMessage> {
     pub head: SessionHead,
     pub body: MessageImage<M>,
+    /// It is empty in a backup, and in an image of release a0e3e2a.
+    pub ancestry: Ancestry,
 }
 
 /// A session without its messages.
@@ -93,7 +98,53 @@ impl SessionHead {
     }
 }
 
+impl<M> SessionImage<M> {
+    /// Returns the rank, also of an image without a version.
+    pub fn rank(&self) -> Rank {
+        match self.ancestry.version.is_known() {
+            true => self.ancestry.version.rank,
+            false => Rank { connected: self.head.claim, changes: 0 },
+        }
+    }
+}
+
 impl ClientState {
+    /// Returns the image of the session for another holding. See [`Session::export`](crate::session::Session::export).
+    pub(super) fn export(
+        &mut self,
+        client: &Client,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+        now: Instant,
+    ) -> SessionImage {
+        self.record.lineage.advance(&mut self.session);
+        let ancestry = Ancestry::clone(&self.record.lineage.ancestry);
+        let own_ancestry = self.record.lineage.ancestry.allocate();
+        own_ancestry.version.fork();
+        own_ancestry.fresh = None;
+        let head = SessionHead::of(client, self, now);
+        SessionImage { head, body: self.session.export(own, reached, now), ancestry }
+    }
+
+    /// Returns the stamp of the claim with which the client has last connected.
+    pub(in crate::broker) fn connected(&self, client: &Client) -> Stamp {
+        let version = &self.record.lineage.ancestry.version;
+        if version.is_known() { Stamp(version.rank.connected) } else { client.last_claim() }
+    }
+
+    /// Notes that the will of the client's last connection is published. Returns the claim of that connection.
+    pub(in crate::broker) fn note_will_published(&mut self, client: &Client) -> Stamp {
+        let connected = self.connected(client);
+        // If the client is connected, the will is that of the connection before.
+        if let Some(ancestry) =
+            self.record.lineage.ancestry.if_allocated().filter(|_| self.attachment.is_none())
+        {
+            ancestry.notes.will_of = connected.0;
+            self.note_record_unsaved();
+        }
+        connected
+    }
+
     /// Returns when the will is published. `None` while its client is connected.
     pub(in crate::broker) fn will_due(&self) -> Option<Instant> {
         self.record.timers.will.map(TimerKey::at).or(self.record.timers.will_due)
@@ -112,6 +163,11 @@ impl ClientState {
 }
 
 impl PortableWill {
+    /// Returns the rest of the delay.
+    pub fn delay(&self) -> Duration {
+        Duration::from_millis(self.delay_ms)
+    }
+
     /// Returns the will of another node. `None` if it is malformed.
     pub fn into_pending(self, now: Instant) -> Option<PendingWill> {
         let message = self.message.into_message(now)?;
@@ -127,7 +183,7 @@ pub(crate) fn fuzz(data: &[u8]) {
     use crate::session::Session;
     use crate::session::image::AcceptLocal;
     let _ = PortableRecord::read(data).map(PortableRecord::into_record);
-    let Ok(SessionImage { head, body }) = SessionImage::read(data) else { return };
+    let Ok(SessionImage { head, body, .. }) = SessionImage::read(data) else { return };
     let (limits, now) = (std::sync::Arc::default(), Instant::now());
     let _ = head.will.and_then(|will| will.into_pending(now));
     let body = body.accept(&AcceptLocal, now);

@@ -1,22 +1,31 @@
 //! Installs the image of a session, wherever it comes from.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use super::image::SessionImage;
+use super::image::{SessionHead, SessionImage};
 use super::record::PortableRecord;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
-use crate::broker::client::Client;
+use crate::broker::client::{Client, ClientState};
 use crate::broker::persistence::Clocks;
 use crate::broker::publish::Subscriber;
+use crate::broker::sessions::{Ancestry, Fresh};
 use crate::cluster::host::MalformedSession;
 use crate::machine::clock;
 use crate::session::Session;
+use crate::session::image::NUMBER_MAX;
 use crate::session::pending_replays::SessionPart;
 use crate::session::saved::SavedMessages;
+use crate::session::version::Rank;
+use crate::topic::SubscriptionFilter;
+
+/// How long the will of a restored session waits at least. A keeper with link protocol 4 says by then that it has
+/// published the will.
+const RESTORED_WILL_WAITS: Duration = Duration::from_secs(3);
 
 /// Where an image comes from.
 pub enum ImageSource<'a> {
@@ -100,19 +109,31 @@ impl Broker {
         mut source: ImageSource<'_>,
     ) -> Result<(), MalformedSession> {
         self.check_newest(client.id(), claim)?;
-        let (SessionImage { head, body }, clocks) = (image, Clocks::read());
-        let (now, cluster, has_notes) = (clocks.now, self.context.cluster.get(), body.seen.is_some());
-        let limits = self.context.limits().session.clone();
-        let mut session = Session::from_image(body, limits, now).map_err(|_| MalformedSession)?;
-        // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
-        if cluster.is_some_and(|cluster| cluster.handovers.note_possible_stale_session(client.id(), now)) {
-            session.note_publishes();
+        let (has_notes, clocks) =
+            (image.body.seen.is_some() || image.ancestry.version.is_known(), Clocks::read());
+        let (now, cluster) = (clocks.now, self.context.cluster.get());
+        let is_restored = matches!(source, ImageSource::Disk(..));
+        let (head, mut session, mut ancestry) = self.open_image(image, now)?;
+        ancestry.fresh = None;
+        if !matches!(source, ImageSource::Move(_)) {
+            ancestry.version.fork();
+        }
+        if matches!(source, ImageSource::Disk(..) | ImageSource::Copy(_)) {
+            let restored_on = cluster.filter(|_| is_restored).map(|cluster| cluster.streams.number());
+            ancestry.fresh = Some(Fresh { last: ancestry.version.last(), restored_on, since: Some(now) });
         }
         if let ImageSource::Copy(part) = &mut source {
+            ancestry.notes.had_below = had_below(part);
             session.continue_from_copy(part);
         }
-        let is_restored = matches!(source, ImageSource::Disk(..));
+        // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
+        let may_have_twin =
+            cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
         let mut state = client.lock();
+        *state.record.lineage.ancestry.allocate() = ancestry;
+        if may_have_twin {
+            state.record.lineage.begin_notes(&mut session);
+        }
         let held = std::mem::replace(&mut state.session, session);
         state.session.absorb(held, now);
         match source {
@@ -130,14 +151,8 @@ impl Broker {
         if !is_restored {
             self.storage.keep_stored(client, &mut state);
         }
-        if let Some(will) = head.will.and_then(|will| will.into_pending(now)) {
-            let due = head.will_due_ms.map_or(now + will.delay, |at| clocks.to_instant(at)).min(ends);
-            state.record.will = Some(Box::new(will));
-            match is_restored {
-                true => self.sessions.set_restored_will_timer(client, &mut state, due, now),
-                false => self.sessions.set_will_timer(client, &mut state, due),
-            }
-        }
+        let earliest = if is_restored { now + RESTORED_WILL_WAITS } else { now };
+        self.install_will(client, &mut state, &head, earliest, clocks);
         client.set_claim(claim);
         drop(state);
         let former = self.sessions.registry.replace_if(client.clone(), |former| is_older(former, claim));
@@ -152,7 +167,72 @@ impl Broker {
     }
 }
 
+impl Broker {
+    /// Merges the copy of a lost node into a client's session here. `part` has the publishes that this node would still
+    /// have got.
+    pub(in crate::broker) fn merge_copy(
+        &self,
+        client: &Arc<Client>,
+        image: SessionImage,
+        mut part: SessionPart,
+    ) -> Result<(), MalformedSession> {
+        let now = clock::now();
+        let (head, mut session, mut ancestry) = self.open_image(image, now)?;
+        ancestry.notes.had_below = had_below(&part);
+        session.continue_from_copy(&mut part);
+        let body = session.export(&mut SessionPart::none(), &[], now);
+        self.merge_image(client, SessionImage { head, body, ancestry }).map(drop)
+    }
+
+    /// Returns the parts of an image: its head, a session without a connection, and an ancestry with a version.
+    pub(super) fn open_image(
+        &self,
+        image: SessionImage,
+        now: Instant,
+    ) -> Result<(SessionHead, Session, Ancestry), MalformedSession> {
+        let rank = image.rank();
+        let SessionImage { head, body, mut ancestry } = image;
+        if !ancestry.version.is_known() {
+            let unsubscribed = PortableRecord::read(&head.record)?.lineage.2;
+            let filters = unsubscribed.iter().filter_map(|text| SubscriptionFilter::parse(text).ok());
+            ancestry.notes.changed =
+                filters.map(|filter| (filter, Rank { changes: u64::MAX, ..rank })).collect();
+        }
+        ancestry.version.rank = rank;
+        let limits = self.context.limits().session.clone();
+        let mut session = Session::from_image(body, limits, now).map_err(|_| MalformedSession)?;
+        if ancestry.version.last().max(rank.changes) > NUMBER_MAX {
+            return Err(MalformedSession);
+        }
+        session.skip_numbers(ancestry.version.last());
+        // A stored version is not written again for each message.
+        ancestry.version.advance(session.number_messages(), || getrandom::u64().unwrap_or_default());
+        Ok((head, session, ancestry))
+    }
+
+    /// Lets the will of an image wait for its time, at least until `earliest`.
+    pub(super) fn install_will(
+        &self,
+        client: &Arc<Client>,
+        state: &mut ClientState,
+        head: &SessionHead,
+        earliest: Instant,
+        clocks: Clocks,
+    ) {
+        let Some(will) = head.will.clone().and_then(|will| will.into_pending(clocks.now)) else { return };
+        let due = head.will_due_ms.map_or(clocks.now + will.delay, |at| clocks.to_instant(at));
+        let due = state.record.timers.expiry.map_or(due, |ends| due.min(ends.at()));
+        state.record.will = Some(Box::new(will));
+        self.sessions.set_will_timer(client, state, due.max(earliest));
+    }
+}
+
 /// A session that is being opened has no claim yet, and is not older.
 fn is_older(former: &Client, claim: Stamp) -> bool {
     former.claim() > Stamp::default() && former.claim() < claim
+}
+
+/// Returns for each origin the number below which the copy of a lost node has had all publishes.
+fn had_below(part: &SessionPart) -> BTreeMap<u64, u64> {
+    part.after.iter().map(|(origin, position)| (*origin, position.from)).collect()
 }

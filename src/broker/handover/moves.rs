@@ -6,7 +6,7 @@ use parking_lot::MutexGuard;
 use rumormq_gossip::Stamp;
 
 use super::replays::with_session_here;
-use super::{ImageSource, PortableRecord, SessionHead, SessionImage};
+use super::{ImageSource, PortableRecord, SessionImage};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::{Occasion, deliver_copy};
@@ -86,6 +86,9 @@ impl Broker {
         } else {
             state.detach();
             (state.record.shipped, state.record.departs) = (false, true);
+            let ancestry = state.record.lineage.ancestry.allocate();
+            ancestry.version.rank.changes += u64::from(std::mem::take(&mut ancestry.is_served));
+            state.note_record_unsaved();
             // As in a takeover on one node, only a delayed will is cancelled [MQTT-3.1.3-9]. If the client has not
             // connected to the other node, a will that waits goes on waiting.
             let waits = purpose == Purpose::Keep && state.record.timers.will.is_some();
@@ -161,6 +164,19 @@ impl Broker {
 }
 
 impl Sessions {
+    /// Lets all stored sessions note what they get, because their copy may be continued without them.
+    pub fn expect_stale_sessions(&self) {
+        let Some(cluster) = self.context.cluster.get() else { return };
+        let now = clock::now();
+        for client in self.registry.clients() {
+            let mut state = client.lock();
+            if state.is_stored() && cluster.handovers.note_possible_stale_session(client.id(), now) {
+                let ClientState { record, session, .. } = &mut *state;
+                record.lineage.begin_notes(session);
+            }
+        }
+    }
+
     /// Lets the session forget which messages it has had, because no stale session will be merged.
     pub(crate) fn expects_no_stale_session(&self, id: &str) {
         if let Some(client) = self.registry.find(id) {
@@ -168,8 +184,10 @@ impl Sessions {
             if self.context.cluster.get().is_some_and(|cluster| cluster.handovers.expects_stale_session(id)) {
                 return; // A stale session is expected again.
             }
-            state.session.forget_publishes();
-            state.record.lineage.unsubscribed.take();
+            let ClientState { record, session, .. } = &mut *state;
+            if record.lineage.end_notes(session) {
+                state.note_record_unsaved();
+            }
         }
     }
 }
@@ -227,7 +245,7 @@ impl Departing for Kept {
         state.record.shipped = true;
         state.record.was_shipped = true;
         let now = clock::now();
-        if portion == Portion::StaleSession {
+        if portion == Portion::StaleSession && protocol <= 4 {
             state.record.will = None; // The client is connected, or has another will.
         }
         let timer = state.record.timers.allocate().will.take();
@@ -235,10 +253,11 @@ impl Departing for Kept {
             broker.sessions.cancel_timer(timer);
         }
         state.record.timers.allocate().will_due = timer.map(TimerKey::at);
-        let mut head = SessionHead { claim: self.claim.0, ..SessionHead::of(&self.client, &state, now) };
+        let SessionImage { mut head, body, mut ancestry } = state.export(&self.client, own, reached, now);
+        head.claim = self.claim.0;
         head.will.take_if(|_| timer.is_none()); // Only a will that waits for its delay moves.
-        SessionImage { head, body: state.session.export(own, reached, now).into_portable(now) }
-            .write(protocol)
+        ancestry.fresh.take_if(|fresh| !self.broker.upgrade().is_some_and(|it| it.is_fresh(fresh, now)));
+        SessionImage { head, body: body.into_portable(now), ancestry }.write(protocol)
     }
 
     fn forget(&self) {
@@ -283,8 +302,7 @@ impl Arriving for Expected {
         let client = self.client.clone().ok_or(MalformedSession)?;
         // The origins of messages for groups are told when these are accepted.
         broker.check_newest(client.id(), claim)?;
-        let SessionImage { head, body } = SessionImage::read(state)?;
-        let image = SessionImage { head, body: body.accept(&*broker, clock::now()) };
+        let image = broker.read_image(state)?;
         broker.install(&client, image, claim, ImageSource::Move(missing))?;
         self.client = None;
         let client = Arc::downgrade(&client);

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::image::{PortableWill, SessionHead, SessionImage};
 use super::record::{PortableRecord, PortableSubscriptions};
+use crate::broker::sessions::Ancestry;
 use crate::codec::packet::PacketId;
 use crate::message::PublishId;
 use crate::session::InFlight;
@@ -31,7 +32,7 @@ struct MovingSession {
 }
 
 pub fn write(image: SessionImage<PortableQueued>) -> Option<Vec<u8>> {
-    let SessionImage { head, body: MessageImage { progress, mut messages, seen } } = image;
+    let SessionImage { head, body: MessageImage { progress, mut messages, seen }, .. } = image;
     let record = PortableRecord::read(&head.record).ok()?;
     let session = MovingSession {
         first: progress.first,
@@ -77,6 +78,7 @@ pub fn read(bytes: &[u8]) -> Option<SessionImage<PortableQueued>> {
     Some(SessionImage {
         head: SessionHead { claim, record: record.write(), will: session.will, ..SessionHead::default() },
         body: MessageImage { progress, messages, seen: session.seen },
+        ancestry: Ancestry::default(),
     })
 }
 
@@ -113,6 +115,7 @@ mod tests {
         let image = || SessionImage {
             head: SessionHead { claim: 7, record: record.write(), ..SessionHead::default() },
             body: body.clone().into_portable(Instant::now()),
+            ancestry: Ancestry::default(),
         };
         let [older, newer] = [4, 5].map(|protocol| image().write(protocol).expect("bytes"));
         assert_ne!(older, newer);

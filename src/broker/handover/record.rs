@@ -22,7 +22,7 @@ pub struct PortableRecord {
     pub username: Option<String>,
     /// Whether the client is a part of its node, such as a bridge.
     pub is_node: bool,
-    /// The three fields of the [`Lineage`].
+    /// The first two fields of the [`Lineage`], and the filters that the client is noted to have unsubscribed from.
     pub lineage: (Option<u64>, bool, Vec<String>),
     /// The client's listener. If there is any, it follows at the end, after a list of further subscriptions.
     #[serde(skip)]
@@ -34,14 +34,15 @@ pub type PortableSubscriptions = Vec<(String, MatchOptions)>;
 
 impl PortableRecord {
     pub fn of(record: &SessionRecord) -> PortableRecord {
-        let Lineage { began, unconfirmed, unsubscribed } = &record.lineage;
+        let Lineage { began, unconfirmed, ancestry } = &record.lineage;
+        let unsubscribed = ancestry.notes.changed.keys().filter(|it| !record.subscriptions.contains_key(it));
         PortableRecord {
             subscriptions: record.subscriptions.iter().map(|(it, with)| (it.to_string(), *with)).collect(),
             owed_retained: record.owed_retained.filters(),
             expiry_ms: u64::try_from(record.expiry.as_millis()).unwrap_or(u64::MAX),
             username: record.identity.username().map(str::to_owned),
             is_node: record.identity.is_node(),
-            lineage: (*began, *unconfirmed, unsubscribed.iter().map(SubscriptionFilter::to_string).collect()),
+            lineage: (*began, *unconfirmed, unsubscribed.map(SubscriptionFilter::to_string).collect()),
             scope: record.identity.scope().map(|scope| ListenerScope::clone(scope)),
         }
     }
@@ -78,14 +79,13 @@ impl PortableRecord {
             None if self.is_node => Identity::NODE,
             None => Identity::ANONYMOUS,
         };
-        let (began, unconfirmed, unsubscribed) = self.lineage;
-        let unsubscribed = unsubscribed.iter().take(Lineage::UNSUBSCRIBED_MAX).map(|text| parse(text));
+        let (began, unconfirmed, _) = self.lineage;
         let subscriptions = self.subscriptions.iter().map(|(text, with)| Ok((parse(text)?, *with)));
         Ok(SessionRecord {
             identity: identity.within(self.scope.map(Arc::new)),
             subscriptions: subscriptions.collect::<Result<_, MalformedSession>>()?,
             expiry: Duration::from_millis(self.expiry_ms),
-            lineage: Lineage { began, unconfirmed, unsubscribed: unsubscribed.collect::<Result<_, _>>()? },
+            lineage: Lineage { began, unconfirmed, ..Lineage::default() },
             ..SessionRecord::default()
         })
     }

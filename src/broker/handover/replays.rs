@@ -10,7 +10,7 @@ use crate::broker::{Broker, Sessions};
 use crate::cluster::forward::Replayed;
 use crate::cluster::host::ReplayHost;
 use crate::machine::clock;
-use crate::message::{Message, QueuedMessage};
+use crate::message::{Message, PortableMessage, PublishId, QueuedMessage};
 use crate::session::pending_replays::{MessageSource, NotNeeded, Wanted};
 
 impl ReplayHost for ClusterHost {
@@ -39,6 +39,24 @@ impl ReplayHost for ClusterHost {
         }
         batch.flush();
         batch.report(&broker.context.metrics);
+    }
+
+    fn replay_inherited(&self, id: &str, origin: u64, publishes: Vec<(u64, PortableMessage)>) -> bool {
+        let Some(broker) = self.0.upgrade() else { return false };
+        let mut batch = Batch::new(clock::now());
+        for (number, message) in publishes {
+            let Some(message) = message.into_message(batch.now) else { continue };
+            let named = Arc::new(message.named(Some(PublishId { origin, number })));
+            broker.deliver_late(id, &named, MessageSource::Heir, &mut batch);
+        }
+        batch.flush();
+        batch.report(&broker.context.metrics);
+        broker.sessions.with_resident(id, |state| state.session.restore_order()).is_some()
+    }
+
+    fn needed_origins(&self, id: &str, former: &str) -> Vec<u64> {
+        let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
+        client.map(|client| client.lock().session.needed_origins(former)).unwrap_or_default()
     }
 
     fn cover(&self, id: &str, origin: u64, request: Option<u64>) -> Vec<NotNeeded> {

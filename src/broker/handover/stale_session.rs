@@ -1,85 +1,94 @@
-//! Merges a stale session, when the node that has it can be reached again.
+//! Merges two holdings of a session: the one here, and a stale session from another node, a disk or a copy.
 //!
-//! While that node cannot be reached, the client continues with a session on another node: a new one, or one
-//! that is itself older. The client cannot know that, because it was told that its session is present. Therefore its
-//! subscriptions in the stale session are added here as well.
+//! | part | the merged session has |
+//! |---|---|
+//! | packet identifiers, will | those of the holding with the higher rank, or of the one that the client is connected to |
+//! | subscriptions | for each filter, the last change that the client has made on either side |
+//! | messages | those of both, without those that the client has got from either |
+//!
+//! Merging the same holding twice changes nothing, so a holder may offer it until it has a receipt.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use super::{PortableRecord, SessionImage};
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
-use crate::broker::client::Client;
+use crate::broker::client::{Client, ClientState};
+use crate::broker::persistence::Clocks;
 use crate::broker::publish::Subscriber;
-use crate::cluster::host::{MalformedSession, Merged};
+use crate::broker::sessions::{Ancestry, Fresh, SessionRecord};
+use crate::cluster::host::{ClientAwareness, MalformedSession, Merged};
 use crate::machine::clock;
+use crate::message::QueuedMessage;
 use crate::router::MatchOptions;
 use crate::session::Session;
-use crate::session::image::MessageImage;
 use crate::session::pending_replays::{MessageSource, SessionPart};
+use crate::session::version::Rank;
 use crate::topic::SubscriptionFilter;
 
+/// How long a holding from a copy is fresh. In this time, its origins still have the routes of the copy's node.
+const FRESH_FOR: Duration = Duration::from_secs(10);
+
 impl Broker {
-    /// Adds what a stale session has to the session here: first its subscriptions, and the next time its messages.
+    /// Reads an image that another node has sent.
+    pub(super) fn read_image(&self, bytes: &[u8]) -> Result<SessionImage, MalformedSession> {
+        let SessionImage { head, body, ancestry } = SessionImage::read(bytes)?;
+        Ok(SessionImage { head, body: body.accept(self, clock::now()), ancestry })
+    }
+
+    /// Returns whether the session's owner gets from their origins all messages that a holding has got since it came
+    /// from a disk or a copy.
+    pub(super) fn is_fresh(&self, fresh: &Fresh, now: Instant) -> bool {
+        match fresh.restored_on {
+            Some(_) => self.context.cluster.get().is_some_and(|cluster| cluster.streams.are_held()),
+            None => fresh.since.is_some_and(|since| now < since + FRESH_FOR),
+        }
+    }
+
+    /// Merges a stale session that another node has sent into the session here.
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
-        let SessionImage { head, body } = SessionImage::read(bytes)?;
-        let stale = PortableRecord::read(&head.record)?.into_record()?;
-        let client = self.sessions.registry.find(id).ok_or(MalformedSession)?;
-        if client.lock().record.shipped {
+        let image = self.read_image(bytes)?;
+        self.merge_image(&self.sessions.registry.find(id).ok_or(MalformedSession)?, image)
+    }
+
+    /// Merges another holding into a client's session. Returns an error if the session is on its way to another node.
+    pub(in crate::broker) fn merge_image(
+        &self,
+        client: &Arc<Client>,
+        mut image: SessionImage,
+    ) -> Result<Merged, MalformedSession> {
+        let stale = PortableRecord::read(&image.head.record)?.into_record()?;
+        if !client.lock().record.is_here() {
             return Err(MalformedSession); // The session's next owner is offered it.
         }
-        let mut batch = Batch::new(clock::now());
-        let now = batch.now;
         if client.lock().record.identity != stale.identity {
             return Ok(Merged::All); // Another user never gets these messages.
         }
-        if let Some(routed_by) = self.merge_subscriptions(&client, head.claim, stale.subscriptions, now) {
-            return Ok(Merged::Subscriptions { routed_by });
-        }
-        let merged = self.merge_messages(&client, head.claim, body.accept(self, now), &mut batch);
+        let mut batch = Batch::new(clock::now());
+        let has_version = image.ancestry.version.is_known();
+        discount_unknown(&stale, &mut image.ancestry);
+        let (claim, now) = (image.head.claim, batch.now);
+        let routed_by = self.merge_subscriptions(
+            client,
+            (claim, stale.lineage.began),
+            &image.ancestry,
+            stale.subscriptions,
+            now,
+        );
+        // Messages without a version must come only once, and that is with the next offer.
+        let merged = match routed_by.is_some() && !has_version {
+            true => Ok(()),
+            false => self.merge_messages(client, image, routed_by.is_some(), &mut batch),
+        };
         if merged.is_ok() {
-            self.routing.adopt_exclusive(&client, now);
+            self.routing.adopt_exclusive(client, now);
         }
-        batch.touch(&client);
+        batch.touch(client);
         batch.flush();
         batch.report(&self.context.metrics);
-        merged.map(|()| Merged::All)
-    }
-
-    /// Merges the messages of the stale session with the claim `claim`. Returns an error if the current session moves
-    /// or ends meanwhile.
-    fn merge_messages(
-        &self,
-        client: &Arc<Client>,
-        claim: u64,
-        mut older: MessageImage,
-        batch: &mut Batch,
-    ) -> Result<(), MalformedSession> {
-        let delivered = older.delivered();
-        {
-            let mut state = client.lock();
-            // If the client has been told since then that it has no session, it has no packet identifiers of the older
-            // one.
-            if state.record.lineage.goes_on_from(claim) {
-                state.session.release_elsewhere(older.incomplete());
-            }
-            state.session.release_elsewhere(std::mem::take(&mut older.progress.unreleased_elsewhere));
-            state.session.inherit(older.progress.replays.take().unwrap_or_default(), true);
-            state.session.note_delivered(delivered);
-            state.note_unsaved();
-        }
-        for queued in older.into_undelivered() {
-            let state = client.lock();
-            if !state.record.is_here() {
-                return Err(MalformedSession); // The next owner knows which messages this session had.
-            }
-            if !self.deliver_moved(client, state, &queued, MessageSource::StaleSession, batch) {
-                self.pass_on(vec![queued], batch);
-            }
-        }
-        Ok(())
+        merged.map(|()| routed_by.map_or(Merged::All, |routed_by| Merged::Subscriptions { routed_by }))
     }
 
     /// Merges and ends the stale session of a client whose session has arrived here. If the arrived session may
@@ -94,73 +103,243 @@ impl Broker {
         let mut batch = Batch::new(now);
         let identity = client.lock().record.identity.clone();
         let mut state = former.lock();
-        state.record.will = None;
         if state.record.was_shipped && !has_notes || state.record.identity != identity {
+            state.record.will = None;
             drop(state);
             self.routing.adopt_exclusive(client, now);
             self.end_session(former, former.lock(), &mut batch);
         } else {
-            let subscriptions = state.record.subscriptions.clone();
+            let ClientState { record, session, .. } = &mut *state;
+            record.lineage.advance(session);
+            let (subscriptions, mut ancestry) =
+                (record.subscriptions.clone(), (*record.lineage.ancestry).clone());
+            discount_unknown(record, &mut ancestry);
+            let began = record.lineage.began;
             drop(state);
+            let fresh = ancestry.fresh.filter(|fresh| self.is_fresh(fresh, now));
             // The subscriptions are added before they end there, so that no message is missed in between.
-            self.merge_subscriptions(client, former.claim().0, subscriptions, now);
+            let routed_by =
+                self.merge_subscriptions(client, (former.claim().0, began), &ancestry, subscriptions, now);
             self.routing.adopt_exclusive(client, now);
             let mut state = former.lock();
-            let session = state.session.export(&mut SessionPart::none(), &[], now);
-            state.session = Session::new(self.context.limits().session.clone());
+            let mut image = state.export(former, &mut SessionPart::none(), &[], now);
+            discount_unknown(&state.record, &mut image.ancestry);
+            image.ancestry.fresh = fresh;
+            (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
             self.end_session(former, state, &mut batch);
             // If the session moves or ends just now, these messages are lost.
-            let _ = self.merge_messages(client, former.claim().0, session, &mut batch);
+            let _ = self.merge_messages(client, image, routed_by.is_some(), &mut batch);
             batch.touch(client);
         }
         batch.flush();
         batch.report(&self.context.metrics);
     }
 
-    /// Adds the subscriptions that the client had in the session with the claim `other`, because it assumes that it has
-    /// them. Returns the last of the new routes, if there are any.
+    /// Merges all but the subscriptions. `had_more_filters` says whether the other holding had any that this one lacked.
+    /// Returns an error if the session moves or ends meanwhile.
+    fn merge_messages(
+        &self,
+        client: &Arc<Client>,
+        mut other: SessionImage,
+        had_more_filters: bool,
+        batch: &mut Batch,
+    ) -> Result<(), MalformedSession> {
+        let (now, cluster) = (batch.now, self.context.cluster.get());
+        let may_note = cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
+        let mut state = client.lock();
+        if !state.record.is_here() {
+            return Err(MalformedSession);
+        }
+        let mut had_below = BTreeMap::new();
+        // Then the other holding has got nothing that the session has not had, or gets from the origins.
+        let mut descends = !had_more_filters && state.record.lineage.ancestry.includes(&other.ancestry);
+        if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {
+            other = self.replace_holding(client, &mut state, other)?;
+            let own = &state.record.lineage.ancestry;
+            descends = own.includes(&other.ancestry);
+            // Origins send a restarted node again what its disk lacks.
+            had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
+        }
+        let SessionImage { head, mut body, ancestry } = other;
+        if ancestry.notes.will_of >= state.connected(client).0 {
+            self.sessions.end_will(client, &mut state);
+        }
+        let ClientState { record: own, session, .. } = &mut *state;
+        own.lineage.advance(session);
+        if may_note {
+            own.lineage.begin_notes(session);
+        }
+        let version = own.lineage.ancestry.version.clone();
+        // If the client has been told since then that it has no session, it has no packet identifiers of the older one.
+        if own.lineage.goes_on_from(head.claim) {
+            session.release_elsewhere(body.incomplete());
+        }
+        session.release_elsewhere(std::mem::take(&mut body.progress.unreleased_elsewhere));
+        session.inherit(body.progress.replays.take().filter(|_| !descends).unwrap_or_default(), true);
+        session.forget_delivered(&version, &body, &ancestry.version);
+        state.note_record_unsaved();
+        drop(state);
+        let is_sent_here = |number: u64, queued: &QueuedMessage| {
+            let Some(publish) = queued.message.publish.filter(|_| queued.token.is_none()) else {
+                return false;
+            };
+            let is_later = |fresh: Fresh| {
+                !(1..=fresh.last).contains(&number) && fresh.restored_on != Some(publish.origin)
+            };
+            let is_earlier = had_below.get(&publish.origin).is_some_and(|below| publish.number < *below);
+            descends && (is_earlier || ancestry.fresh.is_some_and(is_later))
+        };
+        for (number, queued) in body.into_undelivered(now) {
+            if ancestry.version.dot(number).is_some_and(|dot| version.has_had(dot))
+                || is_sent_here(number, &queued)
+            {
+                queued.consume();
+                continue;
+            }
+            let state = client.lock();
+            if !state.record.is_here() {
+                return Err(MalformedSession); // The next owner knows which messages this session had.
+            }
+            if !self.deliver_moved(client, state, &queued, MessageSource::StaleSession, batch) {
+                self.pass_on(vec![queued], batch);
+            }
+        }
+        let mut state = client.lock();
+        state.session.restore_order();
+        let own = state.record.lineage.ancestry.allocate();
+        own.fresh = None;
+        own.version.merge(&ancestry.version);
+        own.notes.will_of = own.notes.will_of.max(ancestry.notes.will_of);
+        state.note_record_unsaved();
+        Ok(())
+    }
+
+    /// Continues a session without a connection as the holding `newer`. Returns the holding that it was.
+    fn replace_holding(
+        &self,
+        client: &Arc<Client>,
+        state: &mut ClientState,
+        newer: SessionImage,
+    ) -> Result<SessionImage, MalformedSession> {
+        let clocks = Clocks::read();
+        let record = PortableRecord::read(&newer.head.record)?.into_record()?;
+        let (head, session, mut ancestry) = self.open_image(newer, clocks.now)?;
+        let older = state.export(client, &mut SessionPart::none(), &[], clocks.now);
+        let had_below = std::mem::take(&mut ancestry.notes.had_below);
+        // The subscriptions are merged already.
+        ancestry.notes = older.ancestry.notes.clone();
+        ancestry.notes.had_below = had_below;
+        ancestry.version.fork();
+        ancestry.fresh = None;
+        state.session = session;
+        state.record.lineage = record.lineage;
+        *state.record.lineage.ancestry.allocate() = ancestry;
+        state.stored_copy.iter_mut().for_each(|copy| copy.messages.begin_anew());
+        self.sessions.end_will(client, state);
+        state.record.expiry = record.expiry.min(self.context.limits().max_session_expiry);
+        self.sessions.cancel_timer(state.record.timers.allocate().expiry.take());
+        let ends = head.ends_ms.map_or(clocks.now + state.record.expiry, |at| clocks.to_instant(at));
+        self.sessions.set_expiry_timer_at(client, state, ends);
+        self.install_will(client, state, &head, clocks.now, clocks);
+        Ok(older)
+    }
+
+    /// Makes the changes of subscriptions that the client has made later in the holding `other`, which has this claim
+    /// and this [beginning](crate::broker::sessions::Lineage::began).
+    /// Returns the last of the new routes, if there are any.
     fn merge_subscriptions(
         &self,
         client: &Arc<Client>,
-        other: u64,
+        (claim, began): (u64, Option<u64>),
+        other: &Ancestry,
         subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
         now: Instant,
     ) -> Option<u64> {
         let changing = client.change_subscriptions();
+        let has_version = other.version.is_known();
+        let (own, ended) = {
+            let mut state = client.lock();
+            let mut own = Ancestry::clone(&state.record.lineage.ancestry);
+            if state.awareness() == ClientAwareness::Unknown {
+                discount_unknown(&state.record, &mut own);
+                state.record.lineage.ancestry.allocate().notes = own.notes.clone();
+            }
+            // If the client has returned here from a new session, that one lacks filters which the client never ended.
+            let has_returned = own.version.rank > other.version.rank && began > state.record.lineage.began;
+            let is_ended = |filter: &&SubscriptionFilter| {
+                has_version
+                    && (!has_returned || other.notes.changed.contains_key(filter))
+                    && !subscriptions.contains_key(filter)
+                    && other.rank_of(filter) > own.rank_of(filter)
+            };
+            let ended: Vec<_> = state.record.subscriptions.keys().filter(is_ended).cloned().collect();
+            (own, ended)
+        };
+        for filter in &ended {
+            self.routing.drop_subscription(client, filter, now).ok();
+        }
+        self.routing.remove_interest(&ended, now);
         let max_subscriptions = self.context.limits().max_subscriptions;
         let mut added = Vec::new();
         let refuses = self.permissions.access().refuses_wide_subscriptions();
         for (filter, subscription) in subscriptions {
+            let unknown = Rank { connected: claim, changes: u64::MAX };
+            if (if has_version { other.rank_of(&filter) } else { unknown }) <= own.rank_of(&filter) {
+                continue;
+            }
             let restricted = self.restriction(client, &filter, subscription.qos).is_some();
             let subscription = MatchOptions { restricted, ..subscription };
             let mut state = client.lock();
             let record = &mut state.record;
-            if record.ended || !record.lineage.goes_on_from(other) {
-                break;
-            }
-            let is_known =
-                record.subscriptions.contains_key(&filter) || record.lineage.unsubscribed.contains(&filter);
-            if is_known || (restricted && refuses) || record.subscriptions.len() >= max_subscriptions {
+            let former = record.subscriptions.get(&filter).copied();
+            let is_full = former.is_none() && record.subscriptions.len() >= max_subscriptions;
+            if record.ended || former == Some(subscription) || (restricted && refuses) || is_full {
                 continue;
             }
             record.subscriptions.insert(filter.clone(), subscription);
-            state.note_record_unsaved();
             let is_connected = state.attachment.is_some();
             drop(state);
             self.routing.route(&filter, Subscriber(client.clone()), subscription, is_connected);
-            added.push(filter);
+            added.extend(former.is_none().then_some(filter));
         }
+        let mut state = client.lock();
+        if has_version {
+            state.record.lineage.ancestry.allocate().merge_notes(other);
+        }
+        state.note_record_unsaved();
+        drop(state);
         let cluster = self.context.cluster.get().filter(|_| !added.is_empty());
         let routed_by = cluster.map(|cluster| cluster.add_interest(&added, &added, now));
         drop(changing);
-        if !added.is_empty() {
+        if !added.is_empty() || !ended.is_empty() {
+            let (added_count, ended_count) = (added.len(), ended.len());
             tracing::debug!(
                 client = client.id(),
-                count = added.len(),
-                "subscriptions of a stale session added"
+                added_count,
+                ended_count,
+                "subscriptions of a stale session merged"
             );
+            added.extend(ended);
             self.announce_subscriptions(client, &added, now);
         }
         routed_by
+    }
+}
+
+impl ClientState {
+    /// Returns the rank of the session. It is the lowest if the client may not know of the session.
+    fn rank(&self) -> Rank {
+        match self.awareness() {
+            ClientAwareness::Unknown => Rank::default(),
+            _ => self.record.lineage.ancestry.version.rank,
+        }
+    }
+}
+
+/// Gives a holding the lowest rank if its client may never have learned of it, and has not used it.
+fn discount_unknown(record: &SessionRecord, ancestry: &mut Ancestry) {
+    if record.is_unconfirmed() && record.subscriptions.is_empty() {
+        let lowest = Rank { connected: 1, changes: 0 };
+        (ancestry.version.rank, ancestry.notes.since) = (lowest, Some(lowest));
     }
 }

@@ -13,6 +13,7 @@ use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::broker::handover::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::broker::retained::value;
+use crate::cluster::RetainAt;
 use crate::cluster::host::MalformedSession;
 use crate::machine::clock;
 use crate::message::Message;
@@ -150,7 +151,8 @@ impl Broker {
         PortableRecord::read(&record)?.into_record()?;
         let claim = cluster.claim_missing(id, clock::now()).ok_or(NotRestored::Exists)?;
         let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
-        Ok(self.create_from_image(SessionImage { head, body }, claim, ImageSource::Backup)?)
+        let image = SessionImage { head, body, ancestry: Default::default() };
+        Ok(self.create_from_image(image, claim, ImageSource::Backup)?)
     }
 }
 
@@ -177,7 +179,7 @@ impl Broker {
         }
         let expires_at = ends_ms.map(|ends_ms| clocks.to_instant(ends_ms));
         let retained = value::with_application(&entry, expires_at, |message| {
-            self.retained.retain(message, None, clocks.now)
+            self.retained.retain(message, None, RetainAt::Now, clocks.now)
         });
         match retained {
             None => Err(NotRestored::Malformed),

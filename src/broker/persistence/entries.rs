@@ -18,10 +18,23 @@ pub fn for_each<T: DeserializeOwned>(
     unreadable: &mut usize,
     mut take: impl FnMut(&[u8], T) -> Option<()>,
 ) -> Result<(), StoreError> {
-    state.for_each(table, |key, value| {
-        let taken = postcard::from_bytes(value).ok().and_then(|value| take(key, value));
-        *unreadable += usize::from(taken.is_none());
-    })
+    for_each_raw(state, table, unreadable, |key, value| take(key, postcard::from_bytes(value).ok()?))
+}
+
+/// Decodes a value, and a second one after it. Release a0e3e2a has written only the first.
+pub fn read_both<A: DeserializeOwned, B: DeserializeOwned + Default>(bytes: &[u8]) -> Option<(A, B)> {
+    let (first, rest) = postcard::take_from_bytes(bytes).ok()?;
+    Some((first, if rest.is_empty() { B::default() } else { postcard::from_bytes(rest).ok()? }))
+}
+
+/// Like [`for_each`], for values that `take` decodes itself.
+pub fn for_each_raw(
+    state: &StateFile,
+    table: Table,
+    unreadable: &mut usize,
+    mut take: impl FnMut(&[u8], &[u8]) -> Option<()>,
+) -> Result<(), StoreError> {
+    state.for_each(table, |key, value| *unreadable += usize::from(take(key, value).is_none()))
 }
 
 /// Decodes a key that is a number.

@@ -11,16 +11,29 @@ use crate::cluster::copies::CopyScope;
 /// How many whole sessions are collected for one batch. Clients wait while they are collected.
 const SESSIONS_MAX: usize = 1000;
 
-/// The sessions that another node has still to get. Until it has them, it also gets their changes, which do no harm.
+/// The state that another node has still to get. A session that changes meanwhile is sent at once, as a whole.
 #[derive(Default)]
 pub struct FullSync {
     left: Vec<Arc<Client>>,
+    /// Whether stored forwards are left.
+    has_forwards: bool,
+    /// Whether the node also gets the copies that are passed on.
+    passes_on: bool,
 }
 
 impl FullSync {
-    /// Returns whether the batches so far have everything.
+    /// Returns whether the batches so far have all of this node's own state.
     pub fn is_complete(&self) -> bool {
-        self.left.is_empty()
+        self.left.is_empty() && !self.has_forwards
+    }
+
+    pub(super) fn passes_on(&self) -> bool {
+        self.passes_on
+    }
+
+    /// Calls `resend` if forwards are left. It returns whether that is still so.
+    pub(super) fn resend_forwards(&mut self, resend: impl FnOnce() -> bool) {
+        self.has_forwards = self.has_forwards && resend();
     }
 
     /// Takes the sessions that go with the next batch.
@@ -41,6 +54,8 @@ impl Broker {
                 cluster.streams.begin_storing(&BTreeMap::new());
             }
         }
+        self.storage.unsaved.sessions.begin_sync();
+        self.storage.unsaved.batches.begin_resend();
         // A session that a client opens from now on is noted by itself.
         let left: Vec<_> = self.sessions.registry.clients().collect();
         for client in &left {
@@ -49,7 +64,12 @@ impl Broker {
         if scope == CopyScope::Sessions {
             self.delayed.note_all_unsaved();
             self.storage.unsaved.positions.note_all_unsaved();
+            self.storage.copies.begin_resend();
+            if let Some(cluster) = self.context.cluster.get() {
+                cluster.streams.begin_resend();
+                cluster.shared.begin_resend();
+            }
         }
-        FullSync { left }
+        FullSync { left, has_forwards: scope == CopyScope::Sessions, passes_on: true }
     }
 }

@@ -6,9 +6,11 @@
 //! everything. Without a writer, nothing is noted.
 
 mod backup;
+mod batches;
 mod copies;
 mod durability_gate;
 mod entries;
+mod forwards;
 mod full_sync;
 mod positions;
 mod restore;
@@ -23,12 +25,13 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
-use rumormq_gossip::{Entry, NodeName, ReplicaId};
+use rumormq_gossip::{Entry, ReplicaId};
 use serde::{Deserialize, Serialize};
 
 use super::client::Client;
 use super::publish::Subscriber;
 use crate::broker::Broker;
+use crate::cluster::forward::StreamKey;
 use crate::cluster::host::WhenStored;
 use crate::cluster::{SavedStreams, wall_clock_ms};
 use crate::machine::clock;
@@ -36,11 +39,13 @@ use crate::message::{Message, PortableMessage};
 use crate::router::{Match, ShareGroup};
 use crate::session::pending_replays::StreamPosition;
 use crate::store::{Changes, Table};
+use batches::Batches;
 pub(super) use copies::CopiedStates;
 use entries::write;
 pub use full_sync::FullSync;
 use positions::SavedPositions;
 use sessions::UnsavedSessions;
+use shares::RestoredShare;
 pub use storage::Storage;
 pub(super) use wills::OrphanedWills;
 
@@ -53,9 +58,6 @@ const ACCESS: Table = Table("access");
 const DELAYED: Table = Table("delayed");
 /// The pins of sessions that have moved away, by client identifier. Other nodes keep publishes for them.
 const SLOTS: Table = Table("slots");
-/// The messages for nodes that cannot be reached: a [`SavedBuffered`]. The key is the node's name and the number in the
-/// stream to it.
-const BUFFERED: Table = Table("buffered");
 
 /// The changes since the last write.
 #[derive(Default)]
@@ -72,6 +74,9 @@ pub(crate) struct Unsaved {
     access: Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
     sessions: UnsavedSessions,
     positions: SavedPositions,
+    batches: Batches,
+    /// Restored messages for shared subscriptions whose origins had a copy.
+    restored_shares: Mutex<Vec<RestoredShare>>,
     /// The calls that wait until all changes so far are stored.
     awaited: Mutex<Vec<WhenStored>>,
     /// Read-locked during changes that go into one batch, write-locked while a batch is collected.
@@ -91,19 +96,21 @@ pub struct Saving {
     pub waiting: Waiting,
     /// The value for [`Storage::handle_stored`], once the batch is stored.
     pub stored: Stored,
+    /// The changes of the copies that are passed on to the keeper, encoded.
+    pub passed_on: Vec<u8>,
+    /// Whether the keeper lacked a part of these copies before this batch.
+    pub is_passing: bool,
 }
 
-/// Clients whose output waits for a batch.
+/// Clients whose output waits for a batch, and streams whose publishers do.
 #[must_use]
-pub struct Waiting(Vec<Arc<Client>>);
+pub struct Waiting(Vec<Arc<Client>>, SavedStreams);
 
 /// The progress that counts once a batch is stored.
 #[derive(Default)]
 pub struct Stored {
     /// How far the stored sessions are in the streams of other nodes.
     positions: BTreeMap<ReplicaId, StreamPosition>,
-    /// How far the streams to other nodes are stored.
-    streams: SavedStreams,
     /// The number of changes in the batch.
     count: usize,
     /// The calls that have waited for the batch.
@@ -116,7 +123,6 @@ impl Stored {
     /// Adds the next batch, which is stored together with this one.
     pub fn append(&mut self, next: Stored) {
         self.positions = next.positions;
-        self.streams = next.streams;
         self.count += next.count;
         self.awaited.extend(next.awaited);
         self.collected = next.collected;
@@ -144,16 +150,6 @@ struct SavedMessage {
 struct SavedDelayed {
     due_ms: u64,
     message: SavedMessage,
-}
-
-/// How a message waits for a node.
-#[derive(Serialize, Deserialize)]
-struct SavedBuffered {
-    /// The number of the message in [`MESSAGES`](sessions::MESSAGES).
-    message: u64,
-    /// The stamp of the message if it was retained.
-    retained: Option<u64>,
-    since_ms: u64,
 }
 
 /// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
@@ -217,6 +213,10 @@ impl Broker {
     pub(super) fn note_unsaved(&self) {
         self.storage.unsaved.is_on.store(true, Ordering::Relaxed);
         self.delayed.note_unsaved();
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.streams.begin_saving();
+            cluster.shared.begin_saving();
+        }
     }
 
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
@@ -240,6 +240,8 @@ impl Broker {
             false => Default::default(),
         };
         let clocks = Clocks::read();
+        // All that has left a copy by now is a part of this node's own state.
+        let (kept, passed_on, is_passing) = self.storage.copies.take_unsaved(full_sync.passes_on());
         let atomic = self.storage.unsaved.atomic.write();
         self.storage.unsaved.take_entries(&self.storage.unsaved.retained, RETAINED, changes);
         self.storage.unsaved.take_entries(&self.storage.unsaved.access, ACCESS, changes);
@@ -258,29 +260,28 @@ impl Broker {
                 changes.set(SLOTS, client.as_bytes(), slot);
             });
             self.storage.unsaved.take_shares(cluster, changes, clocks);
-            streams = cluster.streams.save_forwards(|node, sequence, forward| {
-                self.storage.unsaved.begin(1);
-                let saved = forward.map(|forward| SavedBuffered {
-                    message: self.storage.unsaved.sessions.put_message(
-                        changes,
-                        &forward.message,
-                        false,
-                        clocks,
-                    ),
-                    retained: forward.retained.map(|stamp| stamp.0),
-                    since_ms: clocks.to_past_wall_ms(forward.since),
-                });
-                changes.set(BUFFERED, &buffered_key(node, sequence), saved.map(|saved| write(&saved)));
-            });
+            let mut put = |stream: StreamKey<'_>, sequence, forward| {
+                self.storage.unsaved.put_forward(changes, (stream, sequence), forward, clocks);
+            };
+            streams = cluster.streams.save_forwards(&mut put);
+            full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
         }
         let positions = self.take_unsaved_sessions(full_sync, changes, clocks, atomic);
         if !changes.is_empty() {
             self.storage.unsaved.positions.take(&positions, changes);
         }
+        if let Some(cluster) =
+            self.context.cluster.get().filter(|_| copies::are_copied(changes) || !passed_on.is_empty())
+        {
+            self.storage.unsaved.batches.number(&cluster.sets.me(), changes);
+        }
+        changes.append(kept);
         let count = self.storage.unsaved.collected.swap(0, Ordering::Relaxed);
         Saving {
-            waiting: Waiting(waiting),
-            stored: Stored { positions, streams, count, awaited, collected: Some(clocks.now) },
+            waiting: Waiting(waiting, if covers { streams } else { SavedStreams::default() }),
+            stored: Stored { positions, count, awaited, collected: Some(clocks.now) },
+            passed_on,
+            is_passing,
         }
     }
 }
@@ -302,7 +303,6 @@ impl Storage {
         // Sessions that are not stored have no position that is.
         if let Some(cluster) = self.context.cluster.get().filter(|_| self.unsaved.is_on()) {
             cluster.streams.handle_stored(&stored.positions);
-            cluster.streams.handle_forwards_stored(&stored.streams, clock::now());
         }
         stored.awaited.into_iter().for_each(|then| then());
     }
@@ -320,6 +320,9 @@ impl Storage {
     /// Sends the output that has waited for a batch.
     pub fn release_waiting(&self, waiting: Waiting) {
         self.release_gated(waiting.0);
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.streams.handle_forwards_stored(&waiting.1, clock::now());
+        }
     }
 
     /// Disconnects clients whose output has waited for a batch that is not stored.
@@ -334,10 +337,25 @@ impl Storage {
             // This comes first, so that no publish is accepted whose acknowledgement does not wait.
             self.gate.resume();
         }
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.streams.wait_for_disk(works && self.gate.waits_for_disk());
-        }
+        self.let_publishers_wait(works);
         self.unsaved.is_failing.store(!works, Ordering::Release);
+    }
+
+    /// Sets whether clients learn of a change only when the keeper has it.
+    pub fn wait_for_copy(&self, waits: bool) {
+        self.gate.wait_for_copy(waits);
+        self.let_publishers_wait(!self.is_disk_failing());
+    }
+
+    /// Lets publishers wait until their messages for unreachable nodes are stored, if clients wait for that at all.
+    fn let_publishers_wait(&self, disk_works: bool) {
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.streams.wait_for_storage(if self.gate.waits_for_disk() {
+                disk_works
+            } else {
+                self.gate.is_on()
+            });
+        }
     }
 
     /// Returns whether the last batch could not be written.
@@ -400,8 +418,4 @@ impl Clocks {
         let left = Duration::from_millis(wall_ms.saturating_sub(self.wall_ms));
         self.now.checked_add(left).unwrap_or(self.now)
     }
-}
-
-fn buffered_key(node: &NodeName, sequence: u64) -> Vec<u8> {
-    [node.as_str().as_bytes(), &sequence.to_be_bytes()].concat()
 }

@@ -5,18 +5,20 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
-use rumormq_gossip::{NodeName, Stamp};
+use rumormq_gossip::Stamp;
 
-use super::entries::{for_each, read_number};
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued_key};
-use super::{ACCESS, BUFFERED, Clocks, DELAYED, RETAINED, SLOTS, SavedBuffered, SavedDelayed, SavedMessage};
+use super::entries::{for_each, for_each_raw, read_both, read_number};
+use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
+use super::shares::RestoredShare;
+use super::{ACCESS, Clocks, DELAYED, RETAINED, SLOTS, SavedDelayed, SavedMessage};
 use crate::broker::handover::{ImageSource, SessionHead, SessionImage};
+use crate::broker::sessions::{Ancestry, ForkNotes};
 use crate::broker::{Broker, Storage};
-use crate::cluster::forward::SavedForward;
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
 use crate::session::image::{MessageImage, MessageProgress};
-use crate::session::saved::{SavedMessages, SavedQueued};
+use crate::session::saved::SavedMessages;
+use crate::session::version::Version;
 use crate::store::{StateFile, StoreError, Table};
 
 /// The number of restored entries.
@@ -58,6 +60,7 @@ impl Broker {
         self.storage.restore_positions(state, &mut restored.unreadable)?;
         self.storage.restore_pins(state, &mut restored.unreadable)?;
         self.restore_sessions(state, &mut restored, clocks)?;
+        self.storage.copies.restore(state, &mut restored.unreadable)?;
         Ok(restored)
     }
 
@@ -96,35 +99,46 @@ impl Broker {
             Some(())
         })?;
         let mut queued: HashMap<u64, Messages> = HashMap::new();
-        for_each(state, QUEUED, unreadable, |key, (message, how): (u64, SavedQueued)| {
-            let (session, number) = read_queued_key(key)?;
+        let mut shares: HashMap<u64, Vec<(u64, u64)>> = HashMap::new();
+        for_each_raw(state, QUEUED, unreadable, |key, value| {
+            let ((session, number), (message, how, origin)) = (read_queued_key(key)?, read_queued(value)?);
+            origin.into_iter().for_each(|origin| shares.entry(session).or_default().push((number, origin)));
             if let Some(message) = messages.get(&message) {
                 let message = how.into_queued(number, message.clone())?;
                 queued.entry(session).or_default().insert(number, message);
             }
             Some(())
         })?;
-        self.storage.restore_buffered(state, &messages, unreadable, clocks)?;
+        let last_start = self.storage.unsaved.batches.restore(state, unreadable)?;
+        self.storage.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
         self.storage.restore_shares(state, &messages, unreadable, clocks)?;
         drop(messages);
-        let mut progress: HashMap<u64, MessageProgress> = HashMap::new();
-        for_each(state, PROGRESS, unreadable, |number, saved| {
-            progress.insert(read_number(number)?, saved);
+        let mut progress: HashMap<u64, (MessageProgress, Version)> = HashMap::new();
+        for_each_raw(state, PROGRESS, unreadable, |number, saved| {
+            progress.insert(read_number(number)?, read_both(saved)?);
             Some(())
         })?;
         let mut sessions = Vec::new();
-        for_each(state, SESSIONS, unreadable, |number, saved: SessionHead| {
-            sessions.push((read_number(number)?, saved));
+        for_each_raw(state, SESSIONS, unreadable, |number, saved| {
+            sessions.push((read_number(number)?, read_both::<SessionHead, ForkNotes>(saved)?));
             Some(())
         })?;
         let last_will = self.sessions.restore_wills(state, unreadable)?;
         unsaved.skip_to(sessions.last().map_or(0, |(number, _)| *number).max(last_will), last);
         // The newest session comes first. If two sessions belong to one client, the older one was about to end.
-        for (number, head) in sessions.into_iter().rev() {
+        for (number, (head, notes)) in sessions.into_iter().rev() {
             let messages = queued.remove(&number).unwrap_or_default();
-            let body = progress.remove(&number).map(|progress| MessageImage::new(progress, messages));
-            let body = body.filter(|_| !self.sessions.registry.contains(&head.client));
-            match body.map(|body| self.restore_session(number, SessionImage { head, body }, clocks.now)) {
+            let progress =
+                progress.remove(&number).filter(|_| !self.sessions.registry.contains(&head.client));
+            let shares = shares
+                .remove(&number)
+                .map(|messages| RestoredShare { client: head.client.clone(), messages });
+            self.storage.unsaved.restored_shares.lock().extend(shares);
+            let image = progress.map(|(progress, version)| {
+                let ancestry = Ancestry { version, notes, ..Ancestry::default() };
+                SessionImage { head, body: MessageImage::new(progress, messages), ancestry }
+            });
+            match image.map(|image| self.restore_session(number, image, clocks.now)) {
                 Some(Ok(())) => restored.sessions += 1,
                 _ => restored.unreadable += 1,
             }
@@ -139,11 +153,12 @@ impl Broker {
         now: Instant,
     ) -> Result<(), MalformedSession> {
         let SessionHead { claim, discard_below, .. } = image.head;
+        let connected = Stamp(image.rank().connected);
         let (client, source) =
             (image.head.client.clone(), ImageSource::Disk(number, SavedMessages::of(&image.body)));
         self.create_from_image(image, Stamp(claim), source)?;
         if let Some(cluster) = self.context.cluster.get() {
-            cluster.restore_claim(&client, Stamp(claim), Stamp(discard_below), now);
+            cluster.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
             // Origins may still have messages for the session.
             cluster.handovers.await_replays(&client);
         }
@@ -160,32 +175,6 @@ impl Storage {
             Err(_) => *unreadable += 1,
         })?;
         *unreadable += cluster.restore_pins(slots.into_iter());
-        Ok(())
-    }
-
-    /// Restores the messages that wait for other nodes.
-    fn restore_buffered(
-        &self,
-        state: &StateFile,
-        messages: &HashMap<u64, Arc<Message>>,
-        unreadable: &mut usize,
-        clocks: Clocks,
-    ) -> Result<(), StoreError> {
-        let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
-        let mut buffered = Vec::new();
-        for_each(state, BUFFERED, unreadable, |key, saved: SavedBuffered| {
-            let (node, sequence) = key.split_last_chunk()?;
-            let node = NodeName::parse(std::str::from_utf8(node).ok()?).ok()?;
-            // A message is deleted before the entry, so it may be missing.
-            let forward = messages.get(&saved.message).map(|message| SavedForward {
-                retained: saved.retained.map(Stamp),
-                message: message.clone(),
-                since: clocks.to_past_instant(saved.since_ms),
-            });
-            buffered.push((node, u64::from_be_bytes(*sequence), forward));
-            Some(())
-        })?;
-        cluster.streams.restore_forwards(buffered.into_iter());
         Ok(())
     }
 }

@@ -12,23 +12,28 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use parking_lot::{Mutex, RwLockWriteGuard};
 use rumormq_gossip::ReplicaId;
 
-use super::entries::write;
+use super::entries::{read_both, write};
 use super::wills::{SavedWill, put_will};
 use super::{Clocks, FullSync, SavedMessage};
 use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy};
 use crate::broker::handover::SessionHead;
+use crate::broker::sessions::ForkNotes;
 use crate::broker::{Broker, Storage};
+use crate::cluster::origin_of;
 use crate::message::{Message, QueuedMessage, Unneeded};
 use crate::session::pending_replays::StreamPosition;
 use crate::session::saved::{Difference, SavedMessages, SavedQueued};
+use crate::session::version::Version;
 use crate::store::{Changes, Table};
 
-/// Sessions: a [`SessionHead`] by number.
+/// Sessions: a [`SessionHead`] and its [`ForkNotes`] by number.
 pub(super) const SESSIONS: Table = Table("sessions");
-/// The progress of sessions with their messages: a [progress](crate::session::image::MessageProgress) by number.
+/// The progress of sessions with their messages: a [progress](crate::session::image::MessageProgress) and the
+/// [`Version`] by number.
 pub(super) const PROGRESS: Table = Table("progress");
 /// How sessions have their messages. The key is the session's number and the message's number in the session. The value
-/// is the number of the message in [`MESSAGES`] and a [`SavedQueued`].
+/// is the number of the message in [`MESSAGES`] and a [`SavedQueued`]. For a message of a shared subscription,
+/// the origin that keeps a copy of it follows.
 pub(super) const QUEUED: Table = Table("queued");
 /// The messages of sessions: a [`SavedMessage`] by number.
 pub(super) const MESSAGES: Table = Table("messages");
@@ -44,6 +49,8 @@ pub(in crate::broker) struct UnsavedSessions {
     /// The last numbers given.
     sessions: AtomicU64,
     messages: AtomicU64,
+    /// Counts the copies of the node's state that have begun.
+    series: AtomicU64,
 }
 
 impl UnsavedSessions {
@@ -66,8 +73,14 @@ impl UnsavedSessions {
             is_noted: false,
             is_record_changed: false,
             messages,
+            copied: self.series.load(Ordering::Relaxed),
             is_will_only: false,
         })
+    }
+
+    /// Notes that a new keeper has none of the sessions and messages.
+    pub(super) fn begin_sync(&self) {
+        self.series.fetch_add(1, Ordering::Relaxed);
     }
 
     /// Notes that a will that was found on disk is no longer needed.
@@ -96,30 +109,26 @@ impl UnsavedSessions {
         changes: &mut Changes,
         session: u64,
         (number, queued): (u64, &QueuedMessage),
-        is_complete: bool,
         clocks: Clocks,
     ) {
-        let message = self.put_message(changes, &queued.message, is_complete, clocks);
-        changes.put(QUEUED, &queued_key(session, number), write(&(message, SavedQueued::of(queued))));
+        let how = (self.put_message(changes, &queued.message, clocks), SavedQueued::of(queued));
+        let value = match queued.token.as_ref().and_then(|token| token.origin()) {
+            None => write(&how),
+            Some(origin) => write(&(how, Some(origin_of(origin)))),
+        };
+        changes.put(QUEUED, &queued_key(session, number), value);
     }
 
-    /// Writes a message if it is not on disk yet, or if everything is written. Returns its number there.
-    pub(super) fn put_message(
-        &self,
-        changes: &mut Changes,
-        message: &Message,
-        is_complete: bool,
-        clocks: Clocks,
-    ) -> u64 {
+    /// Writes a message if the disk or the keeper does not have it yet. Returns its number there.
+    pub(super) fn put_message(&self, changes: &mut Changes, message: &Message, clocks: Clocks) -> u64 {
         let known = message.on_disk.number();
         let number = known.unwrap_or_else(|| {
             let number = self.messages.fetch_add(1, Ordering::Relaxed) + 1;
             message.on_disk.set(number, &self.unneeded);
             number
         });
-        let key = number.to_be_bytes();
-        if known.is_none() || is_complete && !changes.puts(MESSAGES, &key) {
-            changes.put(MESSAGES, &key, write(&SavedMessage::of(message, clocks)));
+        if !message.on_disk.note_copied(self.series.load(Ordering::Relaxed)) || known.is_none() {
+            changes.put(MESSAGES, &number.to_be_bytes(), write(&SavedMessage::of(message, clocks)));
         }
         number
     }
@@ -182,10 +191,9 @@ impl Broker {
                 self.storage.unsaved.begin(changed.len());
                 std::mem::take(&mut *changed)
             };
-            let changed = changed.into_iter().map(|client| (client, false));
-            let all = changed.chain(full_sync.take_next().into_iter().map(|client| (client, true)));
-            let compared = all
-                .filter_map(|(client, is_complete)| Some((compare(&client, is_complete, clocks)?, client)));
+            let series = unsaved.series.load(Ordering::Relaxed);
+            let all = changed.into_iter().chain(full_sync.take_next());
+            let compared = all.filter_map(|client| Some((compare(&client, series, clocks)?, client)));
             compared.collect::<Vec<_>>()
         };
         let (positions, changed) = match self.context.cluster.get() {
@@ -208,7 +216,7 @@ impl Broker {
         changes: &mut Changes,
         clocks: Clocks,
     ) {
-        let (Difference { progress, added, removed }, record, is_complete) = match change {
+        let (Difference { progress, added, removed }, record, version) = match change {
             SessionChange::Will(will) => return put_will(session, will, changes),
             SessionChange::Ended(messages) => {
                 changes.remove(SESSIONS, &session.to_be_bytes());
@@ -216,22 +224,22 @@ impl Broker {
                 messages.numbers().for_each(|number| changes.remove(QUEUED, &queued_key(session, number)));
                 return;
             }
-            SessionChange::Changed { difference, record, is_complete } => (difference, record, is_complete),
+            SessionChange::Changed { difference, record, version } => (difference, record, version),
         };
         if let Some(mut record) = record {
             let claim = self.context.cluster.get().map(|cluster| cluster.sets.discards_below(client.id()));
-            record.discard_below = claim.unwrap_or_default().0;
-            record.exclusive = self.routing.exclusive_of(client);
+            record.0.discard_below = claim.unwrap_or_default().0;
+            record.0.exclusive = self.routing.exclusive_of(client);
             changes.put(SESSIONS, &session.to_be_bytes(), write(&record));
         }
         for number in removed {
             changes.remove(QUEUED, &queued_key(session, number));
         }
         for (number, queued) in added {
-            self.storage.unsaved.sessions.add(changes, session, (number, &queued), is_complete, clocks);
+            self.storage.unsaved.sessions.add(changes, session, (number, &queued), clocks);
         }
         if let Some(progress) = progress {
-            changes.put(PROGRESS, &session.to_be_bytes(), write(&progress));
+            changes.put(PROGRESS, &session.to_be_bytes(), write(&(progress, version)));
         }
     }
 }
@@ -243,15 +251,15 @@ enum SessionChange {
     Ended(SavedMessages),
     Changed {
         difference: Difference,
-        record: Option<Box<SessionHead>>,
-        /// Whether this is the whole session.
-        is_complete: bool,
+        record: Option<Box<(SessionHead, ForkNotes)>>,
+        /// The version, if the progress is written.
+        version: Version,
     },
 }
 
 /// Compares the session with its copy on disk, and returns the copy's number and the change. Returns `None` if there is
-/// no copy.
-fn compare(client: &Client, is_complete: bool, clocks: Clocks) -> Option<(u64, SessionChange)> {
+/// no copy. If the copy of the node's state with the number `series` lacks the session, the change has all of it.
+fn compare(client: &Client, series: u64, clocks: Clocks) -> Option<(u64, SessionChange)> {
     let mut state = client.lock();
     let mut copy = state.stored_copy.take()?;
     copy.is_noted = false;
@@ -266,20 +274,36 @@ fn compare(client: &Client, is_complete: bool, clocks: Clocks) -> Option<(u64, S
     if state.record.ended || state.record.expiry.is_zero() {
         return Some((session, SessionChange::Ended(copy.messages)));
     }
-    let mut difference = state.session.save(&mut copy.messages, clocks.now);
+    let is_complete = std::mem::replace(&mut copy.copied, series) != series;
+    let ClientState { session: messages, record, .. } = &mut *state;
+    let begins_line = record.lineage.advance(messages);
+    let mut difference = messages.save(&mut copy.messages, clocks.now);
+    let ancestry = record.lineage.ancestry.allocate();
+    ancestry.version.rank.changes +=
+        u64::from(ancestry.is_served && (copy.is_record_changed || difference.progress.is_some()));
     if is_complete {
-        difference = Difference { removed: difference.removed, ..state.session.saved(&copy.messages) };
+        difference = Difference { removed: difference.removed, ..messages.saved(&copy.messages) };
     }
     let is_record_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
+    if difference.progress.is_none() && (begins_line || is_record_changed) {
+        difference.progress = copy.messages.progress().cloned();
+    }
+    let version = if difference.progress.is_some() { ancestry.version.clone() } else { Version::NONE };
     let record = is_record_changed.then(|| {
-        Box::new(SessionHead {
+        let head = SessionHead {
             ends_ms: state.record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
             will_due_ms: state.will_due().map(|due| clocks.to_wall_ms(due)),
             ..SessionHead::of(client, &state, clocks.now)
-        })
+        };
+        Box::new((head, state.record.lineage.ancestry.notes.clone()))
     });
     state.stored_copy = Some(copy);
-    Some((session, SessionChange::Changed { difference, record, is_complete }))
+    Some((session, SessionChange::Changed { difference, record, version }))
+}
+
+/// Returns the three parts of a value in [`QUEUED`].
+pub(super) fn read_queued(value: &[u8]) -> Option<(u64, SavedQueued, Option<u64>)> {
+    read_both(value).map(|((message, how), origin)| (message, how, origin))
 }
 
 fn queued_key(session: u64, number: u64) -> [u8; 16] {

@@ -33,6 +33,8 @@ struct Waiting {
     /// By due time; messages with the same time are in the order of their arrival.
     messages: BTreeMap<Key, Entry>,
     arrived: u64,
+    /// The highest number of a message from before the node's start.
+    restored: u64,
     bytes: usize,
     /// Messages that were added or removed since [`Delayed::take_unsaved`]. `None` if they are not stored.
     unsaved: Option<Vec<Key>>,
@@ -95,6 +97,7 @@ impl Delayed {
         let mut waiting = self.waiting.lock();
         waiting.bytes += message.size();
         waiting.arrived = waiting.arrived.max(number);
+        waiting.restored = waiting.arrived;
         waiting.messages.insert((due, number), Entry { message, publisher: Weak::new() });
     }
 
@@ -123,6 +126,18 @@ impl Delayed {
     pub(crate) fn adopt(&self, due_ms: u64, message: PortableMessage, now: Instant) {
         let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
         let _ = message.into_message(now).map(|message| self.push(now + left, message, Weak::new()));
+    }
+
+    /// Drops the messages with numbers up to this one, because another node publishes them. With `only_restored`,
+    /// those of this start stay.
+    pub(crate) fn forget_through(&self, last: u64, only_restored: bool) {
+        let mut waiting = self.waiting.lock();
+        let last = if only_restored { last.min(waiting.restored) } else { last };
+        let gone: Vec<_> = waiting.messages.extract_if(.., |key, _| key.1 <= last).collect();
+        for (key, entry) in gone {
+            waiting.bytes -= entry.message.size();
+            waiting.note(key);
+        }
     }
 
     /// Takes all messages for other nodes, each with its remaining delay.

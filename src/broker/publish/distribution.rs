@@ -125,6 +125,11 @@ impl Broker {
 }
 
 impl BrokerContext {
+    /// Returns whether the node has still to learn what other nodes have done for its earlier starts.
+    pub(crate) fn is_returning(&self) -> bool {
+        self.cluster.get().is_some_and(|cluster| cluster.copies.is_returning())
+    }
+
     /// Returns whether a client has been connected to another node since this claim on its session.
     pub(crate) fn is_will_void(&self, id: &str, claim: Stamp) -> bool {
         self.cluster.get().is_some_and(|cluster| cluster.sets.is_will_cancelled(id, claim))

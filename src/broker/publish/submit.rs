@@ -14,6 +14,7 @@ use crate::broker::auth::{Authorizer, Decision, Target};
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
 use crate::broker::sessions::PendingWill;
+use crate::cluster::RetainAt;
 use crate::codec::packet::ReasonCode;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
@@ -36,8 +37,8 @@ pub(crate) enum Source<'a> {
     },
     /// The HTTP API, or a program that embeds the node. Access rules do not apply.
     Operator { client: &'a Arc<Client>, publisher: Option<&'a Publisher<'a>> },
-    /// The will of a client. It was authorized when the client connected.
-    Will(&'a Arc<Client>),
+    /// The will of a client. It was authorized when the client connected. If it is retained, it has this place.
+    Will(&'a Arc<Client>, RetainAt),
     /// A delayed message that is due, with its publisher if that is still here. It was submitted once before, so its
     /// topic is final.
     Delayed(Option<&'a Arc<Client>>),
@@ -102,7 +103,7 @@ impl Broker {
             cached = source.cache_position(message.topic);
         }
         if publisher.is_some() && (message.retain || delay.is_some()) {
-            batch.note_change(&self.storage.gate);
+            batch.note_change(&self.storage.gate, delay.is_some());
         }
         if let Some((delay, client)) = delay.zip(client) {
             let kept = self.delayed.push(batch.now + delay, message.to_message(), Arc::downgrade(client));
@@ -113,7 +114,8 @@ impl Broker {
         let mut retained = None;
         if message.retain {
             batch.count_change();
-            retained = self.retained.retain(&message, from, batch.now);
+            let at = if let Source::Will(_, at) = source { at } else { RetainAt::Now };
+            retained = self.retained.retain(&message, from, at, batch.now);
         }
         // The match follows the change of the retained message. So a client that subscribes meanwhile gets the message
         // as a retained or as a live one.
@@ -133,17 +135,24 @@ impl Broker {
         if self.context.is_will_void(client.id(), client.claim()) {
             return;
         }
+        let connected = client.lock().note_will_published(client);
+        let place =
+            self.context.cluster.get().map(|cluster| cluster.place_will(client.id(), connected, batch.now));
+        let Some(at) = place.unwrap_or(Some(RetainAt::Now)) else { return };
         will.into_message(batch.now).with_application(|application| {
             client.tell(|payload_max| {
                 trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
             });
             // If it is refused, there is no client left to tell.
-            let _ = self.submit(Source::Will(client), *application, batch);
+            let _ = self.submit(Source::Will(client, at), *application, batch);
         });
     }
 
     /// Publishes the messages that are due.
     pub(crate) fn publish_delayed(&self, batch: &mut Batch) {
+        if self.context.is_returning() {
+            return;
+        }
         for _ in 0..DELAYED_A_TICK {
             let Some(Entry { message, publisher }) = self.delayed.pop(batch.now) else { return };
             if message.is_expired(batch.now) {
@@ -191,7 +200,7 @@ impl<'a> Source<'a> {
             Source::Connection { client, publisher, .. } | Source::Operator { client, publisher } => {
                 (Some(client), publisher)
             }
-            Source::Will(client) => (Some(client), None),
+            Source::Will(client, _) => (Some(client), None),
             Source::Delayed(client) => (client, None),
             Source::System => (None, None),
         }
@@ -206,7 +215,9 @@ impl<'a> Source<'a> {
     ) -> Result<Option<ResolvedTopic>, ReasonCode> {
         let (client, cache) = match self {
             Source::Connection { client, recent, .. } => (client, &mut recent.rewrites),
-            Source::Operator { client, .. } | Source::Will(client) => (client, &mut RewriteCache::default()),
+            Source::Operator { client, .. } | Source::Will(client, _) => {
+                (client, &mut RewriteCache::default())
+            }
             Source::Delayed(_) | Source::System => return Ok(None),
         };
         broker.topics.resolve_topic(client, message.topic, message.properties, cache)
@@ -225,7 +236,7 @@ impl<'a> Source<'a> {
                 }
             }
             Source::Operator { .. } => {}
-            Source::Will(_) | Source::Delayed(_) | Source::System => return Ok(()),
+            Source::Will(..) | Source::Delayed(_) | Source::System => return Ok(()),
         }
         let is_text = message.properties.payload_format_indicator == Some(true);
         match is_text && std::str::from_utf8(message.payload).is_err() {

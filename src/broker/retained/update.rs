@@ -6,19 +6,20 @@ use rumormq_gossip::{Entry, Stamp};
 
 use super::{RetainedMessages, value};
 use crate::broker::client::Client;
-use crate::cluster::Retained;
 use crate::cluster::host::{HybridTime, RetainedSource};
+use crate::cluster::{RetainAt, Retained};
 use crate::message::ApplicationMessage;
 use crate::topic::Topic;
 
 impl RetainedMessages {
     /// Stores the message as the retained one of its topic, or clears that one if the payload is empty [MQTT-3.3.1-5,
-    /// MQTT-3.3.1-6]. `from` is the client that published it.
+    /// MQTT-3.3.1-6]. `from` is the client that published it, and `at` its place among the topic's messages.
     #[cold]
     pub(crate) fn retain(
         &self,
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,
+        at: RetainAt,
         now: Instant,
     ) -> Option<Retained> {
         let topic = application.topic;
@@ -55,7 +56,9 @@ impl RetainedMessages {
             );
             return None;
         };
-        Some(cluster.retain(topic.as_str(), value, self.stamp(topic), now))
+        // The lifetime of a message begins with its stamp.
+        let at = if application.expires_at.is_some() { RetainAt::Now } else { at };
+        cluster.retain_at(topic.as_str(), value, self.stamp(topic), at, now)
     }
 
     /// Shows a message that a forward has brought. It was retained on another node with this stamp.

@@ -16,14 +16,22 @@ use crate::session::Session;
 /// How often to check whether an expired session is still being handed over.
 pub(crate) const DEPARTING: Duration = Duration::from_secs(1);
 
+/// How often to check whether a will that is due may be published.
+const WILL_IN_DOUBT: Duration = Duration::from_millis(100);
+
 impl Broker {
     /// Handles all timers of clients that are due.
     pub(crate) fn handle_timers(&self, batch: &mut Batch) {
         loop {
             let Some((key, due, client)) = self.sessions.timers.lock().pop(batch.now) else { break };
             let Some(client) = client.upgrade() else { continue };
+            let waits = matches!(due, Due::Will) && self.is_will_in_doubt(client.id());
             let mut state = client.lock();
             match due {
+                Due::Will if state.record.timers.will == Some(key) && waits => {
+                    let timer = self.sessions.set_timer(batch.now + WILL_IN_DOUBT, due, &client);
+                    state.record.timers.allocate().will = Some(timer);
+                }
                 Due::Will if state.record.timers.will == Some(key) => {
                     state.record.timers.allocate().will = None;
                     let will = state.record.will.take();
@@ -54,6 +62,12 @@ impl Broker {
                 Due::Will | Due::SessionExpiry | Due::TokenExpiry => {}
             }
         }
+    }
+
+    /// Returns whether another holding of the session may publish its will, or may have done so.
+    fn is_will_in_doubt(&self, id: &str) -> bool {
+        self.context.is_returning()
+            || self.context.cluster.get().is_some_and(|it| it.sets.is_owned_elsewhere(id))
     }
 
     /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is
@@ -109,6 +123,23 @@ impl Sessions {
         let timer = self.set_timer(due, Due::Will, client);
         state.record.timers.allocate().will = Some(timer);
         state.note_record_unsaved();
+    }
+
+    /// Drops the will of the client's last connection, because another node has published it. That means that the
+    /// connection is over. If it is still open, it is closed, so that the client connects and announces itself again.
+    pub(crate) fn end_will(&self, client: &Client, state: &mut ClientState) {
+        self.cancel_timer(state.record.timers.if_allocated().and_then(|timers| timers.will.take()));
+        if state.record.will.take().is_none() {
+            return;
+        }
+        state.note_record_unsaved();
+        if let Some(attachment) = &state.attachment {
+            tracing::info!(
+                client = client.id(),
+                "the connection is closed, for another node has published its will"
+            );
+            attachment.signal.close(Close::Kicked { between_frames: true });
+        }
     }
 
     /// Sets a timer of a client.

@@ -5,6 +5,7 @@
 
 mod bridge_sessions;
 mod expiry;
+mod lineage;
 mod record;
 mod registry;
 mod summary;
@@ -20,8 +21,9 @@ use super::context::BrokerContext;
 use super::persistence::OrphanedWills;
 #[cfg(test)]
 pub(super) use expiry::DEPARTING;
+pub(super) use lineage::{Ancestry, ForkNotes, Fresh, Lineage};
 pub use record::ConnectionRecord;
-pub(super) use record::{Lineage, PendingWill, SessionRecord, granted};
+pub(super) use record::{PendingWill, SessionRecord, granted};
 use registry::Registry;
 pub use summary::{ClientSummary, Kick};
 use timers::Timers;

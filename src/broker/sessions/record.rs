@@ -1,11 +1,12 @@
 //! The broker's record of a session, in addition to the protocol state. It is boxed, because it is used when a client
 //! connects, subscribes or disconnects, but not for each message.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::lineage::Lineage;
 use super::timers::TimerKey;
 use crate::access::Identity;
 use crate::broker::retained::OwedRetained;
@@ -70,18 +71,6 @@ impl Empty for SessionTimers {
         &SessionTimers { expiry: None, token: None, will: None, will_due: None };
 }
 
-/// Relates a session to others that the client has had on nodes which could not be reached.
-#[derive(Clone, Debug, Default)]
-pub struct Lineage {
-    /// The stamp of the claim with which the client was last told that it has no session. `None` if it is not known.
-    pub began: Option<u64>,
-    /// Whether the client may not know that this session is new: it has not subscribed since.
-    pub unconfirmed: bool,
-    /// Filters that the client has unsubscribed from while it may have another session, in which the subscription still
-    /// exists.
-    pub unsubscribed: Sparse<BTreeSet<SubscriptionFilter>>,
-}
-
 /// A connection as operators see it.
 #[derive(Clone, Debug)]
 pub struct ConnectionRecord {
@@ -136,31 +125,6 @@ impl PendingWill {
         let mut message = self.message;
         message.expires_at = self.expiry_secs.map(|secs| now + Duration::from_secs(secs.into()));
         message
-    }
-}
-
-impl Lineage {
-    /// Most unsubscriptions that are noted.
-    pub const UNSUBSCRIBED_MAX: usize = 1000;
-
-    /// Notes that the client has unsubscribed from a filter.
-    pub fn note_unsubscribed(&mut self, filter: &SubscriptionFilter) {
-        if self.unsubscribed.len() < Lineage::UNSUBSCRIBED_MAX {
-            self.unsubscribed.allocate().insert(filter.clone());
-        }
-    }
-
-    /// Notes that the client has subscribed to a filter.
-    pub fn note_subscribed(&mut self, filter: &SubscriptionFilter) {
-        if let Some(unsubscribed) = self.unsubscribed.if_allocated() {
-            unsubscribed.remove(filter);
-        }
-    }
-
-    /// Returns whether the client considers this session to be the continuation of its session with the claim `other`.
-    /// Then it assumes that it still has the subscriptions of that session.
-    pub fn goes_on_from(&self, other: u64) -> bool {
-        self.began.is_some_and(|began| other > began)
     }
 }
 

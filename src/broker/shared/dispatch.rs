@@ -2,8 +2,7 @@
 //!
 //! The publisher's node chooses a node, and that node chooses one of its members. [`crate::router::ShareGroup`] has the
 //! rules for both. While a session has a message of QoS 1 or 2, the message carries a [`DeliveryToken`]. If the session
-//! cannot deliver the message any more, it goes to another member, on this node or through the node where it was
-//! published.
+//! cannot deliver the message any more, its node chooses another member.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -73,10 +72,11 @@ impl Broker {
             let delivered = with_frames(&queued.message, batch.now, |frames| {
                 Offer::new(self, frames, key, token, batch).give_connected(&group)
             });
-            if delivered != Some(Ok(())) && !token.has_copy() {
+            if delivered != Some(Ok(())) {
+                // The node where it was published may have ended, so this one answers for it from now on.
+                token.consume();
                 self.share(SharedMessage::new(queued.message.clone(), share.clone(), key), None, batch);
             }
-            // If another node keeps a copy of the message, it goes back there when the token is dropped.
         }
     }
 
@@ -112,7 +112,7 @@ impl Broker {
                 }
                 Outcome::Waits => {
                     keep(None);
-                    batch.note_change(&self.storage.gate);
+                    batch.note_change(&self.storage.gate, true);
                 }
             }
         }

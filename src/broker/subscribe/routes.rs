@@ -92,8 +92,19 @@ impl Routing {
         }
     }
 
-    /// Removes a subscription from the session and the router.
+    /// Removes a subscription from the session and the router. Other holdings of the session lose it in a merge.
     pub(crate) fn remove_subscription(
+        &self,
+        client: &Arc<Client>,
+        filter: &SubscriptionFilter,
+        now: Instant,
+    ) -> Result<(), ReasonCode> {
+        client.lock().record.lineage.note_changed(filter);
+        self.drop_subscription(client, filter, now)
+    }
+
+    /// Removes a subscription from the session and the router.
+    pub(crate) fn drop_subscription(
         &self,
         client: &Arc<Client>,
         filter: &SubscriptionFilter,
@@ -105,9 +116,6 @@ impl Routing {
             state.session.forget_filter(filter.filter.as_str());
         }
         let former = state.record.subscriptions.remove(filter);
-        if state.session.expects_stale_session() {
-            state.record.lineage.note_unsubscribed(filter);
-        }
         state.note_record_unsaved();
         drop(state);
         former.ok_or(ReasonCode::NoSubscriptionExisted)?;

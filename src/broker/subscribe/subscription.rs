@@ -217,7 +217,7 @@ impl Broker {
         }
         state.record.subscriptions.insert(filter.clone(), subscription);
         state.record.lineage.unconfirmed &= subscribed.packet_id.is_none();
-        state.record.lineage.note_subscribed(&filter);
+        state.record.lineage.note_changed(&filter);
         state.note_record_unsaved();
         let connected = state.attachment.is_some();
         drop(state);
@@ -338,7 +338,7 @@ mod tests {
             properties: &set,
             expires_at: None,
         };
-        broker.retained.retain(&application, None, now);
+        broker.retained.retain(&application, None, crate::cluster::RetainAt::Now, now);
         let broker = Arc::new(broker);
         let ClientConnection { client, epoch, .. } = connect(&broker, None);
         let options = SubscriptionOptions {

@@ -70,10 +70,20 @@ fn hot_paths_get_no_longer() {
     };
     let mut longer = Vec::new();
     for (name, _, usual) in PATHS {
-        let [short, long] = ROUNDS.map(|rounds| count(name, rounds));
-        let counted = (long - short) / (ROUNDS[1] - ROUNDS[0]);
+        let is_longer = |counted: u64| counted * 100 > usual * (100 + TOLERANCE_PERCENT);
+        let measure = || {
+            let [short, long] = ROUNDS.map(|rounds| count(name, rounds));
+            (long - short) / (ROUNDS[1] - ROUNDS[0])
+        };
+        // The beginning of a path differs between two runs, with the keys of hash maps. So the median of three decides.
+        let mut counts = vec![measure()];
+        if is_longer(counts[0]) {
+            counts.extend([measure(), measure()]);
+            counts.sort_unstable();
+        }
+        let counted = counts[counts.len() / 2];
         println!("{name}: {counted} instructions");
-        if counted * 100 > usual * (100 + TOLERANCE_PERCENT) {
+        if is_longer(counted) {
             longer.push(format!("{name}: {counted} instructions instead of {usual}"));
         }
     }

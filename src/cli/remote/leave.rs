@@ -27,8 +27,8 @@ pub(in crate::cli) struct Leave {
     client: ApiClient,
 }
 
-/// Longest time for a node to end. It waits for its clients and its peers.
-const END_MAX: Duration = Duration::from_secs(30);
+/// Longest time for a node to end. It waits for its clients, and until its peers have taken over.
+const END_MAX: Duration = Duration::from_secs(180);
 /// Time between two requests for the progress.
 const CHECK_EVERY: Duration = Duration::from_millis(50);
 

@@ -3,6 +3,7 @@
 pub(super) mod ask;
 pub(super) mod ban;
 pub(super) mod confirmed;
+pub(super) mod forget;
 pub(super) mod kick;
 pub(super) mod leave;
 pub(super) mod lists;

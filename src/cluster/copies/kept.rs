@@ -1,270 +1,232 @@
-//! Copies of other nodes' sessions on this node, which is their keeper.
+//! Decides what becomes of the copies on this node.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::ReplicaId;
 
-use super::Copies;
-use super::wire::{CopyMessage, Piece};
-use crate::cluster::host::Copied;
-use crate::cluster::transport::SESSION_MAX;
-use crate::cluster::{Cluster, ClusterContext};
-use crate::machine::clock;
-use crate::session::pending_replays::StreamPosition;
+use super::wire::{CustodyMessage, DiskState};
+use super::{CopyId, CopyScope, CopyStage, KeptCopy, Outdated};
+use crate::cluster::Cluster;
 
-/// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
-const TAKE_AFTER: Duration = Duration::from_secs(60);
+/// The keeper delivers the streams of a node that is away for this time.
+const STREAMS_AFTER: Duration = Duration::from_secs(2);
 /// The connections of a node that is away for this time count as lost.
 const WILLS_AFTER: Duration = Duration::from_secs(10);
-/// How long after a node's return its replicated sets have arrived. They tell which sessions it has.
+/// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
+const TAKE_AFTER: Duration = Duration::from_secs(60);
+/// How long after its return the replicated sets of a node with link protocol 4 have arrived.
 const SYNC: Duration = Duration::from_secs(1);
-/// The maximum number of sessions that are taken in one round.
-const TAKE_MAX: usize = 200;
-/// The maximum time for taking sessions in one round. Other periodic work waits meanwhile, and a node that is late with
-/// it is considered dead.
-const TAKE_TIME: Duration = Duration::from_millis(20);
+/// The time between two messages about one copy.
+const TELL_EVERY: Duration = Duration::from_millis(300);
 
-/// The progress of a copy of another node's sessions.
+/// This node's observations of the nodes whose copies it has.
 #[derive(Debug, Default)]
-struct KeptCopy {
-    series: u64,
-    /// The number of pieces that have arrived.
-    pieces: u64,
-    batches: u64,
-    /// The pieces of the current batch.
-    batch: Vec<u8>,
-    /// Since when the node cannot be reached.
+pub(super) struct Watches {
+    pub copies: BTreeMap<CopyId, Watch>,
+    /// Since when this node sees fewer than half of the members.
+    minority_since: Option<Instant>,
+    last_tick: Option<Instant>,
+}
+
+/// This node's observations of a copy's node.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Watch {
+    /// Since when the node does not answer.
     away_since: Option<Instant>,
-    /// Since when the node's next incarnation can be reached.
+    /// As `away_since`, without the time in which this node assumed that it is itself cut off.
+    lost_since: Option<Instant>,
+    /// Since when the node's next start can be reached.
     back_since: Option<Instant>,
-    /// See [`PROCESS`](crate::cluster::membership::announced::PROCESS).
-    process: Option<String>,
-}
-
-/// A node whose wills are published by its keeper.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct WillsTaken {
-    node: NodeName,
-    /// Whether the wills of sessions that outlive their connection are among them.
-    of_sessions: bool,
-}
-
-/// The copies on this node. No other lock is taken under these.
-#[derive(Default)]
-pub(super) struct KeptCopies {
-    copies: Mutex<HashMap<ReplicaId, KeptCopy>>,
-    /// Nodes that were away for so long that their wills are published here, and that have not been told so yet.
-    wills_taken: Mutex<BTreeSet<WillsTaken>>,
-}
-
-impl Copies {
-    /// Handles a piece of a copy from its node.
-    pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
-        let mut copies = self.kept.copies.lock();
-        let copy = copies.entry(from.clone()).or_default();
-        if series > copy.series {
-            *copy = KeptCopy { series, ..KeptCopy::default() };
-        }
-        if series < copy.series || number > copy.pieces {
-            return; // One before it was lost: the batch comes again.
-        }
-        if number == copy.pieces {
-            copy.pieces += 1;
-            copy.batch.extend_from_slice(bytes);
-            if copy.batch.len() > SESSION_MAX {
-                copies.remove(from);
-                return self.context.host.forget_copy(from);
-            }
-            if is_last {
-                let batch = std::mem::take(&mut copy.batch);
-                if self.context.host.take_copy(from, copy.batches == 0, &batch).is_err() {
-                    tracing::warn!(node = %from, "the copy of this node's sessions cannot be understood and is left out: upgrade all nodes to one version");
-                    copies.remove(from);
-                    return self.context.host.forget_copy(from);
-                }
-                copy.batches += 1;
-            }
-        }
-        let pieces = copy.pieces;
-        drop(copies);
-        self.context.send(from, &CopyMessage::Ack(series, pieces));
-    }
-
-    /// Continues a session from its copy if its node cannot be reached, and this node does not have the session itself.
-    pub(in crate::cluster) fn revive(&self, client: &str) {
-        if self.context.host.session_claim(client).is_none()
-            && let Some(copied) = self.context.copy_of_lost(client)
-            && self.context.host.revive(&copied, copied.claim, client).is_err()
-        {
-            tracing::warn!(client, of = %copied.of, "the session is lost, for its copy cannot be used; report it");
-        }
-    }
-
-    /// Tells nodes that are back which of their wills are published here. They may have found them on their disks.
-    fn tell_wills_taken(&self) {
-        let mut wills_taken = self.kept.wills_taken.lock();
-        wills_taken.retain(|WillsTaken { node, of_sessions }| {
-            let back = self.context.peers.destination(node.as_str());
-            if let Some(back) = &back {
-                self.context.send(back, &CopyMessage::WillsTaken(*of_sessions));
-            }
-            back.is_none()
-        });
-    }
-
-    /// Returns the number of the copy that is here.
-    fn series_of(&self, of: &ReplicaId) -> Option<u64> {
-        self.kept.copies.lock().get(of).map(|copy| copy.series)
-    }
-
-    fn forget_copy(&self, of: &ReplicaId) {
-        self.context.host.forget_copy(of);
-        self.kept.copies.lock().remove(of);
-    }
-
-    /// Notes whether the node or its next incarnation can be reached. Returns its absence, and what its process has
-    /// published under [`PROCESS`].
-    fn note_presence(&self, of: &ReplicaId, is_back: bool, now: Instant) -> (Absence, Option<String>) {
-        let is_here = self.context.has_way_to(of);
-        let process = self.context.members.published_by(of).process;
-        let mut copies = self.kept.copies.lock();
-        let copy = copies.entry(of.clone()).or_default();
-        copy.process = process.or(copy.process.take());
-        copy.away_since = (!is_here).then(|| copy.away_since.unwrap_or(now));
-        copy.back_since = is_back.then(|| copy.back_since.unwrap_or(now));
-        let since = |since: Instant| now.saturating_duration_since(since);
-        let absence = Absence {
-            away: copy.away_since.map(since).unwrap_or_default(),
-            back: copy.back_since.map(since),
-        };
-        (absence, copy.process.clone())
-    }
-}
-
-impl Cluster {
-    /// Continues a session from its copy, because the client connects to this node. See [`Copies::revive`]. A copy
-    /// does not count if the session has been elsewhere since.
-    pub(in crate::cluster) fn revive_own(&self, client: &str) {
-        if self
-            .context
-            .copy_of_lost(client)
-            .is_some_and(|copied| self.sets.last_claim(client) <= copied.claim)
-        {
-            self.copies.revive(client);
-        }
-    }
-
-    /// Returns the positions of a node's sessions in the streams of all origins, including this one. `positions` has
-    /// those that the node had named. For other origins, the position is zero.
-    pub fn origins_after(
-        &self,
-        positions: &BTreeMap<ReplicaId, StreamPosition>,
-        of: &ReplicaId,
-    ) -> BTreeMap<u64, StreamPosition> {
-        let copies = self.sets.present_replicas().into_iter().filter(|(_, replica)| replica.name != of.name);
-        let all = copies.chain([(self.streams.number(), self.sets.me())]);
-        all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default())).collect()
-    }
-
-    /// Takes over the sessions of a lost node, a few at a time. Returns whether there are more.
-    fn take_lost(&self, of: &ReplicaId, now: Instant) -> bool {
-        let clients = self.context.host.copied_clients(of, TAKE_MAX);
-        let began = clock::now();
-        for client in &clients {
-            if clock::since(began) > TAKE_TIME {
-                break;
-            }
-            let Some(copied) = self.context.host.copied(client).into_iter().find(|copied| copied.of == *of)
-            else {
-                continue;
-            };
-            let owner = self.sets.session_owner(client).filter(|claim| claim.owner != *of);
-            let is_elsewhere = owner.as_ref().is_some_and(|claim| claim.stamp == copied.claim);
-            if is_elsewhere
-                || self.context.host.session_claim(client).is_some()
-                || self.sets.discards_below(client) > copied.claim
-            {
-                self.context.host.forget_copied(&copied, client);
-                continue;
-            }
-            let claim = match &owner {
-                Some(_) => copied.claim,
-                None => self.write_next_claim(client, now).stamp,
-            };
-            if self.context.host.revive(&copied, claim, client).is_err() {
-                tracing::warn!(client, of = %of, "the session is lost, for its copy cannot be used; report it");
-                self.context.host.forget_copied(&copied, client);
-            } else {
-                // If another node has claimed the session meanwhile, the session is offered to it.
-                self.offer_to_owner(client, claim);
-            }
-        }
-        !clients.is_empty()
-    }
-}
-
-impl ClusterContext {
-    /// Returns the newest copy of a client's session whose node does not answer.
-    pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
-        let copies = self.host.copied(client).into_iter();
-        copies.filter(|copied| !self.answers(&copied.of)).max_by_key(|copied| copied.claim)
-    }
+    told_at: Option<Instant>,
+    has_streams: bool,
+    /// The time after [`WILLS_AFTER`] at which the next will is due.
+    next_will: Duration,
+    /// Whether the node's next start has said what its disk has. If so, how much of that the copy outdates.
+    pub outdates: Option<Outdated>,
+    /// Whether the copy is to be taken over now.
+    pub is_wanted: bool,
 }
 
 /// Handles the copies on this node. Called periodically.
 pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
-    cluster.copies.tell_wills_taken();
-    for of in cluster.context.host.copies() {
-        let published = cluster.context.members.published_by(&of);
-        let is_replaced = match published.copied {
-            Some(complete) => cluster.copies.series_of(&of).is_some_and(|own| own < complete),
-            // Gossip may be late, and name the keeper before this one. Protocol 4 has no way to tell.
-            None => {
-                let keeper = published.keeper.or(published.wills_keeper);
-                keeper.is_some_and(|keeper| keeper != cluster.context.name_of_node().as_str())
-            }
-        };
-        let successor = cluster.context.peers.destination(of.name.as_str()).filter(|replica| *replica != of);
-        let (absence, process) = cluster.copies.note_presence(&of, successor.is_some(), now);
-        // The next incarnation has found the sessions on its disk, or it is the same process.
-        let has_its_sessions = |replica: &ReplicaId| {
-            let next = cluster.context.members.published_by(replica);
-            next.restored || process.is_some() && next.process == process
-        };
-        // Another node has a newer copy, or the node itself has its sessions again.
-        if is_replaced || successor.as_ref().is_some_and(has_its_sessions) {
-            cluster.copies.forget_copy(&of);
-            continue;
-        }
-        let is_back = absence.back.is_some_and(|back| back >= SYNC);
-        if is_back || absence.away >= WILLS_AFTER {
-            // If the node is back, its clients will soon be back, too.
-            let grace = if is_back { WILLS_AFTER } else { Duration::ZERO };
-            if cluster.context.host.take_wills(&of, grace) {
-                let of_sessions = cluster.context.host.copied_clients(&of, 1).is_empty();
-                cluster
-                    .copies
-                    .kept
-                    .wills_taken
-                    .lock()
-                    .insert(WillsTaken { node: of.name.clone(), of_sessions });
-            }
-        }
-        let has_left = cluster.sets.node().has_left(&of);
-        if (is_back || has_left || absence.away >= TAKE_AFTER) && !cluster.take_lost(&of, now) {
-            cluster.context.host.take_delayed(&of);
-            cluster.copies.forget_copy(&of);
-        }
+    let copies = cluster.context.host.copies();
+    let is_any_away = copies.iter().any(|copy| !cluster.context.answers(&copy.head.of));
+    let is_minority = is_any_away && cluster.is_minority(now);
+    let (waits, last_tick) = {
+        let mut watches = cluster.copies.watches.lock();
+        watches.copies.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
+        watches.minority_since = is_minority.then(|| watches.minority_since.unwrap_or(now));
+        let waits =
+            watches.minority_since.is_some_and(|since| now < since + cluster.context.config.minority_wait);
+        (waits, watches.last_tick.replace(now))
+    };
+    for copy in &copies {
+        cluster.review_copy(copy, waits, now);
+    }
+    cluster
+        .copies
+        .incoming
+        .retain(|from| copies.iter().any(|copy| copy.head.of == *from) || cluster.context.has_way_to(from));
+    let wants_copy = cluster.copies.own.lock().scope == Some(CopyScope::Sessions);
+    if wants_copy && cluster.copies.whole_keeper().is_none() && !cluster.context.peers.all().is_empty() {
+        let time = now.saturating_duration_since(last_tick.unwrap_or(now));
+        cluster.context.counters.single_copy_seconds.inc_by(time.as_secs_f64());
     }
 }
 
-/// How long a node has been absent.
-#[derive(Clone, Copy, Debug, Default)]
-struct Absence {
-    /// The time since it could last be reached. Zero while it can be reached.
-    away: Duration,
-    /// The time since its next incarnation could first be reached.
-    back: Option<Duration>,
+impl Cluster {
+    /// Returns whether this node sees fewer than half of the members. Those that have announced a stop do not count.
+    fn is_minority(&self, now: Instant) -> bool {
+        let others = self.sets.askable(self.transport.recent_members(now));
+        let seen = others.values().flatten().filter(|replica| self.context.answers(replica)).count();
+        2 * (seen + 1) < others.len() + 1
+    }
+
+    /// Returns whether this node answers for a copy: no keeper that has passed it on does.
+    pub(super) fn answers_for(&self, copy: &KeptCopy) -> bool {
+        let me = self.sets.me();
+        let is_away = |node: &ReplicaId| *node != me && !self.context.answers(node);
+        !copy.head.is_arriving && copy.head.of != me && copy.nodes.iter().skip(1).all(is_away)
+    }
+
+    /// Does what is due for a copy. With `waits`, this node assumes that it is itself cut off.
+    fn review_copy(&self, copy: &KeptCopy, waits: bool, now: Instant) {
+        let (host, head) = (&self.context.host, &copy.head);
+        let is_alone =
+            !head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
+        host.pass_on(copy.id, is_alone);
+        if head.stage < CopyStage::Retired && self.is_replaced(copy) {
+            return host.retire_copy(copy.id);
+        }
+        if head.parent.is_none() && head.of == self.sets.me() {
+            return host.forget_copy(copy.id);
+        }
+        if !self.answers_for(copy) || self.copies.is_stopping() {
+            self.copies.watches.lock().copies.remove(&copy.id);
+            return;
+        }
+        let present = match head.of.name == *self.context.name_of_node() {
+            true => Some(self.sets.me()),
+            false => self.context.peers.destination(head.of.name.as_str()),
+        };
+        let watch = self.note_presence(copy, present.as_ref().is_some_and(|it| *it != head.of), waits, now);
+        if let Some(present) = &present
+            && watch.told_at.is_none_or(|told_at| now >= told_at + TELL_EVERY)
+            && self.talk_to(present, copy, watch, now)
+        {
+            self.change_watch(copy.id, |watch| watch.told_at = Some(now));
+        }
+        let since = |since: Option<Instant>| {
+            since.map_or(Duration::ZERO, |since| now.saturating_duration_since(since))
+        };
+        let (lost_for, has_left) = (since(watch.lost_since), self.sets.node().has_left(&head.of));
+        // The next start may have the state on its disk.
+        let is_undecided = watch.back_since.is_some() && watch.outdates.is_none() && !watch.is_wanted;
+        if head.stage < CopyStage::Taken && since(watch.away_since) >= STREAMS_AFTER && !watch.has_streams {
+            host.inherit_streams(copy.id);
+            self.change_watch(copy.id, |watch| watch.has_streams = true);
+        }
+        if copy.has_wills && !is_undecided && lost_for >= WILLS_AFTER + watch.next_will {
+            let next = host.publish_wills(copy.id, lost_for - WILLS_AFTER).unwrap_or_default();
+            self.change_watch(copy.id, |watch| watch.next_will = next);
+        }
+        if head.stage < CopyStage::Taken {
+            if watch.is_wanted || has_left || lost_for >= TAKE_AFTER && !is_undecided {
+                self.take_over(copy, now);
+            }
+        } else if !copy.has_wills {
+            // A node that the operator has had forgotten may only be cut off.
+            let is_gone = has_left && !copy.has_published
+                || since(watch.away_since) >= self.context.config.gossip.forget_after;
+            if is_gone || !copy.has_published && !head.is_untold {
+                host.forget_copy(copy.id);
+            }
+        }
+    }
+
+    /// Returns whether the copy's node has a complete copy with a higher number.
+    fn is_replaced(&self, copy: &KeptCopy) -> bool {
+        let published = self.context.members.published_by(&copy.head.of);
+        if published.copied == Some(copy.head.series) && !copy.head.is_complete {
+            self.context.host.change_copy(copy.id, |head| head.is_complete = true);
+        }
+        match published.copied {
+            Some(complete) => copy.head.series < complete,
+            // Gossip may be late, and name the keeper before this one. Protocol 4 has no way to tell.
+            None if self.context.protocol_of(&copy.head.of) == Some(4) && copy.head.parent.is_none() => {
+                let is_later =
+                    |other: &KeptCopy| other.head.of == copy.head.of && other.head.series > copy.head.series;
+                let keeper = published.keeper.or(published.wills_keeper);
+                keeper.is_some_and(|keeper| keeper != self.context.name_of_node().as_str())
+                    || self.context.host.copies().iter().any(is_later)
+            }
+            None => false,
+        }
+    }
+
+    fn note_presence(&self, copy: &KeptCopy, is_back: bool, waits: bool, now: Instant) -> Watch {
+        let is_away = !self.context.answers(&copy.head.of);
+        self.change_watch(copy.id, |watch| {
+            watch.away_since = is_away.then(|| watch.away_since.unwrap_or(now));
+            watch.lost_since =
+                (is_away && (!waits || watch.is_wanted)).then(|| watch.lost_since.unwrap_or(now));
+            watch.back_since = is_back.then(|| watch.back_since.unwrap_or(now));
+            if !is_away {
+                (watch.has_streams, watch.next_will) = (false, Duration::ZERO);
+            }
+            *watch
+        })
+    }
+
+    pub(super) fn change_watch<T>(&self, copy: CopyId, change: impl FnOnce(&mut Watch) -> T) -> T {
+        change(self.copies.watches.lock().copies.entry(copy).or_default())
+    }
+
+    /// Tells or asks the present incarnation of a copy's node what is due. Returns whether anything was.
+    fn talk_to(&self, present: &ReplicaId, copy: &KeptCopy, watch: Watch, now: Instant) -> bool {
+        let is_same = *present == copy.head.of;
+        if is_same && copy.head.stage > CopyStage::Intact && copy.head.parent.is_none() {
+            self.context.tell(present, &CustodyMessage::Refused(copy.head.series));
+        }
+        if is_same || watch.outdates.is_some() {
+            return self.tell_taken(present, copy, watch.outdates.unwrap_or(Outdated::Nothing));
+        }
+        if present.name == *self.context.name_of_node() {
+            self.judge_copy(copy, &self.disk_state());
+        } else if self.context.knows_custody(present) {
+            self.context.tell(present, &CustodyMessage::AskReturned);
+        } else if watch.back_since.is_some_and(|since| now >= since + SYNC) {
+            // Protocol 4 does not say what the disk has.
+            let [former, next] = [&copy.head.of, present].map(|it| self.context.members.published_by(it));
+            let is_restored = next.restored || next.process.is_some() && next.process == former.process;
+            self.judge_copy(
+                &KeptCopy { batch: None, ..copy.clone() },
+                &DiskState { is_restored, batches: Vec::new() },
+            );
+        }
+        true
+    }
+
+    /// Compares a copy with the state that the next start of its node has. Drops the copy if that has all of it.
+    pub(super) fn judge_copy(&self, copy: &KeptCopy, disk: &DiskState) {
+        if self.change_watch(copy.id, |watch| watch.outdates.is_some()) {
+            return;
+        }
+        let on_disk = disk.batches.iter().find(|(of, _)| *of == copy.head.of).map(|(_, batch)| *batch);
+        let is_covered = if copy.batch.is_some() { on_disk >= copy.batch } else { disk.is_restored };
+        tracing::debug!(of = %copy.head.of, copy = ?copy.batch, ?on_disk, is_covered, "the node of a copy is back");
+        if copy.head.stage < CopyStage::Taken {
+            match on_disk {
+                _ if is_covered => self.context.host.retire_copy(copy.id),
+                Some(batch) => self.context.host.skip_unchanged(copy.id, batch),
+                None => {}
+            }
+        }
+        let outdates =
+            self.context.host.outdates(copy.id, disk.batches.iter().max()).unwrap_or(Outdated::Nothing);
+        self.change_watch(copy.id, |watch| {
+            (watch.outdates, watch.is_wanted, watch.told_at) = (Some(outdates), !is_covered, None);
+        });
+    }
 }

@@ -1,164 +1,123 @@
-//! Copies of sessions on a second node, the keeper, so that they survive the loss of a machine.
+//! Custody: all that a node answers for is also on a second node, its keeper, so that it outlives the machine.
 //!
-//! ```text
-//! node    sends all its sessions, and then each batch of changes     (Piece)
-//! keeper  has the batch, and clients are told what follows from it   (Ack)
-//! node    names its keeper and the number of the copy by gossip, once that has everything
-//! others  drop their copies with lower numbers
-//! ```
+//! State goes only on a receipt from the node that has it now. Silence only ever makes more copies.
+//!
+//! | when | who does what | file |
+//! |---|---|---|
+//! | always | a node sends its keeper its state, and then each batch of changes. Clients are told what follows from a batch when the keeper has it | `own`, `receiving` |
+//! | a new copy is complete | keepers drop the copies with lower numbers | `kept` |
+//! | the node cannot be reached | its keeper passes the copy on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
+//! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
+//! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning` |
+//! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `questions` |
 //!
 //! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
-//!
-//! While the node cannot be reached, its keeper answers for it. When a client connects elsewhere, the keeper
-//! [continues](super::host::CopyHost::revive) its session, and the session moves from there like any other. Other nodes
-//! replay what they had sent to the lost node since its last batch. If the node stays away, or
-//! returns without its sessions, the keeper takes over all that are left.
 
+mod host;
 mod kept;
+mod own;
+mod questions;
+mod receiving;
+mod returning;
+mod takeover;
 pub mod wire;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 use tokio::sync::watch;
-use tokio::time::timeout;
 
-use kept::KeptCopies;
+pub use host::{Copied, CopyHead, CopyHost, CopyId, CopyStage, KeptCopy, Outdated, PublishedWill};
+use kept::Watches;
 pub(super) use kept::tick;
-use wire::{CopyMessage, Piece};
+use own::OwnCopy;
+pub use own::{CopyBatch, CopyOutcome, CopyScope, Keeper};
+use questions::OpenQuestions;
+use receiving::IncomingCopies;
+use wire::{CopyMessage, CustodyMessage};
 
-use super::handover::preferred_node;
-use super::membership::{COPIED, KEEPER, PROCESS, RESTORED, WILLS_KEEPER};
-use super::transport::pieces_of;
+use super::membership::{PROCESS, RESTORED, RETURNING};
 use super::{Cluster, ClusterContext};
 use crate::machine::clock;
 
-/// A batch that is not acknowledged is sent again after this time.
-const RETRY: Duration = Duration::from_millis(500);
-/// A keeper that does not answer for this time is replaced. Clients wait for their acknowledgements meanwhile.
-const SILENCE_MAX: Duration = Duration::from_millis(1500);
-/// How long a silent keeper is not chosen again.
-const SILENT_FOR: Duration = Duration::from_secs(10);
-
-/// The copy of this node's sessions, and those of other nodes. No other lock is taken under these.
+/// The copy of this node's state, and those of other nodes. No other lock of the cluster is taken under these.
 pub struct Copies {
     context: Arc<ClusterContext>,
     own: Mutex<OwnCopy>,
     /// The last series, and how many of its pieces the keeper has.
     acknowledged: watch::Sender<(u64, u64)>,
-    /// Copies of other nodes' sessions.
-    kept: KeptCopies,
+    incoming: IncomingCopies,
+    watches: Mutex<Watches>,
+    questions: OpenQuestions,
     /// See [`PROCESS`].
     process: u64,
     /// See [`RESTORED`].
     is_restored: AtomicBool,
-}
-
-/// The copy of this node's sessions.
-#[derive(Debug, Default)]
-struct OwnCopy {
-    keeper: Option<ReplicaId>,
-    /// The number of this copy. It grows with each keeper.
-    series: u64,
-    /// The number of pieces that were sent to this keeper.
-    pieces: u64,
-    /// Whether the keeper has all sessions.
-    has_sessions: bool,
-    /// The last keeper that did not answer, and when it was given up.
-    silent: Option<(ReplicaId, Instant)>,
-}
-
-/// The part of a node's state that its keeper gets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CopyScope {
-    /// All sessions that outlive their connection, the wills of other clients, and delayed messages.
-    Sessions,
-    /// Only the wills.
-    Wills,
-}
-
-impl CopyScope {
-    /// Returns the gossip key under which a node names its keeper.
-    fn key(self) -> &'static str {
-        match self {
-            CopyScope::Sessions => KEEPER,
-            CopyScope::Wills => WILLS_KEEPER,
-        }
-    }
-}
-
-/// The node that keeps the copy.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Keeper {
-    /// The keeper.
-    pub replica: ReplicaId,
-    /// Whether it is newly chosen and has nothing yet.
-    pub is_new: bool,
+    /// See [`Copies::is_returning`].
+    is_returning: AtomicBool,
+    /// Whether a keeper's copy [outdates](Outdated::Sessions) the sessions that the node has found on its disk.
+    is_outdated: AtomicBool,
+    /// Whether the node has begun to ask its peers about its earlier starts, and has not settled them.
+    is_settling: AtomicBool,
+    /// Whether the node needs the routes and claims of its earlier starts no longer.
+    has_settled: AtomicBool,
+    /// Whether the node stops or leaves. It then takes nothing of other nodes any more.
+    is_stopping: AtomicBool,
 }
 
 impl Copies {
     pub(super) fn new(context: Arc<ClusterContext>) -> Copies {
         Copies {
-            kept: KeptCopies::default(),
             context,
             own: Mutex::default(),
             acknowledged: watch::Sender::new((0, 0)),
+            incoming: IncomingCopies::default(),
+            watches: Mutex::default(),
+            questions: OpenQuestions::default(),
             process: getrandom::u64().unwrap_or_default(),
             is_restored: AtomicBool::new(false),
+            is_returning: AtomicBool::new(false),
+            is_outdated: AtomicBool::new(false),
+            is_settling: AtomicBool::new(false),
+            has_settled: AtomicBool::new(false),
+            is_stopping: AtomicBool::new(false),
         }
     }
 
     /// Returns the keys that the node publishes about itself by gossip.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
-        let is_restored = self.is_restored.load(Ordering::Relaxed);
-        let restored = is_restored.then(|| (RESTORED.to_owned(), "yes".to_owned()));
-        [(PROCESS.to_owned(), format!("{:016x}", self.process))].into_iter().chain(restored).collect()
+        let flags = [
+            (RESTORED, self.is_restored.load(Ordering::Relaxed)),
+            (RETURNING, !self.has_settled.load(Ordering::Relaxed)),
+        ];
+        let flags = flags
+            .into_iter()
+            .filter(|(_, is_set)| *is_set)
+            .map(|(key, _)| (key.to_owned(), "yes".to_owned()));
+        flags.chain([(PROCESS.to_owned(), format!("{:016x}", self.process))]).collect()
     }
 
     /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
     pub fn note_restored(&self) {
         self.is_restored.store(true, Ordering::Relaxed);
+        self.is_returning.store(true, Ordering::Relaxed);
     }
 
-    /// Starts the copy again, because the node has a new incarnation.
-    pub(super) fn begin_copy_anew(&self) {
-        self.own.lock().keeper = None;
+    /// Returns whether the node has found a state on its disk, and has still to learn what keepers have done with their
+    /// copies of it. It publishes no will and no delayed message meanwhile.
+    pub fn is_returning(&self) -> bool {
+        self.is_returning.load(Ordering::Relaxed)
     }
 
-    /// Sends a batch of changes, and returns once the keeper has it. Returns `false` if the keeper does not answer and
-    /// another one must be chosen.
-    pub async fn copy(&self, changes: &[u8]) -> bool {
-        let (keeper, series, numbers) = {
-            let mut own = self.own.lock();
-            let Some(keeper) = own.keeper.clone() else { return false };
-            let from = own.pieces;
-            own.pieces += u64::from(pieces_of(changes));
-            (keeper, own.series, from..own.pieces)
-        };
-        let message = |number: u32, bytes, is_last| {
-            CopyMessage::Piece(Piece { series, number: numbers.start + u64::from(number), bytes, is_last })
-        };
-        let has_it = |(of, pieces): &(u64, u64)| *of == series && *pieces >= numbers.end;
-        let mut acknowledged = self.acknowledged.subscribe();
-        let (mut heard, mut last_heard) = (*acknowledged.borrow(), clock::now());
-        while clock::since(last_heard) < SILENCE_MAX {
-            self.context.send_pieces(&keeper, changes, message).await;
-            if let Ok(Ok(_)) = timeout(RETRY, acknowledged.wait_for(has_it)).await {
-                return true;
-            }
-            let now_heard = *acknowledged.borrow();
-            if now_heard != heard {
-                (heard, last_heard) = (now_heard, clock::now());
-            }
-        }
-        let mut own = self.own.lock();
-        if own.series == series {
-            own.silent = own.keeper.take().map(|keeper| (keeper, clock::now()));
-        }
-        false
+    /// Notes that the node stops or leaves.
+    pub fn note_stopping(&self) {
+        self.is_stopping.store(true, Ordering::Release);
+    }
+
+    fn is_stopping(&self) -> bool {
+        self.is_stopping.load(Ordering::Acquire)
     }
 
     /// Handles a message of this node's keeper, or of a node whose keeper this one is.
@@ -169,88 +128,27 @@ impl Copies {
             CopyMessage::WillsTaken(of_sessions) => self.context.host.drop_restored_wills(of_sessions),
         }
     }
-
-    fn handle_ack(&self, series: u64, pieces: u64) {
-        self.acknowledged.send_if_modified(|last| {
-            let is_later = (series, pieces) > *last;
-            if is_later {
-                *last = (series, pieces);
-            }
-            is_later
-        });
-    }
 }
 
 impl Cluster {
-    /// Returns the node that keeps the copy of this node's sessions. If there is none, chooses one. Returns `None` if
-    /// no other node can keep the copy.
-    pub fn keeper(&self, scope: CopyScope) -> Option<Keeper> {
-        let mut own = self.copies.own.lock();
-        if let Some(replica) = own.keeper.clone().filter(|keeper| self.context.has_way_to(keeper)) {
-            return Some(Keeper { replica, is_new: false });
-        }
-        let had = own.keeper.take();
-        let mut able = self.handovers.drain_targets();
-        let silent = own.silent.take().filter(|(_, since)| clock::since(*since) < SILENT_FOR);
-        own.silent = silent.clone();
-        able.retain(|target| {
-            silent.as_ref().is_none_or(|(silent, _)| *silent != target.replica)
-                && self.context.protocol_of(&target.replica).is_some()
-        });
-        let chosen =
-            preferred_node(&able, self.context.name_of_node().as_str()).map(|target| target.replica.clone());
-        if had.is_some() || chosen.is_some() {
-            self.transport.announce(scope.key(), String::new());
-        }
-        let replica = chosen?;
-        *own = OwnCopy {
-            keeper: Some(replica.clone()),
-            series: own.series.max(self.handovers.number()) + 1,
-            pieces: 0,
-            has_sessions: false,
-            silent,
-        };
-        Some(Keeper { replica, is_new: true })
-    }
-
-    /// Announces the current keeper to all nodes, because it has everything.
-    pub fn name_keeper(&self, scope: CopyScope) {
-        let (keeper, series) = {
-            let mut own = self.copies.own.lock();
-            own.has_sessions = own.keeper.is_some() && scope == CopyScope::Sessions;
-            (own.keeper.clone(), own.series)
-        };
-        if keeper.is_some() {
-            self.transport.announce(COPIED, series.to_string());
-        }
-        self.transport
-            .announce(scope.key(), keeper.map(|keeper| keeper.name.to_string()).unwrap_or_default());
-    }
-
-    /// Returns the name of the node that has a copy of all sessions of `replica`, as far as is known here.
-    pub fn copy_of(&self, replica: &ReplicaId) -> Option<String> {
-        if *replica != self.sets.me() {
-            return self.context.members.published_by(replica).keeper;
-        }
-        let own = self.copies.own.lock();
-        own.keeper.as_ref().filter(|_| own.has_sessions).map(|keeper| keeper.name.to_string())
-    }
-
-    /// Returns the node that keeps the copy of `replica`. The announcement may not have arrived. Then the
-    /// result is this node if it has a copy, or else the one that `replica` would choose now.
-    pub(super) fn keeper_of(&self, replica: &ReplicaId) -> Option<ReplicaId> {
-        let published = self.context.members.published_by(replica);
-        if published.keeper.is_none() && published.wills_keeper.is_none() {
-            if self.context.host.copies().contains(replica) {
-                return Some(self.sets.me());
+    /// Handles a peer's message about custody.
+    pub(super) fn handle_custody(self: &Arc<Self>, from: &ReplicaId, message: CustodyMessage) {
+        let now = clock::now();
+        match message {
+            CustodyMessage::Refused(series) => self.copies.handle_refused(series),
+            CustodyMessage::Complete(series) => self.context.members.note_copied(from, series),
+            CustodyMessage::AskReturned => self.tell_returned(from),
+            CustodyMessage::Ask(number, question) => {
+                self.context.tell(from, &CustodyMessage::Held(number, self.answer_custody(from, &question)));
             }
-            let able = self.handovers.drain_targets();
-            return preferred_node(&able, replica.name.as_str()).map(|target| target.replica.clone());
+            CustodyMessage::Held(number, held) => self.copies.questions.handle_answer(number, from, held),
+            CustodyMessage::Settled => self.with_replication(now, |it| it.node.handle_settled(from, now)),
+            CustodyMessage::Taken(notice) => self.context.tell(from, &self.handle_taken(notice)),
+            CustodyMessage::TakenAck(copy, wills, is_whole) => {
+                self.copies.handle_told(copy, &wills, is_whole)
+            }
+            CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
+            CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }
-        let name = published.keeper?;
-        if name == self.context.name_of_node().as_str() {
-            return Some(self.sets.me());
-        }
-        self.context.peers.destination(&name)
     }
 }

@@ -4,11 +4,19 @@
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
+use std::collections::BTreeSet;
+
+use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
+
+use super::host::{CopyId, PublishedWill};
+use crate::cluster::ClusterContext;
+use crate::cluster::forward::HeirMessage;
 
 const PIECE: u8 = 15;
 const ACK: u8 = 16;
 const WILLS_TAKEN: u8 = 17;
+const CUSTODY: u8 = 18;
 
 /// A message about the copy of a node's sessions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,7 +25,7 @@ pub enum CopyMessage<'a> {
     Piece(Piece<'a>),
     /// The answer to each piece: its series, and how many pieces of the series have arrived.
     Ack(u64, u64),
-    /// The receiver was away for so long that the sender publishes the wills of its clients. The value says whether the
+    /// Link protocol 4 has this for [`CustodyMessage::Taken`]. The receiver was away for so long that the sender publishes the wills of its clients. The value says whether the
     /// wills of sessions that outlive their connection are among them.
     WillsTaken(bool),
 }
@@ -34,6 +42,102 @@ pub struct Piece<'a> {
     pub bytes: &'a [u8],
     /// Whether this is the last piece of its batch.
     pub is_last: bool,
+}
+
+/// A message about who holds what of a node's state. Only nodes with link protocol 5 get it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CustodyMessage {
+    /// The keeper takes no further piece of the copy with this number.
+    Refused(u64),
+    /// A keeper has all of the sender's copy with this number. It is the receipt for the copies with lower numbers.
+    Complete(u64),
+    /// The sender has a copy of an earlier start of the receiver, and asks for [`CustodyQuestion::Returned`].
+    AskReturned,
+    /// A question with its number.
+    Ask(u64, CustodyQuestion),
+    /// The answer to the question with this number.
+    Held(u64, Held),
+    /// The sender needs the routes and claims of its earlier starts no longer.
+    Settled,
+    /// The sender has taken something from its copy of the receiver, or of an earlier start of it.
+    Taken(TakenNotice),
+    /// Confirms the notice about this copy, with the numbers of its wills and whether it was the last one.
+    TakenAck(CopyId, Vec<u64>, bool),
+    /// The sender has published a will of this client after the client had connected to the receiver with this claim.
+    WillPublished(Box<str>, Stamp),
+    /// A message about inherited streams.
+    Heir(HeirMessage),
+}
+
+/// The reason why a node asks all others what they hold.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CustodyQuestion {
+    /// The sender has started. Copies of its earlier starts are dropped as far as its disk has them, and taken over
+    /// otherwise.
+    Returned(DiskState),
+    /// The sender stops.
+    Stops,
+    /// This node will not come back. Its copies are taken over now.
+    TakeOver(NodeName),
+    /// This node is no member any more.
+    Forget(NodeName),
+}
+
+/// The state that a node has of its earlier starts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiskState {
+    /// Whether it has found a state on its disk.
+    pub is_restored: bool,
+    /// The last batch of each earlier start that this state has.
+    pub batches: Vec<(ReplicaId, u64)>,
+}
+
+/// A node's holdings of the node that a question is about.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Held {
+    /// Whether it is still taking over a copy, or handing sessions back.
+    pub is_busy: bool,
+    /// The origins whose streams to that node its sessions still need.
+    pub needs: BTreeSet<u64>,
+    /// Whether all that it answers for is in two places, or it has no other node to copy to.
+    pub is_whole: bool,
+    /// The keepers that earlier starts of that node have announced. `None` if it knows no earlier start.
+    pub keepers: Option<Vec<String>>,
+}
+
+/// The body of [`CustodyMessage::Taken`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TakenNotice {
+    /// The sender's number for the copy.
+    pub copy: CopyId,
+    /// The incarnation whose copy it is.
+    pub of: ReplicaId,
+    /// Wills that the sender has published.
+    pub wills: Vec<PublishedWill>,
+    /// If the whole copy is taken over: the number of the last delayed message in it, and how much it outdates of
+    /// the receiver's disk.
+    pub whole: Option<(u64, super::Outdated)>,
+}
+
+impl CustodyMessage {
+    /// Reads the body of a frame. Returns `None` if it is not a valid message about custody.
+    pub fn read(body: &[u8]) -> Option<CustodyMessage> {
+        postcard::from_bytes(body.strip_prefix(&[CUSTODY])?).ok()
+    }
+}
+
+impl ClusterContext {
+    /// Sends a message about custody, if the replica knows such messages and there is a way to it.
+    pub(in crate::cluster) fn tell(&self, to: &ReplicaId, message: &CustodyMessage) {
+        if self.knows_custody(to) {
+            self.send(to, &(CUSTODY, message));
+        }
+    }
+
+    /// Sends a message about custody to all peers.
+    pub(super) fn tell_all(&self, message: &CustodyMessage) {
+        self.peers.all().iter().filter_map(|peer| peer.destination()).for_each(|to| self.tell(&to, message));
+    }
 }
 
 impl<'a> CopyMessage<'a> {

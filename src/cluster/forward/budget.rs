@@ -1,5 +1,5 @@
-//! The settings that all forward buffers of a node share: the memory that they may use, and whether publishers wait for
-//! the disk.
+//! The settings that all forward buffers of a node share: the memory that they may use, and whether publishers wait until
+//! forwards are stored.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -13,23 +13,23 @@ const STEP: usize = 64 << 10;
 pub struct ForwardBudget {
     used: AtomicUsize,
     max: usize,
-    waits_for_disk: AtomicBool,
+    waits_for_storage: AtomicBool,
 }
 
 impl ForwardBudget {
     /// Creates a budget of `max` bytes.
     pub fn new(max: usize) -> ForwardBudget {
-        ForwardBudget { used: AtomicUsize::new(0), max, waits_for_disk: AtomicBool::new(false) }
+        ForwardBudget { used: AtomicUsize::new(0), max, waits_for_storage: AtomicBool::new(false) }
     }
 
-    /// Sets whether publishers wait until their messages for an unreachable node are on disk.
-    pub fn wait_for_disk(&self, waits: bool) {
-        self.waits_for_disk.store(waits, Ordering::Relaxed);
+    /// Sets whether publishers wait until their messages for an unreachable node are stored.
+    pub fn wait_for_storage(&self, waits: bool) {
+        self.waits_for_storage.store(waits, Ordering::Relaxed);
     }
 
-    /// Returns whether publishers wait until their messages for an unreachable node are on disk.
-    pub fn waits_for_disk(&self) -> bool {
-        self.waits_for_disk.load(Ordering::Relaxed)
+    /// Returns whether publishers wait until their messages for an unreachable node are stored.
+    pub fn waits_for_storage(&self) -> bool {
+        self.waits_for_storage.load(Ordering::Relaxed)
     }
 
     /// Returns the bytes that the buffers hold.

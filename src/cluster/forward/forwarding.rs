@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_gossip::ReplicaId;
+
+use super::inherited::StreamName;
 use super::limits::ForwardOverflow;
 use super::loss_alarms::Loss;
 use super::wire::Publication;
@@ -20,8 +23,8 @@ const RELIEF: usize = 1 << 20;
 
 impl Streams {
     /// Appends a QoS 1 or 2 message to the streams towards these nodes. If a node cannot be reached, the message stays
-    /// in its buffer, and the receipt for this node is confirmed at once, or when the message is on disk. Returns
-    /// whether a receipt waits for the disk.
+    /// in its buffer, and the receipt for this node is confirmed at once, or when the message is stored. Returns
+    /// whether a receipt waits for that.
     pub fn forward(
         &self,
         destinations: Destinations,
@@ -31,16 +34,16 @@ impl Streams {
         now: Instant,
     ) -> bool {
         let mut safe = Vec::new();
-        let mut waits_for_disk = false;
+        let mut waits_for_storage = false;
         for (peer, shares) in destinations {
-            waits_for_disk |= !peer.is_reached();
+            waits_for_storage |= !peer.is_reached();
             peer.forward(publication, message.clone(), shares, receipt(), now, &mut safe);
         }
         confirm_all(safe, now);
         if self.context.peers.budget().is_over() {
             self.relieve_buffers(now);
         }
-        waits_for_disk && self.context.peers.budget().waits_for_disk()
+        waits_for_storage && self.context.peers.budget().waits_for_storage()
     }
 
     /// Returns whether new publishes are refused when a buffer is full, instead of dropping old ones.
@@ -82,10 +85,16 @@ impl Streams {
         }
     }
 
-    /// Drops the buffer for a node that will not come back.
-    pub(crate) fn abandon_buffer(&self, peer: &Arc<Peer>, left: bool, now: Instant) {
-        let mut done = Vec::new();
+    /// Drops the buffer for a node that will not come back. If it has left, its sessions may be elsewhere. Then `me`
+    /// keeps the forwards for a while, for their replays.
+    pub(crate) fn abandon_buffer(&self, me: &ReplicaId, peer: &Arc<Peer>, left: bool, now: Instant) {
+        let (mut done, name) = (Vec::new(), StreamName { origin: me.clone(), to: peer.name().clone() });
+        let forwards: Vec<_> = peer.stream().forwards(0..if left { u64::MAX } else { 0 }).collect();
+        forwards
+            .into_iter()
+            .for_each(|(sequence, forward)| self.inherit(&name, sequence, Some(forward), false));
         let dropped = peer.stream().give_up(usize::MAX, &mut done);
+        peer.stream().handle_ack(0, u64::MAX, now, &mut done);
         self.saved_forwards.abandon(peer);
         confirm_all(done, now);
         let counter =
@@ -96,7 +105,7 @@ impl Streams {
                 true => tracing::warn!(
                     peer = %peer.name(),
                     dropped,
-                    "messages for a node that has left the cluster are dropped: check that nodes are drained before they leave"
+                    "messages have waited for a node that has left the cluster, and only sessions that outlive it get them: check that nodes are drained before they leave"
                 ),
                 false => tracing::warn!(
                     peer = %peer.name(),

@@ -1,14 +1,18 @@
 //! The receiving end of streams. Each forward counts once and in order, on whichever link it arrives.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
+use super::origin_of;
 use super::wire::ForwardAck;
 use crate::session::pending_replays::StreamPosition;
+
+/// The most streams of ended incarnations whose positions are remembered. Their heirs may still deliver forwards.
+const ENDED_MAX: usize = 64;
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.
@@ -24,6 +28,8 @@ pub struct HighWater {
     pins: BTreeMap<u64, usize>,
     /// If sessions are stored, the position up to which everything is stored, so that a crash cannot lose it.
     stored: Option<u64>,
+    /// The position at the start of this node, while sessions of its earlier starts may need the forwards after it.
+    held: Option<u64>,
     /// The value of [`HighWater::released`] that was last sent to the origin.
     told: u64,
     /// The newest QoS 0 publish, and the way by which it arrived.
@@ -81,7 +87,7 @@ impl HighWater {
 
     fn released(&self) -> u64 {
         let pinned = self.pins.first_key_value().map_or(u64::MAX, |(first, _)| *first);
-        self.sequence.min(pinned).min(self.stored.unwrap_or(u64::MAX))
+        self.sequence.min(pinned).min(self.stored.unwrap_or(u64::MAX)).min(self.held.unwrap_or(u64::MAX))
     }
 
     /// Notes that everything up to this position is stored.
@@ -151,6 +157,10 @@ pub struct InboundStreams {
     streams: Mutex<BTreeMap<ReplicaId, Received>>,
     /// Whether sessions are stored. Then origins keep forwards until they are stored.
     are_stored: AtomicBool,
+    /// Whether origins keep all forwards, see [`InboundStreams::hold`].
+    are_held: AtomicBool,
+    /// The origins that go on doing so, by their numbers in the names of publishes.
+    needed: Mutex<BTreeSet<u64>>,
 }
 
 impl InboundStreams {
@@ -162,6 +172,7 @@ impl InboundStreams {
             sequence: position.sequence,
             next_number: position.from,
             stored: Some(position.sequence),
+            held: self.are_held().then_some(position.sequence),
             ..HighWater::default()
         };
         let streams =
@@ -169,15 +180,37 @@ impl InboundStreams {
         self.streams.lock().extend(streams);
     }
 
-    /// Returns the stream of `origin`. Streams of its earlier incarnations have ended and are forgotten.
+    /// Makes origins keep the forwards from now on, until [`InboundStreams::release`] is called.
+    pub fn hold(&self) {
+        self.are_held.store(true, Ordering::Release);
+        for (_, stream) in self.all() {
+            let mut stream = stream.lock();
+            stream.held = stream.held.or(Some(stream.released()));
+        }
+    }
+
+    /// Returns whether all origins keep their forwards.
+    pub fn are_held(&self) -> bool {
+        self.are_held.load(Ordering::Acquire)
+    }
+
+    /// Lets origins forget their forwards, except these.
+    pub fn release(&self, needed: &BTreeSet<u64>) {
+        self.needed.lock().clone_from(needed);
+        self.are_held.store(false, Ordering::Release);
+        for (_, stream) in self.all().iter().filter(|(origin, _)| !needed.contains(&origin_of(origin))) {
+            stream.lock().held = None;
+        }
+    }
+
+    /// Returns the stream of `origin`.
     pub fn stream(&self, origin: &ReplicaId) -> Received {
-        let mut streams = self.streams.lock();
-        streams.retain(|replica, _| replica.name != origin.name || replica.incarnation >= origin.incarnation);
         let new = || {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
-            Arc::new(Mutex::new(HighWater { stored, ..HighWater::default() }))
+            let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
+            Arc::new(Mutex::new(HighWater { stored, held, ..HighWater::default() }))
         };
-        streams.entry(origin.clone()).or_insert_with(new).clone()
+        self.streams.lock().entry(origin.clone()).or_insert_with(new).clone()
     }
 
     /// Returns all streams.
@@ -199,9 +232,14 @@ impl InboundStreams {
             .collect()
     }
 
-    /// Forgets the stream of a replica that will not come back.
-    pub fn forget(&self, origin: &ReplicaId) {
-        self.streams.lock().remove(origin);
+    /// Forgets the oldest streams of origins that have ended, if there are too many.
+    pub fn forget_ended(&self, is_present: impl Fn(&ReplicaId) -> bool) {
+        let mut ended: Vec<ReplicaId> = self.streams.lock().keys().cloned().collect();
+        ended.retain(|origin| !is_present(origin));
+        ended.sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
+        for origin in ended.iter().skip(ENDED_MAX) {
+            self.streams.lock().remove(origin);
+        }
     }
 }
 

@@ -10,11 +10,16 @@
 //! origin may forget all forwards up to the *released* position. The released position lags behind while a session that
 //! has moved away may still need a replay: see `replayable`.
 //!
+//! Forwards that may be in no other place are stored with the origin's sessions. If the origin ends, its next start or its
+//! keeper inherits them (`inherited`), and delivers them under the origin's name and numbers (`heir`).
+//!
 //! The destination reports (`shared`) what its members of shared subscriptions did with their messages. All
 //! of this is sans-IO.
 
 mod budget;
+mod heir;
 mod inbound;
+mod inherited;
 mod limits;
 mod replayable;
 mod send_window;
@@ -34,11 +39,14 @@ mod tests;
 pub(super) use budget::ForwardBudget;
 pub use grace_period::GraceGuard;
 pub(super) use grace_period::wait;
+pub use heir::{HeirForward, HeirMessage};
+pub(super) use heir::{REPLY_BYTES, tick};
 pub(super) use inbound::{ForwardVerdict, HighWater, Received, Way};
+pub use inherited::StreamName;
 pub use limits::{ForwardLimits, ForwardOverflow};
 pub use publications::origin_of;
 pub use replayable::Replayed;
-pub use saved_forwards::SavedStreams;
+pub use saved_forwards::{SavedStreams, StreamKey};
 pub use stream::{Backlog, SavedForward};
 pub(super) use stream::{ForwardStream, Forwarding, Outgoing};
 pub(super) use streams::Destinations;

@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::time::Instant;
 
 use super::limits::ForwardLimits;
 use super::wire::Publication;
@@ -17,11 +18,11 @@ pub struct Replayed {
     pub message: Arc<Message>,
 }
 
-/// Accepted forwards by their position in the stream, oldest first. They take at most half as much room as the stream
+/// Accepted forwards by their position in the stream, oldest first, each with the time at which it was appended. They take at most half as much room as the stream
 /// may. Beyond that the oldest are dropped, so that a session that no node takes over does not slow down publishers.
 #[derive(Debug, Default)]
 pub struct ReplayableForwards {
-    forwards: VecDeque<(u64, Replayed)>,
+    forwards: VecDeque<(u64, Replayed, Instant)>,
     bytes: usize,
     released: u64,
     dropped: u64,
@@ -34,9 +35,9 @@ impl ReplayableForwards {
     }
 
     /// Keeps an accepted forward.
-    pub fn push(&mut self, sequence: u64, replayed: Replayed, limits: &ForwardLimits) {
+    pub fn push(&mut self, sequence: u64, replayed: Replayed, since: Instant, limits: &ForwardLimits) {
         self.bytes += replayed.message.size();
-        self.forwards.push_back((sequence, replayed));
+        self.forwards.push_back((sequence, replayed, since));
         while self.forwards.len() > limits.messages / 2 || self.bytes > limits.bytes / 2 {
             self.pop();
             self.dropped += 1;
@@ -46,7 +47,7 @@ impl ReplayableForwards {
     /// Drops the forwards up to this position.
     pub fn release(&mut self, released: u64) {
         self.released = released;
-        while self.forwards.front().is_some_and(|(sequence, _)| *sequence <= released) {
+        while self.forwards.front().is_some_and(|(sequence, ..)| *sequence <= released) {
             self.pop();
         }
         if self.forwards.is_empty() {
@@ -55,16 +56,15 @@ impl ReplayableForwards {
     }
 
     /// Returns the forwards after this position.
-    pub fn after(&self, position: u64) -> impl Iterator<Item = &Replayed> {
-        let first = self.forwards.partition_point(|(sequence, _)| *sequence <= position);
-        self.forwards.range(first..).map(|(_, replayed)| replayed)
+    pub fn after(&self, position: u64) -> impl ExactSizeIterator<Item = &(u64, Replayed, Instant)> {
+        self.forwards.range(self.forwards.partition_point(|(sequence, ..)| *sequence <= position)..)
     }
 
     /// Removes and returns the forwards after this position, oldest first.
-    pub fn take_after(&mut self, position: u64) -> VecDeque<(u64, Replayed)> {
-        let first = self.forwards.partition_point(|(sequence, _)| *sequence <= position);
+    pub fn take_after(&mut self, position: u64) -> VecDeque<(u64, Replayed, Instant)> {
+        let first = self.forwards.partition_point(|(sequence, ..)| *sequence <= position);
         let taken = self.forwards.split_off(first);
-        self.bytes -= taken.iter().map(|(_, replayed)| replayed.message.size()).sum::<usize>();
+        self.bytes -= taken.iter().map(|(_, replayed, _)| replayed.message.size()).sum::<usize>();
         taken
     }
 
@@ -74,7 +74,7 @@ impl ReplayableForwards {
     }
 
     fn pop(&mut self) {
-        if let Some((_, replayed)) = self.forwards.pop_front() {
+        if let Some((_, replayed, _)) = self.forwards.pop_front() {
             self.bytes -= replayed.message.size();
         }
     }

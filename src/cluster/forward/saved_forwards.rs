@@ -1,37 +1,47 @@
-//! With a data directory, the messages for nodes that cannot be reached are on disk. So they outlive a restart of this
-//! node.
+//! Stores the forwards that may be in no other place, so that they outlive this node.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::NodeName;
+use rumormq_gossip::{NodeName, ReplicaId};
 
+use super::inherited::StreamName;
 use super::stream::SavedForward;
 use super::wire::Publication;
 use crate::cluster::Streams;
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
+use crate::machine::clock;
 
-/// How far the streams to other nodes are on disk when a batch is stored.
+/// How far the streams to other nodes are stored when a batch is.
 #[derive(Default)]
 pub struct SavedStreams(Vec<(Arc<Peer>, u64)>);
 
-/// Whether and which forwards are on disk.
+/// The stream that a stored forward belongs to.
+#[derive(Clone, Copy)]
+pub enum StreamKey<'a> {
+    /// This node's own stream to this destination.
+    Own(&'a NodeName),
+    /// An inherited stream.
+    Inherited(&'a StreamName),
+}
+
+/// Whether and which forwards are stored.
 #[derive(Default)]
 pub(super) struct SavedForwards {
     is_on: AtomicBool,
-    /// Nodes that will not come back, and whose messages are still on disk.
+    /// Nodes that will not come back, and whose messages are still stored.
     abandoned: Mutex<Vec<Arc<Peer>>>,
 }
 
 impl SavedForwards {
-    fn is_on(&self) -> bool {
+    pub fn is_on(&self) -> bool {
         self.is_on.load(Ordering::Relaxed)
     }
 
-    /// Notes that a node will not come back. Its messages on disk are deleted with the next batch.
+    /// Notes that a node will not come back. Its stored messages are deleted with the next batch.
     pub fn abandon(&self, peer: &Arc<Peer>) {
         if peer.stream().unsaved() > 0 && self.is_on() {
             self.abandoned.lock().push(peer.clone());
@@ -40,36 +50,68 @@ impl SavedForwards {
 }
 
 impl Streams {
-    /// Calls `save` with the node and the number of each forward that has changed since the last call, and with the
+    /// Saves forwards from now on.
+    pub fn begin_saving(&self) {
+        self.saved_forwards.is_on.store(true, Ordering::Relaxed);
+    }
+
+    /// Calls `save` with the stream and the number of each forward that has changed since the last call, and with the
     /// forward if it is to be written. Otherwise it is to be deleted.
-    pub fn save_forwards(&self, mut save: impl FnMut(&NodeName, u64, Option<SavedForward>)) -> SavedStreams {
+    pub fn save_forwards(
+        &self,
+        mut save: impl FnMut(StreamKey<'_>, u64, Option<SavedForward>),
+    ) -> SavedStreams {
         if !self.saved_forwards.is_on() {
             return SavedStreams::default();
         }
         // A node that was forgotten may be back under the same name. Its new stream counts, so it comes last.
-        for peer in std::mem::take(&mut *self.saved_forwards.abandoned.lock()) {
-            peer.stream().save(|sequence, forward| save(peer.name(), sequence, forward));
-        }
-        let save = |peer: Arc<Peer>| {
-            let saved = peer.stream().save(|sequence, forward| save(peer.name(), sequence, forward));
+        let abandoned = std::mem::take(&mut *self.saved_forwards.abandoned.lock());
+        let mut save_own = |peer: Arc<Peer>| {
+            let saved =
+                peer.stream().save(|number, forward| save(StreamKey::Own(peer.name()), number, forward));
             (peer, saved)
         };
-        SavedStreams(self.context.peers.all().into_iter().map(save).collect())
+        abandoned.into_iter().for_each(|peer| drop(save_own(peer)));
+        let own = self.context.peers.all().into_iter().map(save_own).collect();
+        for (name, stream) in &mut self.inherited.lock().streams {
+            stream.save(|number, forward| save(StreamKey::Inherited(name), number, forward));
+        }
+        SavedStreams(own)
+    }
+
+    /// Notes that a new keeper has none of the stored forwards.
+    pub fn begin_resend(&self) {
+        self.context.peers.all().iter().for_each(|peer| peer.stream().begin_resend());
+        self.inherited.lock().streams.values_mut().for_each(|stream| stream.begin_resend());
+    }
+
+    /// Like [`Streams::save_forwards`], for the next forwards that a new keeper lacks. Returns whether there are more.
+    pub fn resend(&self, mut save: impl FnMut(StreamKey<'_>, u64, Option<SavedForward>)) -> bool {
+        let mut has_more = false;
+        for peer in self.context.peers.all() {
+            has_more |=
+                peer.stream().resend(|number, forward| save(StreamKey::Own(peer.name()), number, forward));
+        }
+        for (name, stream) in &mut self.inherited.lock().streams {
+            has_more |= stream.resend(|number, forward| save(StreamKey::Inherited(name), number, forward));
+        }
+        has_more
+    }
+
+    /// Notes that the next batch is to have all forwards that are not released, because this node ends.
+    pub(crate) fn save_all(&self) {
+        self.context.peers.all().iter().for_each(|peer| peer.stream().review_accepted(false, clock::now()));
     }
 
     /// Returns how many forwards [`Streams::save_forwards`] would report.
     pub fn unsaved_forwards(&self) -> usize {
-        match self.saved_forwards.is_on() {
-            true => self
-                .context
-                .peers
-                .all()
-                .iter()
-                .chain(&*self.saved_forwards.abandoned.lock())
-                .map(|peer| peer.stream().unsaved())
-                .sum(),
-            false => 0,
+        if !self.saved_forwards.is_on() {
+            return 0;
         }
+        let mut peers = self.context.peers.all();
+        peers.extend(self.saved_forwards.abandoned.lock().iter().cloned());
+        let own: usize = peers.iter().map(|peer| peer.stream().unsaved()).sum();
+        own + self.inherited.lock().streams.values().map(|stream| stream.unsaved()).sum::<usize>()
     }
 
     /// Handles a stored batch. Publishers that have waited for it are told.
@@ -81,21 +123,31 @@ impl Streams {
         confirm_all(done, now);
     }
 
-    /// Sets whether publishers wait until their messages for unreachable nodes are on disk.
-    pub fn wait_for_disk(&self, waits: bool) {
-        self.context.peers.budget().wait_for_disk(waits);
+    /// Sets whether publishers wait until their messages for unreachable nodes are stored.
+    pub fn wait_for_storage(&self, waits: bool) {
+        self.context.peers.budget().wait_for_storage(waits);
     }
 
-    /// Restores the forwards from before a restart, oldest first for each node. Each comes with the node and its former
-    /// number. From now on, forwards are saved.
-    pub fn restore_forwards(&self, forwards: impl Iterator<Item = (NodeName, u64, Option<SavedForward>)>) {
-        self.saved_forwards.is_on.store(true, Ordering::Relaxed);
-        for (node, sequence, forward) in forwards {
-            let number = |forward: SavedForward| {
-                let number = self.next_publication(None).number;
-                (Publication { number, retained: forward.retained }, forward)
-            };
-            self.context.peers.find_or_insert(&node).stream().restore(sequence, forward.map(number));
+    /// Restores a forward of this node's last start, which was `origin`. Release a0e3e2a has stored no origin, and its
+    /// forwards become publishes of this start. Call this for the oldest forward first.
+    pub fn restore_forward(
+        &self,
+        origin: Option<&ReplicaId>,
+        to: NodeName,
+        number: u64,
+        forward: Option<SavedForward>,
+    ) {
+        let peer = self.context.peers.find_or_insert(&to);
+        peer.stream().delete_saved(number);
+        match (origin, forward) {
+            (_, None) => {}
+            (Some(origin), forward) => {
+                self.inherit(&StreamName { origin: origin.clone(), to }, number, forward, false)
+            }
+            (None, Some(SavedForward { publication, message, since })) => {
+                let publication = Publication { number: self.next_publication(None).number, ..publication };
+                peer.stream().push(publication, message, None, None, since);
+            }
         }
     }
 }

@@ -15,8 +15,8 @@ use super::wire::{Publication, Shares, StreamPosition};
 use crate::cluster::host::Receipt;
 use crate::message::Message;
 use crate::topic::Topic;
-pub use saved::SavedForward;
 use saved::SavedPart;
+pub use saved::{RESEND_BYTES, SavedForward};
 
 /// How many messages a live peer's buffer may hold beyond twice its limit. Clients may already have sent them when it
 /// was full.
@@ -58,6 +58,8 @@ pub struct ForwardStream {
     /// The forwards that the destination has accepted and not released.
     replayable: ReplayableForwards,
     saved: SavedPart,
+    /// Whether nothing is sent for now.
+    pub is_paused: bool,
 }
 
 #[derive(Debug)]
@@ -68,7 +70,7 @@ struct Entry {
     shares: Option<Box<Shares>>,
     /// The publisher that waits for the acknowledgement.
     receipt: Option<Receipt>,
-    /// Whether the publisher waits only until this node has the forward on disk.
+    /// Whether the publisher waits only until this node has stored the forward.
     is_let_go: bool,
     since: Instant,
 }
@@ -129,6 +131,7 @@ impl ForwardStream {
             lost: Vec::new(),
             replayable: ReplayableForwards::default(),
             saved: SavedPart::default(),
+            is_paused: false,
         }
     }
 
@@ -253,9 +256,11 @@ impl ForwardStream {
     pub fn handle_link_up(&mut self, received: u64, now: Instant, done: &mut Vec<Receipt>) {
         // No real stream reaches such a number. If a peer claims it, there must still be numbers left.
         let received = received.min(u64::MAX / 2);
-        if received > self.sent_ever {
+        if received > self.last() {
             self.continue_after(received);
         }
+        // An heir may have delivered forwards that were not sent from here.
+        self.sent_ever = self.sent_ever.max(received);
         self.under_way = 0;
         self.take_back(received, now);
         // The next acknowledgement tells which of these forwards the destination has released.
@@ -276,9 +281,9 @@ impl ForwardStream {
         self.entries.front().filter(|_| self.first <= self.sent).map(|oldest| oldest.since)
     }
 
-    /// Continues the stream after `received`, which is more than this stream has ever sent. The destination remembers
+    /// Continues the stream after `received`, which is more than this stream has ever had. The destination may remember
     /// an earlier stream of this replica, which was dropped together with the destination.
-    fn continue_after(&mut self, received: u64) {
+    pub fn continue_after(&mut self, received: u64) {
         self.saved.renumber();
         self.first = received + 1;
         self.sent_ever = received;
@@ -288,8 +293,7 @@ impl ForwardStream {
     /// Takes back forwards after `received` that the destination had accepted. It has restarted since and does not have
     /// them any more. Those that are still kept are sent again.
     fn take_back(&mut self, received: u64, now: Instant) {
-        let first = self.first;
-        for (sequence, Replayed { publication, message }) in
+        for (sequence, Replayed { publication, message }, _) in
             self.replayable.take_after(received).into_iter().rev()
         {
             // The forwards between them were for groups only, or are not kept. Their numbers are skipped.
@@ -317,14 +321,14 @@ impl ForwardStream {
                 since: now,
             });
         }
-        if self.first < first {
-            self.saved.renumber();
-        }
         self.charge.set(self.bytes);
     }
 
     /// Returns the next frame for the current way. Returns `None` while the window is full.
     pub fn poll_send(&mut self, now: Instant) -> Option<Outgoing<'_>> {
+        if self.is_paused {
+            return None;
+        }
         let mut next = (self.sent + 1).max(self.first);
         while let Some(at) = self.index_of(next)
             && self.bury_expired(at, now)
@@ -378,7 +382,7 @@ impl ForwardStream {
     pub fn replay(&self, position: u64, matches: &dyn Fn(Topic<'_>) -> bool) -> Vec<Replayed> {
         let waiting = self.entries.iter().zip(self.first..).filter(|(_, sequence)| *sequence > position);
         let waiting = waiting.filter_map(|(entry, _)| entry.replayed());
-        let all = self.replayable.after(position).cloned().chain(waiting);
+        let all = self.replayable.after(position).map(|(_, replayed, _)| replayed.clone()).chain(waiting);
         all.filter(|replayed| Topic::new(replayed.message.topic()).is_ok_and(matches)).collect()
     }
 
@@ -392,9 +396,10 @@ impl ForwardStream {
         let mut acked = 0;
         while !self.entries.is_empty() && self.first <= sequence {
             if self.first > self.replayable.released()
-                && let Some(replayed) = self.entries.front().and_then(Entry::replayed)
+                && let Some((replayed, since)) =
+                    self.entries.front().and_then(|it| Some((it.replayed()?, it.since)))
             {
-                self.replayable.push(self.first, replayed, &self.limits);
+                self.replayable.push(self.first, replayed, since, &self.limits);
             }
             acked += self.drop_oldest(done);
         }
@@ -405,7 +410,7 @@ impl ForwardStream {
     }
 
     /// Confirms the receipts of forwards that were appended before `now - patience`. Their publishers do not wait for
-    /// the acknowledgement any longer: it is enough that the forwards are in the buffer, and on disk if clients wait
+    /// the acknowledgement any longer: it is enough that the forwards are in the buffer, and stored if clients wait
     /// for that.
     pub fn confirm_receipts(&mut self, now: Instant, patience: Duration, done: &mut Vec<Receipt>) {
         if self.receipts == 0 {
@@ -436,10 +441,10 @@ impl ForwardStream {
     }
 
     fn confirm(&mut self, at: usize, done: &mut Vec<Receipt>) {
-        let waits_for_disk = self.charge.budget().waits_for_disk();
+        let waits_for_storage = self.charge.budget().waits_for_storage();
         let entry = &mut self.entries[at];
         entry.is_let_go = true;
-        if waits_for_disk && entry.message.is_some() {
+        if waits_for_storage && entry.message.is_some() {
             return;
         }
         if let Some(receipt) = entry.receipt.take() {

@@ -7,6 +7,7 @@ use parking_lot::Mutex;
 use smallvec::SmallVec;
 
 use super::inbound::InboundStreams;
+use super::inherited::InheritedStreams;
 use super::loss_alarms::LossAlarms;
 use super::publications::Publications;
 use super::saved_forwards::SavedForwards;
@@ -26,15 +27,20 @@ pub struct Streams {
     pub(super) publications: Publications,
     pub(super) inbound: InboundStreams,
     pub(super) saved_forwards: SavedForwards,
+    /// No other lock is taken while this is held.
+    pub(super) inherited: Mutex<InheritedStreams>,
     /// The content of the last warnings about lost messages.
     pub(super) alarms: Mutex<LossAlarms>,
 }
 
 impl Streams {
     pub(crate) fn new(context: Arc<ClusterContext>) -> Streams {
+        let inbound = InboundStreams::default();
+        inbound.hold(); // See `copies::returning`.
         Streams {
             publications: Publications::new(&context.config.replica),
-            inbound: InboundStreams::default(),
+            inbound,
+            inherited: Mutex::default(),
             saved_forwards: SavedForwards::default(),
             alarms: Mutex::default(),
             context,
@@ -68,6 +74,16 @@ impl Streams {
             destinations[at].1.get_or_insert_default().list.push(share);
         }
         destinations
+    }
+
+    /// Makes origins keep the forwards that this node has not released yet, because it stores nothing any more.
+    pub fn hold(&self) {
+        self.inbound.hold();
+    }
+
+    /// Returns whether origins keep all forwards that this node has got since its start.
+    pub fn are_held(&self) -> bool {
+        self.inbound.are_held()
     }
 
     /// Returns the streams from other nodes.

@@ -178,6 +178,11 @@ impl Shares {
     }
 }
 
+impl Addressees<'_> {
+    /// The plain subscribers alone.
+    pub const PLAIN: Addressees<'static> = Addressees { plain: true, shares: &[], one: None };
+}
+
 impl<'a> Addressed<'a> {
     fn of(share: &ForwardedShare<'a>) -> Option<Addressed<'a>> {
         let is_end = share.name == END_OF_REPLAY;

@@ -10,7 +10,7 @@
 //! | `Subscribing` | subscribe, and wait until all nodes know the routes | `TakingSnapshot` | `Declining` |
 //! | `TakingSnapshot` | get the snapshot | `Installing` | `Declining` |
 //! | `Installing` | continue with the session | end | `Declining` |
-//! | `Declining` | tell the holder | `Taking` from the next one | |
+//! | `Declining` | tell the holder | `Taking` from the next one | `Asking` once more, if the holder has gone: its keeper answers |
 
 use super::Holder;
 
@@ -22,6 +22,8 @@ pub struct Arrival {
     discards: bool,
     /// Whether no further holder is expected.
     asked_all: bool,
+    /// Whether a holder has fallen silent, and whether the session was asked for again after that.
+    retry: (bool, bool),
     /// The holders that are left, in the order of their claims.
     holders: Vec<Holder>,
 }
@@ -97,7 +99,16 @@ pub enum Failed {
 impl Arrival {
     /// Returns the arrival of a session, with its first step.
     pub fn new(discards: bool) -> (Arrival, ArrivalStep) {
-        (Arrival { state: State::Asking, discards, asked_all: false, holders: Vec::new() }, ArrivalStep::Ask)
+        (
+            Arrival {
+                state: State::Asking,
+                discards,
+                asked_all: false,
+                retry: (false, false),
+                holders: Vec::new(),
+            },
+            ArrivalStep::Ask,
+        )
     }
 
     /// Handles the outcome of the last step, and returns the next step. [`ArrivalStep::Finish`] is the last one.
@@ -122,7 +133,10 @@ impl Arrival {
             (
                 State::Taking | State::Subscribing | State::TakingSnapshot | State::Installing,
                 ArrivalOutcome::Failed(failed),
-            ) => (State::Declining, ArrivalStep::Decline(failed)),
+            ) => {
+                self.retry.0 |= failed == Failed::Silent;
+                (State::Declining, ArrivalStep::Decline(failed))
+            }
             (State::Declining, _) => self.take_next(),
             _ => self.finish(),
         };
@@ -135,6 +149,10 @@ impl Arrival {
     fn take_next(&mut self) -> (State, ArrivalStep) {
         match self.holders.pop() {
             Some(holder) => (State::Taking, ArrivalStep::Take(holder)),
+            None if self.retry == (true, false) => {
+                (self.retry.1, self.asked_all) = (true, false);
+                (State::Asking, ArrivalStep::Ask)
+            }
             None if !self.asked_all => (State::AwaitingAll, ArrivalStep::AwaitAll),
             None => self.finish(),
         }

@@ -13,6 +13,7 @@ use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX};
 use crate::cluster::host::{Arriving, FinishArrival};
 use crate::cluster::observe::Move;
+use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, forward};
 use crate::machine::clock;
 
@@ -22,12 +23,15 @@ pub(super) async fn run(cluster: Arc<Cluster>, beginning: Beginning) {
     let deadline = tokio::time::Instant::now() + cluster.handovers.timeout;
     let mut driver = Driver { cluster: &cluster, id: &id, former, settled, deadline, transfer: None };
     let (mut arrival, mut step) = Arrival::new(discards);
-    let others = loop {
+    let mut others = loop {
         match step {
             ArrivalStep::Finish(others) => break others,
             next => step = arrival.handle(driver.carry_out(next).await),
         }
     };
+    if !discards && cluster.context.host.session_claim(&id).is_some() {
+        driver.merge_others(std::mem::take(&mut others)).await;
+    }
     drop(driver);
     let late = cluster.handovers.arrivals.finish(&id, &finish);
     cluster.forget_arrival(&id, None);
@@ -138,7 +142,25 @@ impl<'a> Driver<'a> {
         }
     }
 
+    /// Merges the sessions of further holders before the client is let in. One of them may be newer, such as the copy
+    /// of a node that has restarted with an older state.
+    async fn merge_others(&mut self, mut holders: Vec<Holder>) {
+        let (cluster, id) = (self.cluster, self.id);
+        let deadline = clock::now() + cluster.handovers.timeout / 2;
+        if cluster.sets.has_returning() {
+            let _ = timeout_at(deadline.into(), self.hear_all_holders()).await;
+        }
+        holders.extend(cluster.handovers.arrivals.take_holders(id));
+        if !holders.is_empty() {
+            holders.into_iter().for_each(|holder| cluster.handovers.begin_merge(id.into(), holder));
+            wait_while(deadline, || cluster.handovers.merging.contains(id)).await;
+        }
+    }
+
     fn decline(&mut self, failed: Failed) {
+        if failed == Failed::Silent {
+            self.deadline = self.deadline.max((clock::now() + self.cluster.handovers.timeout / 2).into());
+        }
         // The expected session is gone before its holder hears of it.
         let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
         if failed != Failed::Unknown {
@@ -157,14 +179,19 @@ async fn ask_former(cluster: &Cluster, id: &str, former: Option<&ReplicaId>) -> 
     if let Some(offered) = ask(cluster, id, former).await {
         return offered;
     }
-    let Some(keeper) = cluster.keeper_of(former) else { return false };
-    if keeper == cluster.sets.me() {
-        // The session is here now, so no other node has to offer it.
-        cluster.copies.revive(id);
-        return false;
+    // The session is here now if this node has a copy, so no other node has to offer it.
+    cluster.revive(id);
+    if let Some(keeper) = cluster.keeper_of(former).filter(|keeper| *keeper != cluster.sets.me()) {
+        cluster.handovers.arrivals.ask_instead(id, &keeper);
+        if ask(cluster, id, &keeper).await == Some(true) {
+            return true;
+        }
     }
-    cluster.handovers.arrivals.ask_instead(id, &keeper);
-    ask(cluster, id, &keeper).await.unwrap_or(false)
+    // The keeper may have changed just now, or may have passed the copy on.
+    for replica in cluster.context.peers.all().iter().filter_map(|peer| peer.destination()) {
+        cluster.context.send(&replica, &HandoverMessage::Ask { id: id.into() });
+    }
+    false
 }
 
 /// Asks for the session repeatedly, because a node does not answer while the session is about to end. Returns `None` if
@@ -219,7 +246,7 @@ impl Transfer<'_> {
             false => cluster.handovers.await_replays(id),
         }
         let holder = &self.offer.holder;
-        cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, clock::now());
+        cluster.handovers.note_merged(id, holder);
         self.offer.confirm();
         cluster.handovers.arrivals.handle_arrived(id);
         cluster.context.counters.takeovers_arrived.inc();
@@ -233,7 +260,7 @@ impl Transfer<'_> {
 /// Waits until everything has arrived that other nodes have sent here by now. Returns the origins that could not be
 /// reached.
 async fn await_sent(cluster: &Arc<Cluster>) -> Vec<u64> {
-    cluster.fence(None, None, cluster.handovers.timeout / 4).await.missing.into_values().collect()
+    cluster.fence(None, None, cluster.handovers.timeout / 4).await.missing.into_iter().collect()
 }
 
 /// Lets a session that has arrived forget which publishes it has, as soon as these cannot arrive again.
@@ -279,7 +306,11 @@ impl<'a> Offer<'a> {
     /// outlives this node.
     pub(super) fn confirm(&self) {
         let (cluster, id, holder) = (self.cluster.clone(), self.id.to_owned(), self.holder.clone());
+        // Until the holder has the receipt, it may offer the session again.
+        cluster.handovers.confirming.add(&id);
         self.cluster.context.host.when_stored(Box::new(move || {
+            cluster.handovers.note_possible_stale_session(&id, clock::now());
+            cluster.handovers.confirming.remove(&id);
             cluster.context.send_step(&holder.replica, &id, holder.offer, wire::OfferMessage::Installed);
         }));
     }

@@ -77,6 +77,11 @@ impl Arrivals {
         self.entries.lock().get(id).is_some_and(|entry| entry.waiters.last() == Some(&waiter))
     }
 
+    /// Returns whether no session is on its way.
+    pub fn is_empty(&self) -> bool {
+        self.entries.lock().is_empty()
+    }
+
     /// Returns whether the session has still to arrive.
     pub fn is_awaited(&self, id: &str) -> bool {
         self.entries.lock().get(id).is_some_and(|entry| !*entry.finished.borrow())
@@ -131,6 +136,7 @@ impl Arrivals {
     pub(super) fn ask_instead(&self, id: &str, keeper: &ReplicaId) {
         if let Some(entry) = self.entries.lock().get_mut(id) {
             entry.asked.push(keeper.clone());
+            entry.is_denied = false;
         }
     }
 
@@ -258,7 +264,7 @@ impl Cluster {
 
 impl Sets {
     /// Returns the claim that counts, if it is another node's.
-    pub(in crate::cluster) fn owner_elsewhere(&self, id: &str) -> Option<Claim> {
+    pub(crate) fn owner_elsewhere(&self, id: &str) -> Option<Claim> {
         let me = self.me();
         self.session_owner(id).filter(|claim| claim.owner != me)
     }

@@ -21,6 +21,8 @@ pub struct ClaimValue {
     /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
     /// last of them.
     pub cancel_wills_below: Stamp,
+    /// If the claim adopts, the claim with which the client has last connected. Link protocol 4 leaves it out.
+    pub connected: Stamp,
 }
 
 impl ClaimValue {
@@ -30,10 +32,12 @@ impl ClaimValue {
             return ClaimValue::default();
         };
         let (adopts, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
+        let (cancel_wills_below, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
         ClaimValue {
             discard_below,
             adopts,
-            cancel_wills_below: postcard::from_bytes(rest).unwrap_or_default(),
+            cancel_wills_below,
+            connected: postcard::from_bytes(rest).unwrap_or_default(),
         }
     }
 
@@ -45,7 +49,7 @@ impl ClaimValue {
         let discard_below = at.max(above);
         let former = former.map_or(Stamp(0), |former| former.value.cancel_wills_below);
         let cancel_wills_below = if is_let_in { discard_below } else { former };
-        ClaimValue { discard_below, adopts: false, cancel_wills_below }
+        ClaimValue { discard_below, cancel_wills_below, ..ClaimValue::default() }
     }
 
     /// Encodes the content. Writing to memory does not fail.
@@ -80,6 +84,11 @@ impl Claim {
         Claim { owner: winner.replica.clone(), stamp: winner.entry.stamp(), value }
     }
 
+    /// Returns the claim with which the client has last connected, as far as this claim tells.
+    pub(in crate::cluster) fn connected(&self) -> Stamp {
+        if self.value.adopts { self.value.connected } else { self.stamp }
+    }
+
     /// Returns whether this claim ends a session with the claim `own`. A session that is just being claimed has no
     /// stamp yet, and its claim will be later.
     pub(super) fn discards(&self, own: Stamp) -> bool {
@@ -110,7 +119,7 @@ impl Cluster {
 
     /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is
     /// here that was not when the claim arrived: the session is new, or this node has a copy of it, which the handover
-    /// [continues](crate::cluster::copies::Copies::revive).
+    /// [continues](crate::cluster::copies::CopyHost::revive).
     pub fn offer_to_owner(&self, id: &str, own: Stamp) {
         if let Some(claim) = self.sets.owner_elsewhere(id)
             && self.handovers.begin_departure(id)
@@ -138,7 +147,7 @@ impl Cluster {
             let remark = ClaimValue {
                 discard_below: discard_below.max(own.value.discard_below),
                 cancel_wills_below: discard_below.max(own.value.cancel_wills_below),
-                adopts: false,
+                ..ClaimValue::default()
             };
             let remark = remark.write();
             node.retire_saying(SESSIONS, key, &remark, wall_clock_ms(), now);
@@ -173,10 +182,27 @@ impl Cluster {
         let wall_ms = wall_clock_ms();
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
+            let connected =
+                node.winner(SESSIONS, key).map(|it| Claim::of(&it).connected()).unwrap_or_default();
             let former = node.latest(SESSIONS, key).map(|latest| Claim::of(&latest).value);
-            let value = ClaimValue { adopts: true, ..former.unwrap_or_default() }.write();
+            let value = ClaimValue { adopts: true, connected, ..former.unwrap_or_default() }.write();
             let next = node.write_next(SESSIONS, key, &value, now);
             next.unwrap_or_else(|| node.write(SESSIONS, key, &value, wall_ms, now))
+        })
+    }
+
+    /// Claims a session that this node has, or has a copy of, with the claim `own`, and to which its client has last
+    /// connected with the claim `connected`. The new claim gives way to that of a node to which the client connects.
+    pub(in crate::cluster) fn reclaim(&self, id: &str, own: Stamp, connected: Stamp, now: Instant) -> Stamp {
+        self.with_replication(now, |replication| {
+            let (key, node) = (id.as_bytes(), &mut replication.node);
+            let former = node.latest(SESSIONS, key).map(|latest| Claim::of(&latest));
+            let stamp =
+                Stamp(former.as_ref().map_or(own, |former| former.stamp.max(own)).0.saturating_add(1));
+            let value =
+                ClaimValue { adopts: true, connected, ..former.map(|it| it.value).unwrap_or_default() };
+            node.restore(SESSIONS, key, Some(&value.write()), stamp, now);
+            stamp
         })
     }
 
@@ -190,8 +216,17 @@ impl Cluster {
     /// Restores the claim with which the node had a session before it was restarted. If another node has claimed the
     /// session since, that claim is later, and this node's session is offered to it. Call this before the node
     /// communicates with others.
-    pub fn restore_claim(&self, id: &str, claim: Stamp, discard_below: Stamp, now: Instant) {
-        let value = ClaimValue { discard_below, ..ClaimValue::default() }.write();
+    pub fn restore_claim(
+        &self,
+        id: &str,
+        claim: Stamp,
+        connected: Stamp,
+        discard_below: Stamp,
+        now: Instant,
+    ) {
+        let value =
+            ClaimValue { discard_below, adopts: connected != claim, connected, ..ClaimValue::default() }
+                .write();
         self.with_replication(now, |replication| {
             replication.node.restore(SESSIONS, id.as_bytes(), Some(&value), claim, now);
         });
@@ -225,6 +260,11 @@ impl Sets {
     /// Returns the claim on a session that counts.
     pub(in crate::cluster) fn session_owner(&self, id: &str) -> Option<Claim> {
         self.node().winner(SESSIONS, id.as_bytes()).map(|winner| Claim::of(&winner))
+    }
+
+    /// Returns whether another node's claim on a session counts. Do not call this while a client is locked.
+    pub fn is_owned_elsewhere(&self, id: &str) -> bool {
+        self.owner_elsewhere(id).is_some()
     }
 
     /// Returns the client identifiers of claimed sessions that begin with `prefix`. It reads all claims. Do not call

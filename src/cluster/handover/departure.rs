@@ -3,7 +3,7 @@
 //!
 //! | state | step | good outcome | otherwise |
 //! |---|---|---|---|
-//! | `ReadingClaims` | wait for the client's packets, look who owns the session | `Releasing`, if another node does | end |
+//! | `ReadingClaims` | wait for the client's packets, look who owns the session | `Releasing`, if another node does. If its claim is only a guess, claim again and end | end |
 //! | `Releasing` | end the client's connection here | `Offering`, if there is a session to hand over | say that there is none, end |
 //! | `Offering` | offer the session | `Offered` | |
 //! | `Offered` | wait for the new owner | `SendingRecord`, or `Fencing` if it wants only messages | `Pausing` |
@@ -54,6 +54,8 @@ pub enum DepartureStep {
     /// Waits until the packets that the client has sent here are handled, and looks who owns the session. Leads to
     /// [`DepartureOutcome::Claims`].
     ReadClaims,
+    /// Claims the session again. Its own claim and that of its client's last connection are these.
+    Reclaim(Stamp, Stamp),
     /// Gives the session up for this claim. Leads to [`DepartureOutcome::Released`].
     Release(Claim, Purpose),
     /// Waits until all nodes have the client's messages, and tells the new owner that the session is not here.
@@ -120,6 +122,10 @@ pub struct SessionClaims {
     pub owner: Option<Claim>,
     /// The claim with which the session is here.
     pub own: Option<Stamp>,
+    /// The claim with which the client has last connected to the session here.
+    pub connected: Stamp,
+    /// Whether that connection is open.
+    pub is_connected: bool,
     /// The claim that has ended the session, if no node owns it.
     pub end: Option<Claim>,
 }
@@ -135,14 +141,29 @@ impl Departure {
         let (state, step) = match (self.state, outcome) {
             (
                 State::ReadingClaims,
-                DepartureOutcome::Claims(SessionClaims { owner: Some(claim), own, .. }),
+                DepartureOutcome::Claims(SessionClaims {
+                    owner: Some(claim),
+                    own,
+                    connected,
+                    is_connected,
+                    ..
+                }),
             ) => {
-                let purpose = match own {
-                    Some(own) if claim.discards(own) => Purpose::Discard,
-                    _ if claim.value.adopts => Purpose::Keep,
-                    _ => Purpose::Resume,
-                };
-                (State::Releasing, DepartureStep::Release(claim, purpose))
+                let is_guess = claim.value.adopts && (Stamp(1)..=connected).contains(&claim.connected());
+                match own {
+                    Some(own) if claim.discards(own) => {
+                        (State::Releasing, DepartureStep::Release(claim, Purpose::Discard))
+                    }
+                    // The highest stamp stands for a claim that is being made.
+                    Some(own) if own.0 < u64::MAX && (own > claim.stamp || is_connected && is_guess) => {
+                        (State::Over, DepartureStep::Reclaim(own, connected))
+                    }
+                    _ => {
+                        let purpose =
+                            if claim.connected() > connected { Purpose::Resume } else { Purpose::Keep };
+                        (State::Releasing, DepartureStep::Release(claim, purpose))
+                    }
+                }
             }
             (State::ReadingClaims, DepartureOutcome::Claims(SessionClaims { end: Some(end), .. })) => {
                 (State::Over, DepartureStep::Release(end, Purpose::Discard))

@@ -14,20 +14,27 @@ use super::fence::{FenceResult, Fenced};
 use super::pins::Pin;
 use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE};
-use crate::cluster::Cluster;
 use crate::cluster::host::{Departing, Portion};
 use crate::cluster::observe::Move;
+use crate::cluster::wakeups::wait_while;
+use crate::cluster::{Cluster, Peer};
 use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
 const OFFER_AGAIN: Duration = Duration::from_millis(500);
+/// The time in which a node that starts has links to its peers.
+const LINKS_WITHIN: Duration = Duration::from_secs(1);
 
 /// Hands a session over to the node whose claim counts. Returns when that node has the session, or when this node owns
 /// it again.
 pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Receiver<FromOwner>) {
     // The session may still be on its way here.
     cluster.handovers.arrivals.finished(&id).await;
-    cluster.copies.revive(&id);
+    // Peers drop what is relayed to them from a node that they have not met yet, and the next try takes seconds.
+    let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
+    let lacks_link = || cluster.copies.is_returning() && cluster.context.peers.all().iter().any(is_relayed);
+    wait_while(clock::now() + LINKS_WITHIN, lacks_link).await;
+    cluster.revive(&id);
     let mut driver = Driver {
         cluster: &cluster,
         id: &id,
@@ -42,7 +49,8 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
     while step != DepartureStep::End {
         step = departure.handle(driver.carry_out(step).await);
     }
-    let Driver { mut messages, mut later, .. } = driver;
+    let Driver { mut messages, mut later, pins, .. } = driver;
+    cluster.unpin(pins);
     cluster.handovers.departures.lock().remove(&id);
     while let Ok(message) = messages.try_recv() {
         later.push_back(message);
@@ -54,6 +62,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
     }
     // The session may have returned and moved away again in the meantime.
     if cluster.sets.owner_elsewhere(&id).is_some() && cluster.context.host.session_claim(&id).is_some() {
+        sleep(Duration::from_millis(1)).await;
         cluster.handovers.begin_departure(&id);
     }
 }
@@ -78,6 +87,12 @@ impl Driver<'_> {
         let (cluster, id) = (self.cluster, self.id);
         match step {
             DepartureStep::ReadClaims => DepartureOutcome::Claims(self.read_claims().await),
+            DepartureStep::Reclaim(own, connected) => {
+                let claim = cluster.reclaim(id, own, connected, clock::now());
+                tracing::debug!(client = id, ?claim, "session claimed again");
+                cluster.context.host.set_claim(id, claim);
+                DepartureOutcome::Done
+            }
             DepartureStep::Release(claim, purpose) => {
                 self.session = cluster.context.host.release(id, claim.stamp, purpose);
                 self.owner = claim.owner;
@@ -120,7 +135,10 @@ impl Driver<'_> {
                 DepartureOutcome::Done
             }
             DepartureStep::Keep => {
-                cluster.unpin(std::mem::take(&mut self.pins));
+                // The receipt for the last snapshot may still come.
+                if !cluster.context.answers(&self.owner) {
+                    cluster.unpin(std::mem::take(&mut self.pins));
+                }
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
                 let _ = timeout(OFFER_AGAIN, self.superseded()).await;
@@ -143,7 +161,8 @@ impl Driver<'_> {
         let owner = self.cluster.sets.owner_elsewhere(self.id);
         let own = self.cluster.context.host.session_claim(self.id);
         let end = own.filter(|_| owner.is_none()).and_then(|own| self.cluster.sets.end_of(self.id, own));
-        SessionClaims { owner, own, end }
+        let (connected, is_connected) = self.cluster.context.host.connection(self.id).unwrap_or_default();
+        SessionClaims { owner, own, connected, is_connected, end }
     }
 
     async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
@@ -190,7 +209,9 @@ impl Driver<'_> {
             self.cluster.context.send_step(&self.owner, self.id, offer, wire::OfferMessage::Gone);
             return DepartureOutcome::Failed;
         };
-        self.pins = pins;
+        let (later, first) = pins.into_iter().partition(|pin| self.pins.iter().any(|it| it.is_like(pin)));
+        self.cluster.unpin(later);
+        self.pins.extend::<Vec<_>>(first);
         self.ship(offer, &state).await
     }
 

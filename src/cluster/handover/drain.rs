@@ -79,6 +79,15 @@ impl Handovers {
 }
 
 impl Cluster {
+    /// Returns whether a session is on its way from or to another node that can be reached. With `to`, only sessions
+    /// for that node count.
+    pub(in crate::cluster) fn has_moves(&self, to: Option<&ReplicaId>) -> bool {
+        let counts = |owner: &ReplicaId| to.map_or_else(|| self.context.answers(owner), |to| to == owner);
+        let departs = |id: &str| self.sets.owner_elsewhere(id).is_some_and(|claim| counts(&claim.owner));
+        self.handovers.departing().iter().any(|id| departs(id))
+            || to.is_none() && !self.handovers.arrivals.is_empty()
+    }
+
     /// Waits until the other nodes have everything that this node has forwarded and written, and until late publishes
     /// for sessions that were here have been passed on. The wait is limited, in case a node does not answer.
     pub async fn flush(&self) {

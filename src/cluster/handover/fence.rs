@@ -1,10 +1,10 @@
 //! Waits for publishes that other nodes have sent before they knew the session's new owner.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::ReplicaId;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -29,8 +29,8 @@ pub struct FenceResult {
     /// The origins from which everything has arrived, as in [`PublishId::origin`](crate::message::PublishId::origin).
     /// Each has the number of its first publish that need not have come here.
     pub received: Vec<(u64, u64)>,
-    /// The nodes that could not be reached or did not answer in time.
-    pub missing: BTreeMap<NodeName, u64>,
+    /// The origins that could not be reached or did not answer in time.
+    pub missing: BTreeSet<u64>,
 }
 
 impl Cluster {
@@ -43,8 +43,7 @@ impl Cluster {
         to: Option<(ReplicaId, u64)>,
         patience: Duration,
     ) -> FenceResult {
-        let present = self.sets.present_replicas().into_iter();
-        let missing = present.map(|(origin, replica)| (replica.name, origin)).collect();
+        let missing = self.sets.present_replicas().into_keys().collect();
         let mut result = FenceResult { received: Vec::new(), missing };
         let mut nodes = JoinSet::new();
         for peer in self.context.peers.all() {
@@ -66,7 +65,7 @@ impl Cluster {
         while let Some(joined) = nodes.join_next().await {
             // While this node stops, the tasks are cancelled.
             let Ok(Ok(Some((replica, fenced)))) = joined else { continue };
-            result.missing.remove(&replica.name);
+            result.missing.remove(&origin_of(&replica));
             result.received.push((origin_of(&replica), fenced.publishes));
         }
         // The link turns that have received the last forwards still deliver them. This node's own publishes are added

@@ -1,4 +1,4 @@
-//! Remembers sessions that were taken from other nodes. If a link was lost, a holder may not know that its session was
+//! Remembers sessions that were taken from nodes with link protocol 4. If a link was lost, a holder may not know that its session was
 //! taken, and offers its copy again. The messages in that copy must not be delivered twice.
 
 use std::time::Instant;

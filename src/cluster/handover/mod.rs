@@ -25,8 +25,8 @@
 //! - *The holder is dead or cut off*, which looks the same: the node with a [copy](super::copies) of its sessions
 //!   answers in its place. The copy has everything that clients were told until the node was cut off. If there is none,
 //!   or it cannot be reached either, the client gets a new session.
-//! - *The holder is back*: its session is *stale* now. Its messages that the client may not have are merged into the
-//!   newer session.
+//! - *The holder is back*: its session is *stale* now, and is merged into the owner's. If the owner has only adopted the
+//!   session and the client is still connected to the holder, the holder claims it again.
 //! - *A node leaves*: it asks others to claim its sessions (`Adopt`, see `drain`). These claims give way to a client
 //!   that connects elsewhere.
 //! - *The client wants a new session*: nothing moves. Its node only waits until the old session has ended.
@@ -42,6 +42,7 @@ mod departure;
 mod departure_driver;
 mod drain;
 mod fence;
+mod late_wills;
 mod merged_claims;
 mod pending_session;
 mod pins;
@@ -68,6 +69,7 @@ use claims::Claim;
 pub use claims::Claimed;
 pub use drain::{DrainTarget, preferred_node};
 use fence::Fenced;
+use late_wills::LateWills;
 use merged_claims::MergedClaims;
 pub use pending_session::{PendingSession, Superseded};
 use pins::Pins;
@@ -96,13 +98,16 @@ pub struct Handovers {
     offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
     fences: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
     merged_claims: Mutex<MergedClaims>,
+    late_wills: LateWills,
     pins: Pins,
     replays: Replays,
     stale_sessions: StaleSessions,
     /// Counts the questions of other nodes that are being answered.
     answers: Arc<()>,
     /// For each client, how many stale sessions are being merged or wait for that.
-    merging: Mutex<HashMap<Box<str>, usize>>,
+    merging: Tally,
+    /// For each client, how many holders wait for their receipts.
+    confirming: Tally,
     numbers: AtomicU64,
     jobs: mpsc::UnboundedSender<Job>,
     waiting_jobs: Mutex<Option<mpsc::UnboundedReceiver<Job>>>,
@@ -114,6 +119,29 @@ struct FromOwner {
     owner: ReplicaId,
     offer: u64,
     step: OfferMessage,
+}
+
+/// A count for each client.
+#[derive(Default)]
+struct Tally(Mutex<HashMap<Box<str>, usize>>);
+
+impl Tally {
+    fn add(&self, id: &str) {
+        *self.0.lock().entry(id.into()).or_default() += 1;
+    }
+
+    fn remove(&self, id: &str) {
+        let mut counts = self.0.lock();
+        let Some(count) = counts.get_mut(id) else { return };
+        *count = count.saturating_sub(1);
+        if *count == 0 {
+            counts.remove(id);
+        }
+    }
+
+    fn contains(&self, id: &str) -> bool {
+        self.0.lock().contains_key(id)
+    }
 }
 
 /// A task to begin.
@@ -141,11 +169,13 @@ impl Handovers {
             offers: Mutex::default(),
             fences: Mutex::default(),
             merged_claims: Mutex::default(),
+            late_wills: LateWills::default(),
             pins: Pins::default(),
             replays: Replays::default(),
             stale_sessions: StaleSessions::default(),
             answers: Arc::default(),
-            merging: Mutex::default(),
+            merging: Tally::default(),
+            confirming: Tally::default(),
             numbers: AtomicU64::new(1),
             jobs,
             waiting_jobs: Mutex::new(Some(waiting_jobs)),
@@ -170,30 +200,18 @@ impl Handovers {
     }
 
     fn begin_merge(&self, id: Box<str>, holder: Holder) {
-        *self.merging.lock().entry(id.clone()).or_default() += 1;
+        self.merging.add(&id);
         self.begin(Job::Merge { id, holder });
-    }
-
-    fn end_merge(&self, id: &str) {
-        let mut merging = self.merging.lock();
-        let Some(count) = merging.get_mut(id) else { return };
-        *count = count.saturating_sub(1);
-        if *count == 0 {
-            merging.remove(id);
-        }
-    }
-
-    pub(super) fn is_merging(&self, id: &str) -> bool {
-        self.merging.lock().contains_key(id)
     }
 
     /// Handles a claim of another node that counts now. If the session is here, the claiming node is told before its
     /// claim is acknowledged.
-    pub(super) fn handle_won(&self, winner: &Winner, before: Option<Stamp>) {
+    pub(super) fn handle_won(&self, winner: &Winner) {
         let Ok(id) = std::str::from_utf8(winner.entry.key()) else { return };
         let claim = Claim::of(winner);
+        self.tell_late_will(id, &claim);
         let here = self.context.host.session_claim(id).max(self.arrivals.claim(id));
-        let Some(own) = here.or_else(|| claim_of_copy(id, &claim, before, &self.context)) else { return };
+        let Some(own) = here.or_else(|| claim_of_copy(id, &claim, &self.context)) else { return };
         // If two claims have the same stamp, the names of their owners decide.
         if own > claim.stamp {
             return;
@@ -213,6 +231,11 @@ impl Handovers {
         if self.context.host.session_claim(id).is_some_and(|own| Claim::of(latest).discards(own)) {
             self.begin_departure(id);
         }
+    }
+
+    /// Returns the clients whose sessions are being handed over.
+    pub(super) fn departing(&self) -> Vec<Box<str>> {
+        self.departures.lock().keys().cloned().collect()
     }
 
     /// Begins to hand a session over. Returns `false` if a task already does that.
@@ -246,7 +269,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
                     merges.spawn(stale_sessions::merge(cluster.clone(), id, holder));
                 }
                 Some(Job::Merge { id, holder }) => {
-                    cluster.handovers.end_merge(&id);
+                    cluster.handovers.merging.remove(&id);
                     cluster.handovers.put_off_merge(&id, &holder);
                 }
             },
@@ -284,7 +307,7 @@ impl Cluster {
                     match self.context.copy_of_lost(&id) {
                         Some(copied) => self.offer_to_owner(&id, copied.claim),
                         // Otherwise this node may soon notice that the session's node cannot be reached.
-                        None if self.context.host.copied(&id).is_empty() => {
+                        None if self.context.host.copied(&id).iter().all(|it| it.nodes.contains(from)) => {
                             self.answer_nothing(from.clone(), id)
                         }
                         None => {}
@@ -340,16 +363,9 @@ impl ClusterContext {
 }
 
 /// Returns the claim of a session of which this node has only a copy, if the copy must be offered to the claiming node.
-/// This is so if the copy's node cannot be reached. `before` is the claim that counted until now.
-fn claim_of_copy(id: &str, claim: &Claim, before: Option<Stamp>, context: &ClusterContext) -> Option<Stamp> {
+/// This is so if the copy's node cannot be reached. A node that has restarted with the session has the same claim, and
+/// [asks for the copy](super::copies) itself.
+fn claim_of_copy(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
     let copied = context.copy_of_lost(id)?;
-    // The node has restarted and has the session.
-    let is_there = claim.stamp == copied.claim && claim.owner.name == copied.of.name;
-    // The session has moved since, and is on that node or in its copy.
-    let has_moved = before > Some(copied.claim);
-    if is_there || has_moved || claim.discards(copied.claim) {
-        context.host.forget_copied(&copied, id);
-        return None;
-    }
-    (claim.stamp > copied.claim).then_some(copied.claim)
+    (claim.stamp > copied.claim && !claim.discards(copied.claim)).then_some(copied.claim)
 }

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use tokio::sync::watch;
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Peer};
 
 /// The error for a connection whose client has opened a newer one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,9 +49,11 @@ impl Cluster {
         now: Instant,
     ) -> Option<PendingSession> {
         if !discard {
-            self.revive_own(id);
+            self.revive(id);
         }
-        if !self.context.peers.all().iter().any(|peer| peer.is_reachable()) {
+        // A node that stops still hands its sessions over.
+        let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it, now));
+        if !self.context.peers.all().iter().any(|peer| peer.is_reachable() || answers(peer)) {
             return None;
         }
         let is_elsewhere =

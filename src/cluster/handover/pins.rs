@@ -55,6 +55,13 @@ pub(super) struct Pin {
     position: u64,
 }
 
+impl Pin {
+    /// Returns whether the other pin is for the same origin and claim.
+    pub fn is_like(&self, other: &Pin) -> bool {
+        (self.origin, self.claim) == (other.origin, other.claim)
+    }
+}
+
 impl Pins {
     /// Returns whether a session may still need publishes that were sent to this node.
     pub fn are_open(&self) -> bool {
@@ -103,7 +110,7 @@ impl Cluster {
     ) -> Option<(Vec<u8>, Vec<Pin>)> {
         let present = self.sets.present_replicas();
         let missing: BTreeMap<&ReplicaId, u64> =
-            fence.missing.into_values().filter_map(|origin| Some((present.get(&origin)?, origin))).collect();
+            fence.missing.into_iter().filter_map(|origin| Some((present.get(&origin)?, origin))).collect();
         let streams: Vec<_> = missing.keys().map(|replica| self.streams.inbound().stream(replica)).collect();
         let mut streams: Vec<_> = streams.iter().map(|stream| stream.lock()).collect();
         let positions = missing.values().zip(&streams).map(|(origin, stream)| (*origin, stream.position()));
@@ -194,7 +201,9 @@ impl Handovers {
     pub(super) fn answer_needs(&self, asker: &ReplicaId, pins: Vec<PinId>) {
         let pins = self.not_needed(asker.name.as_str(), pins);
         if !pins.is_empty() {
-            self.context.send(asker, &HandoverMessage::NotNeeded { pins });
+            let (context, asker) = (self.context.clone(), asker.clone());
+            let send = move || context.send(&asker, &HandoverMessage::NotNeeded { pins });
+            self.context.host.when_stored(Box::new(send));
         }
     }
 

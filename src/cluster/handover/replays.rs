@@ -11,9 +11,10 @@
 //! ```
 //!
 //! The session knows what it waits for, and drops what arrives twice: see [`pending_replays`](crate::session::pending_replays). A
-//! request without an answer is repeated. Then only the answer to the last request counts.
+//! request without an answer is repeated. Then only the answer to the last request counts. For an origin that cannot be
+//! reached, the owner asks its [heirs](crate::cluster::forward::HeirMessage).
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -22,13 +23,13 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::wire::{HandoverMessage, PinId};
 use crate::cluster::forward::wire::{Publication, ReplayAddress, Shares};
-use crate::cluster::forward::{self, Replayed};
+use crate::cluster::forward::{self, HeirMessage, REPLY_BYTES, Replayed};
 use crate::cluster::host::confirm_all;
 use crate::cluster::sets::ROUTES;
 use crate::cluster::{Cluster, Handovers};
 use crate::codec::packet::{PropertySet, QoS};
 use crate::machine::clock;
-use crate::message::{ApplicationMessage, Message};
+use crate::message::{ApplicationMessage, Message, PortableMessage};
 use crate::session::pending_replays::{NotNeeded, ReplayStream, Wanted};
 use crate::topic::{Topic, TopicFilter};
 
@@ -41,6 +42,8 @@ const MANY: usize = 200;
 /// RETRIES_MAX` times this.
 const RETRY: Duration = Duration::from_secs(3);
 const RETRIES_MAX: u32 = 5;
+/// A request to an heir is repeated after this time.
+const HEIR_RETRY: Duration = Duration::from_secs(1);
 
 /// The sessions here that an origin may not cover. No other lock is taken under theirs.
 #[derive(Debug, Default)]
@@ -50,6 +53,8 @@ pub(super) struct Replays(Mutex<Table>);
 struct Table {
     /// The last request by client identifier and origin.
     sessions: HashMap<Box<str>, BTreeMap<u64, Asked>>,
+    /// The last request to each heir, by client identifier, origin and heir.
+    heirs: HashMap<Box<str>, BTreeMap<(u64, ReplicaId), AskedHeir>>,
     checked: Option<Instant>,
 }
 
@@ -59,13 +64,38 @@ struct Asked {
     times: u32,
 }
 
+/// The progress of an heir's replay.
+#[derive(Clone, Copy, Debug)]
+struct AskedHeir {
+    /// The lowest number of a publish that is still wanted. `None` if the heir has sent all.
+    from: Option<u64>,
+    at: Option<Instant>,
+}
+
 impl Replays {
     fn insert(&self, client: &str) {
-        self.0.lock().sessions.entry(client.into()).or_default();
+        let mut table = self.0.lock();
+        table.sessions.entry(client.into()).or_default();
+        table.heirs.remove(client);
     }
 
     fn remove(&self, client: &str) {
-        self.0.lock().sessions.remove(client);
+        let mut table = self.0.lock();
+        table.sessions.remove(client);
+        table.heirs.remove(client);
+    }
+
+    /// Calls `work` with the progress of an heir's replay.
+    fn with_heir<T>(
+        &self,
+        client: &str,
+        origin: u64,
+        heir: &ReplicaId,
+        work: impl FnOnce(&mut AskedHeir) -> T,
+    ) -> T {
+        let mut table = self.0.lock();
+        let heirs = table.heirs.entry(client.into()).or_default();
+        work(heirs.entry((origin, heir.clone())).or_insert(AskedHeir { from: Some(0), at: None }))
     }
 
     /// Returns the sessions that must be checked now.
@@ -112,38 +142,120 @@ impl Handovers {
         self.replays.insert(client);
     }
 
-    /// Returns the publishes that these streams have for a session. Each publish is there once, in the order of the
-    /// numbers.
-    fn publishes_of(&self, streams: &[ReplayStream]) -> Vec<Replayed> {
-        let mut publishes = BTreeMap::new();
-        for ReplayStream { former, position, filters } in streams {
-            let peer = NodeName::parse(former).ok().and_then(|name| self.context.peers.find(&name));
-            let Some(peer) = peer else { continue };
-            let filters: Vec<TopicFilter> =
-                filters.iter().filter_map(|filter| TopicFilter::parse(filter).ok()).collect();
-            let matches = |topic: Topic<'_>| filters.iter().any(|filter| filter.matches(topic));
-            let replayed = peer.stream().replay(position.sequence, &matches).into_iter();
-            let replayed = replayed.map(|replayed| (replayed.publication.number, replayed));
-            publishes.extend(replayed.filter(|(number, _)| *number >= position.from));
-        }
-        publishes.into_values().collect()
+    /// Returns the origins whose publishes for the node `former` are still needed by sessions here.
+    pub(in crate::cluster) fn needed_origins(&self, former: &NodeName) -> BTreeSet<u64> {
+        let clients: Vec<Box<str>> = self.replays.0.lock().sessions.keys().cloned().collect();
+        clients.iter().flat_map(|client| self.context.host.needed_origins(client, former.as_str())).collect()
     }
 }
 
 impl Cluster {
-    /// Tells the former owners of a session which of their publishes it no longer needs.
-    pub fn tell_not_needed(&self, client: &str, not_needed: Vec<NotNeeded>) {
-        for NotNeeded { former, claim, origin } in not_needed {
-            let pins = vec![PinId { client: client.into(), origin, claim }];
-            if former == self.context.name_of_node().as_str() {
-                self.release_pins(&pins);
-                continue;
+    /// Returns the publishes that these streams of an origin have for a session. Each publish is there once, in the
+    /// order of the numbers. The origin is this node, or one whose heir it is.
+    fn publishes_of(&self, origin: u64, streams: &[ReplayStream]) -> Vec<Replayed> {
+        let mut publishes = BTreeMap::new();
+        for ReplayStream { former, position, filters } in streams {
+            let filters: Vec<TopicFilter> =
+                filters.iter().filter_map(|filter| TopicFilter::parse(filter).ok()).collect();
+            let matches = |topic: Topic<'_>| filters.iter().any(|filter| filter.matches(topic));
+            let peer = NodeName::parse(former).ok().and_then(|name| self.context.peers.find(&name));
+            let own = peer.filter(|_| origin == self.streams.number());
+            let mut replayed =
+                own.map(|it| it.stream().replay(position.sequence, &matches)).unwrap_or_default();
+            self.streams.for_each_inherited(origin, former, position.sequence, |inherited| {
+                replayed
+                    .extend(Topic::new(inherited.message.topic()).is_ok_and(matches).then_some(inherited));
+            });
+            let replayed = replayed.into_iter().map(|replayed| (replayed.publication.number, replayed));
+            publishes.extend(replayed.filter(|(number, _)| *number >= position.from));
+        }
+        publishes.into_values().collect()
+    }
+
+    /// Tells the former owners of a session which of their publishes it no longer needs, once it has stored them.
+    pub fn tell_not_needed(self: &Arc<Self>, client: &str, not_needed: Vec<NotNeeded>) {
+        if not_needed.is_empty() {
+            return;
+        }
+        let (cluster, client) = (self.clone(), Box::<str>::from(client));
+        self.context.host.when_stored(Box::new(move || {
+            for NotNeeded { former, claim, origin } in not_needed {
+                let pins = vec![PinId { client: client.clone(), origin, claim }];
+                if former == cluster.context.name_of_node().as_str() {
+                    cluster.release_pins(&pins);
+                } else if let Some(replica) = cluster.context.peers.destination(&former) {
+                    // If the former owner misses the message, it asks.
+                    cluster.context.send(&replica, &HandoverMessage::NotNeeded { pins });
+                }
             }
-            // If the former owner misses the message, it asks.
-            if let Some(replica) = self.context.peers.destination(&former) {
-                self.context.send(&replica, &HandoverMessage::NotNeeded { pins });
+        }));
+    }
+
+    /// Answers a request for the publishes of an origin whose heir this node is, from the number `from` on.
+    pub(in crate::cluster) fn replay_as_heir(
+        self: &Arc<Self>,
+        asker: &ReplicaId,
+        client: Box<str>,
+        origin: u64,
+        from: u64,
+        streams: &[ReplayStream],
+    ) {
+        // The session knows which publishes it has had only until the last answer.
+        if !self.streams.has_delivered(origin, asker) {
+            return;
+        }
+        let (now, mut bytes, mut next, mut publishes) = (clock::now(), 0, None, Vec::new());
+        for Replayed { publication: Publication { number, .. }, message } in
+            self.publishes_of(origin, streams)
+        {
+            if bytes > 0 && bytes + message.size() > REPLY_BYTES {
+                next = Some(number);
+                break;
+            }
+            if number >= from {
+                bytes += message.size();
+                publishes.push((number, PortableMessage::of(&message, now)));
             }
         }
+        self.context.counters.late_replayed.inc_by(publishes.len() as u64);
+        self.tell_heir(asker, HeirMessage::Replayed { client, origin, from, next, publishes });
+    }
+
+    /// Handles an heir's answer to the request for the publishes from one number on. The other is that of the next.
+    pub(in crate::cluster) fn handle_heir_replay(
+        &self,
+        heir: &ReplicaId,
+        client: &str,
+        origin: u64,
+        (from, next): (u64, Option<u64>),
+        publishes: Vec<(u64, PortableMessage)>,
+    ) {
+        let replays = &self.handovers.replays;
+        if replays.contains(client)
+            && replays.with_heir(client, origin, heir, |asked| asked.from == Some(from) && asked.at.is_some())
+            && self.context.host.replay_inherited(client, origin, publishes)
+        {
+            replays.with_heir(client, origin, heir, |asked| *asked = AskedHeir { from: next, at: None });
+        }
+    }
+
+    /// Asks the heirs of an origin for their replays. Returns whether all have answered.
+    fn ask_heirs(self: &Arc<Self>, client: &str, wanted: &Wanted, heirs: &[ReplicaId], now: Instant) -> bool {
+        let Wanted { origin, streams } = wanted;
+        let mut have_answered = true;
+        for heir in heirs {
+            let (from, is_due) = self.handovers.replays.with_heir(client, *origin, heir, |asked| {
+                let is_due = asked.at.is_none_or(|at| now >= at + HEIR_RETRY);
+                asked.at = if is_due { Some(now) } else { asked.at };
+                (asked.from, is_due)
+            });
+            have_answered &= from.is_none();
+            if let Some(from) = from.filter(|_| is_due) {
+                let (client, streams) = (client.into(), streams.clone());
+                self.tell_heir(heir, HeirMessage::Replay { client, origin: *origin, from, streams });
+            }
+        }
+        have_answered
     }
 
     /// Handles another node's request for a replay.
@@ -169,7 +281,7 @@ impl Cluster {
             replay: Some(Box::new(ReplayAddress { client: client.clone(), request, is_end })),
             ..Shares::default()
         };
-        let replayed = self.handovers.publishes_of(&streams);
+        let replayed = self.publishes_of(self.streams.number(), &streams);
         self.context.counters.late_replayed.inc_by(replayed.len() as u64);
         for Replayed { publication, message } in replayed {
             let publication = Publication { retained: None, ..publication };
@@ -209,7 +321,7 @@ async fn replay_here(cluster: Arc<Cluster>, client: Box<str>, streams: Vec<Repla
     let (origin, request) = (cluster.streams.number(), cluster.handovers.number());
     cluster.context.host.begin_replay(&client, origin, request);
     forward::wait().await;
-    cluster.context.host.replay(&client, request, cluster.handovers.publishes_of(&streams));
+    cluster.context.host.replay(&client, request, cluster.publishes_of(origin, &streams));
     forward::wait().await;
     let not_needed = cluster.context.host.cover(&client, origin, Some(request));
     cluster.tell_not_needed(&client, not_needed);
@@ -228,17 +340,23 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
         if wanted.is_empty() {
             cluster.handovers.replays.remove(&client);
         }
-        for Wanted { origin, streams } in wanted {
+        for wanted in wanted {
+            let origin = wanted.origin;
+            let replica =
+                presence.replicas.get(&origin).filter(|replica| cluster.context.has_way_to(replica));
+            let heirs = presence
+                .heirs
+                .get(&origin)
+                .filter(|_| replica.is_none() && origin != cluster.streams.number());
+            let is_replayed = heirs.is_some_and(|heirs| cluster.ask_heirs(&client, &wanted, heirs, now));
+            let streams = wanted.streams;
             if origin == cluster.streams.number() {
                 if cluster.handovers.replays.begin(&client, origin, now) {
                     tokio::spawn(replay_here(cluster.clone(), client.clone(), streams));
                 }
                 continue;
             }
-            let replica =
-                presence.replicas.get(&origin).filter(|replica| cluster.context.has_way_to(replica));
-            if presence.is_gone(origin) {
-                // It replays nothing.
+            if presence.is_gone(origin) || is_replayed && presence.ended.contains(&origin) {
                 let not_needed = cluster.context.host.cover(&client, origin, None);
                 cluster.tell_not_needed(&client, not_needed);
                 continue;

@@ -71,6 +71,13 @@ impl Handovers {
         self.stale_sessions.insert(client, now)
     }
 
+    /// Notes that a holder's session is here. One without a version must not be merged a second time.
+    pub(super) fn note_merged(&self, id: &str, holder: &Holder) {
+        if !self.context.knows_custody(&holder.replica) {
+            self.merged_claims.lock().insert(id, &holder.replica, holder.claim, clock::now());
+        }
+    }
+
     /// Returns whether a stale session of the client may turn up.
     pub fn expects_stale_session(&self, client: &str) -> bool {
         self.stale_sessions.contains(client)
@@ -89,18 +96,23 @@ impl ClusterContext {
 pub(super) async fn merge(cluster: Arc<Cluster>, id: Box<str>, holder: Holder) {
     try_merge(&cluster, &id, &holder).await;
     // There may be more stale sessions, because their holders may have had no link when the session was claimed.
-    cluster.handovers.end_merge(&id);
+    cluster.handovers.merging.remove(&id);
 }
 
 async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
     let mut offer = Offer::new(cluster, id, holder.clone());
-    if cluster.handovers.merged_claims.lock().contains(id, holder.claim) {
+    if !cluster.context.knows_custody(&holder.replica)
+        && cluster.handovers.merged_claims.lock().contains(id, holder.claim)
+    {
         return offer.confirm(); // The first time, it was lost with a link.
     }
-    if cluster.sets.owner_elsewhere(id).is_some() || cluster.context.host.session_claim(id).is_none() {
+    let is_here = cluster.context.host.session_claim(id).is_some();
+    // A node that starts may have claimed a session again while it gave it to the keeper.
+    let is_missing = !is_here && cluster.copies.is_returning() && cluster.sets.session_owner(id).is_some();
+    if cluster.sets.owner_elsewhere(id).is_some() || !is_here && !is_missing {
         return offer.send_step(OfferMessage::Declined);
     }
-    match cluster.context.host.client_awareness(id) {
+    match if is_missing { ClientAwareness::Unknown } else { cluster.context.host.client_awareness(id) } {
         ClientAwareness::Known => {}
         // The client may still learn of the session here and subscribe in it. Then the messages of the stale session
         // have a subscription that they belong to.
@@ -120,12 +132,13 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
     match received.map(|state| cluster.context.host.merge(id, &state)) {
         Ok(Ok(Merged::Subscriptions { routed_by })) => {
             // Messages that arrive until then are in the stale session, and are offered again.
+            cluster.handovers.await_replays(id);
             cluster.await_routed(routed_by).await;
             cluster.handovers.put_off_merge(id, holder);
         }
         Ok(Ok(Merged::All)) => {
             cluster.handovers.await_replays(id);
-            cluster.handovers.merged_claims.lock().insert(id, &holder.replica, holder.claim, clock::now());
+            cluster.handovers.note_merged(id, holder);
             cluster.context.counters.takeovers_merged.inc();
             cluster.context.events.note_move(Move::Merged, id, &holder.replica.name);
             offer.confirm();
@@ -142,8 +155,11 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
 
 /// Tells the broker for which sessions no older one is expected any more.
 pub(super) fn tick(cluster: &Cluster, now: Instant) {
-    for client in cluster.handovers.stale_sessions.take_finished(cluster.context.reaches_all(), now) {
-        match cluster.handovers.is_merging(&client) || cluster.handovers.replays.contains(&client) {
+    let is_returning = cluster.streams.are_held() && cluster.context.has_links();
+    let is_calm = cluster.context.reaches_all() && !is_returning;
+    for client in cluster.handovers.stale_sessions.take_finished(is_calm, now) {
+        let Handovers { merging, confirming, replays, .. } = &cluster.handovers;
+        match merging.contains(&client) || confirming.contains(&client) || replays.contains(&client) {
             true => {
                 cluster.handovers.stale_sessions.insert(&client, now);
             }

@@ -46,7 +46,7 @@ fn the_claim_decides_what_becomes_of_a_session() {
     use departure::{DepartureOutcome::Claims, DepartureStep as Step};
     let checked = |value: ClaimValue, own: u64| {
         let owner = Some(Claim { value, ..claim("b@h", 9) });
-        departs([Claims(SessionClaims { owner, own: Some(Stamp(own)), end: None })])
+        departs([Claims(SessionClaims { owner, own: Some(Stamp(own)), ..SessionClaims::default() })])
     };
     let purpose = |step| match step {
         Step::Release(_, purpose) => purpose,
@@ -80,7 +80,7 @@ fn a_void_will_stays_void_after_further_claims() {
 #[test]
 fn a_holder_without_the_session_says_so() {
     use departure::{DepartureOutcome::*, DepartureStep as Step};
-    let checked = Claims(SessionClaims { owner: Some(claim("b@h", 9)), own: None, end: None });
+    let checked = Claims(SessionClaims { owner: Some(claim("b@h", 9)), ..SessionClaims::default() });
     assert_eq!(departs([checked.clone(), Released(false)]), Step::Deny);
     assert_eq!(departs([checked, Released(false), Done]), Step::End);
 }
@@ -151,7 +151,7 @@ impl World {
             Step::ReadClaims => Outcome::Claims(SessionClaims {
                 owner: Some(claim("b@h", 9)),
                 own: self.is_held.then_some(Stamp(1)),
-                end: None,
+                ..SessionClaims::default()
             }),
             Step::Release(..) => Outcome::Released(self.is_held),
             Step::Offer { .. } => {
@@ -181,7 +181,7 @@ impl World {
                 self.is_held = false;
                 Outcome::Done
             }
-            Step::Deny | Step::Keep | Step::End => Outcome::Done,
+            Step::Deny | Step::Keep | Step::End | Step::Reclaim(..) => Outcome::Done,
         })
     }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::message::PortableMessage;
 use crate::session::pending_replays::ReplayStream;
 
-/// A message about one session, or about the streams between two nodes. The numbers 15 to 17, which would follow, belong
+/// A message about one session, or about the streams between two nodes. The numbers 15 to 18, which would follow, belong
 /// to [copies](crate::cluster::copies::wire).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HandoverMessage {

@@ -1,5 +1,10 @@
 //! The keys and values that nodes announce about themselves by gossip.
 
+use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+
+/// The longest value under [`HEIR_OF`].
+const ORIGINS_LEN_MAX: usize = 1000;
+
 /// The key with the name of the node's keeper.
 pub const KEEPER: &str = "keeper";
 /// The key with the name of a keeper that has only the node's wills.
@@ -11,6 +16,14 @@ pub const COPIED: &str = "copied";
 pub const PROCESS: &str = "process";
 /// The key that tells that the node has found its sessions on its disk.
 pub const RESTORED: &str = "restored";
+/// The key with the highest link protocol that the node speaks. Nodes with protocol 4 do not publish it.
+pub const PROTOCOL: &str = "protocol";
+/// The key that has a value while the node needs the routes and claims of its earlier starts.
+pub const RETURNING: &str = "returning";
+/// The key with the origins whose streams the node has inherited, each as `INCARNATION/NAME`, separated by blanks.
+pub const HEIR_OF: &str = "heir_of";
+/// The key with the node's zone.
+pub const ZONE: &str = "zone";
 /// The status that a node announces when it is about to leave. Nodes that do not know this status treat the node as
 /// running, which it is.
 pub const DRAINING: &str = "draining";
@@ -18,4 +31,27 @@ pub const DRAINING: &str = "draining";
 /// Returns the key under which a set's head is published.
 pub fn head_key(set: &str) -> String {
     format!("head.{set}")
+}
+
+/// Returns the value under [`HEIR_OF`]. It has the first origins that fit.
+pub fn write_origins<'a>(origins: impl Iterator<Item = &'a ReplicaId>) -> String {
+    let mut text = String::new();
+    for origin in origins.map(|origin| format!("{}/{} ", origin.incarnation.0, origin.name)) {
+        if text.len() + origin.len() <= ORIGINS_LEN_MAX {
+            text += &origin;
+        }
+    }
+    text
+}
+
+/// Reads the value under [`HEIR_OF`].
+pub fn read_origins(text: &str) -> Vec<ReplicaId> {
+    let read = |origin: &str| {
+        let (incarnation, name) = origin.split_once('/')?;
+        Some(ReplicaId {
+            name: NodeName::parse(name).ok()?,
+            incarnation: Incarnation(incarnation.parse().ok()?),
+        })
+    };
+    text.split(' ').filter_map(read).collect()
 }

@@ -9,7 +9,10 @@ use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
 use rumormq_gossip::{Head, Observation, ReplicaId, SetId, Status};
 use tokio::sync::mpsc;
 
-use super::announced::{COPIED, DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
+use super::announced::{
+    COPIED, DRAINING, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER, ZONE, head_key,
+    read_origins,
+};
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::sets::SETS;
@@ -42,6 +45,12 @@ pub struct Member {
     pub process: Option<String>,
     /// Whether it has found its sessions on its disk.
     pub restored: bool,
+    /// The highest link protocol that it speaks, if it says so.
+    pub protocol: Option<u16>,
+    /// The origins whose streams it has inherited.
+    pub heir_of: Vec<ReplicaId>,
+    /// Its zone.
+    pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
     pub clock_skew_ms: Option<i64>,
 }
@@ -111,12 +120,30 @@ impl Members {
             draining: text("status").as_deref() == Some(DRAINING),
             keeper: text(KEEPER).filter(|name| !name.is_empty()),
             wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
-            copied: text(COPIED).and_then(|number| number.parse().ok()),
+            copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
             process: text(PROCESS),
             restored: text(RESTORED).is_some(),
+            protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
+            heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),
+            zone: text(ZONE),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };
         known.insert(observation.replica.clone(), member);
+    }
+
+    /// Notes that a member has a complete copy with this number, before gossip says so.
+    pub fn note_copied(&self, replica: &ReplicaId, series: u64) {
+        if let Some(member) = self.known.lock().get_mut(replica) {
+            member.copied = member.copied.max(Some(series));
+        }
+    }
+
+    /// Returns the origins whose streams members have inherited, each with such a member.
+    pub fn heirs(&self) -> Vec<(ReplicaId, ReplicaId)> {
+        let known = self.known.lock();
+        let heirs =
+            known.iter().flat_map(|(heir, member)| member.heir_of.iter().map(move |origin| (origin, heir)));
+        heirs.map(|(origin, heir)| (origin.clone(), heir.clone())).collect()
     }
 
     /// Removes a replica that will not come back.
@@ -196,13 +223,19 @@ async fn observe(cluster: &Cluster, observations: &mut Observations) {
             let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
         });
+        let keys = &observation.keys;
+        let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
+        let settled = has_settled.then(|| observation.replica.clone());
         let observation = Observation {
             alive: observation.liveness == Liveness::Alive,
             status: status(&observation),
             heads: heads.collect(),
             replica: observation.replica,
         };
-        cluster.with_replication(now, |replication| replication.node.handle_observation(observation, now));
+        cluster.with_replication(now, |replication| {
+            replication.node.handle_observation(observation, now);
+            settled.inspect(|replica| replication.node.handle_settled(replica, now));
+        });
     }
 }
 

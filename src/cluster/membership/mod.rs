@@ -9,7 +9,10 @@ mod members;
 mod peer;
 mod peers;
 
-pub(super) use announced::{COPIED, DRAINING, KEEPER, PROCESS, RESTORED, WILLS_KEEPER, head_key};
+pub(super) use announced::{
+    COPIED, DRAINING, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER, ZONE, head_key,
+    write_origins,
+};
 pub(super) use introductions::{Introduced, Introduction};
 pub(super) use known_peers::KnownPeers;
 pub(super) use members::{Members, Observations, run};

@@ -173,7 +173,7 @@ impl Peer {
     }
 
     /// Appends a QoS 1 or 2 message to the stream of forwards. If nobody can confirm it at the moment, its receipt is
-    /// returned in `done`, unless publishers wait for the disk.
+    /// returned in `done`, unless publishers wait until it is stored.
     pub fn forward(
         &self,
         publication: Publication,
@@ -345,11 +345,19 @@ impl Peer {
         }
         let reachable = state.is_reachable();
         let aged = state.stream.tidy(reachable, now, &mut done);
+        state.stream.review_accepted(reachable, now);
         let expired = state.stream.take_expired();
         drop(state);
         self.counters.dropped_age.inc_by(aged);
         self.counters.dropped_expired.inc_by(expired);
         confirm_all(done, now);
+    }
+
+    /// Sets whether the stream of forwards waits, because forwards of this node's earlier starts come first.
+    pub fn pause_stream(&self, is_paused: bool, now: Instant) {
+        let mut state = self.state.lock();
+        state.stream.is_paused = is_paused;
+        self.fill(&mut state, now);
     }
 
     /// Returns whether the peer cannot be reached and its buffer is full.

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::RwLock;
 use rumormq_gossip::{NodeName, ReplicaId};
@@ -19,6 +20,8 @@ pub struct Peers {
     budget: Arc<ForwardBudget>,
     names: RwLock<BTreeMap<NodeName, Arc<Peer>>>,
     indexes: RwLock<Indexes>,
+    /// The highest number in the streams to peers that were removed. Such a peer may return, and remember it.
+    last_forward: AtomicU64,
 }
 
 #[derive(Debug, Default)]
@@ -32,7 +35,13 @@ impl Peers {
     /// `total_bytes`.
     pub fn new(limits: ForwardLimits, total_bytes: usize) -> Peers {
         let budget = Arc::new(ForwardBudget::new(total_bytes));
-        Peers { limits, budget, names: RwLock::default(), indexes: RwLock::default() }
+        Peers {
+            limits,
+            budget,
+            names: RwLock::default(),
+            indexes: RwLock::default(),
+            last_forward: AtomicU64::new(0),
+        }
     }
 
     /// Returns the total size of all forward buffers.
@@ -51,7 +60,11 @@ impl Peers {
             return peer;
         }
         let mut names = self.names.write();
-        let new = || Arc::new(Peer::new(name.clone(), self.limits, self.budget.clone()));
+        let new = || {
+            let peer = Peer::new(name.clone(), self.limits, self.budget.clone());
+            peer.stream().continue_after(self.last_forward.load(Ordering::Relaxed));
+            Arc::new(peer)
+        };
         names.entry(name.clone()).or_insert_with(new).clone()
     }
 
@@ -62,7 +75,9 @@ impl Peers {
 
     /// Removes a peer that has left for good.
     pub fn remove(&self, name: &NodeName) -> Option<Arc<Peer>> {
-        self.names.write().remove(name)
+        let peer = self.names.write().remove(name)?;
+        self.last_forward.fetch_max(peer.last_forward(), Ordering::Relaxed);
+        Some(peer)
     }
 
     /// Returns the integer that stands for `replica`, or `None` if more than [`PeerIndex::LIMIT`] replicas have routes.

@@ -39,6 +39,8 @@ pub struct ClusterCounters {
     pub takeovers_departed: IntCounter,
     /// Time from the offer of another node's session to its arrival.
     pub session_move_seconds: Histogram,
+    /// The time in which something that this node answers for was in one place only.
+    pub single_copy_seconds: prometheus::Counter,
     /// Time from a local change to the acknowledgement of the last linked peer.
     pub propagation_seconds: Histogram,
 }
@@ -73,6 +75,11 @@ impl Default for ClusterCounters {
         );
         let relay_unroutable =
             counter("relay_unroutable_total", "Frames to be passed on to a node that is not known here.");
+        let single_copy_seconds = prometheus::Counter::new(
+            "rumormq_single_copy_seconds_total",
+            "Time in which something that this node answers for was on no other node.",
+        );
+        let single_copy_seconds = register(&registry, single_copy_seconds);
         let strays =
             counters("strays_total", "Publishes that came late for sessions that had moved.", "result");
         let takeovers = counters(
@@ -101,6 +108,7 @@ impl Default for ClusterCounters {
             member_transitions,
             propagation_seconds,
             session_move_seconds,
+            single_copy_seconds,
             registry,
         }
     }

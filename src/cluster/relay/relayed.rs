@@ -92,7 +92,9 @@ impl Relayed {
         if self.frame_handlers.get(origin).is_none_or(|frame_handler| !frame_handler.counts_in(&received)) {
             // The streams of earlier incarnations are over.
             self.frame_handlers.retain(|other, _| other.name != origin.name);
-            let peer = cluster.context.peers.find_or_insert(&origin.name);
+            // The position in a stream outlives its origin, for the heirs.
+            let is_member = cluster.sets.node().is_member(origin);
+            let peer = is_member.then(|| cluster.context.peers.find_or_insert(&origin.name))?;
             let frame_handler = FrameHandler::new(cluster, peer, origin.clone(), received, true);
             self.frame_handlers.insert(origin.clone(), frame_handler);
         }

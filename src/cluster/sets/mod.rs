@@ -14,6 +14,7 @@ mod retained_waiters;
 mod route_bench;
 mod route_changes;
 mod status;
+mod unknown_members;
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -29,11 +30,12 @@ use super::membership::head_key;
 pub use access::AccessWatermark;
 pub(super) use interest::{RETAINED, SESSIONS};
 pub use interest::{ROUTES, SETS};
+use presence::EndedOrigins;
 use replication::Replication;
 
 use crate::machine::clock;
 pub use replication::state_label;
-pub use retained::Retained;
+pub use retained::{RetainAt, Retained};
 pub use status::ClusterStatus;
 
 /// How long a node waits for the routes that it is asked about. After that it does not answer.
@@ -53,6 +55,9 @@ pub struct Sets {
     lacks_routes: AtomicBool,
     /// Notified when the sets have begun a new incarnation, which the membership has to take over.
     restarted: Notify,
+    /// No other lock is taken while one of these is held.
+    ended: Mutex<EndedOrigins>,
+    unknown: Mutex<Vec<ReplicaId>>,
 }
 
 impl Sets {
@@ -62,6 +67,8 @@ impl Sets {
             due_earlier: Notify::new(),
             lacks_routes: AtomicBool::new(false),
             restarted: Notify::new(),
+            ended: Mutex::new(EndedOrigins::new(clock::now())),
+            unknown: Mutex::default(),
             context,
         }
     }

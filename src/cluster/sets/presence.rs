@@ -1,50 +1,83 @@
-//! Tells nodes that have gone for good from those that are only away, or that this node has not met yet.
+//! Tells origins that have gone for good from those that are only away, that have heirs, or that this node has not met
+//! yet.
 
-use std::collections::{HashMap, HashSet};
-use std::time::Instant;
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::time::{Duration, Instant};
 
-use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
 
 use crate::cluster::{Cluster, Sets, origin_of};
 
-/// The other nodes that have not left for good.
+/// The time in which gossip brings the announcement of an heir.
+const ANNOUNCED_WITHIN: Duration = Duration::from_secs(5);
+
+/// The other origins of which publishes may still come.
 pub(crate) struct Presence {
-    /// The newest known incarnation of each node, by its number in the names of publishes.
+    /// The origins by their numbers in the names of publishes.
     pub replicas: HashMap<u64, ReplicaId>,
+    /// The nodes that have inherited streams, by the number of their origin. This node may be among them.
+    pub heirs: BTreeMap<u64, Vec<ReplicaId>>,
+    /// The origins that have ended, and of which all heirs are known.
+    pub ended: HashSet<u64>,
     /// Whether all nodes that may return are among them. After a restart, that takes a while.
     is_complete: bool,
 }
 
+/// Origins that have just ended, or that have heirs.
+pub(super) struct EndedOrigins {
+    started: Instant,
+    /// For each origin, until when a further heir may turn up.
+    uncertain: BTreeMap<ReplicaId, Instant>,
+    /// Each origin with one of its heirs.
+    heirs: Vec<(ReplicaId, ReplicaId)>,
+}
+
+impl EndedOrigins {
+    pub fn new(started: Instant) -> EndedOrigins {
+        EndedOrigins { started, uncertain: BTreeMap::new(), heirs: Vec::new() }
+    }
+}
+
 impl Presence {
-    /// Returns whether the incarnation with this number has ended for good: its node has restarted or left, or was away
-    /// for so long that the cluster has forgotten it.
+    /// Returns whether nothing more comes of the origin with this number: its node has restarted or left, or was away
+    /// for so long that the cluster has forgotten it, and it has no heir.
     pub fn is_gone(&self, origin: u64) -> bool {
         self.is_complete && !self.replicas.contains_key(&origin)
     }
 }
 
 impl Sets {
-    /// Returns the newest known incarnation of every other node that has not left for good, by its number in the names
-    /// of publishes.
+    /// Returns the other origins of which publishes may still come, by their numbers in the names of publishes.
     pub(crate) fn present_replicas(&self) -> HashMap<u64, ReplicaId> {
+        let numbered = |replica: &ReplicaId| (origin_of(replica), replica.clone());
+        let mut present: HashMap<u64, ReplicaId> = {
+            let ended = self.ended.lock();
+            ended.uncertain.keys().chain(ended.heirs.iter().map(|(origin, _)| origin)).map(numbered).collect()
+        };
         let node = self.node();
-        let me = &node.me().name;
-        let mut newest: HashMap<&NodeName, &ReplicaId> = HashMap::new();
-        for replica in node.replicas() {
-            let known = newest.entry(&replica.name).or_insert(replica);
-            if known.incarnation < replica.incarnation {
-                *known = replica;
-            }
-        }
-        newest.remove(me);
-        newest.into_values().map(|replica| (origin_of(replica), replica.clone())).collect()
+        present.extend(node.replicas().map(numbered));
+        present.remove(&origin_of(node.me()));
+        present
     }
 
     /// Returns whether this node has everything that nodes which may return have written to the replicated sets.
     pub(crate) fn is_current(&self, presence: &Presence) -> bool {
         let node = self.node();
         let is_live = |replica| node.member_state(replica).is_some_and(MemberState::is_live);
-        presence.is_complete && node.converged() && presence.replicas.values().all(is_live)
+        presence.is_complete && node.converged() && node.replicas().all(is_live)
+    }
+
+    /// Returns whether the node with this name has left for good, and has not been started again.
+    pub(crate) fn has_left(&self, name: &NodeName) -> bool {
+        let node = self.node();
+        node.has_left(&ReplicaId { name: name.clone(), incarnation: Incarnation(0) })
+            && node.replicas().all(|replica| replica.name != *name)
+    }
+
+    /// Returns whether the sets have two starts of one node. Its sessions may then be on its disk or in a copy.
+    pub(crate) fn has_returning(&self) -> bool {
+        let node = self.node();
+        node.replicas().zip(node.replicas().skip(1)).any(|(one, next)| one.name == next.name)
     }
 
     /// Returns whether a replica will not deliver its messages any more: it counts as dead, stopped or left, or the
@@ -56,12 +89,47 @@ impl Sets {
 }
 
 impl Cluster {
-    /// Returns the nodes that are present.
+    /// Returns the origins that are present.
     pub(crate) fn presence(&self, now: Instant) -> Presence {
         let replicas = self.sets.present_replicas();
-        let names: HashSet<&NodeName> = replicas.values().map(|replica| &replica.name).collect();
-        let is_complete = self.transport.is_ready()
+        let members: HashSet<ReplicaId> = self.sets.node().replicas().cloned().collect();
+        let names: HashSet<&NodeName> = members.iter().map(|replica| &replica.name).collect();
+        let knows_all = self.transport.is_ready()
             && self.transport.recent_members(now).iter().all(|name| names.contains(name));
-        Presence { replicas, is_complete }
+        let origins = self.sets.ended.lock();
+        let is_complete = knows_all && now >= origins.started + ANNOUNCED_WITHIN;
+        let (mut heirs, mut ended) = (BTreeMap::<_, Vec<_>>::new(), HashSet::new());
+        for (origin, heir) in &origins.heirs {
+            heirs.entry(origin_of(origin)).or_default().push(heir.clone());
+            if is_complete && !members.contains(origin) && !origins.uncertain.contains_key(origin) {
+                ended.insert(origin_of(origin));
+            }
+        }
+        Presence { replicas, heirs, ended, is_complete }
+    }
+
+    /// Notes that a replica is no member any more.
+    pub(super) fn note_ended(&self, replica: ReplicaId, now: Instant) {
+        self.sets.ended.lock().uncertain.insert(replica, now + ANNOUNCED_WITHIN);
+        let present = self.sets.present_replicas();
+        self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
+    }
+
+    /// Notes which nodes have inherited streams. Called periodically.
+    pub(crate) fn review_heirs(&self, now: Instant) {
+        let mut heirs = self.context.members.heirs();
+        if !heirs.is_empty() {
+            let node = self.sets.node();
+            heirs.retain(|(_, heir)| node.is_member(heir));
+        }
+        heirs.extend(self.streams.inherited_origins().into_iter().map(|origin| (origin, self.sets.me())));
+        let mut ended = self.sets.ended.lock();
+        // An heir that ends has heirs itself.
+        for (origin, heir) in std::mem::replace(&mut ended.heirs, heirs) {
+            if ended.uncertain.contains_key(&heir) {
+                ended.uncertain.insert(origin, now + ANNOUNCED_WITHIN);
+            }
+        }
+        ended.uncertain.retain(|_, until| now < *until);
     }
 }

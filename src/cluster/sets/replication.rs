@@ -59,6 +59,10 @@ struct MissingRoutes {
 /// even if its link opens again.
 const NO_PATIENCE: Duration = Duration::from_secs(10);
 
+/// The routes and claims of a node's earlier start count for at most this time after its next start is known. They go
+/// sooner if that says that it needs them no longer.
+const HOLD_MAX: Duration = Duration::from_secs(120);
+
 /// Work to do after the lock is released.
 #[derive(Default)]
 pub struct Effects {
@@ -78,6 +82,7 @@ impl Replication {
     pub fn new(config: &ClusterConfig, now: Instant) -> Replication {
         let mut node = Node::new(config.gossip.clone(), config.replica.clone(), &SETS, now);
         node.handle_wall_clock(wall_clock_ms());
+        node.hold_earlier_starts(HOLD_MAX);
         Replication {
             node,
             interest: Interest::default(),
@@ -280,8 +285,8 @@ impl Replication {
                 let key = replaced.entry.key();
                 host.hide_retained(key, self.node.latest(RETAINED, key).map(|latest| latest.entry.stamp()));
             }
-            Event::Won { set: SESSIONS, winner, replaced } if winner.replica != *self.node.me() => {
-                handovers.handle_won(&winner, replaced.map(|former| former.entry.stamp()));
+            Event::Won { set: SESSIONS, winner, .. } if winner.replica != *self.node.me() => {
+                handovers.handle_won(&winner);
             }
             Event::Cleared { set: SESSIONS, replaced } => {
                 if let Some(latest) = self.node.latest(SESSIONS, replaced.entry.key()) {
@@ -403,11 +408,13 @@ impl Effects {
         }
         confirm_all(self.confirmed, now);
         for peer in self.abandoned {
-            cluster.streams.abandon_buffer(&peer, self.left.contains(peer.name()), now);
+            // A later start of the node may have left while this one was cut off.
+            let has_left = self.left.contains(peer.name()) || cluster.sets.has_left(peer.name());
+            cluster.streams.abandon_buffer(&cluster.sets.me(), &peer, has_left, now);
         }
         for replica in self.gone {
-            cluster.streams.inbound().forget(&replica);
             cluster.context.members.forget(&replica);
+            cluster.note_ended(replica, now);
         }
         for name in self.left {
             cluster.transport.forget_member(&name);

@@ -22,6 +22,18 @@ pub struct Retained {
     pub stamp: Stamp,
 }
 
+/// The place of a retained message among the others of its topic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RetainAt {
+    /// It is the latest.
+    Now,
+    /// It follows the last one that is known here, and has at least this stamp. A message that a node which cannot be
+    /// reached has retained meanwhile is later.
+    Next(Stamp),
+    /// It comes just before this stamp, so a later message stays.
+    Before(Stamp),
+}
+
 impl HybridTime {
     /// Returns the time that belongs to a stamp, whose clock may be ahead.
     pub fn with_stamp(stamp: Stamp, now: Instant) -> HybridTime {
@@ -45,6 +57,33 @@ impl Cluster {
             // The shown message shares its bytes with the set.
             replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
             Retained { sequence: written.seq, stamp: written.stamp }
+        })
+    }
+
+    /// Like [`Cluster::retain`], for a message with this place. Returns `None` if a later one is known.
+    pub fn retain_at(
+        &self,
+        topic: &str,
+        value: Option<&[u8]>,
+        seen: Stamp,
+        at: RetainAt,
+        now: Instant,
+    ) -> Option<Retained> {
+        let key = topic.as_bytes();
+        let stamp = match at {
+            RetainAt::Now => return Some(self.retain(topic, value, seen, now)),
+            RetainAt::Next(at_least) => {
+                let latest = self.sets.node().latest(RETAINED, key).map(|latest| latest.entry.stamp());
+                Stamp(latest.unwrap_or_default().max(seen).max(at_least).0.saturating_add(1))
+            }
+            RetainAt::Before(stamp) => {
+                Some(Stamp(stamp.0.saturating_sub(1))).filter(|stamp| *stamp > seen)?
+            }
+        };
+        self.with_replication(now, |replication| {
+            let sequence = replication.node.restore(RETAINED, key, value, stamp, now)?;
+            replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
+            Some(Retained { sequence, stamp })
         })
     }
 

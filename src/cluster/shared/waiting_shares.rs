@@ -1,5 +1,5 @@
-//! Messages of shared subscriptions that wait until a member can be reached. If the node has a disk, they are there,
-//! too, so that they outlive a restart.
+//! Messages of shared subscriptions that wait until a member can be reached. They are stored on the disk and on the
+//! keeper, so that they outlive the node.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::topic::SubscriptionFilter;
 pub struct WaitingShares {
     messages: BTreeMap<u64, SharedMessage>,
     places: HashMap<Arc<SubscriptionFilter>, BTreeSet<u64>>,
-    /// The places of messages that are not on disk. `None` if the node has no disk.
+    /// The places of messages that are not on disk. `None` if the node stores nothing.
     unsaved: Option<BTreeSet<u64>>,
     /// The highest number of a message on disk.
     last_saved: u64,
@@ -91,9 +91,12 @@ impl WaitingShares {
         }
         for place in self.unsaved.as_mut().map(std::mem::take).unwrap_or_default() {
             if let Some(message) = self.messages.get(&place) {
-                self.last_saved += 1;
-                message.on_disk.set(self.last_saved, &self.unneeded);
-                save(self.last_saved, Some(message));
+                let number = message.on_disk.number().unwrap_or_else(|| {
+                    self.last_saved += 1;
+                    message.on_disk.set(self.last_saved, &self.unneeded);
+                    self.last_saved
+                });
+                save(number, Some(message));
             }
         }
     }
@@ -106,6 +109,11 @@ impl WaitingShares {
     /// Notes from now on which messages are not on disk.
     pub fn begin_saving(&mut self) {
         self.unsaved.get_or_insert_default();
+    }
+
+    /// Notes that all messages are to be written again.
+    fn begin_resend(&mut self) {
+        self.unsaved = Some(self.messages.keys().copied().collect());
     }
 
     /// Returns the place on disk of a message from before a restart.
@@ -128,13 +136,29 @@ impl SharedCopies {
         self.table.lock().waiting.unsaved()
     }
 
-    /// Restores the messages from before a restart, with their numbers on disk. From now on, waiting messages are
-    /// saved.
+    /// Saves waiting messages from now on.
+    pub fn begin_saving(&self) {
+        self.table.lock().waiting.begin_saving();
+    }
+
+    /// Notes that a new keeper has none of the waiting messages.
+    pub fn begin_resend(&self) {
+        self.table.lock().waiting.begin_resend();
+    }
+
+    /// Takes over the waiting messages of a lost node.
+    pub fn adopt_waiting_shares(&self, waiting: Vec<SharedMessage>, now: Instant) {
+        let group_unknown_until = Some(now + self.context.config.gossip.forget_after);
+        for message in waiting {
+            self.table.lock().keep(SharedMessage { group_unknown_until, ..message }, None);
+        }
+    }
+
+    /// Restores the messages from before a restart, with their numbers on disk.
     pub fn restore_waiting_shares(&self, waiting: Vec<(u64, Option<SharedMessage>)>, now: Instant) {
         // The other nodes have forgotten the members by then, if those are still away.
         let group_unknown_until = Some(now + self.context.config.gossip.forget_after);
         let mut table = self.table.lock();
-        table.waiting.begin_saving();
         for (number, message) in waiting {
             // Without a message, this deletes the number.
             let on_disk = table.waiting.restore_place(number);

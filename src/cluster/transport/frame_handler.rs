@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 
-use crate::cluster::copies::wire::CopyMessage;
+use crate::cluster::copies::wire::{CopyMessage, CustodyMessage};
 use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
 use crate::cluster::forward::{ForwardVerdict, Received, Way};
 use crate::cluster::host::Inbound;
@@ -111,6 +111,9 @@ impl FrameHandler {
             kind::POSITION => self.peer.handle_position(&self.replica, read_body(frame)?, now),
             kind::HANDOVER => match CopyMessage::read(frame.body) {
                 Some(message) => cluster.copies.handle_message(&self.replica, message),
+                None if let Some(message) = CustodyMessage::read(frame.body) => {
+                    cluster.handle_custody(&self.replica, message);
+                }
                 None => cluster.handle_handover(&self.replica, read_body(frame)?),
             },
             kind::QUESTION => cluster.admin_rpc.handle_question(&self.peer, &self.replica, read_body(frame)?),

@@ -14,7 +14,6 @@ use tokio::task::AbortHandle;
 
 use crate::cluster::link::{frame, kind};
 use crate::cluster::membership::{DRAINING, Observations};
-use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, ClusterTransport};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
@@ -72,9 +71,8 @@ impl Cluster {
             )
         };
         let (membership, observations) = Membership::start(settings).await?;
-        for (key, value) in
-            self.context.config.published_keys().into_iter().chain(self.copies.published_keys())
-        {
+        let keys = self.context.config.published_keys().into_iter().chain([self.streams.published_key()]);
+        for (key, value) in keys.chain(self.copies.published_keys()) {
             // There are few of these values, and they are short.
             let _ = membership.publish(&key, value);
         }
@@ -237,14 +235,8 @@ impl ClusterTransport {
         self.announce("status", "stopped".to_owned());
     }
 
-    /// Waits until the linked peers have all forwards, at most until `deadline`. Then ends.
-    pub async fn stop(&self, deadline: Instant) {
-        wait_while(deadline, || self.context.peers.has_backlog()).await;
-        self.end().await;
-    }
-
     /// Publishes the last values by gossip, and ends.
-    pub(crate) async fn end(&self) {
+    pub async fn end(&self) {
         self.stop_membership().await;
         self.abort();
     }

@@ -153,6 +153,9 @@ impl Cluster {
             if !replication.handle_link_up(theirs, gossip, now + self.context.config.puback_timeout, now) {
                 return Err(LinkError::NotAdmitted(theirs.clone()));
             }
+            if protocol <= 4 {
+                replication.node.handle_settled(theirs, now);
+            }
             let mut done = Vec::new();
             let peer = self.context.peers.find_or_insert(&theirs.name);
             peer.handle_link_up(link.clone(), received, now, &mut done);

@@ -80,7 +80,8 @@ impl Page {
                 ]
             }),
         );
-        let waiting: Vec<_> = peers.iter().map(|peer| (peer.name().as_str(), peer.backlog(now))).collect();
+        let waiting: Vec<_> =
+            peers.iter().map(|peer| (peer.name().as_str(), cluster.streams.backlog(peer, now))).collect();
         let gauges = |value: fn(&Backlog) -> f64| -> Vec<(Vec<&str>, f64)> {
             waiting.iter().map(|(name, waits)| (vec![*name], value(waits))).collect()
         };

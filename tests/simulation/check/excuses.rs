@@ -26,13 +26,32 @@ fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
     let at = incident.time.start;
     match incident.fault {
         Fault::Kill | Fault::PowerOff if incident.has_disk => Some(at.saturating_sub(UNWRITTEN)..at + NOTICE),
-        Fault::Kill | Fault::PowerOff | Fault::LoseDisk | Fault::OldDisk => Some(0..at + NOTICE),
+        Fault::Kill | Fault::PowerOff | Fault::LoseDisk | Fault::OldDisk | Fault::Forget => {
+            Some(0..at + NOTICE)
+        }
         _ => None,
     }
 }
 
 fn is_apart(incident: &Incident) -> bool {
     matches!(incident.fault, Fault::Cut | Fault::CutFrom(_) | Fault::Pause | Fault::PoorLines)
+}
+
+/// Returns whether the node starts without any state after this fault.
+fn starts_empty(incident: &Incident) -> bool {
+    matches!(incident.fault, Fault::Add | Fault::LoseDisk)
+        || incident.fault.ends_process() && !incident.has_disk
+}
+
+/// Returns when a node that starts without state can reach a member that has one. Until then it knows no subscriptions.
+fn reaches_state(history: &History, incident: &Incident) -> Option<Millis> {
+    let started = incident.time.end;
+    let back = |node: &HostId| {
+        let open = history.incidents.iter().filter(|it| it.time.contains(&started));
+        let mut away = open.filter(|it| it.node == *node && (it.fault.ends_process() || is_apart(it)));
+        away.try_fold(started, |back, it| (!starts_empty(it)).then_some(back.max(it.time.end)))
+    };
+    incident.others.iter().filter_map(back).min().filter(|_| starts_empty(incident))
 }
 
 fn lasting(incident: &Incident) -> Range<Millis> {
@@ -64,6 +83,10 @@ impl<'a> Excuses<'a> {
                 None if is_unsaved && is_isolated() => destructions.push((at, 0..incident.time.end + NOTICE)),
                 _ => {}
             }
+            let started = incident.time.end;
+            if let Some(reached) = reaches_state(history, incident).filter(|reached| *reached > started) {
+                destructions.push((started, started.saturating_sub(NOTICE)..reached + NOTICE));
+            }
             if is_apart(incident) || incident.fault.ends_process() && is_alone {
                 splits.push(lasting(incident));
             }
@@ -84,6 +107,11 @@ impl<'a> Excuses<'a> {
     /// Returns whether nodes may have been apart in this time.
     pub fn is_split(&self, time: &Range<Millis>) -> bool {
         self.splits.iter().any(|split| overlap(split, time))
+    }
+
+    /// Returns whether nodes were apart at this time, and could not have met again yet.
+    pub fn is_in_split(&self, at: Millis) -> bool {
+        self.history.incidents.iter().any(|incident| is_apart(incident) && incident.time.contains(&at))
     }
 
     /// Returns whether a device may have gone on with an older copy of its session in this time, because it has
@@ -109,7 +137,7 @@ impl<'a> Excuses<'a> {
             let slows =
                 incident.node == node && incident.fault == Fault::Pause || incident.fault == Fault::PoorLines;
             slows && overlap(&incident.time, time)
-                || [start, end].iter().any(|at| overlap(&(*at..at + NOTICE), time))
+                || [start, end].iter().chain(&incident.ended).any(|at| overlap(&(*at..at + NOTICE), time))
         })
     }
 
@@ -118,6 +146,12 @@ impl<'a> Excuses<'a> {
         let is_down =
             |it: &&Incident| it.node == node && (it.fault.ends_process() || it.fault == Fault::Pause);
         self.history.incidents.iter().filter(is_down).any(|incident| overlap(&lasting(incident), time))
+    }
+
+    /// Returns whether a node may have refused publishes in this time, because its disk was full.
+    pub fn is_full(&self, node: HostId, time: &Range<Millis>) -> bool {
+        let is_full = |it: &&Incident| it.node == node && it.fault == Fault::FullDisk;
+        self.history.incidents.iter().filter(is_full).any(|incident| overlap(&lasting(incident), time))
     }
 
     /// Returns whether the clocks of nodes may have differed in this time.

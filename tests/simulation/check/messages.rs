@@ -36,7 +36,7 @@ impl Judge<'_> {
                 _ => continue,
             }
             let (Some(&first), Some(&last)) = (arrivals.first(), arrivals.last()) else {
-                if self.is_owed(message, device) {
+                if history.devices[device] != Habit::Transient && self.is_owed(message, device) {
                     self.find(Broken::Lost, device, text());
                 }
                 continue;
@@ -64,6 +64,25 @@ impl Judge<'_> {
                     device,
                     format!("{} before {}", text(), history.message(overtaken, device)),
                 );
+            }
+        }
+    }
+
+    /// Judges the messages for the shared subscription. If a member or its node fails, another member gets them again.
+    pub(super) fn jobs(&mut self) {
+        let history = self.history;
+        let members =
+            || (0..history.devices.len()).filter(|device| history.devices[*device] == Habit::Sleeping);
+        for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.kind == Kind::Job) {
+            let time = message.sent[0].0..message.delivered.last().map_or(0, |(at, _)| at + 1);
+            if message.delivered.is_empty() && members().all(|member| self.is_owed(message, member)) {
+                self.find(Broken::Lost, message.from, history.message(id, message.from));
+            }
+            if message.qos == QoS::ExactlyOnce
+                && message.delivered.len() > 1
+                && !self.excuses.is_troubled(&time)
+            {
+                self.find(Broken::Doubled, message.from, history.message(id, message.from));
             }
         }
     }

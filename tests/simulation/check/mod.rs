@@ -8,9 +8,11 @@ mod sessions;
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
+use std::ops::Range;
 
 use crate::history::{DeviceId, History};
-use excuses::Excuses;
+use crate::operator::Fault;
+use excuses::{Excuses, NOTICE};
 
 /// A promise that can be broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,6 +35,8 @@ pub enum Broken {
     Will,
     /// A retained message is not the latest one, or says that a connected device is offline.
     Retained,
+    /// A node that was stopped took long to be ready again, although no other fault was recent.
+    SlowStart,
     /// A node has no copy of its sessions at the end.
     NoCopy,
 }
@@ -56,6 +60,23 @@ impl Judge<'_> {
     fn find(&mut self, broken: Broken, device: DeviceId, text: String) {
         self.findings.push(Finding { broken, device: Some(device), text });
     }
+
+    /// Judges the time that the nodes of a rolling restart take to be ready again.
+    fn starts(&mut self) {
+        let (restarts, others): (Vec<_>, Vec<_>) =
+            self.history.incidents.iter().partition(|it| it.fault == Fault::RollingRestart);
+        for restart in restarts {
+            let Range { start, end } = restart.time;
+            let is_calm = others.iter().all(|it| it.time.start > end || it.time.end + NOTICE < start);
+            if is_calm && end > restart.ended.unwrap_or(start) + NOTICE {
+                self.findings.push(Finding {
+                    broken: Broken::SlowStart,
+                    device: None,
+                    text: restart.to_string(),
+                });
+            }
+        }
+    }
 }
 
 /// Returns all broken promises.
@@ -66,7 +87,9 @@ pub fn findings(history: &History) -> Vec<Finding> {
         judge.connections(device);
         judge.retained(device);
     }
+    judge.jobs();
     judge.acknowledgements();
+    judge.starts();
     judge.wills();
     for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
         let text = format!("n{node} says session_copies {copies}");

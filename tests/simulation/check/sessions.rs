@@ -2,6 +2,7 @@
 
 use super::excuses::NOTICE;
 use super::{Broken, Judge};
+use crate::device::Habit;
 use crate::history::{Connection, DeviceId, End, Kind, Seconds};
 use crate::world::Millis;
 
@@ -22,10 +23,14 @@ impl Judge<'_> {
                     self.find(Broken::SessionGone, device, history.connection(id));
                 }
             }
-            since = since.or(connection.subscribed);
+            since = since.or(connection.subscribed).filter(|_| history.devices[device] != Habit::Transient);
             if let Some((ended, End::Lost)) = connection.ended {
                 let lately = ended.saturating_sub(WILL_MAX)..ended + 1;
-                if !self.excuses.is_down(connection.node, &lately) && !self.excuses.is_split(&lately) {
+                let is_refused = self.excuses.is_full(connection.node, &(ended..ended + 1));
+                if !self.excuses.is_down(connection.node, &lately)
+                    && !self.excuses.is_split(&lately)
+                    && !is_refused
+                {
                     self.find(Broken::Disconnected, device, history.connection(id));
                 }
             }
@@ -59,7 +64,8 @@ impl Judge<'_> {
                 let is_excused = excuses.has_older_copy(0, &time)
                     || excuses.may_forget(&time)
                     || connection.ended.is_some_and(|(_, end)| end != End::Lost)
-                        && excuses.is_split(&around(ended));
+                        && excuses.is_split(&around(ended))
+                    || excuses.is_in_split(ended);
                 (!is_excused).then_some("is published twice")
             }
             ([_], None) => Some("is published, and the connection stays open"),
@@ -91,7 +97,9 @@ impl Judge<'_> {
         for (node, retained) in &history.retained {
             let status = retained.get(&format!("status/{device}"));
             let announced = last.asked..last.asked + NOTICE;
-            let is_excused = self.excuses.is_skewed(&announced) || self.excuses.is_destroyed(last.asked);
+            let is_excused = self.excuses.is_skewed(&announced)
+                || self.excuses.is_destroyed(last.asked)
+                || self.excuses.is_full(last.node, &announced);
             if status != Some(&online) && !is_excused {
                 let text = format!("n{node} has {status:?} for {}", history.connection(connection));
                 self.find(Broken::Retained, device, text);

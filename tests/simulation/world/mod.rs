@@ -11,7 +11,7 @@ mod system;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
@@ -39,6 +39,14 @@ thread_local! {
 /// Returns the machine whose process is running, and the time there.
 pub fn running() -> Option<(HostId, Millis)> {
     RUNNING.get().map(|(host, started, at)| (host, at + clock::since(started).as_millis() as Millis))
+}
+
+/// The time of the world, for other threads.
+static PROGRESS: AtomicU64 = AtomicU64::new(0);
+
+/// Returns the time of the world that has last run in this process.
+pub fn progress() -> Millis {
+    PROGRESS.load(Ordering::Relaxed)
 }
 
 pub struct World {
@@ -173,6 +181,7 @@ impl World {
             let turn = ((self.now() / TURN + 1) * TURN).min(until);
             let now = self.network().next_arrival().map_or(turn, |at| at.min(turn));
             self.network().now = now;
+            PROGRESS.store(now, Ordering::Relaxed);
             let receivers = self.network().receivers();
             for (host, process) in &mut self.processes {
                 if now == turn || receivers.contains(host) {

@@ -53,6 +53,8 @@ struct End {
     /// Whether its process has closed it, or has ended.
     is_closed: bool,
     reader: Option<Waker>,
+    /// A task may look for bytes without waiting for them. That must not take the place of the reader.
+    peeker: Option<Waker>,
     writer: Option<Waker>,
 }
 
@@ -290,9 +292,7 @@ impl Network {
             if end.is_reset {
                 return Poll::Ready(Err(io::ErrorKind::ConnectionReset.into()));
             }
-            if !waker.will_wake(Waker::noop()) {
-                end.reader = Some(waker.clone());
-            }
+            *(if peeks { &mut end.peeker } else { &mut end.reader }) = Some(waker.clone());
             return Poll::Pending;
         }
         let bytes: Vec<u8> = end.received.iter().take(max).copied().collect();
@@ -341,7 +341,7 @@ impl Network {
         if std::mem::replace(&mut self.ends[id].is_closed, true) {
             return;
         }
-        (self.ends[id].reader, self.ends[id].writer) = (None, None);
+        (self.ends[id].reader, self.ends[id].peeker, self.ends[id].writer) = (None, None, None);
         if std::mem::take(&mut self.ends[id].received).is_empty() {
             return self.shut_down(id);
         }
@@ -363,6 +363,7 @@ impl Network {
         (end.is_reset, end.unsent_bytes) = (true, 0);
         end.unsent.clear();
         wake(&mut end.reader);
+        wake(&mut end.peeker);
         wake(&mut end.writer);
     }
 
@@ -403,6 +404,7 @@ impl Network {
             other.has_received_all |= bytes.is_empty();
             other.received.extend(bytes);
             wake(&mut other.reader);
+            wake(&mut other.peeker);
         }
         if let Some((at, _)) = self.ends[id].unsent.front() {
             self.schedule(*at, to, Arrival::Pieces(id));

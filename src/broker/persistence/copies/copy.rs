@@ -1,0 +1,205 @@
+//! The copied state of one node.
+
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Bound;
+
+use rumormq_gossip::{ReplicaId, Stamp};
+use serde::de::DeserializeOwned;
+
+use super::super::batches::BATCHES;
+use super::super::entries::{read_both, read_number, write};
+use super::super::positions::POSITIONS;
+use super::super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
+use super::super::{Clocks, SavedMessage};
+use super::{ONLY_WILLS, place_of};
+use crate::broker::handover::{SessionHead, SessionImage};
+use crate::broker::sessions::Ancestry;
+use crate::cluster::copies::{CopyHead, Outdated};
+use crate::message::Message;
+use crate::session::image::{Accept, MessageImage, MessageProgress};
+use crate::session::pending_replays::StreamPosition;
+use crate::session::version::Version;
+use crate::store::Table;
+
+/// The copied state of one node.
+#[derive(Debug)]
+pub struct Copy {
+    pub head: CopyHead,
+    /// The values by the index of their table, followed by their key.
+    values: BTreeMap<Box<[u8]>, Box<[u8]>>,
+    /// The number of the session and its claim, by client identifier.
+    clients: BTreeMap<Box<str>, (u64, Stamp)>,
+    /// The number of the last batch, and of the last one that has changed each session.
+    pub batch: Option<u64>,
+    changed: HashMap<u64, u64>,
+    /// No session has left the copy after this batch.
+    last_removal: u64,
+}
+
+/// Returns the key under which a copy has a key of a table.
+pub fn key_in(table: Table, key: &[u8]) -> Box<[u8]> {
+    [&[place_of(table)], key].concat().into()
+}
+
+impl Copy {
+    pub fn new(head: CopyHead) -> Copy {
+        Copy {
+            head,
+            values: BTreeMap::new(),
+            clients: BTreeMap::new(),
+            batch: None,
+            changed: HashMap::new(),
+            last_removal: 0,
+        }
+    }
+
+    /// Gives a key a value, or removes it. With `is_new`, the change belongs to the last batch.
+    pub fn set(&mut self, key: Box<[u8]>, value: Option<&[u8]>, is_new: bool) {
+        let Some((&place, within)) = key.split_first() else { return };
+        let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
+        if place == place_of(BATCHES) && *within == write(&self.head.of) {
+            let batch = value.and_then(|value| postcard::from_bytes(value).ok());
+            // Earlier batches are not known here.
+            if self.batch.is_none() {
+                self.last_removal = batch.unwrap_or(u64::MAX);
+            }
+            self.batch = batch;
+        } else if let Some(session) = session.filter(|_| place <= place_of(QUEUED)) {
+            if let Some(batch) = self.batch.filter(|_| is_new) {
+                self.changed.insert(session, batch);
+            }
+            if place == place_of(SESSIONS) {
+                self.note_session(session, value);
+            } else if value.is_none() && !self.values.contains_key(&key_in(SESSIONS, &session.to_be_bytes()))
+            {
+                self.changed.remove(&session);
+            }
+        }
+        match value {
+            Some(value) => drop(self.values.insert(key, value.into())),
+            None => drop(self.values.remove(&key)),
+        }
+    }
+
+    fn note_session(&mut self, number: u64, value: Option<&[u8]>) {
+        if let Some(former) = self.read::<SessionHead>(SESSIONS, &number.to_be_bytes())
+            && self.clients.get(&*former.client).is_some_and(|(other, _)| *other == number)
+        {
+            self.clients.remove(&*former.client);
+        }
+        match value.and_then(|value| postcard::from_bytes::<SessionHead>(value).ok()) {
+            // If a client has two sessions, the older one is about to end.
+            Some(head) if self.clients.get(&*head.client).is_some_and(|(other, _)| *other > number) => {}
+            Some(head) => drop(self.clients.insert(head.client.into(), (number, Stamp(head.claim)))),
+            None => {
+                self.changed.remove(&number);
+                self.last_removal = self.batch.unwrap_or(u64::MAX);
+            }
+        }
+    }
+
+    fn value(&self, table: Table, key: &[u8]) -> Option<&[u8]> {
+        self.values.get(&key_in(table, key)).map(|value| &**value)
+    }
+
+    fn read<T: DeserializeOwned>(&self, table: Table, key: &[u8]) -> Option<T> {
+        postcard::from_bytes(self.value(table, key)?).ok()
+    }
+
+    /// Returns the keys and values of a table whose keys begin with `prefix`.
+    pub fn values(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
+        let prefix = key_in(table, prefix);
+        let from = self.values.range(prefix.clone()..);
+        from.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(key, value)| (&key[1..], &**value))
+    }
+
+    /// Returns all keys and values after this key, each with the index of its table.
+    pub fn after(&self, key: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
+        self.values
+            .range::<[u8], _>((Bound::Excluded(key), Bound::Unbounded))
+            .map(|(key, value)| (&**key, &**value))
+    }
+
+    pub fn has(&self, table: Table) -> bool {
+        self.values(table, &[]).next().is_some()
+    }
+
+    /// Returns the clients whose sessions it has.
+    pub fn clients(&self) -> impl Iterator<Item = &str> {
+        self.clients.keys().map(|client| &**client)
+    }
+
+    /// Returns the claim of a client's session, and that of the client's last connection.
+    pub fn claims(&self, client: &str) -> Option<(Stamp, Stamp)> {
+        let (number, claim) = *self.clients.get(client)?;
+        let progress =
+            self.value(PROGRESS, &number.to_be_bytes()).and_then(read_both::<MessageProgress, Version>);
+        let version = progress.map(|(_, version)| version).filter(Version::is_known);
+        Some((claim, version.map_or(claim, |version| Stamp(version.rank.connected))))
+    }
+
+    /// Leaves out the sessions that have not changed after this batch, unless any has left since. Returns whether it did.
+    pub fn skip_unchanged(&mut self, batch: u64) -> bool {
+        let skips = self.last_removal <= batch;
+        self.clients.retain(|_, (number, _)| !skips || self.changed.get(number).is_none_or(|it| *it > batch));
+        skips
+    }
+
+    /// See [`CopyHost::outdates`](crate::cluster::copies::CopyHost::outdates).
+    pub fn outdates(&self, last: Option<&(ReplicaId, u64)>) -> Outdated {
+        let descends = last.is_none_or(|(start, batch)| self.read(BATCHES, &write(start)) >= Some(*batch));
+        match () {
+            () if !descends || !self.head.is_complete || self.batch.is_none() => Outdated::Nothing,
+            () if self.value(BATCHES, ONLY_WILLS).is_some() => Outdated::Wills,
+            () if self.head.is_partial => Outdated::Delayed,
+            () => Outdated::Sessions,
+        }
+    }
+
+    /// Returns the keys of a client's session.
+    pub fn keys_of(&self, client: &str) -> Vec<Box<[u8]>> {
+        let Some(key) = self.clients.get(client).map(|(number, _)| number.to_be_bytes()) else {
+            return Vec::new();
+        };
+        let keys = |table| self.values(table, &key).map(move |(key, _)| key_in(table, key));
+        [QUEUED, PROGRESS, SESSIONS].into_iter().flat_map(keys).collect()
+    }
+
+    pub fn positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
+        let read = |(key, value)| Some((postcard::from_bytes(key).ok()?, postcard::from_bytes(value).ok()?));
+        self.values(POSITIONS, &[]).filter_map(read).collect()
+    }
+
+    /// Returns the message with this number.
+    pub fn message(&self, number: u64, clocks: Clocks) -> Option<Message> {
+        self.read::<SavedMessage>(MESSAGES, &number.to_be_bytes())?.into_message(clocks)
+    }
+
+    /// Returns the image of a session. Messages for shared subscriptions are left out if their origin is in `live`: it
+    /// gives them to other members.
+    pub fn image(
+        &self,
+        client: &str,
+        accept: &dyn Accept,
+        live: &[u64],
+        clocks: Clocks,
+    ) -> Option<SessionImage> {
+        let key = self.clients.get(client)?.0.to_be_bytes();
+        let messages = self.values(QUEUED, &key).filter_map(|(key, value)| {
+            let ((_, in_session), (message, how, origin)) = (read_queued_key(key)?, read_queued(value)?);
+            let message =
+                self.message(message, clocks).filter(|_| origin.is_none_or(|it| !live.contains(&it)))?;
+            Some((in_session, how.into_queued(in_session, accept.accept_message(message))?))
+        });
+        let (progress, version) = read_both(self.value(PROGRESS, &key)?)?;
+        let (head, notes) = read_both(self.value(SESSIONS, &key)?)?;
+        let ancestry = Ancestry { version, notes, ..Ancestry::default() };
+        Some(SessionImage { head, body: MessageImage::new(progress, messages.collect()), ancestry })
+    }
+
+    /// Returns the values of a table whose keys are numbers.
+    pub fn numbered<T: DeserializeOwned>(&self, table: Table) -> impl Iterator<Item = (u64, T)> + use<'_, T> {
+        self.values(table, &[])
+            .filter_map(|(key, value)| Some((read_number(key)?, postcard::from_bytes(value).ok()?)))
+    }
+}

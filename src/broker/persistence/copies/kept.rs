@@ -1,0 +1,315 @@
+//! All copies on this node, and their changes for its disk and for its own keeper.
+//!
+//! A copy that is passed on is a part of this node's state. So it is a part of the copy of this node, and becomes a
+//! copy of its own on the keeper, with that one as its parent.
+
+use std::collections::BTreeMap;
+
+use parking_lot::{Mutex, MutexGuard};
+use rumormq_gossip::ReplicaId;
+
+use super::super::entries::write;
+use super::super::wills::WILLS;
+use super::copy::{Copy, key_in};
+use super::{Change, KEPT, PUBLISHED, append, place_of};
+use crate::cluster::copies::{Copied, CopyHead, CopyId, CopyStage, KeptCopy};
+use crate::cluster::host::MalformedSession;
+use crate::cluster::origin_of;
+use crate::store::{Changes, StateFile, StoreError, Table};
+
+/// The bytes of copies that are passed on with one batch.
+const PASS_BYTES: usize = 4 << 20;
+/// The most keepers through which a copy has come. Each of them was away when the next one passed it on.
+const DEPTH_MAX: usize = 8;
+
+/// The copies on this node. No other lock is taken while this one is held.
+#[derive(Debug, Default)]
+pub(in crate::broker) struct CopiedStates(Mutex<Kept>);
+
+#[derive(Debug, Default)]
+pub struct Kept {
+    copies: BTreeMap<CopyId, Copy>,
+    /// The copies that are passed on, each with the last key that was sent if there are more.
+    passed: BTreeMap<CopyId, Option<Box<[u8]>>>,
+    /// The changes for the disk, if there is one.
+    for_disk: Option<Changes>,
+    /// The changes for the keeper, encoded.
+    for_keeper: Vec<u8>,
+}
+
+impl CopiedStates {
+    pub(super) fn lock(&self) -> MutexGuard<'_, Kept> {
+        self.0.lock()
+    }
+
+    /// Restores the copies of an earlier start, and notes changes for the disk from then on.
+    pub(in crate::broker) fn restore(
+        &self,
+        state: &StateFile,
+        unreadable: &mut usize,
+    ) -> Result<(), StoreError> {
+        let mut kept = self.lock();
+        state.for_each(KEPT, |key, value| {
+            match key.split_first_chunk().map(|(id, key)| (u64::from_be_bytes(*id), key)) {
+                Some((id, [])) if let Ok(head) = postcard::from_bytes(value) => {
+                    drop(kept.copies.insert(id, Copy::new(head)))
+                }
+                Some((id, key)) if let Some(copy) = kept.copies.get_mut(&id) => {
+                    copy.set(key.into(), Some(value), false)
+                }
+                _ => *unreadable += 1,
+            }
+        })?;
+        kept.for_disk = Some(Changes::default());
+        Ok(())
+    }
+
+    /// Notes that a new keeper has none of the copies that are passed on.
+    pub(in crate::broker) fn begin_resend(&self) {
+        let mut kept = self.lock();
+        let passed = std::mem::take(&mut kept.passed);
+        kept.for_keeper.clear();
+        kept.list()
+            .iter()
+            .filter(|copy| passed.contains_key(&copy.id))
+            .for_each(|copy| kept.pass_on(copy.id, true));
+    }
+
+    /// Takes the changes for the disk and those for the keeper. With `fills`, these have the next part of the copies
+    /// that the keeper has still to get. Also returns whether there was such a part.
+    pub(in crate::broker) fn take_unsaved(&self, fills: bool) -> (Changes, Vec<u8>, bool) {
+        let mut kept = self.lock();
+        let is_filling = kept.passed.values().any(Option::is_some);
+        if fills && is_filling {
+            kept.fill();
+        }
+        let for_disk = kept.for_disk.as_mut().map(std::mem::take).unwrap_or_default();
+        (for_disk, std::mem::take(&mut kept.for_keeper), is_filling)
+    }
+}
+
+impl Kept {
+    pub fn get(&self, id: CopyId) -> Option<&Copy> {
+        self.copies.get(&id)
+    }
+
+    /// Returns the node of a copy, and then the keepers that have passed it on.
+    fn nodes(&self, copy: &Copy) -> Vec<ReplicaId> {
+        let chain = std::iter::successors(Some(copy), |copy| self.copies.get(&copy.head.parent?));
+        chain.take(DEPTH_MAX + 1).map(|copy| copy.head.of.clone()).collect()
+    }
+
+    /// Returns the copies, each after its parent.
+    pub fn list(&self) -> Vec<KeptCopy> {
+        let describe = |(id, copy): (&CopyId, &Copy)| KeptCopy {
+            id: *id,
+            head: copy.head.clone(),
+            nodes: self.nodes(copy),
+            batch: copy.batch,
+            is_passed_on: self.passed.get(id).is_some_and(Option::is_none),
+            has_sessions: copy.clients().next().is_some(),
+            has_wills: copy.has(WILLS),
+            has_published: copy.has(PUBLISHED),
+        };
+        let mut list: Vec<KeptCopy> = self.copies.iter().map(describe).collect();
+        list.sort_by_key(|copy| copy.nodes.len());
+        list
+    }
+
+    /// Returns the copies that have a session of this client.
+    pub fn copied(&self, client: &str) -> Vec<Copied> {
+        let copied =
+            self.copies.iter().filter(|(_, copy)| !copy.head.is_arriving).filter_map(|(id, copy)| {
+                let (claim, connected) = copy.claims(client)?;
+                Some(Copied {
+                    copy: *id,
+                    nodes: self.nodes(copy),
+                    claim,
+                    connected,
+                    series: copy.head.series,
+                })
+            });
+        copied.collect()
+    }
+
+    /// Applies a batch of a node. Returns `false` if its copy is not intact.
+    pub fn apply(
+        &mut self,
+        of: &ReplicaId,
+        series: u64,
+        is_first: bool,
+        mut bytes: &[u8],
+    ) -> Result<bool, MalformedSession> {
+        let id = combine(origin_of(of), series);
+        if is_first {
+            self.forget(id);
+            let head = CopyHead {
+                of: of.clone(),
+                series,
+                parent: None,
+                is_arriving: false,
+                is_complete: false,
+                stage: CopyStage::Intact,
+                delayed_through: 0,
+                is_untold: false,
+                is_partial: false,
+            };
+            self.set_head(id, head);
+        }
+        if self.copies.get(&id).is_none_or(|copy| copy.head.stage != CopyStage::Intact) {
+            return Ok(false);
+        }
+        // The batch is read first, so that the copy has all of it or nothing.
+        let mut changes = Vec::new();
+        while !bytes.is_empty() {
+            let (change, rest): (Change<'_>, _) =
+                postcard::take_from_bytes(bytes).map_err(|_| MalformedSession)?;
+            changes.push(change);
+            bytes = rest;
+        }
+        for Change(place, key, value) in changes {
+            match place == place_of(KEPT) {
+                true => self.apply_passed(id, key, value),
+                false => self.set(id, [&[place], key].concat().into(), value),
+            }
+        }
+        Ok(true)
+    }
+
+    /// Applies a change of a copy that the node of the copy `container` passes on.
+    fn apply_passed(&mut self, container: CopyId, key: &[u8], value: Option<&[u8]>) {
+        let Some((id, key)) = key.split_first_chunk() else { return };
+        let id = combine(container, u64::from_be_bytes(*id));
+        if !key.is_empty() {
+            return self.set(id, key.into(), value);
+        }
+        let Some(head) = value.and_then(|value| postcard::from_bytes::<CopyHead>(value).ok()) else {
+            return self.forget(id);
+        };
+        let parent = head.parent.map(|parent| combine(container, parent)).filter(|it| *it != id);
+        let parent = parent.filter(|parent| self.copies.contains_key(parent)).unwrap_or(container);
+        if self.copies.get(&parent).is_some_and(|parent| self.nodes(parent).len() <= DEPTH_MAX) {
+            self.set_head(id, CopyHead { parent: Some(parent), ..head });
+        }
+    }
+
+    /// Notes a change of a copy for the disk, and for the keeper if the copy is passed on.
+    fn note(&mut self, id: CopyId, key: &[u8], value: Option<&[u8]>) {
+        let is_passed = self.passed.contains_key(&id);
+        if is_passed || self.for_disk.is_some() {
+            let key = [&id.to_be_bytes(), key].concat();
+            self.for_disk.iter_mut().for_each(|changes| changes.set(KEPT, &key, value.map(<[u8]>::to_vec)));
+            if is_passed {
+                append(&mut self.for_keeper, KEPT, &key, value);
+            }
+        }
+    }
+
+    /// Gives a key of a copy a value, or removes it.
+    pub fn set(&mut self, id: CopyId, key: Box<[u8]>, value: Option<&[u8]>) {
+        if self.copies.contains_key(&id) {
+            self.note(id, &key, value);
+            self.copies.entry(id).and_modify(|copy| copy.set(key, value, true));
+        }
+    }
+
+    fn set_head(&mut self, id: CopyId, head: CopyHead) {
+        self.for_disk.iter_mut().for_each(|changes| changes.put(KEPT, &id.to_be_bytes(), write(&head)));
+        let copy = self.copies.entry(id).or_insert_with(|| Copy::new(head.clone()));
+        copy.head = head;
+        self.pass_head(id);
+    }
+
+    fn pass_head(&mut self, id: CopyId) {
+        if let Some((copy, last)) = self.copies.get(&id).zip(self.passed.get(&id)) {
+            let head = CopyHead { is_arriving: last.is_some(), ..copy.head.clone() };
+            append(&mut self.for_keeper, KEPT, &id.to_be_bytes(), Some(&write(&head)));
+        }
+    }
+
+    pub fn change_head(&mut self, id: CopyId, change: impl FnOnce(&mut CopyHead)) {
+        let Some(former) = self.copies.get(&id).map(|copy| &copy.head) else { return };
+        let mut head = former.clone();
+        change(&mut head);
+        if head != *former {
+            self.set_head(id, head);
+        }
+    }
+
+    /// Notes that a copy has reached a stage.
+    pub fn advance(&mut self, id: CopyId, stage: CopyStage) {
+        self.change_head(id, |head| head.stage = head.stage.max(stage));
+    }
+
+    /// Sets whether a copy is passed on.
+    pub fn pass_on(&mut self, id: CopyId, is_passed: bool) {
+        if is_passed && self.copies.contains_key(&id) && !self.passed.contains_key(&id) {
+            self.passed.insert(id, Some(Box::default()));
+            self.pass_head(id);
+        } else if !is_passed && self.passed.remove(&id).is_some() {
+            append(&mut self.for_keeper, KEPT, &id.to_be_bytes(), None);
+        }
+    }
+
+    /// Returns whether there are changes for the keeper.
+    pub fn has_news(&self) -> bool {
+        !self.for_keeper.is_empty() || self.passed.values().any(Option::is_some)
+    }
+
+    /// Adds the next part of the copies that are passed on to the changes for the keeper.
+    fn fill(&mut self) {
+        let limit = self.for_keeper.len() + PASS_BYTES;
+        let open: Vec<_> = self.passed.iter().filter_map(|(id, last)| Some((*id, last.clone()?))).collect();
+        for (id, last) in open {
+            let Some(copy) = self.copies.get(&id).filter(|_| self.for_keeper.len() < limit) else { continue };
+            let last = copy.after(&last).find(|(key, value)| {
+                append(&mut self.for_keeper, KEPT, &[&id.to_be_bytes(), *key].concat(), Some(value));
+                self.for_keeper.len() >= limit
+            });
+            self.passed.insert(id, last.map(|(key, _)| key.into()));
+            self.pass_head(id);
+        }
+    }
+
+    /// Removes a client's session from a copy.
+    pub fn remove_session(&mut self, id: CopyId, client: &str) {
+        for key in self.copies.get(&id).map(|copy| copy.keys_of(client)).unwrap_or_default() {
+            self.set(id, key, None);
+        }
+        self.advance(id, CopyStage::Used);
+    }
+
+    /// Leaves out the sessions of a copy that have not changed after this batch.
+    pub fn skip_unchanged(&mut self, id: CopyId, batch: u64) {
+        if self.copies.get_mut(&id).is_some_and(|copy| copy.skip_unchanged(batch)) {
+            self.change_head(id, |head| head.is_partial = true);
+        }
+    }
+
+    /// Removes all of a copy but these tables.
+    pub fn clear(&mut self, id: CopyId, but: &[Table]) {
+        let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&key_in(*table, &[])));
+        let all = self.copies.get(&id).into_iter().flat_map(|copy| copy.after(&[]));
+        let keys: Vec<Box<[u8]>> = all.map(|(key, _)| key).filter(|key| !stays(key)).map(Box::from).collect();
+        keys.into_iter().for_each(|key| self.set(id, key, None));
+    }
+
+    /// Returns the copies that have come with this one.
+    pub fn children(&self, id: CopyId) -> Vec<CopyId> {
+        self.copies.iter().filter(|(_, copy)| copy.head.parent == Some(id)).map(|(child, _)| *child).collect()
+    }
+
+    /// Drops a copy, and those that have come with it.
+    pub fn forget(&mut self, id: CopyId) {
+        self.pass_on(id, false);
+        let Some(copy) = self.copies.remove(&id) else { return };
+        self.note(id, &[], None);
+        copy.after(&[]).for_each(|(key, _)| self.note(id, key, None));
+        self.children(id).into_iter().for_each(|child| self.forget(child));
+    }
+}
+
+/// Returns a number that stands for two others.
+fn combine(one: u64, other: u64) -> CopyId {
+    (one.rotate_left(23) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+}

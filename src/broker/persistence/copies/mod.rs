@@ -1,0 +1,91 @@
+//! Copies of other nodes' states, for the case that such a node is lost.
+//!
+//! A node sends its keeper what it would write to a disk. The keeper has it unchanged in memory (`copy`) and on its own
+//! disk (`kept`), and does not use it while the node can be reached. `takeover` continues what it has.
+
+mod copy;
+mod kept;
+mod takeover;
+
+use serde::{Deserialize, Serialize};
+
+use super::DELAYED;
+use super::batches::BATCHES;
+use super::entries::write;
+use super::forwards::{BUFFERED, INHERITED};
+use super::positions::POSITIONS;
+use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS};
+use super::shares::SHARES;
+use super::wills::{SavedWill, WILLS};
+use crate::broker::handover::SessionHead;
+use crate::cluster::copies::CopyScope;
+use crate::store::{Changes, Table};
+pub(in crate::broker) use kept::CopiedStates;
+
+/// The copies on this node. The key is the number of the copy, which alone has its head as the value, followed by the
+/// index of a table in [`TABLES`] and a key in that.
+const KEPT: Table = Table("kept");
+/// Only in copies: the wills that the keeper has published, each with its client and its claim, by number.
+const PUBLISHED: Table = Table("published");
+/// The key in [`BATCHES`] that marks a copy with [`CopyScope::Wills`].
+const ONLY_WILLS: &[u8] = &[];
+
+/// The tables that are copied to another node. A change names its table by the index here, and link protocol 4 knows
+/// the first seven. Retained messages are not copied, because every node has them.
+const TABLES: [Table; 13] = [
+    SESSIONS, PROGRESS, QUEUED, MESSAGES, POSITIONS, DELAYED, WILLS, BATCHES, BUFFERED, INHERITED, SHARES,
+    PUBLISHED, KEPT,
+];
+
+/// A change as it is sent: the index of its table in [`TABLES`], the key, and the value. Without a value, the key is
+/// removed.
+#[derive(Serialize, Deserialize)]
+struct Change<'a>(
+    u8,
+    #[serde(with = "serde_bytes")] &'a [u8],
+    #[serde(with = "serde_bytes", borrow)] Option<&'a [u8]>,
+);
+
+/// Returns whether another node gets any of these changes.
+pub(super) fn are_copied(changes: &Changes) -> bool {
+    TABLES.iter().any(|table| changes.has(*table))
+}
+
+/// Returns the part of `changes` that another node gets, encoded. The copies that are passed on are not in it.
+pub fn write_changes(changes: &Changes, scope: CopyScope) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    for (table, key, value) in changes.iter().filter(|(table, ..)| *table != KEPT) {
+        match scope {
+            CopyScope::Sessions => append(&mut bytes, table, key, value),
+            CopyScope::Wills if table == WILLS => append(&mut bytes, table, key, value),
+            CopyScope::Wills if table == BATCHES => {
+                append(&mut bytes, table, key, value);
+                append(&mut bytes, table, ONLY_WILLS, Some(&[]));
+            }
+            // Sessions and wills have their numbers in common.
+            CopyScope::Wills if table == SESSIONS => {
+                append(&mut bytes, WILLS, key, value.and_then(will_of).as_deref())
+            }
+            CopyScope::Wills => {}
+        }
+    }
+    bytes
+}
+
+fn append(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {
+    if TABLES.contains(&table) {
+        // Writing to memory what serde can express does not fail.
+        *bytes = postcard::to_extend(&Change(place_of(table), key, value), std::mem::take(bytes))
+            .unwrap_or_default();
+    }
+}
+
+/// Returns the will of a saved session in the form of a will that is saved alone.
+fn will_of(session: &[u8]) -> Option<Vec<u8>> {
+    let SessionHead { client, claim, will, .. } = postcard::from_bytes(session).ok()?;
+    Some(write(&SavedWill { client, claim, will: will? }))
+}
+
+fn place_of(table: Table) -> u8 {
+    TABLES.iter().position(|other| *other == table).map_or(u8::MAX, |place| place as u8)
+}

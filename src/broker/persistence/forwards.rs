@@ -1,0 +1,114 @@
+//! Stored forwards: messages for other nodes that may be in no other place.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use rumormq_gossip::{NodeName, ReplicaId, Stamp};
+use serde::{Deserialize, Serialize};
+
+use super::entries::{for_each_raw, read_both, write};
+use super::{Clocks, Unsaved};
+use crate::broker::Storage;
+use crate::cluster::forward::wire::Publication;
+use crate::cluster::forward::{SavedForward, StreamKey, StreamName};
+use crate::message::Message;
+use crate::store::{Changes, StateFile, StoreError, Table};
+
+/// This node's own streams: a [`SavedBuffered`] by the destination's name and the position in the stream.
+pub(super) const BUFFERED: Table = Table("buffered");
+/// Inherited streams: a [`SavedBuffered`] by the [`StreamName`] and the position in the stream.
+pub(super) const INHERITED: Table = Table("inherited");
+
+/// How a message waits for a node.
+#[derive(Serialize, Deserialize)]
+pub(super) struct SavedBuffered {
+    /// The number of the message in [`MESSAGES`](super::sessions::MESSAGES).
+    pub message: u64,
+    /// The stamp of the message if it was retained.
+    retained: Option<u64>,
+    since_ms: u64,
+    /// The number of the publish. It follows the other fields, for release a0e3e2a has not written it.
+    #[serde(skip)]
+    number: Option<u64>,
+}
+
+impl SavedBuffered {
+    pub fn read(bytes: &[u8]) -> Option<SavedBuffered> {
+        read_both(bytes).map(|(saved, number)| SavedBuffered { number, ..saved })
+    }
+
+    pub fn into_forward(self, message: Arc<Message>, clocks: Clocks) -> SavedForward {
+        let publication =
+            Publication { number: self.number.unwrap_or_default(), retained: self.retained.map(Stamp) };
+        SavedForward { publication, message, since: clocks.to_past_instant(self.since_ms) }
+    }
+}
+
+impl Unsaved {
+    /// Adds a forward to `changes`, or its removal.
+    pub(super) fn put_forward(
+        &self,
+        changes: &mut Changes,
+        (stream, sequence): (StreamKey<'_>, u64),
+        forward: Option<SavedForward>,
+        clocks: Clocks,
+    ) {
+        self.begin(1);
+        let saved = forward.map(|SavedForward { publication, message, since }| SavedBuffered {
+            message: self.sessions.put_message(changes, &message, clocks),
+            retained: publication.retained.map(|stamp| stamp.0),
+            since_ms: clocks.to_past_wall_ms(since),
+            number: Some(publication.number),
+        });
+        let (table, name) = match stream {
+            StreamKey::Own(to) => (BUFFERED, to.as_str().as_bytes().to_vec()),
+            StreamKey::Inherited(name) => (INHERITED, write(name)),
+        };
+        let key = [&name[..], &sequence.to_be_bytes()].concat();
+        changes.set(table, &key, saved.map(|saved| write(&(&saved, saved.number))));
+    }
+}
+
+impl Storage {
+    /// Restores the messages that wait for other nodes. Those of the node's own streams belong to its last start.
+    pub(super) fn restore_forwards(
+        &self,
+        state: &StateFile,
+        last_start: Option<&ReplicaId>,
+        messages: &HashMap<u64, Arc<Message>>,
+        unreadable: &mut usize,
+    ) -> Result<(), StoreError> {
+        let (Some(cluster), clocks) = (self.context.cluster.get(), Clocks::read()) else { return Ok(()) };
+        // A message is deleted before the entry, so it may be missing.
+        let forward = |saved: SavedBuffered| {
+            Some(messages.get(&saved.message)?.clone()).map(|it| saved.into_forward(it, clocks))
+        };
+        for_each_raw(state, BUFFERED, unreadable, |key, value| {
+            let ((to, sequence), saved) = (read_buffered_key(key)?, SavedBuffered::read(value)?);
+            cluster.streams.restore_forward(
+                last_start.filter(|_| saved.number.is_some()),
+                to,
+                sequence,
+                forward(saved),
+            );
+            Some(())
+        })?;
+        for_each_raw(state, INHERITED, unreadable, |key, value| {
+            let (name, sequence) = read_inherited_key(key)?;
+            cluster.streams.inherit(&name, sequence, forward(SavedBuffered::read(value)?), true);
+            Some(())
+        })
+    }
+}
+
+/// Returns the destination and the position of a key in [`BUFFERED`].
+pub(super) fn read_buffered_key(key: &[u8]) -> Option<(NodeName, u64)> {
+    let (node, sequence) = key.split_last_chunk()?;
+    Some((NodeName::parse(std::str::from_utf8(node).ok()?).ok()?, u64::from_be_bytes(*sequence)))
+}
+
+/// Returns the stream and the position of a key in [`INHERITED`].
+pub(super) fn read_inherited_key(key: &[u8]) -> Option<(StreamName, u64)> {
+    let (name, sequence) = key.split_last_chunk()?;
+    Some((postcard::from_bytes(name).ok()?, u64::from_be_bytes(*sequence)))
+}

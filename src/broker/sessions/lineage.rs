@@ -1,0 +1,145 @@
+//! Relates a session to its other holdings: on nodes that could not be reached, on disks and in copies.
+
+use std::collections::BTreeMap;
+use std::time::Instant;
+
+use serde::{Deserialize, Serialize};
+
+use crate::session::Session;
+use crate::session::version::{Rank, Version};
+use crate::sparse::{Empty, Sparse};
+use crate::topic::SubscriptionFilter;
+
+/// Most changes of subscriptions that are noted.
+const CHANGED_MAX: usize = 1000;
+
+/// The relation of a session to its other holdings.
+#[derive(Clone, Debug, Default)]
+pub struct Lineage {
+    /// The stamp of the claim with which the client was last told that it has no session. `None` if it is not known.
+    pub began: Option<u64>,
+    /// Whether the client may not know that this session is new: it has not subscribed since.
+    pub unconfirmed: bool,
+    /// A session that ends with its connection needs none.
+    pub ancestry: Sparse<Ancestry>,
+}
+
+/// The facts by which two holdings are merged.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Ancestry {
+    pub version: Version,
+    pub notes: ForkNotes,
+    /// Set for a holding that comes from a disk or a copy, and has met neither its client nor another holding.
+    pub fresh: Option<Fresh>,
+    /// Whether the client has connected to this holding. Only then does its rank grow.
+    #[serde(skip)]
+    pub is_served: bool,
+}
+
+/// The notes of a holding that may have a twin.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ForkNotes {
+    /// The rank from which on changes of subscriptions are noted.
+    pub since: Option<Rank>,
+    /// The filters that the client has subscribed to or unsubscribed from since then, each with the rank of the change.
+    pub changed: BTreeMap<SubscriptionFilter, Rank>,
+    /// The claim of the last connection whose will is published.
+    pub will_of: u64,
+    /// For each origin, the number below which the copy that the holding comes from had all publishes.
+    pub had_below: BTreeMap<u64, u64>,
+}
+
+/// The state of a holding when it came from a disk or a copy. The origins of its later messages send those to the
+/// session's owner, too.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Fresh {
+    /// The number of its last message at that time.
+    pub last: u64,
+    /// This node as an origin, if the holding comes from its disk. The node may not know the owner's routes yet.
+    pub restored_on: Option<u64>,
+    #[serde(skip)]
+    pub since: Option<Instant>,
+}
+
+impl Empty for Ancestry {
+    const EMPTY: &'static Ancestry = &Ancestry {
+        version: Version::NONE,
+        notes: ForkNotes { since: None, changed: BTreeMap::new(), will_of: 0, had_below: BTreeMap::new() },
+        fresh: None,
+        is_served: false,
+    };
+}
+
+impl Lineage {
+    /// Returns whether the client considers this session to be the continuation of its session with the claim `other`.
+    pub fn goes_on_from(&self, other: u64) -> bool {
+        self.began.is_some_and(|began| other > began)
+    }
+
+    /// Notes that the client has subscribed to a filter, or has unsubscribed.
+    pub fn note_changed(&mut self, filter: &SubscriptionFilter) {
+        let Some(Ancestry { version, notes, .. }) = self.ancestry.if_allocated() else { return };
+        version.rank.changes += 1;
+        if notes.since.is_some() && (notes.changed.len() < CHANGED_MAX || notes.changed.contains_key(filter))
+        {
+            notes.changed.insert(filter.clone(), version.rank);
+        }
+    }
+
+    /// Notes that the client has connected with this claim.
+    pub fn note_connected(&mut self, claim: u64) {
+        let ancestry = self.ancestry.allocate();
+        ancestry.version.rank = ancestry.version.rank.max(Rank { connected: claim, changes: 0 });
+        (ancestry.fresh, ancestry.is_served) = (None, true);
+    }
+
+    /// Numbers the session's messages, and adds them to its version. Returns whether they begin a line.
+    pub fn advance(&mut self, session: &mut Session) -> bool {
+        let name = || getrandom::u64().unwrap_or_default();
+        self.ancestry.allocate().version.advance(session.number_messages(), name)
+    }
+
+    /// Begins the notes by which the session can be merged with a twin.
+    pub fn begin_notes(&mut self, session: &mut Session) {
+        session.note_publishes();
+        let Ancestry { version, notes, .. } = self.ancestry.allocate();
+        notes.since.get_or_insert(version.rank);
+    }
+
+    /// Ends the notes, because the session has no twin. Returns whether there were any that are stored.
+    pub fn end_notes(&mut self, session: &mut Session) -> bool {
+        session.forget_publishes();
+        let Some(Ancestry { notes, .. }) = self.ancestry.if_allocated() else { return false };
+        let former = std::mem::replace(notes, ForkNotes { will_of: notes.will_of, ..ForkNotes::default() });
+        !former.changed.is_empty()
+    }
+}
+
+impl Ancestry {
+    /// Returns the rank up to which the holding knows all changes of subscriptions, noted or not.
+    fn since(&self) -> Rank {
+        self.notes.since.unwrap_or(self.version.rank)
+    }
+
+    /// Returns how recent the holding's knowledge of a filter is.
+    pub fn rank_of(&self, filter: &SubscriptionFilter) -> Rank {
+        self.notes.changed.get(filter).map_or(self.since(), |changed| self.since().max(*changed))
+    }
+
+    /// Returns whether this holding has had all messages that `other` had before it was fresh.
+    pub fn includes(&self, other: &Ancestry) -> bool {
+        let last = other.fresh.map_or(other.version.last(), |fresh| fresh.last);
+        other.version.is_known() && self.version.includes(&other.version, last)
+    }
+
+    /// Notes that the subscriptions of `other` are merged into this holding.
+    pub fn merge_notes(&mut self, other: &Ancestry) {
+        self.notes.since = Some(self.since().max(other.since()));
+        for (filter, rank) in &other.notes.changed {
+            if *rank > self.rank_of(filter) && self.notes.changed.len() < 2 * CHANGED_MAX {
+                self.notes.changed.insert(filter.clone(), *rank);
+            }
+        }
+        self.notes.will_of = self.notes.will_of.max(other.notes.will_of);
+    }
+}

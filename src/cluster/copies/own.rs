@@ -1,0 +1,307 @@
+//! The copy of this node's state: the choice of its keeper, and the batches for it.
+
+use std::ops::Range;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{MemberState, ReplicaId};
+use tokio::time::timeout;
+
+use super::Copies;
+use super::wire::{CopyMessage, CustodyMessage, Piece};
+use crate::cluster::Cluster;
+use crate::cluster::handover::{DrainTarget, preferred_node};
+use crate::cluster::membership::{COPIED, KEEPER, WILLS_KEEPER};
+use crate::cluster::transport::pieces_of;
+use crate::machine::clock;
+
+/// A batch that is not acknowledged is sent again after this time.
+const RETRY: Duration = Duration::from_millis(500);
+/// A keeper that does not answer for this time is silent. Clients wait for their acknowledgements meanwhile.
+const SILENCE_MAX: Duration = Duration::from_millis(1500);
+/// How long a silent keeper is not chosen again.
+const SILENT_FOR: Duration = Duration::from_secs(10);
+/// The time between two searches for a better keeper than one that works.
+const REVIEW_EVERY: Duration = Duration::from_millis(500);
+/// The number of pieces that stands for a refusal.
+const REFUSED: u64 = u64::MAX;
+
+/// The copy of this node's state.
+#[derive(Debug, Default)]
+pub(super) struct OwnCopy {
+    keeper: Option<ReplicaId>,
+    /// The number of this copy. It grows with each keeper.
+    series: u64,
+    /// The number of pieces that were sent to this keeper.
+    pieces: u64,
+    /// Whether the keeper has everything, and clients wait for it.
+    is_whole: bool,
+    /// Whether the keeper can continue the copy after a silence.
+    may_resume: bool,
+    /// The last keeper that did not answer, and when that was last noticed.
+    silent: Option<(ReplicaId, Instant)>,
+    reviewed_at: Option<Instant>,
+    /// The part of the state that the keeper gets.
+    pub scope: Option<CopyScope>,
+    /// The incarnations of this process that have had a keeper.
+    pub incarnations: Vec<ReplicaId>,
+}
+
+/// The part of a node's state that its keeper gets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CopyScope {
+    /// All that the node answers for.
+    Sessions,
+    /// Only the wills.
+    Wills,
+}
+
+impl CopyScope {
+    /// Returns the gossip key under which a node names its keeper.
+    fn key(self) -> &'static str {
+        match self {
+            CopyScope::Sessions => KEEPER,
+            CopyScope::Wills => WILLS_KEEPER,
+        }
+    }
+}
+
+/// The state of the node that keeps the copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Keeper {
+    /// It is newly chosen and has nothing yet.
+    New,
+    /// It takes the batches.
+    Working,
+    /// It does not answer, and no other node can take its place. It may continue from its position.
+    Silent,
+}
+
+/// Changes on their way to the keeper.
+pub struct CopyBatch {
+    bytes: Vec<u8>,
+    keeper: ReplicaId,
+    series: u64,
+    numbers: Range<u64>,
+}
+
+/// The result of sending a batch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CopyOutcome {
+    /// The keeper has it.
+    Copied,
+    /// The keeper does not answer. The batch may be sent again.
+    Silent,
+    /// The keeper takes no more of this copy.
+    Refused,
+}
+
+impl Copies {
+    /// Ends the copy. The next one begins with all of the node's state.
+    pub fn begin_copy_anew(&self) {
+        let mut own = self.own.lock();
+        (own.keeper, own.is_whole) = (None, false);
+    }
+
+    /// Makes the next batch of these changes. Returns `None` if there is no keeper.
+    pub fn next_batch(&self, bytes: Vec<u8>) -> Option<CopyBatch> {
+        let mut own = self.own.lock();
+        let (keeper, from) = (own.keeper.clone()?, own.pieces);
+        own.pieces += u64::from(pieces_of(&bytes));
+        Some(CopyBatch { bytes, keeper, series: own.series, numbers: from..own.pieces })
+    }
+
+    /// Sends a batch, and returns once the keeper has it or is silent.
+    pub async fn copy(&self, CopyBatch { bytes, keeper, series, numbers }: &CopyBatch) -> CopyOutcome {
+        let message = |number: u32, bytes, is_last| {
+            CopyMessage::Piece(Piece {
+                series: *series,
+                number: numbers.start + u64::from(number),
+                bytes,
+                is_last,
+            })
+        };
+        let has_it = |(of, pieces): &(u64, u64)| of == series && *pieces >= numbers.end;
+        let mut acknowledged = self.acknowledged.subscribe();
+        let (mut heard, mut last_heard) = (*acknowledged.borrow(), clock::now());
+        while clock::since(last_heard) < SILENCE_MAX && self.context.is_reachable(keeper) {
+            let answer = async {
+                self.context.send_pieces(keeper, bytes, message).await;
+                timeout(RETRY, acknowledged.wait_for(has_it)).await.ok()?.ok().map(|answer| answer.1)
+            };
+            let has_fallen_silent = async {
+                while self.context.answers(keeper) || clock::since(last_heard) < SILENCE_MAX {
+                    tokio::time::sleep(RETRY).await;
+                }
+            };
+            let pieces = tokio::select! {
+                biased;
+                pieces = answer => pieces,
+                () = has_fallen_silent => None,
+            };
+            match pieces {
+                Some(REFUSED) => return CopyOutcome::Refused,
+                Some(_) => {
+                    self.own.lock().silent.take_if(|(silent, _)| silent == keeper);
+                    return CopyOutcome::Copied;
+                }
+                None if *acknowledged.borrow() == heard => {}
+                None => (heard, last_heard) = (*acknowledged.borrow(), clock::now()),
+            }
+        }
+        let mut own = self.own.lock();
+        (own.silent, own.is_whole) = (Some((keeper.clone(), clock::now())), false);
+        CopyOutcome::Silent
+    }
+
+    /// Notes whether the keeper has everything, and clients wait for it.
+    pub fn note_whole(&self, is_whole: bool) {
+        let mut own = self.own.lock();
+        own.is_whole = is_whole && own.keeper.is_some();
+    }
+
+    pub(super) fn handle_ack(&self, series: u64, pieces: u64) {
+        self.acknowledged.send_if_modified(|last| {
+            let is_later = (series, pieces) > *last;
+            if is_later {
+                *last = (series, pieces);
+            }
+            is_later
+        });
+    }
+
+    pub(super) fn handle_refused(&self, series: u64) {
+        if self.own.lock().series == series {
+            self.begin_copy_anew();
+            self.handle_ack(series, REFUSED);
+            self.context.host.want_batch();
+        }
+    }
+
+    /// Returns the keeper if it has all that this node answers for: its own state, and the copies of nodes that are away.
+    pub(super) fn whole_keeper(&self) -> Option<ReplicaId> {
+        let is_there = |node: &ReplicaId| self.context.answers(node) && self.context.is_reachable(node);
+        let keeper = {
+            let own = self.own.lock();
+            own.keeper.clone().filter(|_| own.is_whole)?
+        };
+        let copies = self.context.host.copies();
+        let mut alone = copies.iter().filter(|copy| !copy.head.is_arriving && !copy.is_passed_on);
+        (is_there(&keeper) && alone.all(|copy| copy.nodes.last().is_some_and(is_there))).then_some(keeper)
+    }
+}
+
+impl Cluster {
+    /// Returns the state of the node that keeps the copy. If that is gone or silent, or another one is better, chooses
+    /// another one. Returns `None` if no other node can keep the copy.
+    pub fn keeper(&self, scope: CopyScope) -> Option<Keeper> {
+        let now = clock::now();
+        let (present, silent, may_resume) = {
+            let mut own = self.copies.own.lock();
+            own.scope = Some(scope);
+            (own.keeper.clone(), own.silent.clone(), own.may_resume)
+        };
+        let works = |keeper: &&ReplicaId| {
+            self.context.is_reachable(keeper) && silent.as_ref().is_none_or(|(silent, _)| silent != *keeper)
+        };
+        let working = present.as_ref().filter(works);
+        if working.is_some() {
+            let mut own = self.copies.own.lock();
+            if own.reviewed_at.is_some_and(|reviewed_at| now < reviewed_at + REVIEW_EVERY) {
+                return Some(Keeper::Working);
+            }
+            own.reviewed_at = Some(now);
+        }
+        let mut able = self.able_keepers();
+        let silent = silent.filter(|(_, since)| now < *since + SILENT_FOR).map(|(silent, _)| silent);
+        able.retain(|target| Some(&target.replica) != silent.as_ref());
+        let is_apart = |target: &DrainTarget| {
+            self.context.members.published_by(&target.replica).zone != self.context.config.zone
+        };
+        if self.context.config.zone.is_some() && able.iter().any(is_apart) {
+            able.retain(is_apart);
+        }
+        if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.replica == *keeper)) {
+            return Some(Keeper::Working);
+        }
+        let chosen = preferred_node(&able, self.context.name_of_node().as_str()).map(|it| it.replica.clone());
+        let may_return = |keeper: &ReplicaId| {
+            let is_replaced =
+                self.context.peers.destination(keeper.name.as_str()).is_some_and(|it| it != *keeper);
+            !is_replaced && self.sets.node().member_state(keeper).is_some_and(|it| it != MemberState::Stopped)
+        };
+        if chosen.is_none() && may_resume && present.as_ref().is_some_and(may_return) {
+            return Some(Keeper::Silent);
+        }
+        self.begin_copy(scope, chosen, present.is_some())
+    }
+
+    fn begin_copy(&self, scope: CopyScope, keeper: Option<ReplicaId>, had_keeper: bool) -> Option<Keeper> {
+        self.copies.begin_copy_anew();
+        if had_keeper || keeper.is_some() {
+            self.transport.announce(scope.key(), String::new());
+        }
+        let (keeper, me) = (keeper?, self.sets.me());
+        let may_resume = self.context.knows_custody(&keeper);
+        tracing::debug!(%keeper, "a copy begins");
+        let mut own = self.copies.own.lock();
+        own.silent.take_if(|(silent, _)| *silent == keeper);
+        (own.keeper, own.series, own.pieces, own.may_resume) = (Some(keeper), own.series + 1, 0, may_resume);
+        if !own.incarnations.contains(&me) {
+            own.incarnations.push(me);
+        }
+        Some(Keeper::New)
+    }
+
+    /// Returns the nodes that can keep a copy.
+    fn able_keepers(&self) -> Vec<DrainTarget> {
+        let mut able = self.handovers.drain_targets();
+        able.retain(|target| self.context.protocol_of(&target.replica).is_some());
+        able
+    }
+
+    /// Announces the current keeper to all nodes, because it has everything.
+    pub fn name_keeper(&self, scope: CopyScope) {
+        let (keeper, series) = {
+            let own = self.copies.own.lock();
+            (own.keeper.clone(), own.series)
+        };
+        let Some(keeper) = keeper else { return };
+        tracing::debug!(%keeper, series, "the copy is complete");
+        self.context.tell_all(&CustodyMessage::Complete(series));
+        self.transport.announce(COPIED, series.to_string());
+        self.transport.announce(scope.key(), keeper.name.to_string());
+    }
+
+    /// Returns whether all that this node answers for is in two places, or there is no node to copy it to.
+    pub fn is_whole(&self) -> bool {
+        self.copies.whole_keeper().is_some()
+            || !self.able_keepers().iter().any(|it| self.context.answers(&it.replica))
+    }
+
+    /// Returns the name of the node that has a copy of all that `replica` answers for, as far as is known here.
+    pub fn copy_of(&self, replica: &ReplicaId) -> Option<String> {
+        if *replica != self.sets.me() {
+            return self.context.members.published_by(replica).keeper;
+        }
+        let has_sessions = self.copies.own.lock().scope == Some(CopyScope::Sessions);
+        self.copies.whole_keeper().filter(|_| has_sessions).map(|keeper| keeper.name.to_string())
+    }
+
+    /// Returns the node that keeps the copy of `replica`. The announcement may not have arrived. Then the
+    /// result is this node if it has a copy, or else the one that `replica` would choose now.
+    pub(in crate::cluster) fn keeper_of(&self, replica: &ReplicaId) -> Option<ReplicaId> {
+        let published = self.context.members.published_by(replica);
+        if published.keeper.is_none() && published.wills_keeper.is_none() {
+            if self.context.host.copies().iter().any(|copy| copy.head.of == *replica) {
+                return Some(self.sets.me());
+            }
+            let able = self.handovers.drain_targets();
+            return preferred_node(&able, replica.name.as_str()).map(|target| target.replica.clone());
+        }
+        let name = published.keeper?;
+        if name == self.context.name_of_node().as_str() {
+            return Some(self.sets.me());
+        }
+        self.context.peers.destination(&name)
+    }
+}

@@ -1,0 +1,188 @@
+//! Asks all nodes what they hold of one node, and answers such questions.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
+use tokio::time::sleep;
+
+use super::CopyStage;
+use super::wire::{CustodyMessage, CustodyQuestion, Held};
+use crate::cluster::wakeups::wait_while;
+use crate::cluster::{Cluster, origin_of};
+use crate::machine::clock;
+
+/// The longest time to wait for the answers to one question.
+const ANSWER_MAX: Duration = Duration::from_secs(2);
+/// The longest time between two questions. It begins with a hundredth of this, and grows.
+const PAUSE_MAX: Duration = Duration::from_secs(1);
+/// The longest time for which a node that stops waits until the others have their copies whole again.
+const WHOLE_MAX: Duration = Duration::from_secs(5);
+/// The longest time for which it waits until a node that has just started has all its sessions again.
+const RETURN_MAX: Duration = Duration::from_secs(15);
+/// The longest time to wait until keepers have taken over the copy of a node that will not come back.
+const TAKEOVER_MAX: Duration = Duration::from_secs(120);
+
+/// The answers that have arrived, by the number of their question.
+#[derive(Default)]
+pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, BTreeMap<ReplicaId, Held>>>);
+
+/// The answers of all nodes that can be reached, and of this one.
+pub(super) struct Answers {
+    /// The sum of the answers.
+    pub held: Held,
+    /// The nodes that were asked and have answered.
+    pub from: BTreeSet<NodeName>,
+    /// Whether all have answered, none is busy, and no session waits for an origin that can be reached.
+    pub is_quiet: bool,
+}
+
+impl OpenQuestions {
+    pub fn handle_answer(&self, number: u64, from: &ReplicaId, held: Held) {
+        self.0.lock().get_mut(&number).map(|answers| answers.insert(from.clone(), held));
+    }
+}
+
+/// Waits before the next question. The pause grows with the time since `began`.
+pub(super) async fn pause(began: Instant) {
+    sleep((clock::since(began) / 8).clamp(PAUSE_MAX / 100, PAUSE_MAX)).await;
+}
+
+impl Cluster {
+    /// Returns the peers that count as alive and can be reached.
+    pub(super) fn reachable(&self) -> Vec<ReplicaId> {
+        let peers = self.context.peers.all();
+        peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
+    }
+
+    /// Asks all nodes that can be reached and know such questions.
+    pub(super) async fn ask_all(&self, question: &CustodyQuestion) -> Answers {
+        let (number, open, me) = (self.handovers.number(), &self.copies.questions.0, self.sets.me());
+        let reachable = self.reachable();
+        let asked: Vec<_> = reachable.iter().filter(|it| self.context.protocol_of(it) != Some(4)).collect();
+        open.lock().insert(number, BTreeMap::new());
+        asked.iter().for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
+        let is_awaited = |to: &&ReplicaId| {
+            open.lock().get(&number).is_some_and(|answers| !answers.contains_key(to))
+                && self.context.answers(to)
+                && self.context.knows_custody(to)
+        };
+        wait_while(clock::now() + ANSWER_MAX, || asked.iter().any(is_awaited)).await;
+        let answers = open.lock().remove(&number).unwrap_or_default();
+        let mut held = self.answer_custody(&me, question);
+        let (has_all, from) =
+            (answers.len() >= asked.len(), answers.keys().map(|it| it.name.clone()).collect());
+        for answer in answers.into_values() {
+            held.is_busy |= answer.is_busy;
+            held.is_whole &= answer.is_whole;
+            held.needs.extend(answer.needs);
+            answer
+                .keepers
+                .into_iter()
+                .for_each(|keepers| held.keepers.get_or_insert_default().extend(keepers));
+        }
+        held.is_whole &= has_all;
+        let is_waited_for =
+            reachable.iter().chain([&me]).any(|origin| held.needs.contains(&origin_of(origin)));
+        Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, held, from }
+    }
+
+    /// Does what a question asks for, and returns the answer. The question may be this node's own.
+    pub(super) fn answer_custody(&self, asker: &ReplicaId, question: &CustodyQuestion) -> Held {
+        let mut held = Held { is_whole: self.is_whole(), ..Held::default() };
+        if !held.is_whole {
+            self.context.host.want_batch();
+        }
+        let (about, is_meant): (_, &dyn Fn(&ReplicaId) -> bool) = match question {
+            CustodyQuestion::Stops => {
+                // The sessions of this node's last start may still need the sender's streams.
+                held.is_busy = self.copies.is_settling.load(Ordering::Relaxed) && *asker != self.sets.me();
+                return held;
+            }
+            CustodyQuestion::Forget(name) => {
+                self.end_membership(name);
+                return held;
+            }
+            CustodyQuestion::Returned(_) => (&asker.name, &|of| of.name == asker.name && of != asker),
+            CustodyQuestion::TakeOver(name) => (name, &|of| of.name == *name),
+        };
+        for copy in
+            self.context.host.copies().iter().filter(|it| is_meant(&it.head.of) && self.answers_for(it))
+        {
+            held.is_busy |= copy.head.stage < CopyStage::Taken && !self.copies.is_stopping();
+            match question {
+                CustodyQuestion::Returned(disk) => {
+                    self.judge_copy(copy, disk);
+                    held.is_busy |= copy.has_published || copy.head.is_untold;
+                }
+                _ => self.change_watch(copy.id, |watch| watch.is_wanted = true),
+            }
+        }
+        held.is_busy |= matches!(question, CustodyQuestion::Returned(_)) && self.has_moves(Some(asker));
+        if !held.is_busy {
+            held.needs = self.handovers.needed_origins(about);
+        }
+        let earlier: Vec<ReplicaId> =
+            self.sets.node().replicas().filter(|it| is_meant(it)).cloned().collect();
+        for published in earlier.iter().map(|earlier| self.context.members.published_by(earlier)) {
+            held.keepers.get_or_insert_default().extend(published.keeper.or(published.wills_keeper));
+        }
+        held
+    }
+
+    /// Waits until the other nodes have all that they answer for in two places without this node, which stops.
+    pub async fn await_whole(&self) {
+        let began = clock::now();
+        loop {
+            let (held, waited) = (self.ask_all(&CustodyQuestion::Stops).await.held, clock::since(began));
+            let is_returning = held.is_busy && waited < RETURN_MAX && self.context.reaches_all();
+            if !is_returning && (held.is_whole || waited >= WHOLE_MAX) {
+                return;
+            }
+            pause(began).await;
+        }
+    }
+
+    /// Has the keepers take over the copies of a node that will not come back, and waits until its sessions have all
+    /// that was sent to it. Its routes must count until then.
+    pub async fn have_taken_over(&self, name: &NodeName) {
+        let (began, question, mut quiet) = (clock::now(), CustodyQuestion::TakeOver(name.clone()), 0);
+        // A session that moves during one round of questions may be missed.
+        while clock::since(began) < TAKEOVER_MAX && quiet < 2 {
+            quiet = if self.ask_all(&question).await.is_quiet { quiet + 1 } else { 0 };
+            pause(began).await;
+        }
+    }
+
+    /// Returns whether the member with this name answers, or `None` if there is no such member.
+    pub fn member_answers(&self, name: &NodeName) -> Option<bool> {
+        let replicas: Vec<_> = self.sets.node().replicas().filter(|it| it.name == *name).cloned().collect();
+        let is_member = !replicas.is_empty() || self.transport.recent_members(clock::now()).contains(name);
+        let is_me = name == self.context.name_of_node();
+        (is_me || is_member).then(|| is_me || replicas.iter().any(|replica| self.context.answers(replica)))
+    }
+
+    /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over
+    /// first.
+    pub async fn forget(&self, name: &NodeName) {
+        self.have_taken_over(name).await;
+        self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
+    }
+
+    fn end_membership(&self, name: &NodeName) {
+        if self.member_answers(name) != Some(false) {
+            return;
+        }
+        let now = clock::now();
+        self.with_replication(now, |replication| {
+            let last = replication.node.replicas().filter(|replica| replica.name == *name).last().cloned();
+            if let Some(replica) = last {
+                let left = Observation { replica, alive: false, status: Status::Left, heads: Vec::new() };
+                replication.node.handle_observation(left, now);
+            }
+        });
+        self.transport.forget_member(name);
+    }
+}

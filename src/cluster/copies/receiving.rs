@@ -1,0 +1,74 @@
+//! Puts together the batches of the nodes whose keeper this one is.
+
+use std::collections::BTreeMap;
+
+use parking_lot::Mutex;
+use rumormq_gossip::ReplicaId;
+
+use super::Copies;
+use super::wire::{CopyMessage, CustodyMessage, Piece};
+use crate::cluster::transport::SESSION_MAX;
+
+/// The progress of the copies that nodes send here.
+#[derive(Default)]
+pub(super) struct IncomingCopies(Mutex<BTreeMap<ReplicaId, IncomingCopy>>);
+
+#[derive(Debug, Default)]
+struct IncomingCopy {
+    series: u64,
+    /// The number of pieces that have arrived.
+    pieces: u64,
+    batches: u64,
+    /// The pieces of the current batch.
+    batch: Vec<u8>,
+    is_refused: bool,
+}
+
+impl IncomingCopies {
+    /// Forgets the progress of the nodes that `stays` does not accept.
+    pub fn retain(&self, stays: impl Fn(&ReplicaId) -> bool) {
+        self.0.lock().retain(|from, _| stays(from));
+    }
+}
+
+impl Copies {
+    /// Handles a piece of a copy from its node.
+    pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
+        let knows_custody = self.context.knows_custody(from);
+        let mut copies = self.incoming.0.lock();
+        let copy = copies.entry(from.clone()).or_default();
+        if series > copy.series {
+            *copy =
+                IncomingCopy { series, is_refused: number > 0 && knows_custody, ..IncomingCopy::default() };
+        }
+        if series < copy.series {
+            return;
+        }
+        // All that a stopping node has confirmed must be in its last batch.
+        copy.is_refused |= self.is_stopping() || copy.batch.len() + bytes.len() > SESSION_MAX;
+        if number == copy.pieces && !copy.is_refused {
+            copy.pieces += 1;
+            copy.batch.extend_from_slice(bytes);
+            if is_last {
+                let taken = self.context.host.take_copy(
+                    from,
+                    series,
+                    copy.batches == 0,
+                    &std::mem::take(&mut copy.batch),
+                );
+                if taken.is_err() {
+                    tracing::warn!(node = %from, "the copy of this node's sessions cannot be understood and is left out: upgrade all nodes to one version");
+                }
+                (copy.batches, copy.is_refused) = (copy.batches + 1, taken != Ok(true));
+            }
+        }
+        let (pieces, is_refused) = (copy.pieces, copy.is_refused);
+        copy.batch.truncate(if is_refused { 0 } else { usize::MAX });
+        drop(copies);
+        match is_refused {
+            true => self.context.tell(from, &CustodyMessage::Refused(series)),
+            // If a piece before this one was lost, the batch comes again.
+            false => self.context.send(from, &CopyMessage::Ack(series, pieces)),
+        }
+    }
+}

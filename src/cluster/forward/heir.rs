@@ -1,0 +1,293 @@
+//! Delivers [inherited streams](super::inherited), and takes those of other heirs.
+//!
+//! | message | from, to |
+//! |---|---|
+//! | `Forwards`, one batch at a time | heir, destination |
+//! | `Ack`, with the positions of [`ForwardAck`](super::wire::ForwardAck) | destination, heir |
+//! | `Replay`, for a session that has moved from a destination | owner, heir |
+//! | `Replayed`, one batch at a time | heir, owner |
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{NodeName, ReplicaId};
+use serde::{Deserialize, Serialize};
+
+use super::inherited::{BATCH_BYTES, StreamName};
+use super::wire::{Addressees, Publication};
+use super::{Backlog, ForwardVerdict, Replayed, SavedForward, origin_of};
+use crate::cluster::copies::wire::CustodyMessage;
+use crate::cluster::link::HeldAck;
+use crate::cluster::membership::{HEIR_OF, write_origins};
+use crate::cluster::{Cluster, Peer, Streams};
+use crate::machine::clock;
+use crate::message::{PortableMessage, PublishId, ShareOutcome, TokenOrigin};
+use crate::session::pending_replays::ReplayStream;
+
+/// The bytes after which a reply gets no further publish.
+pub const REPLY_BYTES: usize = BATCH_BYTES;
+/// How long the forwards for a node that has left are kept while all nodes can be reached. Sessions that it had ask for
+/// their replays in this time.
+const LINGER: Duration = Duration::from_secs(10);
+/// The time between two checks whether subscribers have taken a batch.
+const CHECK_EVERY: Duration = Duration::from_millis(5);
+
+/// A message between an heir and another node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum HeirMessage {
+    /// The next forwards of an origin's stream to the receiver. No earlier ones will come.
+    Forwards(ReplicaId, Vec<HeirForward>),
+    /// The receiver has accepted, and has released, the forwards of this origin up to these.
+    Ack(ReplicaId, u64, u64),
+    /// Asks for the publishes that an origin had for the former owners of a session.
+    Replay {
+        /// The client identifier.
+        client: Box<str>,
+        /// The origin, as in [`PublishId::origin`].
+        origin: u64,
+        /// The lowest number of a publish that is wanted.
+        from: u64,
+        /// The streams to search.
+        streams: Vec<ReplayStream>,
+    },
+    /// The answer to [`HeirMessage::Replay`], which repeats its first three fields.
+    Replayed {
+        /// The client identifier.
+        client: Box<str>,
+        /// The origin.
+        origin: u64,
+        /// The number that was asked for.
+        from: u64,
+        /// The number to ask for next, if there are more publishes.
+        next: Option<u64>,
+        /// The publishes, by number.
+        publishes: Vec<(u64, PortableMessage)>,
+    },
+}
+
+/// A forward with its position in its stream.
+pub type HeirForward = (u64, Publication, PortableMessage);
+
+/// An origin whose forwards come from an heir. None of them is for a shared subscription, so there are no reports.
+struct Inherited(ReplicaId);
+
+impl TokenOrigin for Inherited {
+    fn report(&self, _copy: u64, _outcome: ShareOutcome) {}
+
+    fn replica(&self) -> &ReplicaId {
+        &self.0
+    }
+}
+
+impl Streams {
+    /// Takes over a stored forward of an origin. Without a forward, its stored entry is deleted. `is_stored` says
+    /// whether it is stored as an inherited one already.
+    pub fn inherit(&self, name: &StreamName, sequence: u64, forward: Option<SavedForward>, is_stored: bool) {
+        let mut inherited = self.inherited.lock();
+        if !inherited.streams.contains_key(name) {
+            inherited.streams.insert(name.clone(), Default::default());
+        }
+        inherited
+            .streams
+            .get_mut(name)
+            .into_iter()
+            .for_each(|it| it.insert(sequence, forward.clone(), is_stored));
+    }
+
+    /// Returns the origins whose forwards this node has inherited.
+    pub(crate) fn inherited_origins(&self) -> BTreeSet<ReplicaId> {
+        let inherited = self.inherited.lock();
+        inherited
+            .streams
+            .iter()
+            .filter(|(_, it)| !it.is_empty())
+            .map(|(name, _)| name.origin.clone())
+            .collect()
+    }
+
+    /// Returns the key and the value with which the node announces these origins.
+    pub(crate) fn published_key(&self) -> (String, String) {
+        (HEIR_OF.to_owned(), write_origins(self.inherited_origins().iter()))
+    }
+
+    /// Returns the forwards that a peer has not acknowledged, of this node and of the origins whose heir it is.
+    pub fn backlog(&self, peer: &Peer, now: Instant) -> Backlog {
+        let (mut backlog, inherited) = (peer.backlog(now), self.inherited.lock());
+        let streams = inherited.streams.iter().filter(|(name, _)| name.to == *peer.name());
+        streams.for_each(|(_, stream)| stream.count(&mut backlog, now));
+        backlog
+    }
+
+    /// Returns whether a node has accepted all that this node has inherited for it from an origin.
+    pub(crate) fn has_delivered(&self, origin: u64, to: &ReplicaId) -> bool {
+        let inherited = self.inherited.lock();
+        let mut streams = inherited.streams.iter().filter(|(name, _)| name.to == to.name);
+        streams.all(|(name, stream)| origin_of(&name.origin) != origin || stream.is_accepted(Some(to)))
+    }
+
+    /// Calls `visit` with the inherited publishes of an origin for the node `to`, after a position.
+    pub(crate) fn for_each_inherited(
+        &self,
+        origin: u64,
+        to: &str,
+        after: u64,
+        mut visit: impl FnMut(Replayed),
+    ) {
+        for (name, stream) in &self.inherited.lock().streams {
+            if name.to.as_str() == to && origin_of(&name.origin) == origin {
+                for (_, SavedForward { publication, message, .. }) in stream.after(after) {
+                    visit(Replayed { publication: *publication, message: message.clone() });
+                }
+            }
+        }
+    }
+
+    /// Returns whether a node lacks forwards of this node's earlier starts.
+    pub(crate) fn is_paused(&self, to: &NodeName) -> bool {
+        self.inherited.lock().paused.contains(to)
+    }
+
+    /// Lets this node's streams wait while their destinations lack forwards of its earlier starts, which come first.
+    pub(crate) fn keep_order(&self, me: &ReplicaId, now: Instant) {
+        let mut inherited = self.inherited.lock();
+        let earlier =
+            inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
+        let waiting = earlier.filter(|(name, stream)| !stream.is_accepted(None) && name.to != me.name);
+        let paused: BTreeSet<NodeName> = waiting.map(|(name, _)| name.to.clone()).collect();
+        let former = std::mem::replace(&mut inherited.paused, paused.clone());
+        drop(inherited);
+        paused.iter().for_each(|name| self.context.peers.find_or_insert(name).pause_stream(true, now));
+        let resumed = former.difference(&paused).filter_map(|name| self.context.peers.find(name));
+        resumed.for_each(|peer| peer.pause_stream(false, now));
+    }
+}
+
+impl Cluster {
+    /// Handles a message of an heir, or for this node as an heir. The sender may be this node.
+    pub(in crate::cluster) fn handle_heir(self: &Arc<Self>, from: &ReplicaId, message: HeirMessage) {
+        match message {
+            HeirMessage::Forwards(origin, forwards) => self.take_from_heir(from, origin, forwards),
+            HeirMessage::Ack(origin, sequence, released) => {
+                let name = StreamName { origin, to: from.name.clone() };
+                if let Some(stream) = self.streams.inherited.lock().streams.get_mut(&name) {
+                    stream.handle_ack(from, sequence, released);
+                }
+                self.send_inherited(&name, from, clock::now());
+                self.streams.keep_order(&self.sets.me(), clock::now());
+            }
+            HeirMessage::Replay { client, origin, from: number, streams } => {
+                self.replay_as_heir(from, client, origin, number, &streams);
+            }
+            HeirMessage::Replayed { client, origin, from: number, next, publishes } => {
+                self.handle_heir_replay(from, &client, origin, (number, next), publishes);
+            }
+        }
+    }
+
+    /// Sends a message to an heir or a destination, which may be this node.
+    pub(in crate::cluster) fn tell_heir(self: &Arc<Self>, to: &ReplicaId, message: HeirMessage) {
+        if to.name != *self.context.name_of_node() {
+            return self.context.tell(to, &CustodyMessage::Heir(message));
+        }
+        let (cluster, me) = (self.clone(), to.clone());
+        tokio::spawn(async move { cluster.handle_heir(&me, message) });
+    }
+
+    fn take_from_heir(self: &Arc<Self>, heir: &ReplicaId, origin: ReplicaId, forwards: Vec<HeirForward>) {
+        let Some(answer) = self.handovers.enter_answer() else { return };
+        let (received, now) = (self.streams.inbound.stream(&origin), clock::now());
+        let mut inbound = self.context.host.open_inbound(Arc::new(Inherited(origin.clone())));
+        inbound.begin(now);
+        inbound.expect_late();
+        for (sequence, Publication { number, retained }, message) in forwards {
+            let mut received = received.lock();
+            received.skip(sequence.saturating_sub(1).min(u64::MAX / 2));
+            if received.admit(sequence, number) == ForwardVerdict::Next
+                && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
+            {
+                let (publish, to) = (PublishId { origin: origin_of(&origin), number }, Addressees::PLAIN);
+                message.with_application(|application| inbound.deliver(publish, application, retained, to));
+            }
+        }
+        inbound.finish();
+        let (cluster, heir) = (self.clone(), heir.clone());
+        tokio::spawn(async move {
+            let mut held = HeldAck::default();
+            while !held.may_send(inbound.crowd(), clock::now()) {
+                tokio::time::sleep(CHECK_EVERY).await;
+            }
+            let ack = received.lock().acknowledgement();
+            cluster.tell_heir(&heir, HeirMessage::Ack(origin, ack.sequence, ack.released));
+            drop(answer);
+        });
+    }
+
+    fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
+        let batch = self.streams.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_send(to, now));
+        let Some(batch) = batch else { return };
+        let portable = |(sequence, forward): (u64, SavedForward)| {
+            (sequence, forward.publication, PortableMessage::of(&forward.message, now))
+        };
+        self.tell_heir(
+            to,
+            HeirMessage::Forwards(name.origin.clone(), batch.into_iter().map(portable).collect()),
+        );
+    }
+
+    /// Gives inherited forwards to a node with link protocol 4, as publishes of this node.
+    fn forward_as_own(&self, name: &StreamName, peer: &Peer, now: Instant) {
+        let mut inherited = self.streams.inherited.lock();
+        let Some(stream) = inherited.streams.get_mut(name) else { return };
+        let forwards: Vec<SavedForward> = stream.after(0).map(|(_, forward)| forward.clone()).collect();
+        stream.remove_while(|_, _| true);
+        drop(inherited);
+        for SavedForward { publication, message, since } in forwards {
+            let publication =
+                Publication { number: self.streams.next_publication(None).number, ..publication };
+            peer.forward(publication, message, None, None, since.min(now), &mut Vec::new());
+        }
+    }
+
+    /// Drops the forwards of a stream whose destination cannot be reached, if they are too old or it has left.
+    fn age_inherited(&self, name: &StreamName, has_left: bool, now: Instant) {
+        let (all_may_ask, age) = (has_left && self.context.reaches_all(), self.context.config.forward.age);
+        let mut inherited = self.streams.inherited.lock();
+        let Some(stream) = inherited.streams.get_mut(name) else { return };
+        stream.unwanted_since = all_may_ask.then(|| stream.unwanted_since.unwrap_or(now));
+        let is_unwanted = stream.unwanted_since.is_some_and(|since| now >= since + LINGER);
+        let lost = stream.remove_while(|_, it| is_unwanted || now.saturating_duration_since(it.since) >= age);
+        drop(inherited);
+        if let Some(peer) = self.context.peers.find(&name.to).filter(|_| !has_left) {
+            peer.counters.dropped_age.inc_by(lost);
+        }
+    }
+}
+
+/// Sends what is due of the inherited streams. Called periodically.
+pub fn tick(cluster: &Arc<Cluster>, now: Instant) {
+    let (streams, me) = (&cluster.streams, cluster.sets.me());
+    let names: Vec<StreamName> = streams.inherited.lock().streams.keys().cloned().collect();
+    for name in &names {
+        let peer = cluster.context.peers.find(&name.to).filter(|peer| peer.is_reachable());
+        match peer.and_then(|peer| Some((peer.destination()?, peer))) {
+            _ if name.to == me.name => cluster.send_inherited(name, &me, now),
+            // The destination has left, and its name is that of a new member now.
+            _ if name.origin == me => cluster.age_inherited(name, true, now),
+            Some((to, _)) if cluster.context.knows_custody(&to) => cluster.send_inherited(name, &to, now),
+            Some((to, peer)) if cluster.context.protocol_of(&to).is_some() => {
+                if !cluster.sets.node().is_member(&name.origin) {
+                    cluster.forward_as_own(name, &peer, now);
+                }
+            }
+            _ => cluster.age_inherited(name, cluster.sets.has_left(&name.to), now),
+        }
+    }
+    if !names.is_empty() {
+        let is_saved = streams.saved_forwards.is_on();
+        streams.inherited.lock().streams.retain(|_, it| !it.is_empty() || is_saved && it.unsaved() > 0);
+        streams.keep_order(&me, now);
+        let (key, value) = streams.published_key();
+        cluster.transport.announce(&key, value);
+    }
+}

@@ -1,0 +1,65 @@
+//! Wills that are published while their clients may be connected to a node that cannot be reached.
+//!
+//! Such a will must not have the last word. If it is retained, it gives way to what the client has retained elsewhere.
+//! And a connection that began before the will is closed once it is known, so that its client announces itself again.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{NodeName, Stamp};
+
+use super::claims::Claim;
+use crate::cluster::copies::wire::CustodyMessage;
+use crate::cluster::{Cluster, Handovers, Peer, RetainAt, wall_clock_ms, wall_clock_stamp};
+use crate::expiring_map::{ExpiringMap, WhenFull};
+
+/// The most wills that are remembered. If there are more, the oldest is forgotten.
+const MAX: usize = 100_000;
+/// A node that claims a session waits for the end of its former connection for at most this many `takeover_timeout`s.
+const TAKEOVER_TIMEOUTS: u32 = 3;
+
+/// When a will was published, and the nodes that were silent then.
+type LateWill = (Stamp, Arc<[NodeName]>);
+
+/// The wills by client identifier.
+pub(super) struct LateWills(Mutex<ExpiringMap<Box<str>, LateWill>>);
+
+impl Default for LateWills {
+    fn default() -> LateWills {
+        LateWills(Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)))
+    }
+}
+
+impl Cluster {
+    /// Returns the place among retained messages for the will of the connection with the claim `connected`. Returns
+    /// `None` if the will is not to be published, because its client has long been connected to another node.
+    pub fn place_will(&self, id: &str, connected: Stamp, now: Instant) -> Option<RetainAt> {
+        if let Some(later) =
+            self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
+        {
+            let age = Duration::from_millis(wall_clock_ms().saturating_sub(later.ms()));
+            return (age < TAKEOVER_TIMEOUTS * self.handovers.timeout).then_some(RetainAt::Before(later));
+        }
+        let is_silent =
+            |peer: &&Arc<Peer>| peer.destination().is_none_or(|replica| !peer.answers(&replica, now));
+        let silent: Arc<[NodeName]> =
+            self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();
+        if silent.is_empty() {
+            return Some(RetainAt::Now);
+        }
+        let until = now + self.context.config.gossip.forget_after;
+        self.handovers.late_wills.0.lock().insert(id.into(), (wall_clock_stamp(), silent), until, now);
+        Some(RetainAt::Next(connected))
+    }
+}
+
+impl Handovers {
+    /// Tells the node with a new claim if a will of its client was published here after that had connected there.
+    pub(super) fn tell_late_will(&self, id: &str, claim: &Claim) {
+        let Some((at, silent)) = self.late_wills.0.lock().remove(id) else { return };
+        if claim.connected() < at && silent.contains(&claim.owner.name) {
+            self.context.tell(&claim.owner, &CustodyMessage::WillPublished(id.into(), claim.connected()));
+        }
+    }
+}

@@ -1,0 +1,148 @@
+//! The version of a holding: one node's state of a session, in memory, on a disk or in a copy.
+//!
+//! A session numbers its messages. A *line* is a run of these numbers that one holding after the other has given. A
+//! holding that may have a twin, because it comes from a disk or a copy, begins a new line. So a line and a number name
+//! a message in all holdings, and two holdings merge like an OR-set: a message that a holding has had and does not have
+//! any more is acknowledged.
+
+use serde::{Deserialize, Serialize};
+
+/// The most lines of a holding, and the most that it notes of others. Beyond them, the oldest are forgotten, and their
+/// messages may come twice from a holding that is as old.
+const LINES_MAX: usize = 16;
+
+/// How recent a holding's knowledge of its client is. The holding with the highest rank has the packet identifiers
+/// that the client knows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Rank {
+    /// The stamp of the claim with which the client has last connected.
+    pub connected: u64,
+    /// Counts what the client has changed on that connection.
+    pub changes: u64,
+}
+
+/// The messages that a holding has had, and its rank.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Version {
+    /// The rank.
+    pub rank: Rank,
+    /// The lines of its own messages, oldest first.
+    lines: Vec<Line>,
+    /// Whether further messages continue the last line.
+    is_open: bool,
+    /// The lines of holdings that were merged into it.
+    merged: Vec<Dot>,
+}
+
+/// The name of a message in all holdings of its session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Dot {
+    line: u64,
+    number: u64,
+}
+
+/// A line is known by its last message.
+type Line = Dot;
+
+impl Version {
+    /// The version of a holding that has had nothing.
+    pub const NONE: Version = Version {
+        rank: Rank { connected: 0, changes: 0 },
+        lines: Vec::new(),
+        is_open: false,
+        merged: Vec::new(),
+    };
+
+    /// Returns whether the holding has a version. Those of release a0e3e2a have none.
+    pub fn is_known(&self) -> bool {
+        self.rank.connected > 0
+    }
+
+    /// Returns the number of the last message.
+    pub fn last(&self) -> u64 {
+        self.lines.last().map_or(0, |line| line.number)
+    }
+
+    /// Notes that messages are numbered up to `last`. Returns whether they begin a line, which `name` then names.
+    pub fn advance(&mut self, last: u64, name: impl FnOnce() -> u64) -> bool {
+        if last <= self.last() {
+            return false;
+        }
+        if let Some(line) = self.lines.last_mut().filter(|_| self.is_open) {
+            line.number = last;
+            return false;
+        }
+        self.lines.push(Line { line: name(), number: last });
+        self.lines.drain(..self.lines.len().saturating_sub(LINES_MAX));
+        self.is_open = true;
+        true
+    }
+
+    /// Ends the last line, because another holding may continue it.
+    pub fn fork(&mut self) {
+        self.is_open = false;
+    }
+
+    /// Returns the name of the message with this number.
+    pub fn dot(&self, number: u64) -> Option<Dot> {
+        let line = self.lines.iter().find(|line| line.number >= number).filter(|_| number > 0)?;
+        Some(Dot { number, ..*line })
+    }
+
+    /// Returns whether the holding has had a message.
+    pub fn has_had(&self, dot: Dot) -> bool {
+        self.lines.iter().chain(&self.merged).any(|own| own.line == dot.line && own.number >= dot.number)
+    }
+
+    /// Returns whether the holding has had all that `other` had when its last message had this number.
+    pub fn includes(&self, other: &Version, last: u64) -> bool {
+        other.dot(last).iter().chain(&other.merged).all(|dot| self.has_had(*dot))
+    }
+
+    /// Notes that the holding has had all that `other` has had.
+    pub fn merge(&mut self, other: &Version) {
+        for line in other.merged.iter().chain(&other.lines) {
+            if !self.has_had(*line) {
+                self.merged.retain(|own| own.line != line.line);
+                self.merged.push(*line);
+            }
+        }
+        self.merged.drain(..self.merged.len().saturating_sub(LINES_MAX));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn continued(from: &Version, line: u64, last: u64) -> Version {
+        let mut version = from.clone();
+        version.fork();
+        version.advance(last, || line);
+        version
+    }
+
+    #[test]
+    fn twins_have_had_only_what_came_before_their_fork() {
+        let copy = continued(&Version::NONE, 1, 3);
+        let (mut owner, mut twin) = (copy.clone(), continued(&copy, 2, 6));
+        assert!(!owner.advance(5, || 9), "the owner continues its line");
+        let had = |by: &Version, of: &Version| -> Vec<u64> {
+            (1..=of.last()).filter(|number| by.has_had(of.dot(*number).expect("a dot"))).collect()
+        };
+        assert_eq!((had(&twin, &owner), had(&owner, &twin)), (vec![1, 2, 3], vec![1, 2, 3]));
+        assert!(owner.includes(&twin, 3) && !owner.includes(&twin, 4) && !twin.includes(&owner, 5));
+        twin.merge(&owner);
+        assert_eq!(had(&twin, &owner), [1, 2, 3, 4, 5]);
+        assert!(!owner.includes(&twin, 6) && twin.includes(&owner, 5));
+    }
+
+    #[test]
+    fn a_restart_without_new_messages_adds_no_line_and_old_lines_are_forgotten() {
+        let first = continued(&Version::NONE, 1, 1);
+        assert_eq!(continued(&first, 2, 1).lines, first.lines);
+        let last = (2..=LINES_MAX as u64).fold(first.clone(), |last, line| continued(&last, line, line));
+        assert!(last.includes(&first, 1));
+        assert!(!continued(&last, 99, 99).includes(&first, 1));
+    }
+}

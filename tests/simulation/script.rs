@@ -1,0 +1,177 @@
+//! A cluster and clients for tests that say each step. Each call lets simulated time pass until it is done.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use rumormq::admin::view::{ClusterView, MemberState};
+use rumormq::codec::Packet;
+use rumormq::codec::packet::{PacketId, ProtocolVersion, Publish, QoS};
+use rumormq::config::Config;
+use tokio::sync::mpsc;
+
+use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login};
+use crate::nodes::{Nodes, name_of};
+use crate::world::{HostId, Millis};
+
+/// The longest time for anything that needs no timer.
+pub const SOON: Millis = 5_000;
+
+pub struct Script {
+    pub nodes: Nodes,
+    last_client: HostId,
+}
+
+/// A client on a machine of its own. It acknowledges all that it gets.
+pub struct Client {
+    pub host: HostId,
+    /// Session Present of its CONNACK.
+    pub had_session: bool,
+    orders: mpsc::UnboundedSender<Order>,
+    seen: Arc<Mutex<Seen>>,
+}
+
+enum Order {
+    Subscribe(&'static str),
+    Publish { topic: String, payload: String, retain: bool },
+}
+
+#[derive(Default)]
+struct Seen {
+    /// The number of CONNACKs, SUBACKs and PUBACKs.
+    answers: usize,
+    had_session: bool,
+    payloads: Vec<String>,
+}
+
+impl Script {
+    /// Starts this many nodes with data directories, numbered from 1, and waits until they have converged.
+    pub fn new(seed: u64, count: usize, configure: fn(&mut Config)) -> Script {
+        let mut script = Script { nodes: Nodes::new(seed, true), last_client: 100 };
+        script.nodes.configure = configure;
+        (1..=count).for_each(|node| script.start(node));
+        script.await_converged(SOON);
+        script
+    }
+
+    pub fn start(&mut self, node: HostId) {
+        self.nodes.start(node);
+        self.awaits("a node is ready", 3 * SOON, |script| script.nodes.is_ready(node));
+    }
+
+    #[track_caller]
+    pub fn awaits(&mut self, what: &str, limit: Millis, mut holds: impl FnMut(&mut Script) -> bool) {
+        let end = self.nodes.world.now() + limit;
+        while !holds(self) {
+            assert!(self.nodes.world.now() < end, "not within {limit} ms: {what}");
+            self.nodes.world.run((limit / 500).max(5));
+        }
+    }
+
+    pub fn view(&mut self, node: HostId) -> ClusterView {
+        self.nodes.ask(node, |view| view.cluster()).expect("the node answers")
+    }
+
+    /// Returns the state of a member as a node sees it.
+    pub fn state(&mut self, node: HostId, of: HostId) -> Option<MemberState> {
+        self.view(node).members.iter().rfind(|it| it.name == name_of(of).as_str()).map(|it| it.state)
+    }
+
+    /// Waits until each node has converged, and knows each member once and as alive.
+    #[track_caller]
+    pub fn await_converged(&mut self, limit: Millis) {
+        let members = self.nodes.members();
+        let is_whole = |view: ClusterView| {
+            view.converged
+                && view.members.len() == members.len()
+                && view.members.iter().all(|member| member.state == MemberState::Alive)
+        };
+        self.awaits("all converge", limit, |script| members.iter().all(|node| is_whole(script.view(*node))));
+    }
+
+    /// Cuts or heals all lines between two groups of nodes.
+    pub fn separate(&mut self, one: &[HostId], other: &[HostId], is_cut: bool) {
+        for (one, other) in one.iter().flat_map(|one| other.iter().map(move |other| (*one, *other))) {
+            [(one, other), (other, one)]
+                .into_iter()
+                .for_each(|way| self.nodes.world.network().cut(way, is_cut));
+        }
+    }
+
+    pub fn connect(&mut self, node: HostId, login: Login<'static>) -> Client {
+        self.last_client += 1;
+        let (orders, ordered) = mpsc::unbounded_channel();
+        let client = Client { host: self.last_client, had_session: false, orders, seen: Arc::default() };
+        let seen = client.seen.clone();
+        self.nodes.world.start(client.host, async move { drop(serve(node, login, ordered, seen).await) });
+        self.awaits("CONNACK", SOON, |_| client.seen.lock().answers > 0);
+        let had_session = client.seen.lock().had_session;
+        Client { had_session, ..client }
+    }
+
+    /// Connects a client whose session ends with its connection.
+    pub fn client(&mut self, node: HostId, id: &'static str) -> Client {
+        self.connect(node, Login { id, version: ProtocolVersion::V500, lasts: false, will: None })
+    }
+
+    pub fn subscriber(&mut self, node: HostId, id: &'static str, filter: &'static str) -> Client {
+        let client = self.client(node, id);
+        self.subscribe(&client, filter);
+        client
+    }
+
+    pub fn subscribe(&mut self, client: &Client, filter: &'static str) {
+        self.order(client, Order::Subscribe(filter));
+    }
+
+    /// Publishes with QoS 1, and waits for the acknowledgement.
+    pub fn publish(&mut self, client: &Client, topic: &str, payload: &str, retain: bool) {
+        self.order(client, Order::Publish { topic: topic.to_owned(), payload: payload.to_owned(), retain });
+    }
+
+    fn order(&mut self, client: &Client, order: Order) {
+        let answers = client.seen.lock().answers;
+        assert!(client.orders.send(order).is_ok(), "the client is disconnected");
+        self.awaits("an acknowledgement", 2 * SOON, |_| client.seen.lock().answers > answers);
+    }
+
+    /// Returns the payloads that a client has got since the last call, and gets in the next second.
+    pub fn payloads(&mut self, client: &Client) -> Vec<String> {
+        self.nodes.world.run(1000);
+        std::mem::take(&mut client.seen.lock().payloads)
+    }
+}
+
+async fn serve(
+    node: HostId,
+    login: Login<'static>,
+    mut orders: mpsc::UnboundedReceiver<Order>,
+    seen: Arc<Mutex<Seen>>,
+) -> io::Result<()> {
+    let (mut connection, had_session) = Connection::open(node, login).await?;
+    *seen.lock() = Seen { answers: 1, had_session, payloads: Vec::new() };
+    let mut pings = tokio::time::interval(Duration::from_secs(KEEP_ALIVE_SECS.into()));
+    let (qos, id) = (QoS::AtLeastOnce, PacketId::MIN);
+    loop {
+        tokio::select! {
+            _ = pings.tick() => connection.send(Packet::PingReq).await?,
+            Some(order) = orders.recv() => match order {
+                Order::Subscribe(filter) => connection.send(mqtt::subscribe(&[filter], qos, id)).await?,
+                Order::Publish { topic, payload, retain } => {
+                    let publish = Publish { retain, ..mqtt::publish(&topic, &payload, qos, id) };
+                    connection.send(Packet::Publish(publish)).await?;
+                }
+            },
+            frame = connection.receive() => match connection.decode(&frame?) {
+                Packet::Publish(publish) => {
+                    seen.lock().payloads.push(String::from_utf8_lossy(publish.payload).into_owned());
+                    connection.send(Packet::PubAck(mqtt::ack(publish.packet_id.expect("QoS 1")))).await?;
+                }
+                Packet::PubAck(ack) if ack.reason.is_error() => panic!("a publish is refused: {ack:?}"),
+                Packet::PubAck(_) | Packet::SubAck(_) => seen.lock().answers += 1,
+                _ => {}
+            },
+        }
+    }
+}
