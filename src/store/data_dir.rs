@@ -18,9 +18,20 @@ pub struct DataDir {
     path: PathBuf,
     files: Box<dyn Files>,
     /// Holds the lock. The system releases it however the process ends. A simulated machine has only one process.
-    _lock: Option<File>,
+    _lock: Option<Lock>,
     /// Held while a file is replaced, because all files are written under one temporary name.
     writing: Mutex<()>,
+}
+
+/// The locked file of a data directory.
+#[derive(Debug)]
+struct Lock(File);
+
+impl Drop for Lock {
+    fn drop(&mut self) {
+        // Closing is not enough. A child process that another thread is starting shares the file until it runs its program.
+        let _ = self.0.unlock();
+    }
 }
 
 /// The identity that an earlier start has left.
@@ -47,7 +58,7 @@ impl DataDir {
         Ok(DataDir { path: path.to_owned(), files, _lock: lock, writing: Mutex::new(()) })
     }
 
-    fn lock(path: &Path) -> Result<File, StoreError> {
+    fn lock(path: &Path) -> Result<Lock, StoreError> {
         let failed =
             |action| move |path: &Path, error| StoreError::Io { action, path: path.to_owned(), error };
         DirBuilder::new()
@@ -81,7 +92,7 @@ impl DataDir {
         }
         // The process id is only for the message of a process that is refused. The lock holds without it.
         let _ = note_pid(&mut lock);
-        Ok(lock)
+        Ok(Lock(lock))
     }
 
     /// Returns the files in the directory.
@@ -146,4 +157,19 @@ fn note_pid(lock: &mut File) -> io::Result<()> {
     lock.set_len(0)?;
     lock.rewind()?;
     writeln!(lock, "{}", std::process::id())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::tests::Place;
+
+    #[test]
+    fn a_child_process_does_not_keep_the_lock() {
+        let place = Place::new();
+        let dir = place.open();
+        let _inherited = dir._lock.as_ref().unwrap().0.try_clone().unwrap();
+        drop(dir);
+        place.open();
+    }
 }
