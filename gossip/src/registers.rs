@@ -318,7 +318,12 @@ impl Registers {
             self.take(location);
             let Some(gone) = Version::in_lane(location, replica, &element) else { continue };
             let rest = self.best(set, hash, element.key());
-            if rest.as_ref().is_some_and(|rest| rest.write() >= gone.write()) {
+            if let Some(rest) = rest.as_ref().filter(|rest| rest.write() >= gone.write()) {
+                // An own entry that has lost only to the same write in this lane is the last one now.
+                let location = rest.location;
+                if location.slot == OWN && rest.write() == gone.write() {
+                    self.known_losers.remove(&location.dot);
+                }
                 continue;
             }
             match self.policy {
@@ -412,7 +417,7 @@ impl Registers {
         for _ in 0..MAX_AT_ONCE {
             let Some((_, dot)) = self.losers.front().copied().filter(|(due, _)| *due <= now) else { return };
             self.losers.pop_front();
-            let Some(element) = set.own().element(dot) else {
+            let Some(element) = set.own().element(dot).filter(|_| self.known_losers.contains(&dot)) else {
                 self.known_losers.remove(&dot);
                 continue;
             };

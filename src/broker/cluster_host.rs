@@ -40,12 +40,14 @@ impl RouteHost for ClusterHost {
     fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
         if let Some(broker) = self.0.upgrade() {
             broker.shares.set_peer_members(share, members);
+            broker.storage.note_group(share);
         }
     }
 
     fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex) {
         if let (Some(broker), Some(name)) = (self.0.upgrade(), &share.share) {
             broker.router.remove_peer_members(name, &share.filter, peer);
+            broker.storage.note_group(share);
         }
     }
 

@@ -1,15 +1,19 @@
 //! The life of a node in its cluster: it starts its parts, and stops or leaves.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::StartError;
 
 use super::membership::Peer;
+use super::sets::{ACCESS, RETAINED};
 use super::transport::Endpoint;
 use super::wakeups::wait_while;
 use super::{Cluster, handover, tick};
 use crate::machine::clock;
+
+/// The longest time for which a node that ends waits until its peers have what it has written.
+const FOLLOW_MAX: Duration = Duration::from_secs(2);
 
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
@@ -27,6 +31,15 @@ impl Cluster {
     pub async fn finish_work(&self, deadline: Instant) {
         wait_while(deadline, || self.has_moves(None) || self.context.peers.has_backlog()).await;
         self.streams.save_all();
+    }
+
+    /// Takes over the retained messages, users and bans of nodes that have ended, at most until `deadline`, and gives
+    /// them to the linked peers. No other node may have them.
+    pub async fn hand_on_orphans(&self, deadline: Instant) {
+        let has_orphans = || [RETAINED, ACCESS].iter().any(|set| self.sets.node().orphan_count(*set) > 0);
+        self.with_replication(clock::now(), |replication| replication.node.adopt_at_once());
+        wait_while(deadline, || has_orphans() && self.context.has_links()).await;
+        wait_while(clock::now() + FOLLOW_MAX, || !self.sets.is_followed()).await;
     }
 
     /// Has the keeper take over what this node still has, because it leaves. Call this when the keeper has got its

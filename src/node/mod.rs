@@ -26,7 +26,7 @@ mod view;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
@@ -411,7 +411,10 @@ impl Node {
         note(&self.cluster, "stops");
         self.say_goodbye(Close::ShuttingDown).await;
         self.hand_on().await;
-        self.cluster.transport.end().await;
+        self.cluster.transport.stop_membership().await;
+        // That has taken a moment, in which further sessions may have begun to move.
+        self.finish_moves(clock::now() + GOODBYE_MAX).await;
+        self.cluster.transport.abort();
         if let Some(saver) = self.saver.take() {
             saver.stop().await;
         }
@@ -456,13 +459,20 @@ impl Node {
     /// Finishes the moves of sessions, and waits until all that this node has is in two places without it, if there are
     /// nodes for that.
     async fn hand_on(&self) {
-        let (Some(saver), deadline) = (&self.saver, clock::now() + HAND_ON_MAX) else { return };
-        self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
-        saver.flush(&self.cluster, deadline).await;
+        let deadline = clock::now() + HAND_ON_MAX;
+        self.finish_moves(deadline).await;
         self.cluster.await_whole().await;
+        self.cluster.hand_on_orphans(deadline).await;
         // Clients have connected to other nodes meanwhile, and the keeper may have begun to stop, too.
+        self.finish_moves(deadline).await;
+    }
+
+    /// Finishes the moves of sessions, and gives the keeper all changes, at most until `deadline`.
+    async fn finish_moves(&self, deadline: Instant) {
         self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
-        saver.flush(&self.cluster, deadline).await;
+        if let Some(saver) = &self.saver {
+            saver.flush(&self.cluster, deadline).await;
+        }
     }
 
     /// Tells the other nodes not to wait for this one, and disconnects the clients.

@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 /// The most lines of a holding, and the most that it notes of others. Beyond them, the oldest are forgotten, and their
 /// messages may come twice from a holding that is as old.
 const LINES_MAX: usize = 16;
+/// The most moves that a holding notes. Each takes room in every write of its progress.
+const MOVES_MAX: usize = 8;
 
 /// How recent a holding's knowledge of its client is. The holding with the highest rank has the packet identifiers
 /// that the client knows.
@@ -32,6 +34,8 @@ pub struct Version {
     is_open: bool,
     /// The lines of holdings that were merged into it.
     merged: Vec<Dot>,
+    /// The claims of the last owners that have handed it over, oldest first.
+    moved_from: Vec<u64>,
 }
 
 /// The name of a message in all holdings of its session.
@@ -51,6 +55,7 @@ impl Version {
         lines: Vec::new(),
         is_open: false,
         merged: Vec::new(),
+        moved_from: Vec::new(),
     };
 
     /// Returns whether the holding has a version. Those of release a0e3e2a have none.
@@ -76,6 +81,18 @@ impl Version {
         self.lines.drain(..self.lines.len().saturating_sub(LINES_MAX));
         self.is_open = true;
         true
+    }
+
+    /// Notes that the owner with this claim has handed the holding over.
+    pub fn note_move(&mut self, claim: u64) {
+        self.moved_from.push(claim);
+        self.moved_from.drain(..self.moved_from.len().saturating_sub(MOVES_MAX));
+    }
+
+    /// Returns whether the owner with this claim has handed the holding over. If that owner has ended without the
+    /// receipt, its disk and its copy have a remnant of the session, with nothing that this holding has not got.
+    pub fn has_moved_from(&self, claim: u64) -> bool {
+        self.moved_from.contains(&claim)
     }
 
     /// Ends the last line, because another holding may continue it.

@@ -45,6 +45,8 @@ pub enum Fault {
     Add,
     /// It reaches no other node.
     Cut,
+    /// It reaches no other node and no device.
+    Unplug,
     /// It does not reach this node.
     CutFrom(HostId),
     /// Its lines to other nodes are [poor](POOR).
@@ -90,6 +92,7 @@ impl Step {
             Add,
             Cut,
             Cut,
+            Unplug,
             CutFrom(other),
             PoorLines,
             SlowDisk,
@@ -247,13 +250,16 @@ impl Operator {
         let world = &mut self.nodes.world;
         let others = match fault {
             Fault::CutFrom(other) => other..other + 1,
+            Fault::Unplug => 0..usize::from(u8::MAX),
             _ => 1..usize::from(u8::MAX),
         };
         let ways = others.filter(|other| *other != node).flat_map(|other| [(node, other), (other, node)]);
         match (fault, is_on) {
             (Fault::Pause, true) => world.pause(node),
             (Fault::Pause, false) => world.resume(node),
-            (Fault::Cut | Fault::CutFrom(_), _) => ways.for_each(|way| world.network().cut(way, is_on)),
+            (Fault::Cut | Fault::Unplug | Fault::CutFrom(_), _) => {
+                ways.for_each(|way| world.network().cut(way, is_on))
+            }
             (Fault::PoorLines, true) => world.network().lines.extend(ways.map(|way| (way, POOR))),
             (Fault::PoorLines, false) => {
                 world.network().lines.retain(|(from, to), _| ![from, to].contains(&&node))
@@ -277,10 +283,7 @@ impl Operator {
             if now < mend_at || fault.ends_process() && is_running {
                 return;
             }
-            // A careful operator waits until all other nodes are there.
-            if fault == Fault::Forget
-                && (self.open.len() > 1 && now < mend_at + PATIENCE / 2 || !self.nodes.forget(node))
-            {
+            if fault == Fault::Forget && !self.nodes.forget(node) {
                 return;
             }
             self.mend(fault, node);

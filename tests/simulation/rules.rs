@@ -88,6 +88,109 @@ fn a_minority_publishes_no_wills_of_others_until_it_is_told_to_forget_them() {
 }
 
 #[test]
+fn a_node_without_a_network_leaves_the_wills_to_its_keeper() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let watcher = script.subscriber(2, "w", "will");
+        let hosts = [("a", true), ("b", false)].map(|(id, lasts)| {
+            script.connect(1, Login { will: Some(("will", id, None)), lasts, ..lasting(id) }).host
+        });
+        script.nodes.world.run(1000);
+        let others = [2, 3, hosts[0], hosts[1]];
+        script.separate(&[1], &others, true);
+        script.nodes.world.run(90_000);
+        assert_eq!(script.payloads(&watcher), ["b", "a"]);
+        script.separate(&[1], &others, false);
+        script.nodes.world.run(30_000);
+        assert_eq!(script.payloads(&watcher), [""; 0]);
+    });
+}
+
+#[test]
+fn a_node_is_not_forgotten_while_its_keeper_is_away() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, "c");
+        let keeper = script.keeper_of(1);
+        let third = 2 + 3 - keeper;
+        [1, keeper].into_iter().for_each(|node| script.nodes.world.power_off(node));
+        script.nodes.world.run(SOON);
+        assert!(script.nodes.forget(1));
+        script.nodes.remove(1);
+        script.nodes.world.run(20_000);
+        let publisher = script.client(third, "p");
+        script.publish(&publisher, "a", "x", false);
+        script.nodes.world.run(20_000);
+        script.start(keeper);
+        script.await_converged(4 * SOON);
+        let client = script.connect(third, lasting("c"));
+        assert_eq!(script.payloads(&client), ["x"]);
+    });
+}
+
+/// The node knows no routes of its own earlier start, and the third node drops them when it says so.
+#[test]
+fn sessions_miss_nothing_while_their_node_is_back_and_its_keeper_is_away() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, "c");
+        let keeper = script.keeper_of(1);
+        script.nodes.world.power_off(keeper);
+        restart_with(script, 1, Contents::new());
+        for (node, id) in [(1, "own"), (2 + 3 - keeper, "other")] {
+            script.nodes.world.run(150_000);
+            let publisher = script.client(node, id);
+            script.publish(&publisher, "a", id, false);
+        }
+        script.start(keeper);
+        script.await_converged(4 * SOON);
+        let client = script.connect(1, lasting("c"));
+        let mut payloads = script.payloads(&client);
+        payloads.sort();
+        assert_eq!(payloads, ["other", "own"]);
+    });
+}
+
+#[test]
+fn a_group_misses_nothing_while_its_node_is_the_last_to_start() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let member = script.connect(1, lasting("c"));
+        script.subscribe(&member, "$share/g/a");
+        script.nodes.world.kill(member.host);
+        script.nodes.world.run(SOON);
+        let keeper = script.keeper_of(1);
+        let third = 2 + 3 - keeper;
+        (1..=3).for_each(|node| script.nodes.world.power_off(node));
+        script.start(third);
+        let publisher = script.client(third, "p");
+        script.publish(&publisher, "a", "x", false);
+        [keeper, 1].into_iter().for_each(|node| script.start(node));
+        let member = script.connect(1, lasting("c"));
+        script.nodes.world.run(SOON);
+        assert_eq!(script.payloads(&member), ["x"]);
+    });
+}
+
+#[test]
+fn retained_messages_outlive_quick_restarts_without_data_directories() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, |config| config.data_dir = None);
+        let publisher = script.client(1, "p");
+        (0..50).for_each(|number| script.publish(&publisher, &format!("a/{number}"), "x", true));
+        for node in (1..=4).cycle().take(12) {
+            script.nodes.terminate(node);
+            script.awaits("the node stops", SOON, |script| !script.nodes.world.is_running(node));
+            script.start(node);
+            assert_eq!(script.nodes.metric(node, "retained_messages"), Some(50.0), "when n{node} is ready");
+        }
+        script.nodes.world.run(2 * SOON);
+        let subscriber = script.subscriber(1, "s", "a/+");
+        assert_eq!(script.payloads(&subscriber).len(), 50);
+    });
+}
+
+#[test]
 fn sessions_outlive_their_zone() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |config| {

@@ -78,6 +78,13 @@ impl Script {
         self.view(node).members.iter().rfind(|it| it.name == name_of(of).as_str()).map(|it| it.state)
     }
 
+    /// Returns the node that has the copy of this one.
+    pub fn keeper_of(&mut self, node: HostId) -> HostId {
+        let own = self.view(node).members.into_iter().rfind(|it| it.name == name_of(node).as_str());
+        let keeper = own.and_then(|own| own.copy).expect("the node has a keeper");
+        self.nodes.members().into_iter().find(|it| name_of(*it).as_str() == keeper).expect("a member")
+    }
+
     /// Waits until each node has converged, and knows each member once and as alive.
     #[track_caller]
     pub fn await_converged(&mut self, limit: Millis) {

@@ -15,7 +15,9 @@ use crate::event::{Event, RestartReason};
 use crate::head::Head;
 use crate::lane::Change;
 use crate::membership::{MemberState, Observation, Status};
+use crate::registers::Registers;
 use crate::replica::{Incarnation, NodeName, ReplicaId};
+use crate::set::ReplicatedSet;
 
 /// This node's knowledge of another replica.
 #[derive(Debug)]
@@ -47,6 +49,8 @@ pub(super) struct Member {
     pub returned: bool,
     /// Whether it needs the elements of its node's earlier starts no longer. See [`Node::hold_earlier_starts`].
     has_settled: bool,
+    /// Whether it is held for a later start, and other nodes take over its entries already.
+    is_orphaned: bool,
 }
 
 /// News of a lane beyond the applied state.
@@ -79,6 +83,7 @@ impl Member {
             conflict_reported: false,
             returned: false,
             has_settled: false,
+            is_orphaned: false,
         }
     }
 
@@ -259,7 +264,8 @@ impl Node {
         // The elements of an earlier start count until everything that the later start began with is here. The later
         // one may have died before any node had that.
         if let Some(newer) = self.newer_than(replica)
-            && self.has_all_of(&newer, now)
+            && self.has_all_of(&newer)
+            && !self.holds_for(&newer, now)
             && !self.vouches_for(replica, now)
             && !(alive && self.is_established(&newer, now))
         {
@@ -453,7 +459,7 @@ impl Node {
         }
         let Some(newest) = known.iter().max().map(|newest| (*newest).clone()) else { return };
         let older: Vec<ReplicaId> = known.into_iter().filter(|older| **older < newest).cloned().collect();
-        let complete = self.has_all_of(&newest, now);
+        let (complete, is_held) = (self.has_all_of(&newest), self.holds_for(&newest, now));
         // For a while after a restart, other nodes still have answers of the previous incarnation, even if its number
         // is the higher one.
         let is_outlived = self.members.get(&newest).is_some_and(Member::is_live)
@@ -479,21 +485,48 @@ impl Node {
             }
             let known = self.members.get(&older);
             let empty = known.is_none_or(|member| self.set_ids().all(|set| member.known_seq(set) == 0));
-            if complete || empty {
+            if complete && !is_held || empty {
                 self.counters.superseded += 1;
                 self.drop_member(&older, None, now);
+            } else if complete
+                && self
+                    .members
+                    .get_mut(&older)
+                    .is_some_and(|it| !std::mem::replace(&mut it.is_orphaned, true))
+            {
+                for (set, registers) in self.sets.iter().zip(&mut self.registers) {
+                    registers.iter_mut().for_each(|registers| registers.orphan_lane(set, &older, now));
+                }
             }
         }
     }
 
     /// Returns whether the replica's elements can take the place of those of earlier starts. For this node itself that is
     /// true.
-    fn has_all_of(&self, replica: &ReplicaId, now: Instant) -> bool {
+    fn has_all_of(&self, replica: &ReplicaId) -> bool {
         let applied = |set| self.lane(set, replica).map_or(0, |lane| lane.head().seq);
-        self.members.get(replica).is_none_or(|member| {
-            let is_held = !member.has_settled && now.saturating_duration_since(member.first_seen) < self.hold;
-            member.is_restored(applied) && !is_held
-        })
+        self.members.get(replica).is_none_or(|member| member.is_restored(applied))
+    }
+
+    /// Returns whether the replica still needs the elements of its node's earlier starts.
+    fn holds_for(&self, replica: &ReplicaId, now: Instant) -> bool {
+        let holds = |member: &Member| {
+            !member.has_settled && now.saturating_duration_since(member.first_seen) < self.hold
+        };
+        self.members.get(replica).is_some_and(holds)
+    }
+
+    /// Returns whether this node has entries that it cannot give a replica which has just started: orphans, and those
+    /// of the replica's earlier starts.
+    pub fn withholds_from(&self, replica: &ReplicaId) -> bool {
+        let adopts = |(set, registers): (&ReplicatedSet, &Option<Registers>)| {
+            let Some(registers) = registers.as_ref().filter(|it| it.adopts()) else { return false };
+            let mut earlier =
+                self.incarnations(&replica.name).filter(|(it, member)| *it < replica && !member.is_orphaned);
+            registers.orphans() > 0
+                || earlier.any(|(it, _)| set.lane(it).is_some_and(|lane| lane.elements().len() > 0))
+        };
+        self.sets.iter().zip(&self.registers).any(adopts)
     }
 
     /// Keeps the elements of a node's earlier starts until [`Node::handle_settled`] is called for its latest one, but at

@@ -262,6 +262,12 @@ impl Node {
         self.stamped(set).1.orphans()
     }
 
+    /// Takes over the entries of dropped replicas from now on without waiting for this node's turn. A node that is
+    /// about to end calls this, because nodes that have started since a replica was dropped lack its entries.
+    pub fn adopt_at_once(&mut self) {
+        self.config.adoption_patience = std::time::Duration::ZERO;
+    }
+
     /// Returns the number of tombstones in this node's lane.
     ///
     /// # Panics

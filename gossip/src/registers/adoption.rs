@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use siphasher::sip::SipHasher13;
 
-use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, PAUSE, Registers};
+use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, Orphans, PAUSE, Registers, Version};
 use crate::element::Element;
 use crate::entry::Entry;
 use crate::replica::{NodeName, ReplicaId};
@@ -31,6 +31,32 @@ impl Registers {
         self.orphans.insert(self.next_orphan, orphan);
         self.put(EntryLocation { hash, slot: ORPHAN, dot: self.next_orphan });
         self.next_orphan += 1;
+    }
+
+    /// Returns whether the entries of a dropped replica stay.
+    pub fn adopts(&self) -> bool {
+        self.policy == Orphans::Adopted
+    }
+
+    /// Makes orphans of the winners that only this lane has. The lane stays for now, but not all nodes get it.
+    pub fn orphan_lane(&mut self, set: &ReplicatedSet, replica: &ReplicaId, now: Instant) {
+        let lane = set.lane(replica).filter(|_| self.adopts());
+        let Some((lane, slot)) = lane.zip(self.slot_of(set, replica)) else { return };
+        for (dot, element) in lane.elements() {
+            let hash = self.hash(element.key());
+            let location = EntryLocation { hash, slot, dot };
+            let Some(own) = Version::in_lane(location, replica, element) else { continue };
+            if self
+                .versions(set, hash, element.key())
+                .all(|it| it.location == location || it.write() < own.write())
+            {
+                let writer = own.header.writer(replica);
+                self.orphan(
+                    hash,
+                    Orphan { element: element.clone(), writer, lane: replica.clone(), since: now },
+                );
+            }
+        }
     }
 
     /// Takes over some of the orphans that are this node's turn, with their original stamps. `others` are the other

@@ -296,6 +296,7 @@ impl Broker {
             // that the node is gone.
             let expects_stale_session =
                 !connect.clean_start && cluster.handovers.note_possible_stale_session(client.id(), batch.now);
+            let may_lack_claims = !connect.clean_start && cluster.awaits_first_peer();
             let mut state = client.lock();
             let ClientState { record, session, .. } = &mut *state;
             if expects_stale_session {
@@ -310,7 +311,8 @@ impl Broker {
             }
             if !is_present {
                 state.record.lineage.began = Some(claimed.stamp.0);
-                state.record.lineage.unconfirmed = claimed.expects_stale_session || !is_new;
+                state.record.lineage.unconfirmed =
+                    claimed.expects_stale_session || !is_new || may_lack_claims;
             }
             state.note_opened();
             let has_ended = state.record.ended;

@@ -20,6 +20,7 @@ use crate::session::Session;
 use crate::session::image::NUMBER_MAX;
 use crate::session::pending_replays::SessionPart;
 use crate::session::saved::SavedMessages;
+use crate::session::version::Dot;
 use crate::session::version::Rank;
 use crate::topic::SubscriptionFilter;
 
@@ -115,12 +116,18 @@ impl Broker {
         let is_restored = matches!(source, ImageSource::Disk(..));
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.fresh = None;
-        if !matches!(source, ImageSource::Move(_)) {
-            ancestry.version.fork();
+        match source {
+            ImageSource::Move(_) => ancestry.version.note_move(head.claim),
+            _ => ancestry.version.fork(),
         }
         if matches!(source, ImageSource::Disk(..) | ImageSource::Copy(_)) {
             let restored_on = cluster.filter(|_| is_restored).map(|cluster| cluster.streams.number());
-            ancestry.fresh = Some(Fresh { last: ancestry.version.last(), restored_on, since: Some(now) });
+            ancestry.fresh = Some(Fresh {
+                last: ancestry.version.last(),
+                restored_on,
+                since: Some(now),
+                is_merged: false,
+            });
         }
         if let ImageSource::Copy(part) = &mut source {
             ancestry.notes.had_below = had_below(part);
@@ -179,9 +186,29 @@ impl Broker {
         let now = clock::now();
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.notes.had_below = had_below(&part);
+        ancestry.fresh = Some(Fresh {
+            last: ancestry.version.last(),
+            restored_on: None,
+            since: Some(now),
+            is_merged: false,
+        });
         session.continue_from_copy(&mut part);
         let body = session.export(&mut SessionPart::none(), &[], now);
-        self.merge_image(client, SessionImage { head, body, ancestry }).map(drop)
+        let (fresh, before) = {
+            let mut state = client.lock();
+            (state.record.lineage.ancestry.fresh, state.last_message())
+        };
+        self.merge_image(client, SessionImage { head, body, ancestry })?;
+        // A holding that waits for its owner stays fresh: origins go on sending their messages to both.
+        let mut state = client.lock();
+        let after = state.last_message();
+        let own = state.record.lineage.ancestry.allocate();
+        own.fresh = fresh.filter(|_| !own.is_served).map(|fresh| Fresh {
+            last: if after == before { fresh.last } else { own.version.last() },
+            is_merged: true,
+            ..fresh
+        });
+        Ok(())
     }
 
     /// Returns the parts of an image: its head, a session without a connection, and an ancestry with a version.
@@ -224,6 +251,15 @@ impl Broker {
         let due = state.record.timers.expiry.map_or(due, |ends| due.min(ends.at()));
         state.record.will = Some(Box::new(will));
         self.sessions.set_will_timer(client, state, due.max(earliest));
+    }
+}
+
+impl ClientState {
+    /// Returns the name of the last message that the session has got.
+    fn last_message(&mut self) -> Option<Dot> {
+        self.record.lineage.advance(&mut self.session);
+        let version = &self.record.lineage.ancestry.version;
+        version.dot(version.last())
     }
 }
 

@@ -151,6 +151,11 @@ impl Broker {
             return Err(MalformedSession);
         }
         let mut had_below = BTreeMap::new();
+        if let Some(fresh) = &mut other.ancestry.fresh
+            && state.record.lineage.ancestry.version.has_moved_from(other.head.claim)
+        {
+            fresh.last = 0;
+        }
         // Then the other holding has got nothing that the session has not had, or gets from the origins.
         let mut descends = !had_more_filters && state.record.lineage.ancestry.includes(&other.ancestry);
         if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {

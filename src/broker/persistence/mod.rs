@@ -12,6 +12,7 @@ mod durability_gate;
 mod entries;
 mod forwards;
 mod full_sync;
+mod groups;
 mod positions;
 mod restore;
 mod sessions;
@@ -75,6 +76,7 @@ pub(crate) struct Unsaved {
     sessions: UnsavedSessions,
     positions: SavedPositions,
     batches: Batches,
+    groups: groups::SavedGroups,
     /// Restored messages for shared subscriptions whose origins had a copy.
     restored_shares: Mutex<Vec<RestoredShare>>,
     /// The calls that wait until all changes so far are stored.
@@ -276,6 +278,7 @@ impl Broker {
             self.storage.unsaved.batches.number(&cluster.sets.me(), changes);
         }
         changes.append(kept);
+        self.take_groups(changes);
         let count = self.storage.unsaved.collected.swap(0, Ordering::Relaxed);
         Saving {
             waiting: Waiting(waiting, if covers { streams } else { SavedStreams::default() }),

@@ -58,6 +58,7 @@ impl Broker {
         self.storage.unsaved.has_disk.store(true, Ordering::Relaxed);
         self.note_unsaved();
         self.storage.restore_positions(state, &mut restored.unreadable)?;
+        self.storage.restore_groups(state, &mut restored.unreadable)?;
         self.storage.restore_pins(state, &mut restored.unreadable)?;
         self.restore_sessions(state, &mut restored, clocks)?;
         self.storage.copies.restore(state, &mut restored.unreadable)?;

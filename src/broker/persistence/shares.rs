@@ -51,7 +51,7 @@ impl Broker {
                 messages.iter().filter(|(_, origin)| origins.contains(origin)).map(|(number, _)| *number);
             let mut state = client.lock();
             // After a merge, the numbers may be those of other messages.
-            if state.record.lineage.ancestry.fresh.is_some() {
+            if state.record.lineage.ancestry.is_as_restored() {
                 state.session.remove_numbers(&numbers.collect::<Vec<_>>());
                 state.note_unsaved();
             }

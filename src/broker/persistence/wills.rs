@@ -99,7 +99,7 @@ impl Broker {
         self.drop_orphaned_wills(|_| true);
         for client in self.sessions.registry.clients().filter(|_| of_sessions) {
             let mut state = client.lock();
-            if state.record.lineage.ancestry.fresh.is_some_and(|fresh| fresh.restored_on.is_some()) {
+            if state.record.lineage.ancestry.is_as_restored() {
                 self.sessions.end_will(&client, &mut state);
             }
         }

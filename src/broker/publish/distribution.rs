@@ -1,6 +1,7 @@
 //! The way of a message to its subscribers, on this node and others.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use rumormq_gossip::Stamp;
 
@@ -128,6 +129,11 @@ impl BrokerContext {
     /// Returns whether the node has still to learn what other nodes have done for its earlier starts.
     pub(crate) fn is_returning(&self) -> bool {
         self.cluster.get().is_some_and(|cluster| cluster.copies.is_returning())
+    }
+
+    /// See [`Copies::is_cut_off_from`](crate::cluster::copies::Copies::is_cut_off_from).
+    pub(crate) fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
+        self.cluster.get().is_some_and(|cluster| cluster.copies.is_cut_off_from(heard, now))
     }
 
     /// Returns whether a client has been connected to another node since this claim on its session.

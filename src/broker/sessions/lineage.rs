@@ -29,7 +29,8 @@ pub struct Lineage {
 pub struct Ancestry {
     pub version: Version,
     pub notes: ForkNotes,
-    /// Set for a holding that comes from a disk or a copy, and has met neither its client nor another holding.
+    /// Set for a holding that comes from a disk or a copy, and has met neither its client nor a holding from
+    /// another node.
     pub fresh: Option<Fresh>,
     /// Whether the client has connected to this holding. Only then does its rank grow.
     #[serde(skip)]
@@ -59,6 +60,9 @@ pub struct Fresh {
     pub restored_on: Option<u64>,
     #[serde(skip)]
     pub since: Option<Instant>,
+    /// Whether a copy was merged into the holding.
+    #[serde(skip)]
+    pub is_merged: bool,
 }
 
 impl Empty for Ancestry {
@@ -119,6 +123,11 @@ impl Ancestry {
     /// Returns the rank up to which the holding knows all changes of subscriptions, noted or not.
     fn since(&self) -> Rank {
         self.notes.since.unwrap_or(self.version.rank)
+    }
+
+    /// Returns whether the holding comes from this node's disk, and has met neither its client nor another holding.
+    pub fn is_as_restored(&self) -> bool {
+        self.fresh.is_some_and(|fresh| fresh.restored_on.is_some() && !fresh.is_merged)
     }
 
     /// Returns how recent the holding's knowledge of a filter is.

@@ -26,7 +26,11 @@ impl Forget {
             return print(&body);
         }
         let ForgottenView { node, done } = parse(&body)?;
-        let when = if done { "" } else { " as soon as its sessions are taken over" };
+        let when = if done {
+            ""
+        } else {
+            " as soon as its sessions are taken over, and all other members are there or forgotten, too"
+        };
         print(&format!("{node} is forgotten{when}"))
     }
 }

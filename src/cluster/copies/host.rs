@@ -1,11 +1,13 @@
 //! The interface to the broker, which has the contents of the copies on this node.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use rumormq_gossip::{ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::host::MalformedSession;
+use crate::session::pending_replays::StreamPosition;
 
 /// The number of a copy on this node.
 pub type CopyId = u64;
@@ -134,6 +136,8 @@ pub trait CopyHost {
     /// The session cannot be read. It is dropped from the copy.
     fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession>;
 
+    /// Returns how far the sessions of a copy were in the streams of other nodes.
+    fn copied_positions(&self, copy: CopyId) -> BTreeMap<ReplicaId, StreamPosition>;
     /// Drops a client's session from a copy.
     fn forget_copied(&self, copy: CopyId, client: &str);
 

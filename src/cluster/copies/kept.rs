@@ -1,12 +1,13 @@
 //! Decides what becomes of the copies on this node.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
 
 use super::wire::{CustodyMessage, DiskState};
-use super::{CopyId, CopyScope, CopyStage, KeptCopy, Outdated};
+use super::{Copies, CopyId, CopyScope, CopyStage, KeptCopy, Outdated};
 use crate::cluster::Cluster;
 
 /// The keeper delivers the streams of a node that is away for this time.
@@ -17,6 +18,8 @@ const WILLS_AFTER: Duration = Duration::from_secs(10);
 const TAKE_AFTER: Duration = Duration::from_secs(60);
 /// How long after its return the replicated sets of a node with link protocol 4 have arrived.
 const SYNC: Duration = Duration::from_secs(1);
+/// The time after a split in which a keeper has told which wills it has published.
+const TOLD_WITHIN: Duration = Duration::from_secs(5);
 /// The time between two messages about one copy.
 const TELL_EVERY: Duration = Duration::from_millis(300);
 
@@ -26,6 +29,8 @@ pub(super) struct Watches {
     pub copies: BTreeMap<CopyId, Watch>,
     /// Since when this node sees fewer than half of the members.
     minority_since: Option<Instant>,
+    /// The last time in which it has assumed that it is itself cut off, with the time until keepers have reported.
+    cut_off: Option<Range<Instant>>,
     last_tick: Option<Instant>,
 }
 
@@ -52,13 +57,16 @@ pub(super) struct Watch {
 pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
     let copies = cluster.context.host.copies();
     let is_any_away = copies.iter().any(|copy| !cluster.context.answers(&copy.head.of));
-    let is_minority = is_any_away && cluster.is_minority(now);
+    let is_minority = (is_any_away || !cluster.context.reaches_all()) && cluster.is_minority(now);
     let (waits, last_tick) = {
         let mut watches = cluster.copies.watches.lock();
         watches.copies.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
         watches.minority_since = is_minority.then(|| watches.minority_since.unwrap_or(now));
         let waits =
             watches.minority_since.is_some_and(|since| now < since + cluster.context.config.minority_wait);
+        if let Some(since) = watches.minority_since.filter(|_| waits) {
+            watches.cut_off = Some(since..now + TOLD_WITHIN);
+        }
         (waits, watches.last_tick.replace(now))
     };
     for copy in &copies {
@@ -75,6 +83,14 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
     }
 }
 
+impl Copies {
+    /// Returns whether a client that was last heard at this time has fallen silent together with most other nodes. Then
+    /// this node has probably lost its network, and its keeper publishes the client's will.
+    pub fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
+        self.watches.lock().cut_off.as_ref().is_some_and(|time| heard <= time.start && now < time.end)
+    }
+}
+
 impl Cluster {
     /// Returns whether this node sees fewer than half of the members. Those that have announced a stop do not count.
     fn is_minority(&self, now: Instant) -> bool {
@@ -83,10 +99,12 @@ impl Cluster {
         2 * (seen + 1) < others.len() + 1
     }
 
-    /// Returns whether this node answers for a copy: no keeper that has passed it on does.
+    /// Returns whether this node answers for a copy: no keeper that has passed it on does. A keeper that stops does not.
     pub(super) fn answers_for(&self, copy: &KeptCopy) -> bool {
         let me = self.sets.me();
-        let is_away = |node: &ReplicaId| *node != me && !self.context.answers(node);
+        let is_away = |node: &ReplicaId| {
+            *node != me && !(self.context.answers(node) && self.context.is_reachable(node))
+        };
         !copy.head.is_arriving && copy.head.of != me && copy.nodes.iter().skip(1).all(is_away)
     }
 

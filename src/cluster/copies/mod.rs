@@ -26,7 +26,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::watch;
 
 pub use host::{Copied, CopyHead, CopyHost, CopyId, CopyStage, KeptCopy, Outdated, PublishedWill};
@@ -36,11 +36,16 @@ use own::OwnCopy;
 pub use own::{CopyBatch, CopyOutcome, CopyScope, Keeper};
 use questions::OpenQuestions;
 use receiving::IncomingCopies;
+use returning::Settlement;
 use wire::{CopyMessage, CustodyMessage};
 
 use super::membership::{PROCESS, RESTORED, RETURNING};
 use super::{Cluster, ClusterContext};
+use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
+
+/// The most members that are being forgotten at one time. A cluster has fewer.
+const GIVEN_UP_MAX: usize = 1000;
 
 /// The copy of this node's state, and those of other nodes. No other lock of the cluster is taken under these.
 pub struct Copies {
@@ -51,6 +56,8 @@ pub struct Copies {
     incoming: IncomingCopies,
     watches: Mutex<Watches>,
     questions: OpenQuestions,
+    /// The members that leave or are to be forgotten, for as long as a node asks about them.
+    given_up: Mutex<ExpiringMap<NodeName, ()>>,
     /// See [`PROCESS`].
     process: u64,
     /// See [`RESTORED`].
@@ -59,10 +66,7 @@ pub struct Copies {
     is_returning: AtomicBool,
     /// Whether a keeper's copy [outdates](Outdated::Sessions) the sessions that the node has found on its disk.
     is_outdated: AtomicBool,
-    /// Whether the node has begun to ask its peers about its earlier starts, and has not settled them.
-    is_settling: AtomicBool,
-    /// Whether the node needs the routes and claims of its earlier starts no longer.
-    has_settled: AtomicBool,
+    settlement: Mutex<Settlement>,
     /// Whether the node stops or leaves. It then takes nothing of other nodes any more.
     is_stopping: AtomicBool,
 }
@@ -76,12 +80,12 @@ impl Copies {
             incoming: IncomingCopies::default(),
             watches: Mutex::default(),
             questions: OpenQuestions::default(),
+            given_up: Mutex::new(ExpiringMap::new(GIVEN_UP_MAX, WhenFull::ReplaceEarliest)),
             process: getrandom::u64().unwrap_or_default(),
             is_restored: AtomicBool::new(false),
             is_returning: AtomicBool::new(false),
             is_outdated: AtomicBool::new(false),
-            is_settling: AtomicBool::new(false),
-            has_settled: AtomicBool::new(false),
+            settlement: Mutex::new(Settlement::Alone),
             is_stopping: AtomicBool::new(false),
         }
     }
@@ -90,7 +94,7 @@ impl Copies {
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
         let flags = [
             (RESTORED, self.is_restored.load(Ordering::Relaxed)),
-            (RETURNING, !self.has_settled.load(Ordering::Relaxed)),
+            (RETURNING, self.settlement() != Settlement::Done),
         ];
         let flags = flags
             .into_iter()
@@ -114,6 +118,10 @@ impl Copies {
     /// Notes that the node stops or leaves.
     pub fn note_stopping(&self) {
         self.is_stopping.store(true, Ordering::Release);
+    }
+
+    fn settlement(&self) -> Settlement {
+        *self.settlement.lock()
     }
 
     fn is_stopping(&self) -> bool {

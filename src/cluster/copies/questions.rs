@@ -1,7 +1,6 @@
 //! Asks all nodes what they hold of one node, and answers such questions.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::Ordering;
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -9,6 +8,7 @@ use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
 use tokio::time::sleep;
 
 use super::CopyStage;
+use super::returning::Settlement;
 use super::wire::{CustodyMessage, CustodyQuestion, Held};
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, origin_of};
@@ -33,8 +33,8 @@ pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, BTreeMap<ReplicaId, Held>>>)
 pub(super) struct Answers {
     /// The sum of the answers.
     pub held: Held,
-    /// The nodes that were asked and have answered.
-    pub from: BTreeSet<NodeName>,
+    /// The nodes that have answered, each with whether it is busy.
+    pub from: BTreeMap<NodeName, bool>,
     /// Whether all have answered, none is busy, and no session waits for an origin that can be reached.
     pub is_quiet: bool,
 }
@@ -72,12 +72,16 @@ impl Cluster {
         wait_while(clock::now() + ANSWER_MAX, || asked.iter().any(is_awaited)).await;
         let answers = open.lock().remove(&number).unwrap_or_default();
         let mut held = self.answer_custody(&me, question);
-        let (has_all, from) =
-            (answers.len() >= asked.len(), answers.keys().map(|it| it.name.clone()).collect());
+        let (has_all, from) = (
+            answers.len() >= asked.len(),
+            answers.iter().map(|(from, it)| (from.name.clone(), it.is_busy)).collect(),
+        );
         for answer in answers.into_values() {
             held.is_busy |= answer.is_busy;
             held.is_whole &= answer.is_whole;
             held.needs.extend(answer.needs);
+            held.unknown.extend(answer.unknown);
+            held.groups.extend(answer.groups);
             answer
                 .keepers
                 .into_iter()
@@ -98,20 +102,35 @@ impl Cluster {
         let (about, is_meant): (_, &dyn Fn(&ReplicaId) -> bool) = match question {
             CustodyQuestion::Stops => {
                 // The sessions of this node's last start may still need the sender's streams.
-                held.is_busy = self.copies.is_settling.load(Ordering::Relaxed) && *asker != self.sets.me();
+                held.is_busy = self.copies.settlement() == Settlement::Asking && *asker != self.sets.me();
                 return held;
             }
             CustodyQuestion::Forget(name) => {
                 self.end_membership(name);
                 return held;
             }
-            CustodyQuestion::Returned(_) => (&asker.name, &|of| of.name == asker.name && of != asker),
-            CustodyQuestion::TakeOver(name) => (name, &|of| of.name == *name),
+            CustodyQuestion::Returned(_) => {
+                if *asker != self.sets.me() {
+                    held.unknown = self.unknown_members(clock::now());
+                    held.is_whole &= !self.sets.node().withholds_from(asker);
+                }
+                if !held.unknown.is_empty() {
+                    held.groups = self.sets.former_groups();
+                }
+                (&asker.name, &|of| of.name == asker.name && of != asker)
+            }
+            CustodyQuestion::TakeOver(name) => {
+                let now = clock::now();
+                self.copies.given_up.lock().insert(name.clone(), (), now + 2 * (ANSWER_MAX + PAUSE_MAX), now);
+                (name, &|of| of.name == *name)
+            }
         };
         for copy in
             self.context.host.copies().iter().filter(|it| is_meant(&it.head.of) && self.answers_for(it))
         {
-            held.is_busy |= copy.head.stage < CopyStage::Taken && !self.copies.is_stopping();
+            // A node that stops leaves the copy to its own keeper.
+            held.is_busy |=
+                copy.head.stage < CopyStage::Taken && !(self.copies.is_stopping() && held.is_whole);
             match question {
                 CustodyQuestion::Returned(disk) => {
                     self.judge_copy(copy, disk);
@@ -165,10 +184,26 @@ impl Cluster {
     }
 
     /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over
-    /// first.
+    /// first. Any member that is away may be that keeper, so this waits until each is back or is to be forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
+        while self.member_answers(name) == Some(false) && self.awaits_member(name) {
+            self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
+            sleep(PAUSE_MAX).await;
+        }
+        if self.member_answers(name) != Some(false) {
+            return;
+        }
         self.have_taken_over(name).await;
         self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
+    }
+
+    /// Returns whether a member other than this one is away, and may come back.
+    fn awaits_member(&self, besides: &NodeName) -> bool {
+        let now = clock::now();
+        let mut members = self.transport.recent_members(now);
+        members.extend(self.sets.node().replicas().map(|replica| replica.name.clone()));
+        members.retain(|name| name != besides && self.copies.given_up.lock().get(name, now).is_none());
+        members.iter().any(|name| !self.sets.has_left(name) && self.member_answers(name) == Some(false))
     }
 
     fn end_membership(&self, name: &NodeName) {

@@ -1,10 +1,10 @@
 //! The start of a node: it learns what other nodes hold of its earlier starts, before anything of these is dropped.
 //!
 //! Its disk may be empty, old, or some milliseconds behind its copy. Until the keepers have compared their copies with
-//! it, all nodes keep the routes of its last start, and origins keep what they send to it. So a session that is only in
+//! it, all nodes keep the routes of its last start, and origins keep what they send to it, as the node does with its own publishes. So a session that is only in
 //! a copy misses nothing.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -15,17 +15,26 @@ use tokio::sync::oneshot;
 use super::questions::pause;
 use super::wire::{CustodyMessage, CustodyQuestion, DiskState};
 use crate::cluster::membership::RETURNING;
-use crate::cluster::{Cluster, wakeups};
+use crate::cluster::{Cluster, origin_of, wakeups};
 use crate::machine::clock;
 
-/// How long a node waits for a member that may have its copy and cannot be reached.
-const UNHEARD_MAX: Duration = Duration::from_secs(30);
-/// The longest time for which origins keep all their forwards.
+/// The longest time for which origins keep all their forwards while no member is away that may have a copy.
 const HOLD_MAX: Duration = Duration::from_secs(100);
 /// The time in which a keeper with link protocol 4 has taken over the copy of a node that is back without its sessions.
 const PROTOCOL_4_TAKES: Duration = Duration::from_secs(3);
 /// The time between two checks whether a node that is alone has met another one.
 const CHECK_EVERY: Duration = Duration::from_millis(500);
+
+/// How far a node is with accounting for its earlier starts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Settlement {
+    /// It has reached no other node yet.
+    Alone,
+    /// It asks its peers about them.
+    Asking,
+    /// It needs their routes and claims no longer.
+    Done,
+}
 
 impl Cluster {
     /// Waits until the sessions of this node's earlier starts are accounted for, and all copies are whole again, at most
@@ -39,8 +48,19 @@ impl Cluster {
                 "clients are let in before all sessions have a copy again: check that session_copies is 2 on all nodes before you stop another one"
             );
         }
-        self.route_to_unknown_members(clock::now());
+        let now = clock::now();
+        self.route_to_unknown(&self.unknown_members(now), now);
+        let settlement = self.copies.settlement.lock();
+        if *settlement != Settlement::Done && !self.context.peers.all().is_empty() {
+            self.route_to_earlier_starts();
+        }
+        drop(settlement);
         self.copies.is_returning.store(false, Ordering::Relaxed);
+    }
+
+    /// Returns whether the node belongs to a cluster, and has reached no member of it since its start.
+    pub fn awaits_first_peer(&self) -> bool {
+        self.copies.settlement() == Settlement::Alone && !self.transport.is_cluster_of_one()
     }
 
     /// Returns what this node has of its earlier starts.
@@ -58,17 +78,25 @@ impl Cluster {
         }
     }
 
-    /// Returns whether a member that may have a copy of this node has not answered. `keepers` are those that its
+    /// Returns whether a member that may have a copy of this node is away, and has not said that it is done with it. `keepers` are those that its
     /// earlier starts have announced, if any node knows such a start.
-    fn has_unheard(&self, heard: &BTreeSet<NodeName>, keepers: Option<&[String]>, now: Instant) -> bool {
+    fn has_unheard(&self, busy: &BTreeMap<NodeName, bool>, keepers: Option<&[String]>, now: Instant) -> bool {
         let is_restored = self.copies.is_restored.load(Ordering::Relaxed);
         let may_have_copy =
             |name: &NodeName| keepers.map_or(is_restored, |it| it.iter().any(|it| it == name.as_str()));
         let mut members = self.transport.recent_members(now);
         members.extend(self.sets.node().replicas().map(|replica| replica.name.clone()));
         let reachable = self.reachable();
-        members.retain(|name| reachable.iter().all(|replica| replica.name != *name));
-        members.iter().any(|name| may_have_copy(name) && !heard.contains(name))
+        members.retain(|name| {
+            !self.sets.has_left(name) && reachable.iter().all(|replica| replica.name != *name)
+        });
+        members.iter().any(|name| may_have_copy(name) && busy.get(name) != Some(&false))
+    }
+
+    /// Returns the members that are not among these, by their numbers in the names of publishes.
+    fn away_origins(&self, reachable: &[ReplicaId]) -> BTreeSet<u64> {
+        let node = self.sets.node();
+        node.replicas().filter(|it| *it != node.me() && !reachable.contains(it)).map(origin_of).collect()
     }
 
     /// Returns whether a session here belongs to a node that does not answer. It may be one from the disk.
@@ -83,15 +111,22 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
     while cluster.reachable().is_empty() {
         wakeups::sleep(CHECK_EVERY).await;
     }
-    cluster.copies.is_settling.store(true, Ordering::Relaxed);
+    *cluster.copies.settlement.lock() = Settlement::Asking;
     let (began, mut ready) = (clock::now(), Some(ready));
-    let (mut heard, mut quiet) = (BTreeSet::new(), 0);
+    let (mut busy, mut quiet, mut whole, mut deadline) = (BTreeMap::new(), 0, 0, began + HOLD_MAX);
+    let mut needs = BTreeSet::new();
     loop {
         // The keeper had offered all its sessions before this round of questions.
         let is_outdated = cluster.copies.is_outdated.load(Ordering::Relaxed);
         let answers = cluster.ask_all(&CustodyQuestion::Returned(cluster.disk_state())).await;
         let (now, reachable) = (clock::now(), cluster.reachable());
-        heard.extend(answers.from);
+        busy.extend(answers.from);
+        // A session that moves, or whose node restarts, is in no answer. Its need ends only when the origin is back.
+        let away = cluster.away_origins(&reachable);
+        needs.retain(|origin| away.contains(origin));
+        needs.extend(answers.held.needs);
+        cluster.sets.note_former_groups(answers.held.groups);
+        cluster.route_to_unknown(&answers.held.unknown, now);
         let is_moving = ready.is_some() && cluster.has_moves(None);
         let has_protocol_4 = reachable.iter().any(|it| cluster.context.protocol_of(it) == Some(4));
         let is_early = has_protocol_4
@@ -99,7 +134,11 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
             && now < began + PROTOCOL_4_TAKES;
         // A session that moves during one round of questions may be missed.
         quiet = if answers.is_quiet && !is_moving && !is_early { quiet + 1 } else { 0 };
-        let is_overdue = now >= began + HOLD_MAX;
+        let waits = cluster.has_unheard(&busy, answers.held.keepers.as_deref(), now);
+        if waits && cluster.copies.settlement() == Settlement::Asking {
+            deadline = now + HOLD_MAX;
+        }
+        let is_overdue = now >= deadline;
         if quiet >= 2 && is_outdated {
             cluster.copies.is_outdated.store(false, Ordering::Relaxed);
             cluster.context.host.end_restored_sessions();
@@ -108,26 +147,27 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
             cluster.context.host.drop_restored_shares(&cluster.context.live_origins());
             cluster.copies.is_returning.store(false, Ordering::Relaxed);
         }
+        let is_settled = quiet >= 2 && !waits || is_overdue;
+        if is_settled && cluster.copies.settlement() == Settlement::Asking {
+            *cluster.copies.settlement.lock() = Settlement::Done;
+            tracing::debug!("the earlier starts of this node are settled");
+            cluster.context.tell_all(&CustodyMessage::Settled);
+            cluster.transport.announce(RETURNING, String::new());
+        }
+        // What a peer has adopted before one answer is here with the next.
+        whole = if answers.held.is_whole { whole + 1 } else { 0 };
         let has_delivered = || reachable.iter().all(|to| !cluster.streams.is_paused(&to.name));
-        if let Some(ready) =
-            ready.take_if(|it| it.is_closed() || quiet >= 2 && answers.held.is_whole && has_delivered())
+        if let Some(ready) = ready.take_if(|it| it.is_closed() || quiet >= 2 && whole >= 2 && has_delivered())
         {
             let _ = ready.send(());
         }
-        let waits =
-            now < began + UNHEARD_MAX && cluster.has_unheard(&heard, answers.held.keepers.as_deref(), now);
-        if quiet >= 2 && !waits || is_overdue {
-            if !cluster.copies.has_settled.swap(true, Ordering::Relaxed) {
-                cluster.copies.is_settling.store(false, Ordering::Relaxed);
-                tracing::debug!("the earlier starts of this node are settled");
-                cluster.context.tell_all(&CustodyMessage::Settled);
-                cluster.transport.announce(RETURNING, String::new());
+        if is_settled && (is_overdue || !cluster.has_stranded_sessions()) && !answers.held.is_busy {
+            cluster.streams.inbound().release(&needs);
+            if !needs.contains(&cluster.streams.number()) {
+                cluster.unroute_earlier_starts(now);
             }
-            if (is_overdue || !cluster.has_stranded_sessions()) && !answers.held.is_busy {
-                cluster.streams.inbound().release(&answers.held.needs);
-                if answers.held.needs.is_empty() && ready.is_none() {
-                    return;
-                }
+            if needs.is_empty() && ready.is_none() {
+                return;
             }
         }
         pause(began).await;

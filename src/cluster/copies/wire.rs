@@ -4,7 +4,7 @@
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 use super::host::{CopyId, PublishedWill};
 use crate::cluster::ClusterContext;
 use crate::cluster::forward::HeirMessage;
+use crate::session::pending_replays::StreamPosition;
+use crate::store::KnownPeer;
+use crate::topic::SubscriptionFilter;
 
 const PIECE: u8 = 15;
 const ACK: u8 = 16;
@@ -99,10 +102,15 @@ pub struct Held {
     pub is_busy: bool,
     /// The origins whose streams to that node its sessions still need.
     pub needs: BTreeSet<u64>,
-    /// Whether all that it answers for is in two places, or it has no other node to copy to.
+    /// Whether all that it answers for is in two places, or it has no other node to copy to. For a node that has
+    /// started, also whether that can get all retained messages.
     pub is_whole: bool,
     /// The keepers that earlier starts of that node have announced. `None` if it knows no earlier start.
     pub keepers: Option<Vec<String>>,
+    /// The members whose routes it does not know.
+    pub unknown: Vec<KnownPeer>,
+    /// The shared subscriptions that may have members on those.
+    pub groups: Vec<SubscriptionFilter>,
 }
 
 /// The body of [`CustodyMessage::Taken`].
@@ -117,6 +125,8 @@ pub struct TakenNotice {
     /// If the whole copy is taken over: the number of the last delayed message in it, and how much it outdates of
     /// the receiver's disk.
     pub whole: Option<(u64, super::Outdated)>,
+    /// How far the copy's sessions were in the streams of other nodes.
+    pub positions: BTreeMap<ReplicaId, StreamPosition>,
 }
 
 impl CustodyMessage {

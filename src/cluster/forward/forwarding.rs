@@ -85,18 +85,25 @@ impl Streams {
         }
     }
 
-    /// Drops the buffer for a node that will not come back. If it has left, its sessions may be elsewhere. Then `me`
-    /// keeps the forwards for a while, for their replays.
-    pub(crate) fn abandon_buffer(&self, me: &ReplicaId, peer: &Arc<Peer>, left: bool, now: Instant) {
-        let (mut done, name) = (Vec::new(), StreamName { origin: me.clone(), to: peer.name().clone() });
-        let forwards: Vec<_> = peer.stream().forwards(0..if left { u64::MAX } else { 0 }).collect();
-        forwards
-            .into_iter()
-            .for_each(|(sequence, forward)| self.inherit(&name, sequence, Some(forward), false));
+    /// Empties the buffer of a peer that is removed. Returns the number of its messages.
+    pub(crate) fn drop_buffer(&self, peer: &Arc<Peer>, now: Instant) -> u64 {
+        let mut done = Vec::new();
         let dropped = peer.stream().give_up(usize::MAX, &mut done);
         peer.stream().handle_ack(0, u64::MAX, now, &mut done);
         self.saved_forwards.abandon(peer);
         confirm_all(done, now);
+        dropped
+    }
+
+    /// Drops the buffer for a node that will not come back. If it has left, its sessions may be elsewhere. Then `me`
+    /// keeps the forwards for a while, for their replays.
+    pub(crate) fn abandon_buffer(&self, me: &ReplicaId, peer: &Arc<Peer>, left: bool, now: Instant) {
+        let name = StreamName { origin: me.clone(), to: peer.name().clone() };
+        let forwards: Vec<_> = peer.stream().forwards(0..if left { u64::MAX } else { 0 }).collect();
+        forwards
+            .into_iter()
+            .for_each(|(sequence, forward)| self.inherit(&name, sequence, Some(forward), false));
+        let dropped = self.drop_buffer(peer, now);
         let counter =
             if left { &self.context.counters.dropped_left } else { &self.context.counters.dropped_forgotten };
         counter.inc_by(dropped);

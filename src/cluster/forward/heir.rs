@@ -84,15 +84,7 @@ impl Streams {
     /// Takes over a stored forward of an origin. Without a forward, its stored entry is deleted. `is_stored` says
     /// whether it is stored as an inherited one already.
     pub fn inherit(&self, name: &StreamName, sequence: u64, forward: Option<SavedForward>, is_stored: bool) {
-        let mut inherited = self.inherited.lock();
-        if !inherited.streams.contains_key(name) {
-            inherited.streams.insert(name.clone(), Default::default());
-        }
-        inherited
-            .streams
-            .get_mut(name)
-            .into_iter()
-            .for_each(|it| it.insert(sequence, forward.clone(), is_stored));
+        self.inherited.lock().streams.entry(name.clone()).or_default().insert(sequence, forward, is_stored);
     }
 
     /// Returns the origins whose forwards this node has inherited.

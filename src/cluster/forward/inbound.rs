@@ -28,7 +28,7 @@ pub struct HighWater {
     pins: BTreeMap<u64, usize>,
     /// If sessions are stored, the position up to which everything is stored, so that a crash cannot lose it.
     stored: Option<u64>,
-    /// The position at the start of this node, while sessions of its earlier starts may need the forwards after it.
+    /// A position after which sessions of this node's earlier starts may need the forwards.
     held: Option<u64>,
     /// The value of [`HighWater::released`] that was last sent to the origin.
     told: u64,
@@ -172,7 +172,7 @@ impl InboundStreams {
             sequence: position.sequence,
             next_number: position.from,
             stored: Some(position.sequence),
-            held: self.are_held().then_some(position.sequence),
+            held: self.are_held().then_some(0),
             ..HighWater::default()
         };
         let streams =

@@ -11,7 +11,7 @@ use super::arrival::{Arrival, ArrivalOutcome, ArrivalStep, Failed};
 use super::arrivals::Beginning;
 use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX};
-use crate::cluster::host::{Arriving, FinishArrival};
+use crate::cluster::host::{Arriving, ClientAwareness, FinishArrival};
 use crate::cluster::observe::Move;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, forward};
@@ -93,7 +93,7 @@ impl<'a> Driver<'a> {
                 _ = timeout_at(deadline, self.hear_all_holders()) => ArrivalOutcome::Done,
                 () = superseded(cluster, id) => ArrivalOutcome::Interrupted,
             },
-            ArrivalStep::ListHolders => ArrivalOutcome::Listed(cluster.handovers.arrivals.take_holders(id)),
+            ArrivalStep::ListHolders => ArrivalOutcome::Listed(self.take_newer_holders()),
             ArrivalStep::Take(ref holder) => {
                 let offer = Offer::new(cluster, id, holder.clone());
                 self.transfer =
@@ -132,6 +132,15 @@ impl<'a> Driver<'a> {
         done.map_or_else(ArrivalOutcome::Failed, |()| ArrivalOutcome::Done)
     }
 
+    /// Returns the holders whose sessions are not older than one that is here already. Older ones are merged into that.
+    fn take_newer_holders(&self) -> Vec<Holder> {
+        let (host, handovers) = (&self.cluster.context.host, &self.cluster.handovers);
+        let departs = handovers.departures.lock().contains_key(self.id);
+        let stays = !departs && host.client_awareness(self.id) == ClientAwareness::Known;
+        let own = host.session_claim(self.id).filter(|own| stays && own.0 < u64::MAX);
+        handovers.arrivals.take_holders(self.id, own.unwrap_or_default())
+    }
+
     /// Waits until all nodes that can be reached have acknowledged the claim, and until their offers are here.
     async fn hear_all_holders(&mut self) {
         let _ = self.settled.changed().await;
@@ -150,7 +159,7 @@ impl<'a> Driver<'a> {
         if cluster.sets.has_returning() {
             let _ = timeout_at(deadline.into(), self.hear_all_holders()).await;
         }
-        holders.extend(cluster.handovers.arrivals.take_holders(id));
+        holders.extend(cluster.handovers.arrivals.take_holders(id, Stamp::default()));
         if !holders.is_empty() {
             holders.into_iter().for_each(|holder| cluster.handovers.begin_merge(id.into(), holder));
             wait_while(deadline, || cluster.handovers.merging.contains(id)).await;
@@ -188,6 +197,7 @@ async fn ask_former(cluster: &Cluster, id: &str, former: Option<&ReplicaId>) -> 
         }
     }
     // The keeper may have changed just now, or may have passed the copy on.
+    cluster.revive(id);
     for replica in cluster.context.peers.all().iter().filter_map(|peer| peer.destination()) {
         cluster.context.send(&replica, &HandoverMessage::Ask { id: id.into() });
     }

@@ -176,9 +176,14 @@ impl Arrivals {
         late
     }
 
-    pub(super) fn take_holders(&self, id: &str) -> Vec<Holder> {
+    /// Removes and returns the holders whose claims are at least `from`.
+    pub(super) fn take_holders(&self, id: &str, from: Stamp) -> Vec<Holder> {
         let mut entries = self.entries.lock();
-        entries.get_mut(id).map(|entry| std::mem::take(&mut entry.holders)).unwrap_or_default()
+        entries
+            .get_mut(id)
+            .into_iter()
+            .flat_map(|entry| entry.holders.extract_if(.., |it| it.claim >= from))
+            .collect()
     }
 }
 

@@ -179,6 +179,10 @@ impl Cluster {
         }
         let (cluster, client) = (self.clone(), Box::<str>::from(client));
         self.context.host.when_stored(Box::new(move || {
+            // The owner's holding may need the same publishes.
+            if cluster.sets.is_owned_elsewhere(&client) {
+                return;
+            }
             for NotNeeded { former, claim, origin } in not_needed {
                 let pins = vec![PinId { client: client.clone(), origin, claim }];
                 if former == cluster.context.name_of_node().as_str() {

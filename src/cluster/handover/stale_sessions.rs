@@ -87,7 +87,7 @@ impl Handovers {
 impl ClusterContext {
     /// Returns whether every node that has not left can be reached, directly or through others.
     pub fn reaches_all(&self) -> bool {
-        self.peers.all().iter().all(|peer| peer.is_reachable())
+        self.peers.all().iter().all(|peer| peer.is_reachable() || peer.name() == self.name_of_node())
     }
 }
 

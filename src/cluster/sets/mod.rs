@@ -28,10 +28,11 @@ use tokio::sync::Notify;
 use super::context::ClusterContext;
 use super::membership::head_key;
 pub use access::AccessWatermark;
-pub(super) use interest::{RETAINED, SESSIONS};
+pub(super) use interest::{ACCESS, RETAINED, SESSIONS};
 pub use interest::{ROUTES, SETS};
 use presence::EndedOrigins;
 use replication::Replication;
+use unknown_members::Unknown;
 
 use crate::machine::clock;
 pub use replication::state_label;
@@ -55,9 +56,10 @@ pub struct Sets {
     lacks_routes: AtomicBool,
     /// Notified when the sets have begun a new incarnation, which the membership has to take over.
     restarted: Notify,
-    /// No other lock is taken while one of these is held.
+    /// No other lock is taken while this one is held.
     ended: Mutex<EndedOrigins>,
-    unknown: Mutex<Vec<ReplicaId>>,
+    /// Only the locks of the peers and of the broker's routes are taken under this one.
+    unknown: Mutex<Unknown>,
 }
 
 impl Sets {

@@ -1,7 +1,7 @@
 //! Tells origins that have gone for good from those that are only away, that have heirs, or that this node has not met
 //! yet.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
@@ -23,18 +23,20 @@ pub(crate) struct Presence {
     is_complete: bool,
 }
 
-/// Origins that have just ended, or that have heirs.
+/// Origins that are not in the replicated sets, and of which publishes may still come.
 pub(super) struct EndedOrigins {
     started: Instant,
     /// For each origin, until when a further heir may turn up.
     uncertain: BTreeMap<ReplicaId, Instant>,
     /// Each origin with one of its heirs.
     heirs: Vec<(ReplicaId, ReplicaId)>,
+    /// The origins from before this node's start of which nothing is known since.
+    unheard: Vec<ReplicaId>,
 }
 
 impl EndedOrigins {
     pub fn new(started: Instant) -> EndedOrigins {
-        EndedOrigins { started, uncertain: BTreeMap::new(), heirs: Vec::new() }
+        EndedOrigins { started, uncertain: BTreeMap::new(), heirs: Vec::new(), unheard: Vec::new() }
     }
 }
 
@@ -52,7 +54,8 @@ impl Sets {
         let numbered = |replica: &ReplicaId| (origin_of(replica), replica.clone());
         let mut present: HashMap<u64, ReplicaId> = {
             let ended = self.ended.lock();
-            ended.uncertain.keys().chain(ended.heirs.iter().map(|(origin, _)| origin)).map(numbered).collect()
+            let inherited = ended.heirs.iter().map(|(origin, _)| origin);
+            ended.uncertain.keys().chain(inherited).chain(&ended.unheard).map(numbered).collect()
         };
         let node = self.node();
         present.extend(node.replicas().map(numbered));
@@ -115,6 +118,18 @@ impl Cluster {
         self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
     }
 
+    /// Returns the origins whose streams this node has had before its start, and whose nodes it has not heard of since.
+    fn unheard_origins(&self, now: Instant) -> Vec<ReplicaId> {
+        let mut origins: Vec<_> = self.streams.inbound().received().into_keys().collect();
+        let node = self.sets.node();
+        let members: HashSet<&NodeName> = node.replicas().chain([node.me()]).map(|it| &it.name).collect();
+        origins.retain(|origin| !members.contains(&origin.name) && !node.has_left(origin));
+        drop(node);
+        let recent = if origins.is_empty() { BTreeSet::new() } else { self.transport.recent_members(now) };
+        origins.retain(|origin| recent.contains(&origin.name));
+        origins
+    }
+
     /// Notes which nodes have inherited streams. Called periodically.
     pub(crate) fn review_heirs(&self, now: Instant) {
         let mut heirs = self.context.members.heirs();
@@ -123,7 +138,9 @@ impl Cluster {
             heirs.retain(|(_, heir)| node.is_member(heir));
         }
         heirs.extend(self.streams.inherited_origins().into_iter().map(|origin| (origin, self.sets.me())));
+        let unheard = self.unheard_origins(now);
         let mut ended = self.sets.ended.lock();
+        ended.unheard = unheard;
         // An heir that ends has heirs itself.
         for (origin, heir) in std::mem::replace(&mut ended.heirs, heirs) {
             if ended.uncertain.contains_key(&heir) {

@@ -59,8 +59,8 @@ struct MissingRoutes {
 /// even if its link opens again.
 const NO_PATIENCE: Duration = Duration::from_secs(10);
 
-/// The routes and claims of a node's earlier start count for at most this time after its next start is known. They go
-/// sooner if that says that it needs them no longer.
+/// The routes and claims of a node's earlier start count for at most this time and `forget_after` after its next start
+/// is known. They go sooner if that says that it needs them no longer.
 const HOLD_MAX: Duration = Duration::from_secs(120);
 
 /// Work to do after the lock is released.
@@ -82,7 +82,7 @@ impl Replication {
     pub fn new(config: &ClusterConfig, now: Instant) -> Replication {
         let mut node = Node::new(config.gossip.clone(), config.replica.clone(), &SETS, now);
         node.handle_wall_clock(wall_clock_ms());
-        node.hold_earlier_starts(HOLD_MAX);
+        node.hold_earlier_starts(config.gossip.forget_after.saturating_add(HOLD_MAX));
         Replication {
             node,
             interest: Interest::default(),

@@ -1,13 +1,30 @@
-//! Members from before this node's start whose routes no node can tell it. Such a member may have a subscriber for any
-//! topic, so it gets a route for all of them, and publishes wait in its buffer.
+//! Nodes whose routes no node can tell this one. Such a node may have a subscriber for any topic, so it gets a route for
+//! all of them, and publishes wait in its buffer. These are members from before this node's start, and its own earlier
+//! starts while their sessions may be in a copy.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::interest::ROUTES;
+use crate::cluster::shared::identity_of;
 use crate::cluster::{Cluster, Sets, wall_clock_ms};
-use crate::topic::TopicFilter;
+use crate::router::{MemberCount, PeerIndex, PeerMembers};
+use crate::store::KnownPeer;
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+/// The most shared subscriptions whose messages wait for unknown members.
+const GROUPS_MAX: usize = 10_000;
+
+/// The nodes whose routes are not known.
+#[derive(Default)]
+pub(super) struct Unknown {
+    /// The nodes, each with the integer that stands for it in the trie.
+    nodes: BTreeMap<NodeName, PeerIndex>,
+    /// The shared subscriptions that had members on other nodes before this node's start.
+    groups: BTreeSet<SubscriptionFilter>,
+}
 
 impl Sets {
     /// Returns whether the routes of a node are here.
@@ -19,54 +36,130 @@ impl Sets {
             routes.is_some_and(|lane| lane.lag_ops() == 0 && (is_linked || lane.applied.seq > 0))
         })
     }
-}
 
-impl Cluster {
-    /// Gives the members whose routes are not known a route for all topics. Call this before clients are let in.
-    pub(crate) fn route_to_unknown_members(&self, now: Instant) {
-        let (Ok(all), context) = (TopicFilter::parse("#"), &self.context) else { return };
-        let forget_after = context.config.gossip.forget_after.as_millis() as u64;
-        // A node that has run for that long knows all members that are not forgotten.
-        let peers = context.peers.all();
-        let mut starts = peers.iter().filter_map(|peer| peer.destination()).map(|it| it.incarnation.0);
-        if starts.any(|start_ms| start_ms.saturating_add(forget_after) < wall_clock_ms()) {
-            return;
-        }
-        let last_ms = context.config.known.iter().map(|known| known.last_seen_ms).max().unwrap_or_default();
-        for known in
-            context.config.known.iter().filter(|it| it.last_seen_ms >= last_ms.saturating_sub(forget_after))
-        {
-            let stand_in = ReplicaId { name: known.name.clone(), incarnation: Incarnation(0) };
-            if !self.sets.knows_routes_of(&known.name, now)
-                && !self.sets.has_left(&known.name)
-                && let Some(index) = context.peers.index_of(&stand_in)
-            {
-                tracing::info!(member = %known.name, "the member's routes are not known, so all messages wait for it");
-                context.host.insert_routes(std::slice::from_ref(&all), index);
-                self.sets.unknown.lock().push(stand_in);
+    /// Returns the shared subscriptions that may have members on nodes whose routes are not known.
+    pub(crate) fn former_groups(&self) -> Vec<SubscriptionFilter> {
+        self.unknown.lock().groups.iter().cloned().collect()
+    }
+
+    /// Notes that these shared subscriptions had members on other nodes. Their messages wait for the unknown ones.
+    pub fn note_former_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
+        let Unknown { nodes, groups: known } = &mut *self.unknown.lock();
+        for group in groups {
+            if known.len() < GROUPS_MAX && known.insert(group.clone()) {
+                nodes.iter().for_each(|(name, index)| self.add_member(&group, name, *index));
             }
         }
     }
 
-    /// Removes these routes for members that are known by now, have left or are forgotten. Called periodically.
+    fn add_member(&self, group: &SubscriptionFilter, name: &NodeName, peer: PeerIndex) {
+        let members = MemberCount { offline: 1, ..MemberCount::default() };
+        self.context
+            .host
+            .set_peer_members(group, PeerMembers { peer, identity: identity_of(name.as_str()), members });
+    }
+
+    /// Gives a node a route for all topics, and a member in all former groups. Returns whether it had none.
+    fn route_all_to(&self, name: &NodeName) -> bool {
+        let Unknown { nodes, groups } = &mut *self.unknown.lock();
+        let index =
+            (!nodes.contains_key(name)).then(|| self.context.peers.index_of(&stand_in(name))).flatten();
+        let Some((all, index)) = TopicFilter::parse("#").ok().zip(index) else { return false };
+        self.context.host.insert_routes(std::slice::from_ref(&all), index);
+        groups.iter().for_each(|group| self.add_member(group, name, index));
+        nodes.insert(name.clone(), index).is_none()
+    }
+
+    /// Takes that back. Returns whether the node had such a route.
+    fn unroute_all_to(&self, name: &NodeName) -> bool {
+        let Unknown { nodes, groups } = &mut *self.unknown.lock();
+        let Some((all, index)) = TopicFilter::parse("#").ok().zip(nodes.remove(name)) else { return false };
+        self.context.host.remove_route(&all, index);
+        groups.iter().for_each(|group| self.context.host.remove_peer_members(group, index));
+        self.context.peers.release_index(&stand_in(name));
+        true
+    }
+}
+
+impl Cluster {
+    /// Returns the members whose routes are not known.
+    pub(crate) fn unknown_members(&self, now: Instant) -> Vec<KnownPeer> {
+        let (former, forget_after) = (&self.context.config.known, self.context.config.gossip.forget_after);
+        let forget_after = forget_after.as_millis() as u64;
+        // A node that has run for that long knows all members that are not forgotten.
+        let peers = self.context.peers.all();
+        let mut starts = peers.iter().filter_map(|peer| peer.destination()).map(|it| it.incarnation.0);
+        let are_known = starts.any(|start_ms| start_ms.saturating_add(forget_after) < wall_clock_ms());
+        let last_ms = former.iter().map(|known| known.last_seen_ms).max().unwrap_or_default();
+        let was_member = |name: &NodeName| {
+            former
+                .iter()
+                .any(|it| it.name == *name && it.last_seen_ms >= last_ms.saturating_sub(forget_after))
+        };
+        let (told, recent) = (self.sets.unknown.lock().nodes.clone(), self.transport.recent_members(now));
+        let mut members = self.transport.known_peers();
+        members.retain(|KnownPeer { name, .. }| {
+            (told.contains_key(name) || !are_known && was_member(name))
+                && recent.contains(name)
+                && self.lacks_routes_of(name, now)
+        });
+        members
+    }
+
+    fn lacks_routes_of(&self, name: &NodeName, now: Instant) -> bool {
+        name != self.context.name_of_node()
+            && !self.sets.knows_routes_of(name, now)
+            && !self.sets.has_left(name)
+    }
+
+    /// Gives these members a route for all topics, unless their routes are known.
+    pub(crate) fn route_to_unknown(&self, members: &[KnownPeer], now: Instant) {
+        for member in members.iter().filter(|member| self.lacks_routes_of(&member.name, now)) {
+            self.transport.note_member(member, now);
+            if self.sets.route_all_to(&member.name) {
+                tracing::info!(member = %member.name, "the member's routes are not known, so all messages wait for it");
+            }
+        }
+    }
+
+    /// Keeps this node's publishes for the sessions of its earlier starts. They ask for replays when they turn up.
+    pub(crate) fn route_to_earlier_starts(&self) {
+        // The sessions of this start get the publishes directly, and must not get them from an heir.
+        self.streams.inbound().stream(&self.sets.me()).lock().skip(u64::MAX / 2);
+        self.sets.route_all_to(self.context.name_of_node());
+    }
+
+    /// Drops the publishes that were kept for the sessions of this node's earlier starts.
+    pub(crate) fn unroute_earlier_starts(&self, now: Instant) {
+        let name = self.context.name_of_node();
+        if let Some(peer) = self.sets.unroute_all_to(name).then(|| self.context.peers.remove(name)).flatten()
+        {
+            self.streams.drop_buffer(&peer, now);
+        }
+    }
+
+    /// Removes the routes for members that are known by now, have left or are forgotten. Called periodically.
     pub(crate) fn review_unknown_members(&self, now: Instant) {
-        let unknown = self.sets.unknown.lock().clone();
-        for stand_in in unknown {
-            let (name, peers) = (&stand_in.name, &self.context.peers);
+        let unknown = self.sets.unknown.lock().nodes.clone();
+        if !unknown.is_empty() && self.transport.recent_members(now).is_empty() && !self.context.has_links() {
+            self.unroute_earlier_starts(now);
+        }
+        for name in unknown.keys().filter(|name| *name != self.context.name_of_node()) {
             let has_left = self.sets.has_left(name);
             let is_gone = has_left || !self.transport.recent_members(now).contains(name);
             if !is_gone && (!self.sets.knows_routes_of(name, now) || self.sets.has_returning()) {
                 continue;
             }
-            if let Some((all, index)) = TopicFilter::parse("#").ok().zip(peers.index_of(&stand_in)) {
-                self.context.host.remove_route(&all, index);
-            }
-            peers.release_index(&stand_in);
-            self.sets.unknown.lock().retain(|other| *other != stand_in);
+            self.sets.unroute_all_to(name);
             let is_member = self.sets.node().replicas().any(|replica| replica.name == *name);
-            if let Some(peer) = (!is_member).then(|| peers.remove(name)).flatten() {
+            if let Some(peer) = (!is_member).then(|| self.context.peers.remove(name)).flatten() {
                 self.streams.abandon_buffer(&self.sets.me(), &peer, has_left, now);
             }
         }
     }
+}
+
+/// Returns the replica that has a node's route for all topics.
+fn stand_in(name: &NodeName) -> ReplicaId {
+    ReplicaId { name: name.clone(), incarnation: Incarnation(1) }
 }

@@ -241,7 +241,8 @@ impl ClusterTransport {
         self.abort();
     }
 
-    async fn stop_membership(&self) {
+    /// Publishes the last values by gossip. The links stay up.
+    pub async fn stop_membership(&self) {
         let membership = self.membership.write().take();
         if let Some(membership) = membership {
             membership.stop().await;

@@ -98,6 +98,13 @@ impl ClusterTransport {
         seeds(&self.context.config, &self.known_peers.lock())
     }
 
+    /// Notes a member that another node has met, unless this one has, too.
+    pub(super) fn note_member(&self, member: &KnownPeer, now: Instant) {
+        if !self.recent_members(now).contains(&member.name) {
+            self.known_peers.lock().note(&member.name, &member.address, now, member.last_seen_ms);
+        }
+    }
+
     /// Notes which members are present.
     pub(super) fn note_present(&self, now: Instant) {
         let present = self.context.members.present(|replica| self.context.has_way_to(replica));

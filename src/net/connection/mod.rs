@@ -97,6 +97,8 @@ const MATCHES_KEPT: Duration = Duration::from_secs(60);
 /// How often a close waits until other tasks have written to the socket, and how long each time.
 const CLOSE_PUT_OFF_MAX: u8 = 100;
 const CLOSE_AGAIN: Duration = Duration::from_millis(2);
+/// How often a silent client's connection checks whether the node is still cut off.
+const CUT_OFF_CHECK: Duration = Duration::from_secs(1);
 /// Long enough to never be reached.
 const NEVER: Duration = Duration::from_secs(3600 * 24 * 365);
 
@@ -300,13 +302,18 @@ impl<T: Transport> Connection<T> {
             };
             let due = self.last_read + open.silence_max.unwrap_or(NEVER);
             // The time of the batch is too early: the timer may have fired after the batch began.
-            if due <= clock::now() {
+            let now = clock::now();
+            if due <= now && self.broker.context.is_cut_off_from(self.last_read, now) {
+                self.timer.as_mut().reset((now + CUT_OFF_CHECK).into());
+                continue;
+            }
+            if due <= now {
                 self.end(Stop::End(End::Violation(ReasonCode::KeepAliveTimeout)), batch);
                 batch.flush();
                 return self.poll_closing(cx);
             }
             let quiet = self.last_read + MATCHES_KEPT;
-            if quiet <= clock::now() {
+            if quiet <= now {
                 open.client.forget_matches();
             }
             open.remembers = open.client.remembers_matches();

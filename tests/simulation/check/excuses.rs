@@ -12,6 +12,10 @@ pub const NOTICE: Millis = 5_000;
 const UNWRITTEN: Millis = 2_000;
 /// The longest time in which the copies of one session meet again after a split.
 const MERGE: Millis = 30_000;
+/// The longest pause of TCP on a connection that a device has not given up.
+const REPEAT: Millis = 15_000;
+/// The time after which a keeper takes the sessions of a node that is away, with their wills.
+const TAKEOVER: Millis = 60_000;
 
 pub struct Excuses<'a> {
     history: &'a History,
@@ -19,6 +23,8 @@ pub struct Excuses<'a> {
     destructions: Vec<(Millis, Range<Millis>)>,
     /// The times in which a node may reach no place of a session.
     splits: Vec<Range<Millis>>,
+    /// The times in which a node was away while another one was, too.
+    outages: Vec<Range<Millis>>,
 }
 
 /// Returns the part of a node's state that a fault destroys, by the time at which it was changed.
@@ -34,7 +40,7 @@ fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
 }
 
 fn is_apart(incident: &Incident) -> bool {
-    matches!(incident.fault, Fault::Cut | Fault::CutFrom(_) | Fault::Pause | Fault::PoorLines)
+    matches!(incident.fault, Fault::Cut | Fault::Unplug | Fault::CutFrom(_) | Fault::Pause | Fault::PoorLines)
 }
 
 /// Returns whether the node starts without any state after this fault.
@@ -51,7 +57,20 @@ fn reaches_state(history: &History, incident: &Incident) -> Option<Millis> {
         let mut away = open.filter(|it| it.node == *node && (it.fault.ends_process() || is_apart(it)));
         away.try_fold(started, |back, it| (!starts_empty(it)).then_some(back.max(it.time.end)))
     };
-    incident.others.iter().filter_map(back).min().filter(|_| starts_empty(incident))
+    let has_left = |node: &HostId| {
+        let ends = |it: &Incident| matches!(it.fault, Fault::Drain | Fault::Leave | Fault::Forget);
+        history
+            .incidents
+            .iter()
+            .any(|it| it.node == *node && ends(it) && it.ended.is_some_and(|at| at <= started))
+    };
+    incident
+        .others
+        .iter()
+        .filter(|node| !has_left(node))
+        .filter_map(back)
+        .min()
+        .filter(|_| starts_empty(incident))
 }
 
 fn lasting(incident: &Incident) -> Range<Millis> {
@@ -64,7 +83,7 @@ fn overlap(one: &Range<Millis>, other: &Range<Millis>) -> bool {
 
 impl<'a> Excuses<'a> {
     pub fn of(history: &'a History) -> Excuses<'a> {
-        let (mut destructions, mut splits) = (Vec::new(), Vec::new());
+        let (mut destructions, mut splits, mut outages) = (Vec::new(), Vec::new(), Vec::new());
         for (index, incident) in history.incidents.iter().enumerate() {
             let at = incident.time.start;
             let earlier = history.incidents[..index].iter().filter(|earlier| earlier.node != incident.node);
@@ -87,11 +106,16 @@ impl<'a> Excuses<'a> {
             if let Some(reached) = reaches_state(history, incident).filter(|reached| *reached > started) {
                 destructions.push((started, started.saturating_sub(NOTICE)..reached + NOTICE));
             }
+            // To the other nodes, two that are away at one time are the other side of a split.
+            let is_second = earlier.clone().any(|it| it.fault.ends_process() && it.time.contains(&at));
+            if is_second && incident.fault.ends_process() {
+                outages.push(lasting(incident));
+            }
             if is_apart(incident) || incident.fault.ends_process() && is_alone {
                 splits.push(lasting(incident));
             }
         }
-        Excuses { history, destructions, splits }
+        Excuses { history, destructions, splits, outages }
     }
 
     /// Returns whether all places of a change at this time may have been destroyed.
@@ -115,10 +139,10 @@ impl<'a> Excuses<'a> {
     }
 
     /// Returns whether a device may have gone on with an older copy of its session in this time, because it has
-    /// connected while nodes were apart.
+    /// connected while nodes were apart, or while two were away.
     pub fn has_older_copy(&self, device: DeviceId, time: &Range<Millis>) -> bool {
         let attempts = || self.history.connections.iter().filter(|connection| connection.device == device);
-        self.splits.iter().any(|split| {
+        self.splits.iter().chain(&self.outages).any(|split| {
             let within = |asked: Millis| overlap(split, &(asked..asked + NOTICE));
             overlap(&(split.start..split.end + MERGE), time)
                 && attempts().any(|attempt| within(attempt.asked))
@@ -136,7 +160,9 @@ impl<'a> Excuses<'a> {
             let Range { start, end } = incident.time;
             let slows =
                 incident.node == node && incident.fault == Fault::Pause || incident.fault == Fault::PoorLines;
+            let repeats = incident.node == node && incident.fault == Fault::Unplug;
             slows && overlap(&incident.time, time)
+                || repeats && overlap(&(start..end + REPEAT), time)
                 || [start, end].iter().chain(&incident.ended).any(|at| overlap(&(*at..at + NOTICE), time))
         })
     }
@@ -146,6 +172,23 @@ impl<'a> Excuses<'a> {
         let is_down =
             |it: &&Incident| it.node == node && (it.fault.ends_process() || it.fault == Fault::Pause);
         self.history.incidents.iter().filter(is_down).any(|incident| overlap(&lasting(incident), time))
+    }
+
+    /// Returns until when no node may answer for a connection that has ended on this node at this time.
+    pub fn is_unattended_until(&self, node: HostId, ended: Millis) -> Millis {
+        let outages = self.history.incidents.iter().filter(|it| it.node == node && it.time.contains(&ended));
+        let until = |it: &Incident| match self.is_split(&it.time) {
+            true => it.time.end,
+            false => it.time.end.min(it.time.start + TAKEOVER),
+        };
+        outages.filter(|it| it.fault.ends_process() || is_apart(it)).map(until).fold(ended, Millis::max)
+    }
+
+    /// Returns whether a packet that was sent to a node at one time may have reached it only after another.
+    pub fn arrives_after(&self, node: HostId, sent: Millis, later: Millis) -> bool {
+        let delays = |it: &&Incident| it.node == node && matches!(it.fault, Fault::Pause | Fault::Unplug);
+        let mut outages = self.history.incidents.iter().filter(delays);
+        outages.any(|it| overlap(&it.time, &(sent..sent + NOTICE)) && later < it.time.end + REPEAT)
     }
 
     /// Returns whether a node may have refused publishes in this time, because its disk was full.

@@ -68,14 +68,16 @@ impl Judge<'_> {
                     || excuses.is_in_split(ended);
                 (!is_excused).then_some("is published twice")
             }
-            ([_], None) => Some("is published, and the connection stays open"),
+            ([at], None) => (!excuses.may_forget(&(*at..Millis::MAX)))
+                .then_some("is published, and the connection stays open"),
             ([at], Some((_, End::Goodbye))) => {
                 (!excuses.is_troubled(&(asked..at + 1))).then_some("is published")
             }
             ([], Some((ended, End::Vanished))) => {
                 let mut later = self.history.connections.iter().filter(|it| it.device == connection.device);
-                let is_back = later.any(|later| (ended..ended + WILL_MAX).contains(&later.asked));
-                let is_excused = excuses.is_destroyed(ended) || excuses.may_forget(&(0..ended + WILL_MAX));
+                let due = excuses.is_unattended_until(connection.node, ended) + WILL_MAX;
+                let is_back = later.any(|later| (ended..due).contains(&later.asked));
+                let is_excused = excuses.is_destroyed(ended) || excuses.may_forget(&(0..due));
                 (!is_back && !is_excused).then_some("is not published")
             }
             _ => None,
@@ -105,10 +107,15 @@ impl Judge<'_> {
                 self.find(Broken::Retained, device, text);
             }
             let Some((id, sent, acknowledged)) = reading else { continue };
+            let is_late = |older: usize| {
+                let mut attempts = history.messages[older].sent.iter();
+                attempts.any(|(at, on)| self.excuses.arrives_after(history.connections[*on].node, *at, sent))
+            };
             let value =
                 retained.get(&format!("reading/{device}")).and_then(|text| text.parse::<usize>().ok());
-            let is_excused =
-                self.excuses.is_skewed(&(sent..acknowledged + 1)) || self.excuses.is_destroyed(acknowledged);
+            let is_excused = self.excuses.is_skewed(&(sent..acknowledged + 1))
+                || self.excuses.is_destroyed(acknowledged)
+                || value.is_some_and(is_late);
             if value < Some(id) && !is_excused {
                 self.find(
                     Broken::Retained,

@@ -191,7 +191,10 @@ impl Copy {
                 self.message(message, clocks).filter(|_| origin.is_none_or(|it| !live.contains(&it)))?;
             Some((in_session, how.into_queued(in_session, accept.accept_message(message))?))
         });
-        let (progress, version) = read_both(self.value(PROGRESS, &key)?)?;
+        let (progress, mut version): (_, Version) = read_both(self.value(PROGRESS, &key)?)?;
+        // The session has had the messages that are left out.
+        let last = self.values(QUEUED, &key).filter_map(|(key, _)| read_queued_key(key)).last();
+        version.advance(last.map_or(0, |(_, number)| number), || getrandom::u64().unwrap_or_default());
         let (head, notes) = read_both(self.value(SESSIONS, &key)?)?;
         let ancestry = Ancestry { version, notes, ..Ancestry::default() };
         Some(SessionImage { head, body: MessageImage::new(progress, messages.collect()), ancestry })

@@ -1,5 +1,6 @@
 //! Continues what the copy of a lost node has.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -18,6 +19,7 @@ use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::cluster_host::ClusterHost;
 use crate::broker::handover::{ImageSource, PortableRecord};
+use crate::broker::persistence::positions::POSITIONS;
 use crate::cluster::copies::{
     Copied, CopyHead, CopyHost, CopyId, CopyStage, KeptCopy, Outdated, PublishedWill,
 };
@@ -26,7 +28,7 @@ use crate::cluster::host::MalformedSession;
 use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::session::image::Accept;
-use crate::session::pending_replays::SessionPart;
+use crate::session::pending_replays::{SessionPart, StreamPosition};
 
 impl ClusterHost {
     /// Calls `work` with the broker, if it still exists.
@@ -85,6 +87,10 @@ impl CopyHost for ClusterHost {
             self.forget_copied(copied.copy, client);
         }
         revived
+    }
+
+    fn copied_positions(&self, copy: CopyId) -> BTreeMap<ReplicaId, StreamPosition> {
+        self.with_copies(|kept| kept.get(copy).map(|copy| copy.positions()).unwrap_or_default())
     }
 
     fn forget_copied(&self, copy: CopyId, client: &str) {
@@ -150,7 +156,7 @@ impl CopyHost for ClusterHost {
                 return kept.forget(copy);
             }
             kept.children(copy).into_iter().for_each(|child| kept.forget(child));
-            kept.clear(copy, &[BATCHES, PUBLISHED]);
+            kept.clear(copy, &[BATCHES, POSITIONS, PUBLISHED]);
             kept.advance(copy, CopyStage::Retired);
         });
     }
@@ -226,9 +232,7 @@ impl Broker {
                 continue;
             }
             let mut state = client.lock();
-            if state.record.is_here()
-                && state.record.lineage.ancestry.fresh.is_some_and(|it| it.restored_on.is_some())
-            {
+            if state.record.is_here() && state.record.lineage.ancestry.is_as_restored() {
                 tracing::debug!(
                     client = client.id(),
                     "the session has ended after it was written to the disk"
@@ -291,7 +295,7 @@ impl Broker {
                 false => kept.change_head(child, |head| head.parent = None),
             }
         }
-        kept.clear(id, &[BATCHES, WILLS, PUBLISHED]);
+        kept.clear(id, &[BATCHES, POSITIONS, WILLS, PUBLISHED]);
         kept.change_head(id, |head| {
             (head.stage, head.delayed_through, head.is_untold) = (CopyStage::Taken, delayed_through, true)
         });

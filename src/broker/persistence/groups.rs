@@ -1,0 +1,63 @@
+//! The shared subscriptions that have members on other nodes. If such a node is away after a restart of the whole
+//! cluster, no other node can tell of its members, and their messages have to wait nevertheless.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
+
+use parking_lot::Mutex;
+
+use super::Storage;
+use super::entries::{for_each_raw, write};
+use crate::broker::Broker;
+use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::topic::SubscriptionFilter;
+
+/// The key is a shared subscription. The value is empty.
+const GROUPS: Table = Table("groups");
+
+/// The groups on disk. No other lock is taken while one of these is held.
+#[derive(Default)]
+pub(super) struct SavedGroups {
+    saved: Mutex<BTreeSet<SubscriptionFilter>>,
+    changed: Mutex<BTreeSet<SubscriptionFilter>>,
+}
+
+impl Storage {
+    /// Notes that the members of a group on another node have changed.
+    pub(in crate::broker) fn note_group(&self, group: &SubscriptionFilter) {
+        if self.unsaved.has_disk.load(Ordering::Relaxed) {
+            self.unsaved.groups.changed.lock().insert(group.clone());
+        }
+    }
+
+    pub(super) fn restore_groups(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
+        let mut groups = BTreeSet::new();
+        for_each_raw(state, GROUPS, unreadable, |key, _| {
+            groups.insert(postcard::from_bytes::<SubscriptionFilter>(key).ok()?);
+            Some(())
+        })?;
+        self.context.cluster.get().inspect(|cluster| cluster.sets.note_former_groups(groups.iter().cloned()));
+        self.unsaved.groups.changed.lock().extend(groups.iter().cloned());
+        *self.unsaved.groups.saved.lock() = groups;
+        Ok(())
+    }
+}
+
+impl Broker {
+    /// Adds to `changes` the groups that have got their first member on another node, or have lost the last one.
+    pub(super) fn take_groups(&self, changes: &mut Changes) {
+        if self.context.is_returning() {
+            return;
+        }
+        let SavedGroups { saved, changed } = &self.storage.unsaved.groups;
+        let changed = std::mem::take(&mut *changed.lock());
+        for group in changed {
+            let has_peers = self.shares.group(&group).is_some_and(|it| !it.peers().is_empty());
+            let key = write(&group);
+            let is_changed = if has_peers { saved.lock().insert(group) } else { saved.lock().remove(&group) };
+            if is_changed {
+                changes.set(GROUPS, &key, has_peers.then(Vec::new));
+            }
+        }
+    }
+}
