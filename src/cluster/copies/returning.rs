@@ -60,7 +60,9 @@ impl Cluster {
 
     /// Returns whether the node belongs to a cluster, and has reached no member of it since its start.
     pub fn awaits_first_peer(&self) -> bool {
-        self.copies.settlement() == Settlement::Alone && !self.transport.is_cluster_of_one()
+        self.copies.settlement() == Settlement::Alone
+            && !self.context.has_links()
+            && !self.transport.is_cluster_of_one()
     }
 
     /// Returns what this node has of its earlier starts.

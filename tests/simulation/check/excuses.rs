@@ -88,17 +88,19 @@ impl<'a> Excuses<'a> {
             let at = incident.time.start;
             let earlier = history.incidents[..index].iter().filter(|earlier| earlier.node != incident.node);
             // A node cannot tell at once that its keeper is gone.
-            let unnoticed = earlier.clone().any(|earlier| {
-                (destroyed(earlier).is_some() || is_apart(earlier)) && at < earlier.time.start + NOTICE
-            });
-            let is_alone = !incident.had_copy || unnoticed;
+            let unnoticed = earlier.clone().filter(|earlier| at < earlier.time.start + NOTICE);
+            let lost_too = unnoticed.clone().filter_map(destroyed).map(|changes| changes.start).min();
+            let is_alone = !incident.had_copy || lost_too.is_some() || unnoticed.clone().any(is_apart);
             // A node that reaches no other one cannot hand anything over.
             let is_isolated =
                 || earlier.clone().any(|it| is_apart(it) && overlap(&lasting(it), &incident.time));
             let is_unsaved =
                 matches!(incident.fault, Fault::Leave) || incident.fault.ends_process() && !incident.has_disk;
             match destroyed(incident) {
-                Some(changes) if is_alone => destructions.push((at, changes)),
+                Some(changes) if !incident.had_copy => destructions.push((at, changes)),
+                Some(changes) if let Some(from) = lost_too => {
+                    destructions.push((at, changes.start.max(from)..changes.end))
+                }
                 None if is_unsaved && is_isolated() => destructions.push((at, 0..incident.time.end + NOTICE)),
                 _ => {}
             }
