@@ -140,6 +140,9 @@ pub trait ReplayHost {
     /// Delivers publishes of an origin, by number, that an heir has replayed. Returns whether the session is here.
     fn replay_inherited(&self, id: &str, origin: u64, publishes: Vec<(u64, PortableMessage)>) -> bool;
 
+    /// Lets a session that waits for replays wait for those of these origins, too.
+    fn await_origins(&self, id: &str, origins: &[u64]);
+
     /// Returns the origins that have publishes for a former owner which a session here still needs.
     fn needed_origins(&self, id: &str, former: &str) -> Vec<u64>;
 

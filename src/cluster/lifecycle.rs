@@ -20,6 +20,8 @@ impl Cluster {
     pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
         self.streams.keep_order(&self.sets.me(), clock::now());
         self.review_heirs(clock::now());
+        let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
+        self.handovers.note_known(self.streams.inbound().received().into_keys().chain(earlier));
         self.start_transport(endpoint).await?;
         self.transport.spawn(tick::run(self.clone()));
         self.transport.spawn(handover::run(self.clone()));

@@ -456,6 +456,16 @@ impl Session {
         parts.any(|part| part.former == former && part.claim == claim && part.after.contains_key(&origin))
     }
 
+    /// Notes an origin that the former owners did not know. If it has started where they could not be reached, it has
+    /// sent them publishes for the session, as the origins have that the session waits for.
+    pub fn await_origin(&mut self, origin: u64) {
+        let Some(replays) = self.replays.as_mut().filter(|it| !it.parts.is_empty()) else { return };
+        for part in &mut replays.parts {
+            part.after.entry(origin).or_default();
+        }
+        replays.uncovered.entry(origin).or_insert_with(|| Uncovered { waits: true, ..Uncovered::default() });
+    }
+
     /// Returns the origins that have publishes for this former owner which the session still needs.
     pub fn needed_origins(&self, former: &str) -> Vec<u64> {
         let parts = self.replays.iter().flat_map(|replays| &replays.parts);
@@ -596,8 +606,8 @@ impl Session {
 
     /// Notes that the session continues from the copy of a lost node. `own` is the part of that node. It may have used
     /// packet identifiers that the copy does not know.
-    pub fn continue_from_copy(&mut self, own: &mut SessionPart) {
-        self.avoid_ids();
+    pub fn continue_from_copy(&mut self, own: &mut SessionPart, random: u64) {
+        self.window.leap_apart(random);
         let replays = self.export_pending_replays(own, &[]);
         self.inherit(replays, false);
     }

@@ -84,6 +84,8 @@ const RING_MAX: usize = 32_768;
 /// The number of packet identifiers that a leap leaves out. A client may hold identifiers of a lost node for as long as
 /// its session lasts. With this part of all identifiers (the golden ratio), further leaps do not lead back there soon.
 const LEAP: usize = 25_033;
+/// The most by which a leap is shorter.
+const LEAP_SPREAD: usize = 8192;
 /// The highest packet identifier. The lowest is 1.
 const IDS: u32 = u16::MAX as u32;
 
@@ -107,6 +109,17 @@ impl Window {
     /// their identifiers, so they have to be acknowledged first.
     pub fn leap(&mut self) {
         self.leaps = true;
+    }
+
+    /// Like [`Window::leap`], for a holding that may have a twin which leaps, too. If no message is in flight, it leaps
+    /// at once, so that its copy leaps further, and by a distance that depends on `random`.
+    pub fn leap_apart(&mut self, random: u64) {
+        match self.ring.is_empty() {
+            true => {
+                (self.first, self.leaps) = (self.id_at(LEAP - random as usize % LEAP_SPREAD).get(), false)
+            }
+            false => self.leap(),
+        }
     }
 
     /// Returns whether identifiers are still to be left out.

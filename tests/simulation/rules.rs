@@ -191,6 +191,28 @@ fn retained_messages_outlive_quick_restarts_without_data_directories() {
 }
 
 #[test]
+fn a_session_that_moves_in_a_split_gets_the_messages_of_nodes_that_start_on_the_other_side() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, |_| {});
+        leave_session(script, "c");
+        script.separate(&[1, 2], &[3, 4, 5], true);
+        script.nodes.world.run(SOON);
+        let client = script.connect(2, lasting("c"));
+        script.nodes.world.kill(3);
+        for (node, id) in [(3, "restarted"), (5, "new")] {
+            script.start(node);
+            let publisher = script.client(node, id);
+            script.publish(&publisher, "a", id, false);
+        }
+        script.separate(&[1, 2], &[3, 4, 5], false);
+        script.nodes.world.run(3 * SOON);
+        let mut payloads = script.payloads(&client);
+        payloads.sort();
+        assert_eq!(payloads, ["new", "restarted"]);
+    });
+}
+
+#[test]
 fn sessions_outlive_their_zone() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |config| {

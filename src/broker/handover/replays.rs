@@ -54,6 +54,13 @@ impl ReplayHost for ClusterHost {
         broker.sessions.with_resident(id, |state| state.session.restore_order()).is_some()
     }
 
+    fn await_origins(&self, id: &str, origins: &[u64]) {
+        let Some(client) = self.0.upgrade().and_then(|broker| broker.sessions.client(id)) else { return };
+        let mut state = client.lock();
+        origins.iter().for_each(|origin| state.session.await_origin(*origin));
+        state.note_unsaved();
+    }
+
     fn needed_origins(&self, id: &str, former: &str) -> Vec<u64> {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
         client.map(|client| client.lock().session.needed_origins(former)).unwrap_or_default()

@@ -3,16 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
 use super::origin_of;
 use super::wire::ForwardAck;
+use crate::machine::clock;
+
 use crate::session::pending_replays::StreamPosition;
 
 /// The most streams of ended incarnations whose positions are remembered. Their heirs may still deliver forwards.
 const ENDED_MAX: usize = 64;
+/// The time in which the owners of sessions learn of a new origin, and get its replay.
+const NEW_FOR: Duration = Duration::from_secs(15);
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.
@@ -30,6 +35,8 @@ pub struct HighWater {
     stored: Option<u64>,
     /// A position after which sessions of this node's earlier starts may need the forwards.
     held: Option<u64>,
+    /// Until when a new origin keeps all forwards, see [`InboundStreams::hold_new`].
+    new_until: Option<Instant>,
     /// The value of [`HighWater::released`] that was last sent to the origin.
     told: u64,
     /// The newest QoS 0 publish, and the way by which it arrived.
@@ -86,6 +93,9 @@ impl HighWater {
     }
 
     fn released(&self) -> u64 {
+        if self.new_until.is_some() {
+            return 0;
+        }
         let pinned = self.pins.first_key_value().map_or(u64::MAX, |(first, _)| *first);
         self.sequence.min(pinned).min(self.stored.unwrap_or(u64::MAX)).min(self.held.unwrap_or(u64::MAX))
     }
@@ -161,6 +171,8 @@ pub struct InboundStreams {
     are_held: AtomicBool,
     /// The origins that go on doing so, by their numbers in the names of publishes.
     needed: Mutex<BTreeSet<u64>>,
+    /// Whether sessions that have moved away wait for origins.
+    has_pins: AtomicBool,
 }
 
 impl InboundStreams {
@@ -203,12 +215,23 @@ impl InboundStreams {
         }
     }
 
+    /// Notes whether sessions that have moved away wait for origins. Then they also ask each new origin for a replay,
+    /// and that has to keep its forwards for so long. Called periodically.
+    pub fn hold_new(&self, has_pins: bool, now: Instant) {
+        self.has_pins.store(has_pins, Ordering::Release);
+        for (_, stream) in self.all() {
+            stream.lock().new_until.take_if(|until| now >= *until);
+        }
+    }
+
     /// Returns the stream of `origin`.
     pub fn stream(&self, origin: &ReplicaId) -> Received {
         let new = || {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
             let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
-            Arc::new(Mutex::new(HighWater { stored, held, ..HighWater::default() }))
+            let is_awaited = self.has_pins.load(Ordering::Acquire) || !self.needed.lock().is_empty();
+            let new_until = is_awaited.then(|| clock::now() + NEW_FOR);
+            Arc::new(Mutex::new(HighWater { stored, held, new_until, ..HighWater::default() }))
         };
         self.streams.lock().entry(origin.clone()).or_insert_with(new).clone()
     }

@@ -216,6 +216,7 @@ impl Handovers {
 
 /// Asks the current owners which pins their sessions still need.
 pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
+    cluster.streams.inbound().hold_new(cluster.handovers.pins.are_open(), now);
     let pins = cluster.handovers.pins.due(now);
     if pins.is_empty() {
         return;

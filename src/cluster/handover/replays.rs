@@ -14,7 +14,7 @@
 //! request without an answer is repeated. Then only the answer to the last request counts. For an origin that cannot be
 //! reached, the owner asks its [heirs](crate::cluster::forward::HeirMessage).
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -25,6 +25,7 @@ use super::wire::{HandoverMessage, PinId};
 use crate::cluster::forward::wire::{Publication, ReplayAddress, Shares};
 use crate::cluster::forward::{self, HeirMessage, REPLY_BYTES, Replayed};
 use crate::cluster::host::confirm_all;
+use crate::cluster::origin_of;
 use crate::cluster::sets::ROUTES;
 use crate::cluster::{Cluster, Handovers};
 use crate::codec::packet::{PropertySet, QoS};
@@ -42,6 +43,8 @@ const MANY: usize = 200;
 /// RETRIES_MAX` times this.
 const RETRY: Duration = Duration::from_secs(3);
 const RETRIES_MAX: u32 = 5;
+/// With more known origins than this, those that have ended are forgotten.
+const KNOWN_MAX: usize = 10_000;
 /// A request to an heir is repeated after this time.
 const HEIR_RETRY: Duration = Duration::from_secs(1);
 
@@ -56,6 +59,8 @@ struct Table {
     /// The last request to each heir, by client identifier, origin and heir.
     heirs: HashMap<Box<str>, BTreeMap<(u64, ReplicaId), AskedHeir>>,
     checked: Option<Instant>,
+    /// The origins that this node knows or has known.
+    known: HashSet<u64>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -96,6 +101,17 @@ impl Replays {
         let mut table = self.0.lock();
         let heirs = table.heirs.entry(client.into()).or_default();
         work(heirs.entry((origin, heir.clone())).or_insert(AskedHeir { from: Some(0), at: None }))
+    }
+
+    /// Notes the origins that are present. Returns those that were not known, and the sessions that may wait for them.
+    fn take_new(&self, present: &HashMap<u64, ReplicaId>) -> (Vec<u64>, Vec<Box<str>>) {
+        let table = &mut *self.0.lock();
+        if table.known.len() > KNOWN_MAX {
+            table.known.retain(|origin| present.contains_key(origin));
+        }
+        let new: Vec<u64> = present.keys().copied().filter(|origin| table.known.insert(*origin)).collect();
+        let clients = if new.is_empty() { Vec::new() } else { table.sessions.keys().cloned().collect() };
+        (new, clients)
     }
 
     /// Returns the sessions that must be checked now.
@@ -140,6 +156,11 @@ impl Handovers {
     /// Notes that an origin may not cover a session here.
     pub fn await_replays(&self, client: &str) {
         self.replays.insert(client);
+    }
+
+    /// Notes origins that this node has known before its start.
+    pub(in crate::cluster) fn note_known(&self, origins: impl Iterator<Item = ReplicaId>) {
+        self.replays.0.lock().known.extend(origins.map(|origin| origin_of(&origin)));
     }
 
     /// Returns the origins whose publishes for the node `former` are still needed by sessions here.
@@ -333,6 +354,8 @@ async fn replay_here(cluster: Arc<Cluster>, client: Box<str>, streams: Vec<Repla
 
 /// Asks the origins that do not cover sessions here, if they can be reached. Called periodically.
 pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
+    let (new, clients) = cluster.handovers.replays.take_new(&cluster.sets.present_replicas());
+    clients.iter().for_each(|client| cluster.context.host.await_origins(client, &new));
     let clients = cluster.handovers.replays.due(now);
     if clients.is_empty() {
         return;

@@ -109,6 +109,11 @@ impl Peers {
         }
     }
 
+    /// Returns whether an integer stands for any incarnation of this node.
+    pub fn has_routes(&self, name: &NodeName) -> bool {
+        self.indexes.read().by_replica.keys().any(|replica| replica.name == *name)
+    }
+
     /// Returns the replica that an integer stands for.
     pub fn replica(&self, index: PeerIndex) -> Option<ReplicaId> {
         self.indexes.read().peers.get(index.index())?.as_ref().map(|(replica, _)| replica.clone())

@@ -446,7 +446,9 @@ impl Replication {
                 && other.replica != *replica
                 && other.state != Some(MemberState::Left)
         };
-        if self.node.members(now).iter().any(with_name) {
+        // A node may keep its publishes for its own earlier starts, whether it knows them or not.
+        let is_kept = replica.name == self.node.me().name && peers.has_routes(&replica.name);
+        if is_kept || self.node.members(now).iter().any(with_name) {
             return None;
         }
         let peer = peers.remove(&replica.name)?;

@@ -135,9 +135,12 @@ impl<'a> Excuses<'a> {
         self.splits.iter().any(|split| overlap(split, time))
     }
 
-    /// Returns whether nodes were apart at this time, and could not have met again yet.
+    /// Returns whether nodes were apart at this time or just after it.
     pub fn is_in_split(&self, at: Millis) -> bool {
-        self.history.incidents.iter().any(|incident| is_apart(incident) && incident.time.contains(&at))
+        self.history
+            .incidents
+            .iter()
+            .any(|incident| is_apart(incident) && overlap(&incident.time, &(at..at + NOTICE)))
     }
 
     /// Returns whether a device may have gone on with an older copy of its session in this time, because it has
