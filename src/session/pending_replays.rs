@@ -243,6 +243,11 @@ impl Session {
         self.window.leap();
     }
 
+    /// Lets the identifiers that follow the avoided ones depend on `random`, because another holding may avoid the same.
+    pub fn spread_ids(&mut self, random: u64) {
+        self.window.spread_leap(random);
+    }
+
     pub(super) fn unreleased_elsewhere(&self) -> impl Iterator<Item = PacketId> {
         self.replays.iter().flat_map(|replays| &replays.unreleased).copied()
     }
@@ -606,8 +611,8 @@ impl Session {
 
     /// Notes that the session continues from the copy of a lost node. `own` is the part of that node. It may have used
     /// packet identifiers that the copy does not know.
-    pub fn continue_from_copy(&mut self, own: &mut SessionPart, random: u64) {
-        self.window.leap_apart(random);
+    pub fn continue_from_copy(&mut self, own: &mut SessionPart) {
+        self.avoid_ids();
         let replays = self.export_pending_replays(own, &[]);
         self.inherit(replays, false);
     }

@@ -69,13 +69,13 @@ pub struct Window {
     first: u16,
     in_flight: usize,
     bytes: usize,
-    /// See [`Window::leap`].
-    leaps: bool,
+    /// The number of identifiers that are still to be left out, see [`Window::leap`].
+    leap: u16,
 }
 
 impl Default for Window {
     fn default() -> Self {
-        Window { ring: VecDeque::new(), first: 1, in_flight: 0, bytes: 0, leaps: false }
+        Window { ring: VecDeque::new(), first: 1, in_flight: 0, bytes: 0, leap: 0 }
     }
 }
 
@@ -83,9 +83,9 @@ impl Default for Window {
 const RING_MAX: usize = 32_768;
 /// The number of packet identifiers that a leap leaves out. A client may hold identifiers of a lost node for as long as
 /// its session lasts. With this part of all identifiers (the golden ratio), further leaps do not lead back there soon.
-const LEAP: usize = 25_033;
+const LEAP: u16 = 25_033;
 /// The most by which a leap is shorter.
-const LEAP_SPREAD: usize = 8192;
+const LEAP_SPREAD: u16 = 8192;
 /// The highest packet identifier. The lowest is 1.
 const IDS: u32 = u16::MAX as u32;
 
@@ -101,37 +101,42 @@ impl Window {
         self.in_flight < maximum
             && self.ring.len() < RING_MAX
             && self.bytes < max_bytes.max(1)
-            && (!self.leaps || self.ring.is_empty())
+            && (self.leap == 0 || self.ring.is_empty())
     }
 
     /// Leaves out the next packet identifiers. Another node may have sent messages under them, of which this session
     /// knows nothing. The client would take a new QoS 2 message for one that it has had. The messages in flight keep
     /// their identifiers, so they have to be acknowledged first.
     pub fn leap(&mut self) {
-        self.leaps = true;
+        self.leap = LEAP;
     }
 
-    /// Like [`Window::leap`], for a holding that may have a twin which leaps, too. If no message is in flight, it leaps
-    /// at once, so that its copy leaps further, and by a distance that depends on `random`.
-    pub fn leap_apart(&mut self, random: u64) {
-        match self.ring.is_empty() {
-            true => {
-                (self.first, self.leaps) = (self.id_at(LEAP - random as usize % LEAP_SPREAD).get(), false)
+    /// Makes a leap that is due differ from that of a twin of this session, by `random`. If no message is in flight,
+    /// it is made at once, so that a copy of this session leaps further.
+    pub fn spread_leap(&mut self, random: u64) {
+        if self.leaps() {
+            self.leap = LEAP - (random % u64::from(LEAP_SPREAD)) as u16;
+            if self.ring.is_empty() {
+                self.make_leap();
             }
-            false => self.leap(),
         }
+    }
+
+    #[cold]
+    fn make_leap(&mut self) {
+        (self.first, self.leap) = (self.id_at(self.leap.into()).get(), 0);
     }
 
     /// Returns whether identifiers are still to be left out.
     pub fn leaps(&self) -> bool {
-        self.leaps
+        self.leap > 0
     }
 
     /// Adds a message and returns its packet identifier. Check [`Window::has_room`] before.
     #[inline(always)]
     pub fn push(&mut self, message: QueuedMessage) -> PacketId {
-        if self.leaps {
-            (self.first, self.leaps) = (self.id_at(LEAP).get(), false);
+        if self.leap > 0 {
+            self.make_leap();
         }
         let id = self.id_at(self.ring.len());
         self.bytes += message.size();

@@ -212,6 +212,44 @@ fn a_session_that_moves_in_a_split_gets_the_messages_of_nodes_that_start_on_the_
     });
 }
 
+/// The publisher's node hears from the former owner before it can hear from the new one.
+#[test]
+fn a_session_that_moves_in_a_split_misses_nothing_at_the_heal() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, "c");
+        let publisher = script.client(3, "p");
+        script.separate(&[3], &[1, 2], true);
+        script.nodes.world.run(2_000);
+        let client = script.connect(2, lasting("c"));
+        script.nodes.world.run(1_000);
+        script.separate(&[3], &[1], false);
+        (0..1000).for_each(|number| script.publish(&publisher, "a", &number.to_string(), false));
+        script.separate(&[3], &[2], false);
+        script.nodes.world.run(SOON);
+        assert_eq!(script.payloads(&client).len(), 1000);
+    });
+}
+
+#[test]
+fn a_connected_client_of_a_node_that_is_forgotten_by_mistake_misses_nothing() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let client = script.connect(3, lasting("c"));
+        script.subscribe(&client, "a");
+        let publisher = script.client(1, "p");
+        script.separate(&[3], &[1, 2], true);
+        script.nodes.world.run(SOON);
+        script.publish(&publisher, "a", "before", false);
+        assert!(script.nodes.forget(3));
+        script.nodes.world.run(1_000);
+        script.publish(&publisher, "a", "after", false);
+        script.separate(&[3], &[1, 2], false);
+        script.nodes.world.run(SOON);
+        assert_eq!(script.payloads(&client), ["before", "after"]);
+    });
+}
+
 #[test]
 fn sessions_outlive_their_zone() {
     isolated(|seed| {

@@ -131,8 +131,9 @@ impl Broker {
         }
         if let ImageSource::Copy(part) = &mut source {
             ancestry.notes.had_below = had_below(part);
-            session.continue_from_copy(part, getrandom::u64().unwrap_or_default());
+            session.continue_from_copy(part);
         }
+        session.spread_ids(getrandom::u64().unwrap_or_default());
         // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
         let may_have_twin =
             cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
@@ -192,7 +193,7 @@ impl Broker {
             since: Some(now),
             is_merged: false,
         });
-        session.continue_from_copy(&mut part, getrandom::u64().unwrap_or_default());
+        session.continue_from_copy(&mut part);
         let body = session.export(&mut SessionPart::none(), &[], now);
         let (fresh, before) = {
             let mut state = client.lock();

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use parking_lot::MutexGuard;
-use rumormq_gossip::Stamp;
+use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::replays::with_session_here;
 use super::{ImageSource, PortableRecord, SessionImage};
@@ -15,6 +15,7 @@ use crate::broker::{Broker, Sessions};
 use crate::cluster::host::{
     Arriving, ClientAwareness, Departing, FinishArrival, MalformedSession, Portion, Purpose,
 };
+use crate::cluster::origin_of;
 use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
@@ -71,6 +72,8 @@ impl Broker {
             .get()
             .filter(|_| client.is_traced())
             .and_then(|cluster| cluster.sets.session_node(id));
+        let cluster = self.context.cluster.get().filter(|cluster| cluster.copies.is_stopping());
+        let told = cluster.map(|cluster| cluster.context.live_origins()).unwrap_or_default();
         let mut state = client.lock();
         // This node has a later claim, or a connection is opening here that is about to make one. Then the owner is
         // decided again.
@@ -85,6 +88,13 @@ impl Broker {
             None
         } else {
             state.detach();
+            // Origins that know of this node's stop give their messages for groups to other members.
+            let is_told = |origin: &ReplicaId| told.contains(&origin_of(origin));
+            if !told.is_empty() {
+                state
+                    .session
+                    .take_queued(|it| it.token.as_ref().and_then(|it| it.origin()).is_some_and(&is_told));
+            }
             (state.record.shipped, state.record.departs) = (false, true);
             let ancestry = state.record.lineage.ancestry.allocate();
             ancestry.version.rank.changes += u64::from(std::mem::take(&mut ancestry.is_served));

@@ -146,6 +146,9 @@ impl Broker {
     ) -> Result<(), MalformedSession> {
         let (now, cluster) = (batch.now, self.context.cluster.get());
         let may_note = cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
+        if cluster.is_some_and(|cluster| cluster.was_forgotten_lately()) {
+            other.ancestry.fresh = None;
+        }
         let mut state = client.lock();
         if !state.record.is_here() {
             return Err(MalformedSession);
@@ -228,7 +231,8 @@ impl Broker {
     ) -> Result<SessionImage, MalformedSession> {
         let clocks = Clocks::read();
         let record = PortableRecord::read(&newer.head.record)?.into_record()?;
-        let (head, session, mut ancestry) = self.open_image(newer, clocks.now)?;
+        let (head, mut session, mut ancestry) = self.open_image(newer, clocks.now)?;
+        session.spread_ids(getrandom::u64().unwrap_or_default());
         let older = state.export(client, &mut SessionPart::none(), &[], clocks.now);
         let had_below = std::mem::take(&mut ancestry.notes.had_below);
         // The subscriptions are merged already.

@@ -124,7 +124,8 @@ impl Copies {
         *self.settlement.lock()
     }
 
-    fn is_stopping(&self) -> bool {
+    /// Returns whether the node stops or leaves.
+    pub fn is_stopping(&self) -> bool {
         self.is_stopping.load(Ordering::Acquire)
     }
 

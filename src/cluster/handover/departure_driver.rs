@@ -127,7 +127,8 @@ impl Driver<'_> {
             DepartureStep::Fence(after) => self.fence(after).await,
             DepartureStep::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
             DepartureStep::Forget => {
-                cluster.keep_pins(id, std::mem::take(&mut self.pins));
+                let filters = self.session.as_ref().map(|session| session.filters()).unwrap_or_default();
+                cluster.keep_pins(id, std::mem::take(&mut self.pins), &filters);
                 cluster.context.counters.takeovers_departed.inc();
                 cluster.context.events.note_move(Move::Departed, id, &self.owner.name);
                 tracing::debug!(client = id, to = %self.owner, "session handed over");

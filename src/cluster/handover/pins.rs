@@ -2,7 +2,7 @@
 //!
 //! Such an origin has publishes for this node that the session still needs. A pin in the origin's stream makes the
 //! origin keep them after this node has accepted them, until it has [replayed](super::replays) them to the session's
-//! current owner.
+//! current owner. This node keeps the session's routes for so long, because the origin may not know the owner's yet.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
@@ -16,7 +16,9 @@ use super::fence::FenceResult;
 use super::wire::{HandoverMessage, PINS_MAX, PinId};
 use crate::cluster::host::{Departing, Portion};
 use crate::cluster::{Cluster, Handovers};
+use crate::machine::clock;
 use crate::session::pending_replays::SessionPart;
+use crate::topic::SubscriptionFilter;
 
 /// The maximum number of sessions that are remembered. Other sessions lose the publishes that an origin had for them
 /// here.
@@ -31,6 +33,8 @@ pub(super) struct Pins(Mutex<Table>);
 #[derive(Debug, Default)]
 struct Table {
     pins: HashMap<Box<str>, Vec<Pin>>,
+    /// The filters whose routes stay as long as a client has pins.
+    routes: HashMap<Box<str>, Vec<SubscriptionFilter>>,
     asked: Option<Instant>,
     /// The clients whose pins have changed since they were last written. `None` if there is no disk.
     unsaved: Option<HashSet<Box<str>>>,
@@ -68,19 +72,20 @@ impl Pins {
         !self.0.lock().pins.is_empty()
     }
 
-    /// Removes and returns the pins that are not needed any more.
-    fn take(&self, not_needed: &[PinId]) -> Vec<Pin> {
+    /// Removes and returns the pins that are not needed any more, and the routes that go with them.
+    fn take(&self, not_needed: &[PinId]) -> (Vec<Pin>, Vec<SubscriptionFilter>) {
         let table = &mut *self.0.lock();
-        let mut released = Vec::new();
+        let (mut released, mut routes) = (Vec::new(), Vec::new());
         for PinId { client, origin, claim } in not_needed {
             let Some(own) = table.pins.get_mut(client) else { continue };
             released.extend(own.extract_if(.., |pin| (pin.origin, pin.claim) == (*origin, *claim)));
             if own.is_empty() {
                 table.pins.remove(client);
+                routes.extend(table.routes.remove(client).unwrap_or_default());
             }
             table.note_unsaved(client);
         }
-        released
+        (released, routes)
     }
 
     /// Returns all pins if it is time to ask about them.
@@ -130,18 +135,27 @@ impl Cluster {
         Some((state, pins.map(pin).collect()))
     }
 
-    /// Stores the pins of a session that has moved to its next owner.
-    pub(super) fn keep_pins(&self, client: &str, pins: Vec<Pin>) {
+    /// Stores the pins of a session with these filters that has moved to its next owner.
+    pub(super) fn keep_pins(&self, client: &str, pins: Vec<Pin>, filters: &[String]) {
         if pins.is_empty() {
             return;
         }
+        let may_publish = pins.iter().any(|pin| self.sets.node().is_member(&pin.replica));
+        let routes: Vec<_> = filters
+            .iter()
+            .filter(|_| may_publish)
+            .filter_map(|it| SubscriptionFilter::parse(it).ok())
+            .collect();
+        self.add_interest(&routes, &[], clock::now());
         let mut table = self.handovers.pins.0.lock();
         if table.pins.len() < MAX || table.pins.contains_key(client) {
             table.pins.entry(client.into()).or_default().extend(pins);
+            table.routes.entry(client.into()).or_default().extend(routes);
             table.note_unsaved(client);
             return;
         }
         drop(table);
+        self.remove_interest(&routes, clock::now());
         tracing::debug!(
             client,
             "too many sessions have moved: this one does not get the publishes that were sent here"
@@ -171,7 +185,11 @@ impl Cluster {
 
     /// Removes pins that sessions do not need any more.
     pub(super) fn release_pins(&self, not_needed: &[PinId]) {
-        self.unpin(self.handovers.pins.take(not_needed));
+        let (pins, routes) = self.handovers.pins.take(not_needed);
+        self.unpin(pins);
+        if !routes.is_empty() {
+            self.remove_interest(&routes, clock::now());
+        }
     }
 
     /// Removes the pins from the streams of their origins.

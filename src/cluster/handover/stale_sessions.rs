@@ -13,6 +13,7 @@ use super::wire::OfferMessage;
 use super::{Holder, STALE_SESSION_PATIENCE};
 use crate::cluster::host::{ClientAwareness, Merged};
 use crate::cluster::observe::Move;
+use crate::cluster::wall_clock_ms;
 use crate::cluster::{Cluster, ClusterContext, Handovers};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
@@ -22,6 +23,8 @@ use crate::machine::clock;
 const MAX: usize = 100_000;
 /// Every node has to be reachable for this time. Within it, a link that has just broken is noticed.
 const PATIENCE: Duration = Duration::from_secs(5);
+/// The time after its return in which a node that was forgotten merges the sessions that others had taken.
+const FORGOTTEN_FOR: Duration = Duration::from_secs(120);
 
 /// The sessions. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
@@ -81,6 +84,15 @@ impl Handovers {
     /// Returns whether a stale session of the client may turn up.
     pub fn expects_stale_session(&self, client: &str) -> bool {
         self.stale_sessions.contains(client)
+    }
+}
+
+impl Cluster {
+    /// Returns whether this node has lately gone on as a new incarnation. Origins had then dropped its routes, and
+    /// their messages are only in the stale sessions.
+    pub fn was_forgotten_lately(&self) -> bool {
+        let (first, present) = (self.context.config.replica.incarnation, self.sets.me().incarnation);
+        present != first && wall_clock_ms() < present.0.saturating_add(FORGOTTEN_FOR.as_millis() as u64)
     }
 }
 

@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
-    Digest, Event, Incarnation, MemberState, MemberStatus, Message, Node, NodeName, ReplicaId, RestartReason,
-    SetId,
+    Digest, Event, Head, Incarnation, MemberState, MemberStatus, Message, Node, NodeName, ReplicaId,
+    RestartReason, SetId,
 };
 use tokio::sync::watch;
 
@@ -38,7 +38,7 @@ pub struct Replication {
     pub(super) retained_waiters: RetainedWaiters,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
-    /// Peers with routes that are known to be missing here. A peer announces its last change when a link opens.
+    /// Peers with routes that are known to be missing here. A peer tells how far it has them when a link opens.
     missing_routes: BTreeMap<ReplicaId, MissingRoutes>,
     /// When the task for periodic work will run next.
     planned: Option<Instant>,
@@ -115,7 +115,7 @@ impl Replication {
         self.node.await_settled(set, sequence, now);
     }
 
-    /// Notes that a link has opened. Publishes wait until `patience` for the routes that its peer already has. Returns
+    /// Notes that a link has opened. Publishes wait until `patience` for the routes that its peer knows. Returns
     /// `false` if the peer is not admitted.
     pub fn handle_link_up(
         &mut self,
@@ -124,25 +124,40 @@ impl Replication {
         patience: Instant,
         now: Instant,
     ) -> bool {
-        let written = hello.applied.iter().find(|(replica, _)| replica == peer);
-        let routes = written.and_then(|(_, heads)| heads.iter().find(|(set, _)| *set == ROUTES));
-        let written = routes.map_or(0, |(_, head)| head.seq);
+        let of_routes = |heads: &[(SetId, Head)]| {
+            heads.iter().find(|(set, _)| *set == ROUTES).map_or(0, |(_, head)| head.seq)
+        };
+        let written: Vec<_> =
+            hello.applied.iter().map(|(replica, heads)| (replica.clone(), of_routes(heads))).collect();
         if !self.node.handle_link_up(peer.clone(), hello, now) {
             return false;
         }
-        if written > 0 {
-            let routes =
-                self.missing_routes.entry(peer.clone()).or_insert(MissingRoutes { written, patience });
-            routes.written = routes.written.max(written);
+        // A session may have moved from the peer to a third node. Its route must be here before the peer's is gone.
+        for (replica, written) in
+            written.into_iter().filter(|(it, _)| self.node.is_member(it) && it != self.node.me())
+        {
+            self.missing_routes.entry(replica).or_insert(MissingRoutes { written, patience }).written =
+                written;
         }
         true
+    }
+
+    /// Lets publishes wait until a link tells of the routes of the members that seem dead. One of them may have taken
+    /// the sessions of a member that has left while this node was cut off.
+    fn await_greeting(&mut self, patience: Instant) {
+        let is_dead = |replica: &&ReplicaId| self.node.member_state(replica) == Some(MemberState::Dead);
+        for replica in self.node.replicas().filter(is_dead) {
+            self.missing_routes
+                .entry(replica.clone())
+                .or_insert(MissingRoutes { written: u64::MAX, patience });
+        }
     }
 
     /// Returns whether publishes have to wait for missing routes.
     pub fn lacks_routes(&mut self, now: Instant) -> bool {
         let node = &self.node;
         self.missing_routes.retain(|peer, routes| {
-            let missing = node.applied(ROUTES, peer).is_none_or(|head| head.seq < routes.written);
+            let missing = node.applied(ROUTES, peer).map_or(0, |head| head.seq) < routes.written;
             missing && now < routes.patience + NO_PATIENCE
         });
         self.missing_routes.values().any(|routes| now < routes.patience)
@@ -241,6 +256,7 @@ impl Replication {
                     Some(MemberState::Left) | None => {
                         if to.is_some() {
                             effects.left.push(replica.name.clone());
+                            self.await_greeting(now + context.config.puback_timeout);
                         }
                         effects.gone.push(replica);
                     }
@@ -267,7 +283,7 @@ impl Replication {
                     RestartReason::Outdone => tracing::warn!(
                         %node,
                         ?after,
-                        "other nodes know a later start of this node, so it begins a new incarnation: check its clock, or give it a --data-dir"
+                        "other nodes know a later start of this node, so it begins a new incarnation: unless `rumormq forget` was said of it, check its clock, or give it a --data-dir"
                     ),
                     RestartReason::IncarnationReused => {
                         tracing::error!(%node, "this incarnation was used before, so a new one begins: check the clock, and make sure that the data directory is not a copy");
