@@ -161,7 +161,6 @@ fn note_pid(lock: &mut File) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::store::tests::Place;
 
     #[test]
