@@ -98,6 +98,7 @@ impl NodeView for View {
         for (view, replica) in members.iter_mut().zip(replicas) {
             view.copy = self.cluster.copy_of(replica);
         }
+        members.extend(self.cluster.sets.unheard_members().iter().map(unheard));
         members.sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
         ClusterView {
             node: me.name.to_string(),
@@ -465,6 +466,22 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
         routes: snapshot.heads.first().map_or(0, |(_, head)| head.count),
         routes_set: snapshot.heads.first().map(|(_, head)| view(head)).unwrap_or_default(),
         sets,
+        copy: None,
+    }
+}
+
+/// Returns the view of a member that has been away since all nodes were restarted.
+fn unheard(name: &NodeName) -> MemberView {
+    MemberView {
+        name: name.to_string(),
+        incarnation: 0,
+        state: MemberState::Dead,
+        link: LinkKind::None,
+        via: None,
+        rtt_ms: None,
+        routes: 0,
+        routes_set: SetView::default(),
+        sets: SETS.iter().map(|set| (set.name.to_owned(), SetView::default())).collect(),
         copy: None,
     }
 }

@@ -1,5 +1,6 @@
 //! Rules of custody that the devices of a [`Scenario`](crate::scenario::Scenario) do not notice.
 
+use rumormq::admin::view::MemberState;
 use rumormq::broker::Kick;
 use rumormq::codec::packet::ProtocolVersion;
 
@@ -163,6 +164,8 @@ fn a_group_misses_nothing_while_its_node_is_the_last_to_start() {
         let third = 2 + 3 - keeper;
         (1..=3).for_each(|node| script.nodes.world.power_off(node));
         script.start(third);
+        assert_eq!(script.state(third, 1), Some(MemberState::Dead));
+        assert_eq!(script.nodes.labelled(third, "members", "dead"), Some(2.0));
         let publisher = script.client(third, "p");
         script.publish(&publisher, "a", "x", false);
         [keeper, 1].into_iter().for_each(|node| script.start(node));

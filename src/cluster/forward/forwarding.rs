@@ -112,7 +112,7 @@ impl Streams {
                 true => tracing::warn!(
                     peer = %peer.name(),
                     dropped,
-                    "messages have waited for a node that has left the cluster, and only sessions that outlive it get them: check that nodes are drained before they leave"
+                    "messages have waited for a node that has left the cluster or was forgotten, and only sessions that outlive it get them: check that nodes are drained before they leave"
                 ),
                 false => tracing::warn!(
                     peer = %peer.name(),

@@ -354,7 +354,14 @@ async fn replay_here(cluster: Arc<Cluster>, client: Box<str>, streams: Vec<Repla
 
 /// Asks the origins that do not cover sessions here, if they can be reached. Called periodically.
 pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
-    let (new, clients) = cluster.handovers.replays.take_new(&cluster.sets.present_replicas());
+    let present = cluster.sets.present_replicas();
+    let (new, clients) = cluster.handovers.replays.take_new(&present);
+    // The next start knows origins by their stored positions, and one that has ended opens no link.
+    for replica in new.iter().filter_map(|origin| present.get(origin)) {
+        if !cluster.context.has_way_to(replica) && cluster.sets.is_gone(replica) {
+            cluster.streams.inbound().stream(replica);
+        }
+    }
     clients.iter().for_each(|client| cluster.context.host.await_origins(client, &new));
     let clients = cluster.handovers.replays.due(now);
     if clients.is_empty() {

@@ -464,7 +464,19 @@ impl Replication {
         };
         // A node may keep its publishes for its own earlier starts, whether it knows them or not.
         let is_kept = replica.name == self.node.me().name && peers.has_routes(&replica.name);
-        if is_kept || self.node.members(now).iter().any(with_name) {
+        let others: Vec<_> = self.node.members(now).into_iter().filter(with_name).collect();
+        if is_kept || !others.is_empty() {
+            // A way through a third node may still lead to this incarnation. Publishers would wait for it.
+            if let Some(peer) =
+                peers.find(&replica.name).filter(|it| it.has_way_to(replica) && it.link().is_none())
+            {
+                peer.handle_liveness(false, now, confirmed);
+                peer.handle_liveness(
+                    others.iter().any(|it| it.state.is_some_and(MemberState::is_live)),
+                    now,
+                    confirmed,
+                );
+            }
             return None;
         }
         let peer = peers.remove(&replica.name)?;

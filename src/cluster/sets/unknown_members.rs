@@ -37,6 +37,14 @@ impl Sets {
         })
     }
 
+    /// Returns the members for which messages wait, and which are not in the replicated sets.
+    pub fn unheard_members(&self) -> Vec<NodeName> {
+        let mut names: Vec<NodeName> = self.unknown.lock().nodes.keys().cloned().collect();
+        let node = self.node();
+        names.retain(|name| node.replicas().chain([node.me()]).all(|replica| replica.name != *name));
+        names
+    }
+
     /// Returns the shared subscriptions that may have members on nodes whose routes are not known.
     pub(crate) fn former_groups(&self) -> Vec<SubscriptionFilter> {
         self.unknown.lock().groups.iter().cloned().collect()

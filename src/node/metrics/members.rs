@@ -6,7 +6,8 @@ use super::page::Page;
 use crate::cluster::{Cluster, ClusterStatus, state_label};
 
 impl Page {
-    pub fn members(&mut self, snapshot: &ClusterStatus) {
+    /// Adds the metrics of the members. `unheard` more of them have been away since all nodes were restarted.
+    pub fn members(&mut self, snapshot: &ClusterStatus, unheard: usize) {
         let states = [
             MemberState::Alive,
             MemberState::Suspect,
@@ -20,7 +21,12 @@ impl Page {
             &["state"],
             states.map(|state| {
                 let others = snapshot.members.iter().filter(|member| member.state == Some(state)).count();
-                let count = others + usize::from(state == MemberState::Alive);
+                let count = others
+                    + match state {
+                        MemberState::Alive => 1,
+                        MemberState::Dead => unheard,
+                        _ => 0,
+                    };
                 (vec![state_label(Some(state))], count as f64)
             }),
         );

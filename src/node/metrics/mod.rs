@@ -28,7 +28,7 @@ pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFi
     let now = clock::now();
     let snapshot = cluster.sets.status(now);
     page.convergence(&snapshot);
-    page.members(&snapshot);
+    page.members(&snapshot, cluster.sets.unheard_members().len());
     page.forwards(cluster, now);
     page.gossip(cluster);
     page.clock_skews(cluster);

@@ -27,7 +27,12 @@ impl Judge<'_> {
             if let Some((ended, End::Lost)) = connection.ended {
                 let lately = ended.saturating_sub(WILL_MAX)..ended + 1;
                 let is_refused = self.excuses.is_full(connection.node, &(ended..ended + 1));
-                if !self.excuses.is_down(connection.node, &lately)
+                // A node that has published the will in a split may itself be away at the heal, and tells of it later.
+                let is_told_late = self.excuses.is_split(&(opened..ended))
+                    && self.excuses.is_troubled(&(ended..ended + 1))
+                    && history.wills.iter().any(|(_, of)| *of == id);
+                if !is_told_late
+                    && !self.excuses.is_down(connection.node, &lately)
                     && !self.excuses.is_split(&lately)
                     && !is_refused
                 {
