@@ -71,11 +71,13 @@ pub struct Window {
     bytes: usize,
     /// The number of identifiers that are still to be left out, see [`Window::leap`].
     leap: u16,
+    /// The identifier to which the last leap has led, or 0.
+    leapt_to: u16,
 }
 
 impl Default for Window {
     fn default() -> Self {
-        Window { ring: VecDeque::new(), first: 1, in_flight: 0, bytes: 0, leap: 0 }
+        Window { ring: VecDeque::new(), first: 1, in_flight: 0, bytes: 0, leap: 0, leapt_to: 0 }
     }
 }
 
@@ -108,7 +110,10 @@ impl Window {
     /// knows nothing. The client would take a new QoS 2 message for one that it has had. The messages in flight keep
     /// their identifiers, so they have to be acknowledged first.
     pub fn leap(&mut self) {
-        self.leap = LEAP;
+        // Each leap brings the identifiers that the client may hold nearer.
+        if self.leap == 0 && !(self.ring.is_empty() && self.first == self.leapt_to) {
+            self.leap = LEAP;
+        }
     }
 
     /// Makes a leap that is due differ from that of a twin of this session, by `random`. If no message is in flight,
@@ -124,7 +129,8 @@ impl Window {
 
     #[cold]
     fn make_leap(&mut self) {
-        (self.first, self.leap) = (self.id_at(self.leap.into()).get(), 0);
+        self.first = self.id_at(self.leap.into()).get();
+        (self.leap, self.leapt_to) = (0, self.first);
     }
 
     /// Returns whether identifiers are still to be left out.

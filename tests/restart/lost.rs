@@ -135,7 +135,10 @@ fn a_session_outlives_a_power_cut() {
         let mut subscriber = Client::start([&second, &third][at].mqtt_addr(), lasting("s", 3600));
         subscriber.gets("CONNACK 0x00 present");
         // The lost node may have used the first identifiers.
-        subscriber.gets("PUBLISH 25034 q1 t queued");
+        let frame = subscriber.frame().expect("its message");
+        let Packet::Publish(queued) = frame.packet() else { panic!("{:?}", frame.packet()) };
+        assert_eq!(queued.payload, b"queued");
+        assert!(queued.packet_id.is_some_and(|id| (16_000..=25_034).contains(&id.get())), "{queued:?}");
     }
 }
 

@@ -1,8 +1,8 @@
 //! The start of a node: it learns what other nodes hold of its earlier starts, before anything of these is dropped.
 //!
 //! Its disk may be empty, old, or some milliseconds behind its copy. Until the keepers have compared their copies with
-//! it, all nodes keep the routes of its last start, and origins keep what they send to it, as the node does with its own publishes. So a session that is only in
-//! a copy misses nothing.
+//! it, all nodes keep the routes of its last start, and origins keep what they send to it. The node keeps its own
+//! publishes, too. So a session that is only in a copy misses nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -80,8 +80,8 @@ impl Cluster {
         }
     }
 
-    /// Returns whether a member that may have a copy of this node is away, and has not said that it is done with it. `keepers` are those that its
-    /// earlier starts have announced, if any node knows such a start.
+    /// Returns whether a member that may have a copy of this node is away, and has not said that it is done with it.
+    /// `keepers` are those that its earlier starts have announced, if any node knows such a start.
     fn has_unheard(&self, busy: &BTreeMap<NodeName, bool>, keepers: Option<&[String]>, now: Instant) -> bool {
         let is_restored = self.copies.is_restored.load(Ordering::Relaxed);
         let may_have_copy =
@@ -156,7 +156,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
             cluster.context.tell_all(&CustodyMessage::Settled);
             cluster.transport.announce(RETURNING, String::new());
         }
-        // What a peer has adopted before one answer is here with the next.
+        // The entries that a peer has adopted before one answer are here with the next.
         whole = if answers.held.is_whole { whole + 1 } else { 0 };
         let has_delivered = || reachable.iter().all(|to| !cluster.streams.is_paused(&to.name));
         if let Some(ready) = ready.take_if(|it| it.is_closed() || quiet >= 2 && whole >= 2 && has_delivered())

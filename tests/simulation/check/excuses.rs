@@ -16,6 +16,8 @@ const MERGE: Millis = 30_000;
 const REPEAT: Millis = 15_000;
 /// The time after which a keeper takes the sessions of a node that is away, with their wills.
 const TAKEOVER: Millis = 60_000;
+/// The time before a node is ready in which it takes part in the cluster.
+const START: Millis = 1_000;
 
 pub struct Excuses<'a> {
     history: &'a History,
@@ -168,6 +170,7 @@ impl<'a> Excuses<'a> {
             let repeats = incident.node == node && incident.fault == Fault::Unplug;
             slows && overlap(&incident.time, time)
                 || repeats && overlap(&(start..end + REPEAT), time)
+                || incident.fault.ends_process() && overlap(&(end.saturating_sub(START)..end), time)
                 || [start, end].iter().chain(&incident.ended).any(|at| overlap(&(*at..at + NOTICE), time))
         })
     }
@@ -191,7 +194,9 @@ impl<'a> Excuses<'a> {
 
     /// Returns whether a packet that was sent to a node at one time may have reached it only after another.
     pub fn arrives_after(&self, node: HostId, sent: Millis, later: Millis) -> bool {
-        let delays = |it: &&Incident| it.node == node && matches!(it.fault, Fault::Pause | Fault::Unplug);
+        let delays = |it: &&Incident| {
+            it.node == node && (matches!(it.fault, Fault::Pause | Fault::Unplug) || it.fault.ends_process())
+        };
         let mut outages = self.history.incidents.iter().filter(delays);
         outages.any(|it| overlap(&it.time, &(sent..sent + NOTICE)) && later < it.time.end + REPEAT)
     }

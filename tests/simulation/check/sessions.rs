@@ -31,7 +31,13 @@ impl Judge<'_> {
                 let is_told_late = self.excuses.is_split(&(opened..ended))
                     && self.excuses.is_troubled(&(ended..ended + 1))
                     && history.wills.iter().any(|(_, of)| *of == id);
+                // A CONNECT that the device has given up counts as the newest when its node gets to it.
+                let given_up =
+                    history.connections[..id].iter().filter(|it| it.device == device && it.opened.is_none());
+                let is_overtaken =
+                    given_up.rev().take(1).any(|it| self.excuses.arrives_after(it.node, it.asked, ended));
                 if !is_told_late
+                    && !is_overtaken
                     && !self.excuses.is_down(connection.node, &lately)
                     && !self.excuses.is_split(&lately)
                     && !is_refused
