@@ -41,9 +41,13 @@ impl Broker {
     /// Returns whether the session's owner gets from their origins all messages that a holding has got since it came
     /// from a disk or a copy.
     pub(super) fn is_fresh(&self, fresh: &Fresh, now: Instant) -> bool {
+        let Some(cluster) = self.context.cluster.get() else { return false };
         match fresh.restored_on {
-            Some(_) => self.context.cluster.get().is_some_and(|cluster| cluster.streams.are_held()),
-            None => fresh.since.is_some_and(|since| now < since + FRESH_FOR),
+            Some(_) => cluster.streams.are_held(),
+            // Origins drop what they have kept for the copy's node when that has ended.
+            None => {
+                fresh.since.is_some_and(|since| now < since + FRESH_FOR && !cluster.sets.has_any_ended(since))
+            }
         }
     }
 

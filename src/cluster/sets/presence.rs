@@ -26,6 +26,8 @@ pub(crate) struct Presence {
 /// Origins that are not in the replicated sets, and of which publishes may still come.
 pub(super) struct EndedOrigins {
     started: Instant,
+    /// When the last origin has ended.
+    last: Option<Instant>,
     /// For each origin, until when a further heir may turn up.
     uncertain: BTreeMap<ReplicaId, Instant>,
     /// Each origin with one of its heirs.
@@ -36,7 +38,13 @@ pub(super) struct EndedOrigins {
 
 impl EndedOrigins {
     pub fn new(started: Instant) -> EndedOrigins {
-        EndedOrigins { started, uncertain: BTreeMap::new(), heirs: Vec::new(), unheard: Vec::new() }
+        EndedOrigins {
+            started,
+            last: None,
+            uncertain: BTreeMap::new(),
+            heirs: Vec::new(),
+            unheard: Vec::new(),
+        }
     }
 }
 
@@ -77,6 +85,11 @@ impl Sets {
             && node.replicas().all(|replica| replica.name != *name)
     }
 
+    /// Returns whether any replica has ceased to be a member since this time.
+    pub(crate) fn has_any_ended(&self, since: Instant) -> bool {
+        self.ended.lock().last >= Some(since)
+    }
+
     /// Returns whether the sets have two starts of one node. Its sessions may then be on its disk or in a copy.
     pub(crate) fn has_returning(&self) -> bool {
         let node = self.node();
@@ -113,7 +126,10 @@ impl Cluster {
 
     /// Notes that a replica is no member any more.
     pub(super) fn note_ended(&self, replica: ReplicaId, now: Instant) {
-        self.sets.ended.lock().uncertain.insert(replica, now + ANNOUNCED_WITHIN);
+        let mut ended = self.sets.ended.lock();
+        ended.uncertain.insert(replica, now + ANNOUNCED_WITHIN);
+        ended.last = Some(now);
+        drop(ended);
         let present = self.sets.present_replicas();
         self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
     }
