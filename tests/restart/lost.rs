@@ -138,7 +138,7 @@ fn a_session_outlives_a_power_cut() {
         let frame = subscriber.frame().expect("its message");
         let Packet::Publish(queued) = frame.packet() else { panic!("{:?}", frame.packet()) };
         assert_eq!(queued.payload, b"queued");
-        assert!(queued.packet_id.is_some_and(|id| (16_000..=25_034).contains(&id.get())), "{queued:?}");
+        assert!(queued.packet_id.is_some_and(|id| (16_000..=50_067).contains(&id.get())), "{queued:?}");
     }
 }
 

@@ -131,6 +131,11 @@ impl BrokerContext {
         self.cluster.get().is_some_and(|cluster| cluster.copies.is_returning())
     }
 
+    /// Returns whether the node stops or leaves.
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.cluster.get().is_some_and(|cluster| cluster.copies.is_stopping())
+    }
+
     /// See [`Copies::is_cut_off_from`](crate::cluster::copies::Copies::is_cut_off_from).
     pub(crate) fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
         self.cluster.get().is_some_and(|cluster| cluster.copies.is_cut_off_from(heard, now))

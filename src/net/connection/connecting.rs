@@ -47,7 +47,8 @@ impl<T: Transport> Connection<T> {
         }
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
         let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
-        if !self.permit.is_open || self.broker.intake.sends_elsewhere() && !self.transport.is_internal() {
+        let is_going = self.broker.intake.sends_elsewhere() || self.broker.context.is_stopping();
+        if !self.permit.is_open || is_going && !self.transport.is_internal() {
             return Err(refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)));
         }
         let certificate = self.transport.certificate().cloned();
@@ -75,7 +76,12 @@ impl<T: Transport> Connection<T> {
     pub(super) fn poll_connect(&mut self, cx: &mut Context<'_>, batch: &mut Batch) -> Result<(), Stop> {
         let Phase::Pending(pending) = &mut self.phase else { return Ok(()) };
         let version = pending.version();
-        match self.broker.poll_connect(pending, cx, batch) {
+        // A node that stops has closed its clients' connections, and soon stores nothing any more.
+        let progress = match self.broker.context.is_stopping() {
+            true => Poll::Ready(Err(Refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)))),
+            false => self.broker.poll_connect(pending, cx, batch),
+        };
+        match progress {
             Poll::Ready(Ok(connected)) => {
                 self.open(version, connected, batch);
                 self.hold()?;
