@@ -57,7 +57,14 @@ fn reaches_state(history: &History, incident: &Incident) -> Option<Millis> {
     let back = |node: &HostId| {
         let open = history.incidents.iter().filter(|it| it.time.contains(&started));
         let mut away = open.filter(|it| it.node == *node && (it.fault.ends_process() || is_apart(it)));
-        away.try_fold(started, |back, it| (!starts_empty(it)).then_some(back.max(it.time.end)))
+        let back = away.try_fold(started, |back, it| (!starts_empty(it)).then_some(back.max(it.time.end)))?;
+        // One of the two may be cut off by then.
+        let cuts =
+            history.incidents.iter().filter(|it| is_apart(it) && [*node, incident.node].contains(&it.node));
+        Some(cuts.fold(
+            back,
+            |back, it| if back > started && it.time.contains(&back) { it.time.end } else { back },
+        ))
     };
     let has_left = |node: &HostId| {
         let ends = |it: &Incident| matches!(it.fault, Fault::Drain | Fault::Leave | Fault::Forget);
@@ -119,6 +126,13 @@ impl<'a> Excuses<'a> {
                 splits.push(lasting(incident));
             }
         }
+        // Nodes that one fault has parted stay apart if the next one begins before its end.
+        splits.sort_by_key(|split| split.start);
+        splits.dedup_by(|next, split| {
+            let goes_on = overlap(next, split);
+            split.end = if goes_on { split.end.max(next.end) } else { split.end };
+            goes_on
+        });
         Excuses { history, destructions, splits, outages }
     }
 
