@@ -277,3 +277,28 @@ fn sessions_outlive_their_zone() {
         }
     });
 }
+
+/// The third node is the only one that knows the routes of the first, and its keeper.
+#[test]
+fn messages_wait_for_a_keeper_although_the_only_witness_restarts() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, "c");
+        let keeper = script.keeper_of(1);
+        let third = 5 - keeper;
+        script.nodes.world.kill(keeper);
+        script.nodes.world.kill(1);
+        script.nodes.world.disk(1).restore(Contents::new());
+        script.start(1);
+        script.nodes.world.kill(third);
+        script.nodes.world.run(3000);
+        script.start(third);
+        let publisher = script.client(third, "p");
+        script.publish(&publisher, "a", "meanwhile", false);
+        script.nodes.world.run(20_000);
+        script.start(keeper);
+        script.nodes.world.run(5000);
+        let client = script.connect(1, lasting("c"));
+        assert_eq!(script.payloads(&client), ["meanwhile"]);
+    });
+}

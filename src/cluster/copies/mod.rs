@@ -67,6 +67,8 @@ pub struct Copies {
     /// Whether a keeper's copy [outdates](Outdated::Sessions) the sessions that the node has found on its disk.
     is_outdated: AtomicBool,
     settlement: Mutex<Settlement>,
+    /// The lock of the replicated sets is taken under this one.
+    awaited_keeper: Mutex<returning::AwaitedKeeper>,
     /// Whether the node stops or leaves. It then takes nothing of other nodes any more.
     is_stopping: AtomicBool,
 }
@@ -86,6 +88,7 @@ impl Copies {
             is_returning: AtomicBool::new(false),
             is_outdated: AtomicBool::new(false),
             settlement: Mutex::new(Settlement::Alone),
+            awaited_keeper: Mutex::new(returning::AwaitedKeeper::None),
             is_stopping: AtomicBool::new(false),
         }
     }

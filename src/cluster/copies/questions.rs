@@ -1,6 +1,6 @@
 //! Asks all nodes what they hold of one node, and answers such questions.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -111,6 +111,7 @@ impl Cluster {
             }
             CustodyQuestion::Returned(_) => {
                 if *asker != self.sets.me() {
+                    self.handle_other_start();
                     held.unknown = self.unknown_members(clock::now());
                     held.is_whole &= !self.sets.node().withholds_from(asker);
                 }
@@ -197,11 +198,17 @@ impl Cluster {
         self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
     }
 
+    /// Returns the members that were met lately or are in the replicated sets.
+    pub(super) fn member_names(&self, now: Instant) -> BTreeSet<NodeName> {
+        let mut members = self.transport.recent_members(now);
+        members.extend(self.sets.node().replicas().map(|replica| replica.name.clone()));
+        members
+    }
+
     /// Returns whether a member other than this one is away, and may come back.
     fn awaits_member(&self, besides: &NodeName) -> bool {
         let now = clock::now();
-        let mut members = self.transport.recent_members(now);
-        members.extend(self.sets.node().replicas().map(|replica| replica.name.clone()));
+        let mut members = self.member_names(now);
         members.retain(|name| name != besides && self.copies.given_up.lock().get(name, now).is_none());
         members.iter().any(|name| !self.sets.has_left(name) && self.member_answers(name) == Some(false))
     }

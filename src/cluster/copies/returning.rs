@@ -2,7 +2,8 @@
 //!
 //! Its disk may be empty, old, or some milliseconds behind its copy. Until the keepers have compared their copies with
 //! it, all nodes keep the routes of its last start, and origins keep what they send to it. The node keeps its own
-//! publishes, too. So a session that is only in a copy misses nothing.
+//! publishes, too. So a session that is only in a copy misses nothing. Nodes that start meanwhile may find these routes
+//! nowhere, so the node then asks for all topics.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use super::wire::{CustodyMessage, CustodyQuestion, DiskState};
 use crate::cluster::membership::RETURNING;
 use crate::cluster::{Cluster, origin_of, wakeups};
 use crate::machine::clock;
+use crate::topic::SubscriptionFilter;
 
 /// The longest time for which origins keep all their forwards while no member is away that may have a copy.
 const HOLD_MAX: Duration = Duration::from_secs(100);
@@ -34,6 +36,16 @@ pub(super) enum Settlement {
     Asking,
     /// It needs their routes and claims no longer.
     Done,
+}
+
+/// Whether sessions of a node's earlier starts may be only in the copy of a keeper that is away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AwaitedKeeper {
+    None,
+    /// Other nodes know the routes of these sessions.
+    WithRoutes,
+    /// Another node has started since, so this one has a route for all topics.
+    WithAllTopics,
 }
 
 impl Cluster {
@@ -80,14 +92,41 @@ impl Cluster {
         }
     }
 
+    /// Handles the start of another node, which may not know the routes of this node's earlier starts.
+    pub(super) fn handle_other_start(&self) {
+        let mut awaited = self.copies.awaited_keeper.lock();
+        if *awaited == AwaitedKeeper::WithRoutes {
+            *awaited = AwaitedKeeper::WithAllTopics;
+            self.add_interest(&all_topics(), &[], clock::now());
+        }
+    }
+
+    fn note_awaited_keeper(&self, is_awaited: bool, now: Instant) {
+        let mut awaited = self.copies.awaited_keeper.lock();
+        match (*awaited, is_awaited) {
+            (AwaitedKeeper::None, true) => *awaited = AwaitedKeeper::WithRoutes,
+            (AwaitedKeeper::WithAllTopics, false) => self.remove_interest(&all_topics(), now),
+            _ => {}
+        }
+        if !is_awaited {
+            *awaited = AwaitedKeeper::None;
+        }
+    }
+
     /// Returns whether a member that may have a copy of this node is away, and has not said that it is done with it.
     /// `keepers` are those that its earlier starts have announced, if any node knows such a start.
-    fn has_unheard(&self, busy: &BTreeMap<NodeName, bool>, keepers: Option<&[String]>, now: Instant) -> bool {
+    fn has_unheard(
+        &self,
+        busy: &BTreeMap<NodeName, bool>,
+        keepers: Option<&BTreeSet<NodeName>>,
+        now: Instant,
+    ) -> bool {
         let is_restored = self.copies.is_restored.load(Ordering::Relaxed);
-        let may_have_copy =
-            |name: &NodeName| keepers.map_or(is_restored, |it| it.iter().any(|it| it == name.as_str()));
-        let mut members = self.transport.recent_members(now);
-        members.extend(self.sets.node().replicas().map(|replica| replica.name.clone()));
+        let may_have_copy = |name: &NodeName| keepers.map_or(is_restored, |it| it.contains(name));
+        let mut members = self.member_names(now);
+        // Gossip may not have told of the keeper yet.
+        members
+            .extend(keepers.into_iter().flatten().filter(|it| *it != self.context.name_of_node()).cloned());
         let reachable = self.reachable();
         members.retain(|name| {
             !self.sets.has_left(name) && reachable.iter().all(|replica| replica.name != *name)
@@ -109,6 +148,10 @@ impl Cluster {
     }
 }
 
+fn all_topics() -> Vec<SubscriptionFilter> {
+    SubscriptionFilter::parse("#").into_iter().collect()
+}
+
 async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
     while cluster.reachable().is_empty() {
         wakeups::sleep(CHECK_EVERY).await;
@@ -116,7 +159,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
     *cluster.copies.settlement.lock() = Settlement::Asking;
     let (began, mut ready) = (clock::now(), Some(ready));
     let (mut busy, mut quiet, mut whole, mut deadline) = (BTreeMap::new(), 0, 0, began + HOLD_MAX);
-    let mut needs = BTreeSet::new();
+    let (mut needs, mut keepers) = (BTreeSet::new(), None::<BTreeSet<NodeName>>);
     loop {
         // The keeper had offered all its sessions before this round of questions.
         let is_outdated = cluster.copies.is_outdated.load(Ordering::Relaxed);
@@ -136,9 +179,19 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
             && now < began + PROTOCOL_4_TAKES;
         // A session that moves during one round of questions may be missed.
         quiet = if answers.is_quiet && !is_moving && !is_early { quiet + 1 } else { 0 };
-        let waits = cluster.has_unheard(&busy, answers.held.keepers.as_deref(), now);
+        // The only node that knows the keepers may fail.
+        if now >= began + cluster.context.config.gossip.forget_after {
+            keepers.iter_mut().for_each(BTreeSet::clear);
+        }
+        if let Some(told) = answers.held.keepers {
+            keepers.get_or_insert_default().extend(told.iter().filter_map(|name| NodeName::parse(name).ok()));
+        }
+        let waits = cluster.has_unheard(&busy, keepers.as_ref(), now);
         if waits && cluster.copies.settlement() == Settlement::Asking {
             deadline = now + HOLD_MAX;
+            if !cluster.copies.is_restored.load(Ordering::Relaxed) {
+                cluster.note_awaited_keeper(true, now);
+            }
         }
         let is_overdue = now >= deadline;
         if quiet >= 2 && is_outdated {
@@ -153,6 +206,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         if is_settled && cluster.copies.settlement() == Settlement::Asking {
             *cluster.copies.settlement.lock() = Settlement::Done;
             tracing::debug!("the earlier starts of this node are settled");
+            cluster.note_awaited_keeper(false, now);
             cluster.context.tell_all(&CustodyMessage::Settled);
             cluster.transport.announce(RETURNING, String::new());
         }
