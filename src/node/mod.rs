@@ -433,9 +433,16 @@ impl Node {
 
     /// Leaves the cluster for good, and ends the node. The other nodes drop what they know of this node as soon as they
     /// hear of it. If it is started again, it is a new member that knows no other node. If the node was to be drained
-    /// while all others left as well, it stops instead, because one node must keep the data of the cluster.
+    /// while all others left as well, it stops instead, because one node must keep the data of the cluster. So does a node whose
+    /// earlier sessions may be only on a keeper that is away.
     pub async fn leave(mut self) {
         if self.departure.is_last() {
+            return self.stop().await;
+        }
+        if self.cluster.copies.awaits_keeper() {
+            tracing::warn!(
+                "the node stops and stays a member, so that messages wait for the sessions that only its keeper has: have it forgotten when that is back"
+            );
             return self.stop().await;
         }
         note(&self.cluster, "leaves the cluster for good");
@@ -478,6 +485,7 @@ impl Node {
     /// Tells the other nodes not to wait for this one, and disconnects the clients.
     async fn say_goodbye(&mut self, why: Close) {
         self.departure.begin_end();
+        self.cluster.ask_for_all_topics();
         self.drain.abort();
         self.cluster.context.events.end();
         std::mem::take(&mut self.bridges).stop().await;

@@ -164,10 +164,15 @@ impl Operator {
         }
     }
 
-    /// Waits until all faults are over.
+    /// Waits until all faults are over, and has all former members forgotten.
     pub fn finish(&mut self) {
         while !self.open.is_empty() || !self.rolling.0.is_empty() {
             self.wait(1000);
+        }
+        // A request ends with the node that has got it, and a node that waits for its keeper stops in place of leaving.
+        let members = self.nodes.members();
+        for node in (1..=self.last_node).filter(|node| !members.contains(node)) {
+            self.nodes.forget(node);
         }
     }
 

@@ -302,3 +302,100 @@ fn messages_wait_for_a_keeper_although_the_only_witness_restarts() {
         assert_eq!(script.payloads(&client), ["meanwhile"]);
     });
 }
+
+/// Leaves a session whose only copy is on a keeper that is down, and starts its node with an empty disk. Returns the
+/// keeper.
+fn lose_disk_while_keeper_is_down(script: &mut Script) -> HostId {
+    leave_session(script, "c");
+    let keeper = script.keeper_of(1);
+    script.nodes.world.kill(keeper);
+    script.nodes.world.kill(1);
+    script.nodes.world.run(4000);
+    restart_with(script, 1, Contents::new());
+    keeper
+}
+
+fn stop(script: &mut Script, node: HostId) {
+    script.nodes.terminate(node);
+    script.awaits("the node ends", 10 * SOON, |script| !script.nodes.world.is_running(node));
+}
+
+/// Publishes one message on each of these nodes, and adds their payloads to `sent`.
+fn publish_on(script: &mut Script, nodes: &[HostId], sent: &mut Vec<String>) {
+    for node in nodes {
+        let publisher = script.client(*node, "p");
+        sent.push(format!("{:02}", sent.len()));
+        script.publish(&publisher, "a", &sent[sent.len() - 1], false);
+    }
+}
+
+fn all_payloads(script: &mut Script, node: HostId) -> Vec<String> {
+    let client = script.connect(node, lasting("c"));
+    script.nodes.world.run(20_000);
+    let mut payloads = script.payloads(&client);
+    payloads.sort();
+    payloads
+}
+
+#[test]
+fn the_wait_for_a_keeper_outlives_a_rolling_restart() {
+    isolated(|seed| {
+        let (script, mut sent) = (&mut Script::new(seed, 4, |_| {}), Vec::new());
+        let keeper = lose_disk_while_keeper_is_down(script);
+        assert_eq!(script.nodes.metric(1, "session_copies"), Some(1.0));
+        let live: Vec<HostId> = (1..=4).rev().filter(|node| *node != keeper).collect();
+        for node in live.iter().chain(&live) {
+            publish_on(script, &live, &mut sent);
+            stop(script, *node);
+            script.start(*node);
+        }
+        publish_on(script, &live, &mut sent);
+        script.start(keeper);
+        assert_eq!(all_payloads(script, 1), sent);
+        assert_eq!(script.nodes.metric(1, "session_copies"), Some(2.0));
+    });
+}
+
+#[test]
+fn messages_wait_for_a_keeper_although_its_node_is_asked_to_leave() {
+    isolated(|seed| {
+        let (script, mut sent) = (&mut Script::new(seed, 4, |_| {}), Vec::new());
+        let keeper = lose_disk_while_keeper_is_down(script);
+        let others: Vec<HostId> = (2..=4).filter(|node| *node != keeper).collect();
+        publish_on(script, &[1, others[0]], &mut sent);
+        assert!(script.nodes.leave(1, true));
+        script.awaits("the node ends", 20 * SOON, |script| !script.nodes.world.is_running(1));
+        publish_on(script, &others, &mut sent);
+        script.nodes.world.run(20_000);
+        script.start(keeper);
+        script.nodes.world.run(70_000);
+        assert_eq!(all_payloads(script, keeper), sent);
+    });
+}
+
+/// Another session on the keeper has the same subscription, so that the messages wait for the keeper, too.
+#[test]
+fn the_obsolete_copy_of_a_keeper_that_returns_doubles_nothing() {
+    isolated(|seed| {
+        let (script, mut sent) = (&mut Script::new(seed, 4, |_| {}), Vec::new());
+        let keeper = script.keeper_of(1);
+        let live: Vec<HostId> = (1..=4).filter(|node| *node != keeper).collect();
+        for (node, id) in [(keeper, "other"), (1, "c")] {
+            let client = script.connect(node, lasting(id));
+            script.subscribe(&client, "a");
+            script.nodes.world.kill(client.host);
+        }
+        script.nodes.world.run(1000);
+        script.nodes.world.kill(keeper);
+        script.nodes.world.run(4000);
+        publish_on(script, &live, &mut sent);
+        assert_eq!(all_payloads(script, 1), sent);
+        stop(script, 1);
+        script.start(1);
+        let client = script.connect(1, lasting("c"));
+        script.nodes.world.run(4000);
+        script.start(keeper);
+        script.nodes.world.run(20_000);
+        assert_eq!(script.payloads(&client), [""; 0]);
+    });
+}

@@ -130,7 +130,7 @@ impl Broker {
             });
         }
         if let ImageSource::Copy(part) = &mut source {
-            ancestry.notes.had_below = had_below(part);
+            ancestry.notes.had_below.extend(had_below(part));
             session.continue_from_copy(part);
         }
         session.spread_ids(getrandom::u64().unwrap_or_default());
@@ -186,7 +186,7 @@ impl Broker {
     ) -> Result<(), MalformedSession> {
         let now = clock::now();
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
-        ancestry.notes.had_below = had_below(&part);
+        ancestry.notes.had_below.extend(had_below(&part));
         ancestry.fresh = Some(Fresh {
             last: ancestry.version.last(),
             restored_on: None,

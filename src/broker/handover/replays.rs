@@ -57,7 +57,10 @@ impl ReplayHost for ClusterHost {
     fn await_origins(&self, id: &str, origins: &[u64]) {
         let Some(client) = self.0.upgrade().and_then(|broker| broker.sessions.client(id)) else { return };
         let mut state = client.lock();
-        origins.iter().for_each(|origin| state.session.await_origin(*origin));
+        let ClientState { session, record, .. } = &mut *state;
+        // A node that has just started hears late of origins that the session is done with.
+        let is_new = |origin: &&u64| !record.lineage.ancestry.notes.had_below.contains_key(origin);
+        origins.iter().filter(is_new).for_each(|origin| session.await_origin(*origin));
         state.note_unsaved();
     }
 

@@ -152,7 +152,10 @@ impl DisconnectReason {
                 "another connection has its client identifier now",
                 "if that is another device, give each a client identifier of its own",
             ),
-            Kicked => ("an operator has disconnected it", "it may connect again"),
+            Kicked => (
+                "an operator has disconnected it, or another node has published its will",
+                "it may connect again",
+            ),
             NotAuthorized => {
                 ("it may not do what it does any more", "see acl_file, or the password that it gave")
             }

@@ -29,7 +29,8 @@ impl Forget {
         let when = if done {
             ""
         } else {
-            " as soon as its sessions are taken over, and all other members are there or forgotten, too"
+            " as soon as its sessions are taken over, and all other members are there or forgotten, too; \
+             say it again if the node that you have asked restarts before"
         };
         print(&format!("{node} is forgotten{when}"))
     }

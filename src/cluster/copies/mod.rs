@@ -8,11 +8,12 @@
 //! | a new copy is complete | keepers drop the copies with lower numbers | `kept` |
 //! | the node cannot be reached | its keeper passes the copy on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
 //! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
-//! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning` |
+//! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning`, `awaited_keepers` |
 //! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `questions` |
 //!
 //! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
 
+mod awaited_keepers;
 mod host;
 mod kept;
 mod own;
@@ -68,7 +69,7 @@ pub struct Copies {
     is_outdated: AtomicBool,
     settlement: Mutex<Settlement>,
     /// The lock of the replicated sets is taken under this one.
-    awaited_keeper: Mutex<returning::AwaitedKeeper>,
+    awaited: Mutex<awaited_keepers::AwaitedKeepers>,
     /// Whether the node stops or leaves. It then takes nothing of other nodes any more.
     is_stopping: AtomicBool,
 }
@@ -88,7 +89,7 @@ impl Copies {
             is_returning: AtomicBool::new(false),
             is_outdated: AtomicBool::new(false),
             settlement: Mutex::new(Settlement::Alone),
-            awaited_keeper: Mutex::new(returning::AwaitedKeeper::None),
+            awaited: Mutex::default(),
             is_stopping: AtomicBool::new(false),
         }
     }

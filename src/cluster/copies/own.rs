@@ -284,7 +284,10 @@ impl Cluster {
             return self.context.members.published_by(replica).keeper;
         }
         let has_sessions = self.copies.own.lock().scope == Some(CopyScope::Sessions);
-        self.copies.whole_keeper().filter(|_| has_sessions).map(|keeper| keeper.name.to_string())
+        self.copies
+            .whole_keeper()
+            .filter(|_| has_sessions && !self.copies.awaits_keeper())
+            .map(|keeper| keeper.name.to_string())
     }
 
     /// Returns the node that keeps the copy of `replica`. The announcement may not have arrived. Then the

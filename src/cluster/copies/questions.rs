@@ -78,6 +78,8 @@ impl Cluster {
         );
         for answer in answers.into_values() {
             held.is_busy |= answer.is_busy;
+            held.has_awaited |= answer.has_awaited;
+            held.reaches = held.reaches.max(answer.reaches);
             held.is_whole &= answer.is_whole;
             held.needs.extend(answer.needs);
             held.unknown.extend(answer.unknown);
@@ -111,7 +113,8 @@ impl Cluster {
             }
             CustodyQuestion::Returned(_) => {
                 if *asker != self.sets.me() {
-                    self.handle_other_start();
+                    self.ask_for_all_topics();
+                    held.reaches = self.reachable().len();
                     held.unknown = self.unknown_members(clock::now());
                     held.is_whole &= !self.sets.node().withholds_from(asker);
                 }
@@ -147,7 +150,9 @@ impl Cluster {
         let earlier: Vec<ReplicaId> =
             self.sets.node().replicas().filter(|it| is_meant(it)).cloned().collect();
         for published in earlier.iter().map(|earlier| self.context.members.published_by(earlier)) {
-            held.keepers.get_or_insert_default().extend(published.keeper.or(published.wills_keeper));
+            held.has_awaited |= !published.awaited.is_empty();
+            let keeper = published.keeper.or(published.wills_keeper);
+            held.keepers.get_or_insert_default().extend(published.awaited.into_iter().chain(keeper));
         }
         held
     }
@@ -187,6 +192,9 @@ impl Cluster {
     /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over
     /// first. Any member that is away may be that keeper, so this waits until each is back or is to be forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
+        if self.awaits_member(name) {
+            tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: say it again if this node restarts before");
+        }
         while self.member_answers(name) == Some(false) && self.awaits_member(name) {
             self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
             sleep(PAUSE_MAX).await;

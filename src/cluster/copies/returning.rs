@@ -2,8 +2,7 @@
 //!
 //! Its disk may be empty, old, or some milliseconds behind its copy. Until the keepers have compared their copies with
 //! it, all nodes keep the routes of its last start, and origins keep what they send to it. The node keeps its own
-//! publishes, too. So a session that is only in a copy misses nothing. Nodes that start meanwhile may find these routes
-//! nowhere, so the node then asks for all topics.
+//! publishes, too. So a session that is only in a copy misses nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,12 +17,13 @@ use super::wire::{CustodyMessage, CustodyQuestion, DiskState};
 use crate::cluster::membership::RETURNING;
 use crate::cluster::{Cluster, origin_of, wakeups};
 use crate::machine::clock;
-use crate::topic::SubscriptionFilter;
 
 /// The longest time for which origins keep all their forwards while no member is away that may have a copy.
 const HOLD_MAX: Duration = Duration::from_secs(100);
 /// The time in which a keeper with link protocol 4 has taken over the copy of a node that is back without its sessions.
 const PROTOCOL_4_TAKES: Duration = Duration::from_secs(3);
+/// The time in which a node has a way to all nodes that its peers reach.
+const MET_WITHIN: Duration = Duration::from_secs(10);
 /// The time between two checks whether a node that is alone has met another one.
 const CHECK_EVERY: Duration = Duration::from_millis(500);
 
@@ -36,16 +36,6 @@ pub(super) enum Settlement {
     Asking,
     /// It needs their routes and claims no longer.
     Done,
-}
-
-/// Whether sessions of a node's earlier starts may be only in the copy of a keeper that is away.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum AwaitedKeeper {
-    None,
-    /// Other nodes know the routes of these sessions.
-    WithRoutes,
-    /// Another node has started since, so this one has a route for all topics.
-    WithAllTopics,
 }
 
 impl Cluster {
@@ -92,35 +82,14 @@ impl Cluster {
         }
     }
 
-    /// Handles the start of another node, which may not know the routes of this node's earlier starts.
-    pub(super) fn handle_other_start(&self) {
-        let mut awaited = self.copies.awaited_keeper.lock();
-        if *awaited == AwaitedKeeper::WithRoutes {
-            *awaited = AwaitedKeeper::WithAllTopics;
-            self.add_interest(&all_topics(), &[], clock::now());
-        }
-    }
-
-    fn note_awaited_keeper(&self, is_awaited: bool, now: Instant) {
-        let mut awaited = self.copies.awaited_keeper.lock();
-        match (*awaited, is_awaited) {
-            (AwaitedKeeper::None, true) => *awaited = AwaitedKeeper::WithRoutes,
-            (AwaitedKeeper::WithAllTopics, false) => self.remove_interest(&all_topics(), now),
-            _ => {}
-        }
-        if !is_awaited {
-            *awaited = AwaitedKeeper::None;
-        }
-    }
-
-    /// Returns whether a member that may have a copy of this node is away, and has not said that it is done with it.
+    /// Returns the members that are away, may have a copy of this node, and have not said that they are done with it.
     /// `keepers` are those that its earlier starts have announced, if any node knows such a start.
-    fn has_unheard(
+    fn unheard_keepers(
         &self,
         busy: &BTreeMap<NodeName, bool>,
         keepers: Option<&BTreeSet<NodeName>>,
         now: Instant,
-    ) -> bool {
+    ) -> BTreeSet<NodeName> {
         let is_restored = self.copies.is_restored.load(Ordering::Relaxed);
         let may_have_copy = |name: &NodeName| keepers.map_or(is_restored, |it| it.contains(name));
         let mut members = self.member_names(now);
@@ -131,7 +100,8 @@ impl Cluster {
         members.retain(|name| {
             !self.sets.has_left(name) && reachable.iter().all(|replica| replica.name != *name)
         });
-        members.iter().any(|name| may_have_copy(name) && busy.get(name) != Some(&false))
+        members.retain(|name| may_have_copy(name) && busy.get(name) != Some(&false));
+        members
     }
 
     /// Returns the members that are not among these, by their numbers in the names of publishes.
@@ -148,10 +118,6 @@ impl Cluster {
     }
 }
 
-fn all_topics() -> Vec<SubscriptionFilter> {
-    SubscriptionFilter::parse("#").into_iter().collect()
-}
-
 async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
     while cluster.reachable().is_empty() {
         wakeups::sleep(CHECK_EVERY).await;
@@ -159,7 +125,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
     *cluster.copies.settlement.lock() = Settlement::Asking;
     let (began, mut ready) = (clock::now(), Some(ready));
     let (mut busy, mut quiet, mut whole, mut deadline) = (BTreeMap::new(), 0, 0, began + HOLD_MAX);
-    let (mut needs, mut keepers) = (BTreeSet::new(), None::<BTreeSet<NodeName>>);
+    let (mut needs, mut keepers, mut met) = (BTreeSet::new(), None::<BTreeSet<NodeName>>, 0);
     loop {
         // The keeper had offered all its sessions before this round of questions.
         let is_outdated = cluster.copies.is_outdated.load(Ordering::Relaxed);
@@ -178,7 +144,12 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
             && !cluster.copies.is_restored.load(Ordering::Relaxed)
             && now < began + PROTOCOL_4_TAKES;
         // A session that moves during one round of questions may be missed.
-        quiet = if answers.is_quiet && !is_moving && !is_early { quiet + 1 } else { 0 };
+        let has_met_more = reachable.len() > std::mem::replace(&mut met, reachable.len());
+        quiet = if answers.is_quiet && !is_moving && !is_early {
+            if has_met_more { 1 } else { quiet + 1 }
+        } else {
+            0
+        };
         // The only node that knows the keepers may fail.
         if now >= began + cluster.context.config.gossip.forget_after {
             keepers.iter_mut().for_each(BTreeSet::clear);
@@ -186,11 +157,15 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         if let Some(told) = answers.held.keepers {
             keepers.get_or_insert_default().extend(told.iter().filter_map(|name| NodeName::parse(name).ok()));
         }
-        let waits = cluster.has_unheard(&busy, keepers.as_ref(), now);
+        let unheard = cluster.unheard_keepers(&busy, keepers.as_ref(), now);
+        let waits = !unheard.is_empty();
         if waits && cluster.copies.settlement() == Settlement::Asking {
             deadline = now + HOLD_MAX;
-            if !cluster.copies.is_restored.load(Ordering::Relaxed) {
-                cluster.note_awaited_keeper(true, now);
+            if answers.held.has_awaited || !cluster.copies.is_restored.load(Ordering::Relaxed) {
+                cluster.await_keepers(unheard);
+            }
+            if answers.held.has_awaited {
+                cluster.ask_for_all_topics();
             }
         }
         let is_overdue = now >= deadline;
@@ -202,11 +177,17 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
             cluster.context.host.drop_restored_shares(&cluster.context.live_origins());
             cluster.copies.is_returning.store(false, Ordering::Relaxed);
         }
-        let is_settled = quiet >= 2 && !waits || is_overdue;
+        // The keeper may be among the nodes that only a peer has met so far.
+        let has_met_all = reachable.len() >= answers.held.reaches || now >= began + MET_WITHIN;
+        let is_settled = quiet >= 2 && !waits && has_met_all || is_overdue;
         if is_settled && cluster.copies.settlement() == Settlement::Asking {
             *cluster.copies.settlement.lock() = Settlement::Done;
             tracing::debug!("the earlier starts of this node are settled");
-            cluster.note_awaited_keeper(false, now);
+            cluster.end_wait_for_keepers(now);
+            cluster
+                .streams
+                .inbound()
+                .note_settled(&cluster.sets.me(), reachable.iter().map(origin_of).collect());
             cluster.context.tell_all(&CustodyMessage::Settled);
             cluster.transport.announce(RETURNING, String::new());
         }

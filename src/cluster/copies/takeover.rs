@@ -59,6 +59,15 @@ impl Cluster {
         }
     }
 
+    /// Returns whether the copy of a client's session may turn out to be obsolete: its node has started again, and has not
+    /// said yet what its disk has. A session from such a copy would take messages that the client has had.
+    pub(in crate::cluster) fn may_be_obsolete(&self, client: &str) -> bool {
+        let Some(Copied { copy, nodes, .. }) = self.context.copy_of_lost(client) else { return false };
+        let is_later = |it: &ReplicaId| nodes.first().is_some_and(|of| of.name == it.name && of < it);
+        let is_judged = self.copies.watches.lock().copies.get(&copy).is_some_and(|it| it.outdates.is_some());
+        !is_judged && self.sets.node().replicas().any(is_later)
+    }
+
     /// Returns the positions of a node's sessions in the streams of all origins, including this one. `positions` has
     /// those that the node had named. For other origins, the position is zero.
     pub fn origins_after(

@@ -107,6 +107,10 @@ pub struct Held {
     pub is_whole: bool,
     /// The keepers that earlier starts of that node have announced. `None` if it knows no earlier start.
     pub keepers: Option<Vec<String>>,
+    /// Whether such a start has waited for the only copy of one before it.
+    pub has_awaited: bool,
+    /// The number of other nodes that it reaches.
+    pub reaches: usize,
     /// The members whose routes it does not know.
     pub unknown: Vec<KnownPeer>,
     /// The shared subscriptions that may have members on those.

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::origin_of;
 use super::wire::ForwardAck;
@@ -173,6 +173,8 @@ pub struct InboundStreams {
     needed: Mutex<BTreeSet<u64>>,
     /// Whether sessions that have moved away wait for origins.
     has_pins: AtomicBool,
+    /// This node's incarnation, and the members when its earlier starts were settled.
+    settled_with: Mutex<Option<(Incarnation, BTreeSet<u64>)>>,
 }
 
 impl InboundStreams {
@@ -215,6 +217,19 @@ impl InboundStreams {
         }
     }
 
+    /// Notes the members with which this node has settled its earlier starts. An older origin that is not among them was
+    /// out of reach, and may bring both a copy of such a start and the messages for it.
+    pub fn note_settled(&self, me: &ReplicaId, members: BTreeSet<u64>) {
+        *self.settled_with.lock() = Some((me.incarnation, members));
+    }
+
+    fn was_out_of_reach(&self, origin: &ReplicaId) -> bool {
+        let settled_with = self.settled_with.lock();
+        settled_with
+            .as_ref()
+            .is_some_and(|(me, members)| origin.incarnation < *me && !members.contains(&origin_of(origin)))
+    }
+
     /// Notes whether sessions that have moved away wait for origins. Then they also ask each new origin for a replay,
     /// and that has to keep its forwards for so long. Called periodically.
     pub fn hold_new(&self, has_pins: bool, now: Instant) {
@@ -229,7 +244,9 @@ impl InboundStreams {
         let new = || {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
             let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
-            let is_awaited = self.has_pins.load(Ordering::Acquire) || !self.needed.lock().is_empty();
+            let is_awaited = self.has_pins.load(Ordering::Acquire)
+                || !self.needed.lock().is_empty()
+                || self.was_out_of_reach(origin);
             let new_until = is_awaited.then(|| clock::now() + NEW_FOR);
             Arc::new(Mutex::new(HighWater { stored, held, new_until, ..HighWater::default() }))
         };

@@ -22,6 +22,8 @@ use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
 const OFFER_AGAIN: Duration = Duration::from_millis(500);
+/// The time in which a node that is back has said what its disk has.
+const JUDGED_WITHIN: Duration = Duration::from_secs(1);
 /// The time in which a node that starts has links to its peers.
 const LINKS_WITHIN: Duration = Duration::from_secs(1);
 
@@ -34,6 +36,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
     let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
     let lacks_link = || cluster.copies.is_returning() && cluster.context.peers.all().iter().any(is_relayed);
     wait_while(clock::now() + LINKS_WITHIN, lacks_link).await;
+    wait_while(clock::now() + JUDGED_WITHIN, || cluster.may_be_obsolete(&id)).await;
     cluster.revive(&id);
     let mut driver = Driver {
         cluster: &cluster,

@@ -20,6 +20,8 @@ pub const RESTORED: &str = "restored";
 pub const PROTOCOL: &str = "protocol";
 /// The key that has a value while the node needs the routes and claims of its earlier starts.
 pub const RETURNING: &str = "returning";
+/// The key with the names of keepers that are away and may have the only copy of an earlier start, separated by blanks.
+pub const AWAITED: &str = "awaited";
 /// The key with the origins whose streams the node has inherited, each as `INCARNATION/NAME`, separated by blanks.
 pub const HEIR_OF: &str = "heir_of";
 /// The key with the node's zone.

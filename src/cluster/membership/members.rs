@@ -10,8 +10,8 @@ use rumormq_gossip::{Head, Observation, ReplicaId, SetId, Status};
 use tokio::sync::mpsc;
 
 use super::announced::{
-    COPIED, DRAINING, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER, ZONE, head_key,
-    read_origins,
+    AWAITED, COPIED, DRAINING, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER, ZONE,
+    head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -39,6 +39,8 @@ pub struct Member {
     pub keeper: Option<String>,
     /// The name of the node that has only its clients' wills.
     pub wills_keeper: Option<String>,
+    /// The keepers that it waits for, see [`AWAITED`].
+    pub awaited: Vec<String>,
     /// The number of its last complete copy. Nodes with link protocol 4 do not publish it.
     pub copied: Option<u64>,
     /// A value that stays the same while its process runs.
@@ -120,6 +122,7 @@ impl Members {
             draining: text("status").as_deref() == Some(DRAINING),
             keeper: text(KEEPER).filter(|name| !name.is_empty()),
             wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
+            awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
             process: text(PROCESS),
             restored: text(RESTORED).is_some(),

@@ -19,13 +19,14 @@ pub(crate) struct Presence {
     pub heirs: BTreeMap<u64, Vec<ReplicaId>>,
     /// The origins that have ended, and of which all heirs are known.
     pub ended: HashSet<u64>,
-    /// Whether all nodes that may return are among them. After a restart, that takes a while.
+    /// Whether all nodes that may return are among them. After a restart or a split, that takes a while.
     is_complete: bool,
 }
 
 /// Origins that are not in the replicated sets, and of which publishes may still come.
 pub(super) struct EndedOrigins {
-    started: Instant,
+    /// When this node has started, or has last met a member whose announcements it may lack.
+    pub met: Instant,
     /// When the last origin has ended.
     last: Option<Instant>,
     /// For each origin, until when a further heir may turn up.
@@ -39,7 +40,7 @@ pub(super) struct EndedOrigins {
 impl EndedOrigins {
     pub fn new(started: Instant) -> EndedOrigins {
         EndedOrigins {
-            started,
+            met: started,
             last: None,
             uncertain: BTreeMap::new(),
             heirs: Vec::new(),
@@ -113,7 +114,7 @@ impl Cluster {
         let knows_all = self.transport.is_ready()
             && self.transport.recent_members(now).iter().all(|name| names.contains(name));
         let origins = self.sets.ended.lock();
-        let is_complete = knows_all && now >= origins.started + ANNOUNCED_WITHIN;
+        let is_complete = knows_all && now >= origins.met + ANNOUNCED_WITHIN;
         let (mut heirs, mut ended) = (BTreeMap::<_, Vec<_>>::new(), HashSet::new());
         for (origin, heir) in &origins.heirs {
             heirs.entry(origin_of(origin)).or_default().push(heir.clone());

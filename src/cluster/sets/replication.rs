@@ -74,6 +74,8 @@ pub struct Effects {
     /// Nodes of which no incarnation is known any more.
     abandoned: Vec<Arc<Peer>>,
     restarted: bool,
+    /// Whether a member is alive that was dead or unknown.
+    has_met: bool,
     news: Vec<News>,
 }
 
@@ -261,6 +263,7 @@ impl Replication {
                         effects.gone.push(replica);
                     }
                     Some(state) => {
+                        effects.has_met |= state.is_live() && !from.is_some_and(MemberState::is_live);
                         if let Some(peer) = peers.find(&replica.name)
                             && peer.destination().is_none_or(|present| present == replica)
                         {
@@ -423,6 +426,9 @@ impl Effects {
             then(missed);
         }
         confirm_all(self.confirmed, now);
+        if self.has_met {
+            cluster.sets.ended.lock().met = now;
+        }
         for peer in self.abandoned {
             // A later start of the node may have left while this one was cut off.
             let has_left = self.left.contains(peer.name()) || cluster.sets.has_left(peer.name());

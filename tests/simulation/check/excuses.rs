@@ -55,9 +55,13 @@ fn starts_empty(incident: &Incident) -> bool {
 fn reaches_state(history: &History, incident: &Incident) -> Option<Millis> {
     let started = incident.time.end;
     let back = |node: &HostId| {
-        let open = history.incidents.iter().filter(|it| it.time.contains(&started));
+        let open = history.incidents.iter().filter(|it| (it.time.start..=it.time.end).contains(&started));
         let mut away = open.filter(|it| it.node == *node && (it.fault.ends_process() || is_apart(it)));
         let back = away.try_fold(started, |back, it| (!starts_empty(it)).then_some(back.max(it.time.end)))?;
+        // The node may have started without state itself, and not have met any yet.
+        let earlier = history.incidents.iter().filter(|it| it.node == *node && it.time.end < started);
+        let last = earlier.filter(|it| starts_empty(it)).max_by_key(|it| it.time.end);
+        let back = last.and_then(|it| reaches_state(history, it)).map_or(back, |at| at.max(back));
         // One of the two may be cut off by then.
         let cuts =
             history.incidents.iter().filter(|it| is_apart(it) && [*node, incident.node].contains(&it.node));
@@ -80,6 +84,15 @@ fn reaches_state(history: &History, incident: &Incident) -> Option<Millis> {
         .filter_map(back)
         .min()
         .filter(|_| starts_empty(incident))
+}
+
+/// Returns when a node that starts with an old disk can reach another member, if all were added after that disk's time.
+fn meets_newer_members(history: &History, incident: &Incident) -> Option<Millis> {
+    let is_added =
+        |node: &HostId| history.incidents.iter().any(|it| it.node == *node && it.fault == Fault::Add);
+    let as_empty = Incident { fault: Fault::LoseDisk, ..incident.clone() };
+    let is_stranger = incident.fault == Fault::OldDisk && incident.others.iter().all(is_added);
+    reaches_state(history, &as_empty).filter(|reached| is_stranger && *reached > incident.time.end)
 }
 
 fn lasting(incident: &Incident) -> Range<Millis> {
@@ -115,6 +128,9 @@ impl<'a> Excuses<'a> {
             }
             let started = incident.time.end;
             if let Some(reached) = reaches_state(history, incident).filter(|reached| *reached > started) {
+                destructions.push((started, started.saturating_sub(NOTICE)..reached + NOTICE));
+            }
+            if let Some(reached) = meets_newer_members(history, incident) {
                 destructions.push((started, started.saturating_sub(NOTICE)..reached + NOTICE));
             }
             // To the other nodes, two that are away at one time are the other side of a split.
@@ -157,6 +173,13 @@ impl<'a> Excuses<'a> {
             .incidents
             .iter()
             .any(|incident| is_apart(incident) && overlap(&incident.time, &(at..at + NOTICE)))
+    }
+
+    /// Returns whether a node that was down at this time has started again while nodes were apart.
+    pub fn returns_in_split(&self, node: HostId, at: Millis) -> bool {
+        let mut outages =
+            self.history.incidents.iter().filter(|it| it.node == node && it.fault.ends_process());
+        outages.any(|it| it.time.contains(&at) && self.is_in_split(it.time.end))
     }
 
     /// Returns whether a device may have gone on with an older copy of its session in this time, because it has

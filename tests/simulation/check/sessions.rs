@@ -76,7 +76,8 @@ impl Judge<'_> {
                     || excuses.may_forget(&time)
                     || connection.ended.is_some_and(|(_, end)| end != End::Lost)
                         && excuses.is_split(&around(ended))
-                    || excuses.is_in_split(ended);
+                    || excuses.is_in_split(ended)
+                    || excuses.returns_in_split(connection.node, ended);
                 (!is_excused).then_some("is published twice")
             }
             ([at], None) => (!excuses.may_forget(&(*at..Millis::MAX)))

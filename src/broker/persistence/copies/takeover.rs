@@ -25,6 +25,7 @@ use crate::cluster::copies::{
 };
 use crate::cluster::forward::StreamName;
 use crate::cluster::host::MalformedSession;
+use crate::cluster::origin_of;
 use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::session::image::Accept;
@@ -200,7 +201,9 @@ impl Broker {
             let Some(copy) = kept.get(copied.copy).filter(|copy| copy.claims(id).is_some()) else {
                 return Ok(false);
             };
-            let image = copy.image(id, self, &live, Clocks::read()).ok_or(MalformedSession)?;
+            let mut image = copy.image(id, self, &live, Clocks::read()).ok_or(MalformedSession)?;
+            // The lost node has given its own publishes to the session directly.
+            image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&copy.head.of), 0)]);
             (image, copy.positions(), copy.head.of.clone())
         };
         // Other nodes replay what they have sent to the lost node after its last batch.
