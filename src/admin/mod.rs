@@ -39,6 +39,8 @@ pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
     SubscriptionsQuery,
 };
+/// The name of [`PageRange`] in earlier releases.
+pub type Part = PageRange;
 #[doc(hidden)]
 pub use page::{FirstEntries, next_page};
 #[doc(hidden)]
