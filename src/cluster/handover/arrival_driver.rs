@@ -190,7 +190,10 @@ async fn ask_former(cluster: &Cluster, id: &str, former: Option<&ReplicaId>) -> 
     }
     // The session is here now if this node has a copy, so no other node has to offer it.
     cluster.revive(id);
-    if let Some(keeper) = cluster.keeper_of(former).filter(|keeper| *keeper != cluster.sets.me()) {
+    // A node that has just started may not know the keeper. Its own copy then tells who has passed it on.
+    let passers = cluster.context.host.copied(id).into_iter().flat_map(|copied| copied.nodes);
+    let mut keepers = cluster.keeper_of(former).into_iter().chain(passers);
+    if let Some(keeper) = keepers.find(|it| *it != cluster.sets.me() && cluster.context.answers(it)) {
         cluster.handovers.arrivals.ask_instead(id, &keeper);
         if ask(cluster, id, &keeper).await == Some(true) {
             return true;
