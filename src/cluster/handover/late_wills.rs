@@ -46,7 +46,12 @@ impl Cluster {
         let silent: Arc<[NodeName]> =
             self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();
         if silent.is_empty() {
-            return Some(RetainAt::Now);
+            // A node that is back may not have told yet where the client has connected meanwhile.
+            return Some(if self.sets.has_met_lately(now) {
+                RetainAt::Next(connected)
+            } else {
+                RetainAt::Now
+            });
         }
         let until = now + self.context.config.gossip.forget_after;
         self.handovers.late_wills.0.lock().insert(id.into(), (wall_clock_stamp(), silent), until, now);

@@ -86,6 +86,14 @@ impl Sets {
             && node.replicas().all(|replica| replica.name != *name)
     }
 
+    /// Returns whether this node has just met a member, whose changes may still be on their way.
+    pub(crate) fn has_met_lately(&self, now: Instant) -> bool {
+        let met = self.ended.lock().met;
+        let is_back = |replica: &ReplicaId| self.context.answers(replica);
+        now < met + ANNOUNCED_WITHIN
+            || self.node().members_in(|state| state == MemberState::Dead).any(is_back)
+    }
+
     /// Returns whether any replica has ceased to be a member since this time.
     pub(crate) fn has_any_ended(&self, since: Instant) -> bool {
         self.ended.lock().last >= Some(since)
