@@ -195,15 +195,19 @@ impl Cluster {
         if self.awaits_member(name) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: say it again if this node restarts before");
         }
-        while self.member_answers(name) == Some(false) && self.awaits_member(name) {
-            self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
-            sleep(PAUSE_MAX).await;
+        while self.member_answers(name) == Some(false) {
+            if self.awaits_member(name) {
+                self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
+                sleep(PAUSE_MAX).await;
+                continue;
+            }
+            self.have_taken_over(name).await;
+            // The keeper may have fallen silent just now.
+            if !self.awaits_member(name) {
+                self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
+                return;
+            }
         }
-        if self.member_answers(name) != Some(false) {
-            return;
-        }
-        self.have_taken_over(name).await;
-        self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
     }
 
     /// Returns the members that were met lately or are in the replicated sets.
