@@ -20,11 +20,20 @@ pub trait Files: Debug + Send + Sync {
     /// Opens a file for reading and writing. A missing file is created, accessible only to its owner.
     fn open(&self, name: &str) -> io::Result<Box<dyn File>>;
 
+    /// Opens a file that exists, for reading only.
+    fn open_to_read(&self, name: &str) -> io::Result<Box<dyn File>>;
+
     /// Renames a file, and replaces one that has the new name. When this returns, the new name is on disk.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
 
     /// Removes a file.
     fn remove(&self, name: &str) -> io::Result<()>;
+
+    /// Waits until the disk has the names of new files, and has lost those of removed files.
+    fn sync_names(&self) -> io::Result<()>;
+
+    /// Returns the bytes that can still be written to the volume.
+    fn free_bytes(&self) -> io::Result<u64>;
 }
 
 /// An open file.
@@ -73,14 +82,26 @@ impl Files for SystemFiles {
         Ok(Box::new(options.open(self.0.join(name))?))
     }
 
+    fn open_to_read(&self, name: &str) -> io::Result<Box<dyn File>> {
+        Ok(Box::new(fs::File::open(self.0.join(name))?))
+    }
+
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         fs::rename(self.0.join(from), self.0.join(to))?;
-        // A new name is on disk only when its directory is.
-        fs::File::open(&self.0)?.sync_all()
+        self.sync_names()
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
         fs::remove_file(self.0.join(name))
+    }
+
+    fn sync_names(&self) -> io::Result<()> {
+        fs::File::open(&self.0)?.sync_all()
+    }
+
+    fn free_bytes(&self) -> io::Result<u64> {
+        let volume = rustix::fs::statvfs(&self.0)?;
+        Ok(volume.f_bavail.saturating_mul(volume.f_frsize))
     }
 }
 

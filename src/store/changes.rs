@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-/// A named group of keys in a state file.
+use bytes::Bytes;
+
+/// A named group of keys in a state file. The name has at most 255 bytes, and does not begin with `#`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Table(pub &'static str);
 
@@ -11,6 +13,8 @@ pub struct Table(pub &'static str);
 pub struct Changes {
     /// The new values by key, so that neighbours are written together. `None` removes the key. No table is empty.
     tables: BTreeMap<Table, Values>,
+    /// The new blocks by id. `None` removes the block.
+    blocks: BTreeMap<u64, Option<Bytes>>,
 }
 
 type Values = BTreeMap<Box<[u8]>, Option<Vec<u8>>>;
@@ -31,6 +35,27 @@ impl Changes {
         self.tables.entry(table).or_default().insert(key.into(), value);
     }
 
+    /// Stores a block. It replaces a block with the same id, which mends a damaged one.
+    pub fn put_block(&mut self, id: u64, bytes: Bytes) {
+        self.blocks.insert(id, Some(bytes));
+    }
+
+    /// Removes the block, if it is there. Nothing may need the block any more: on a full volume it is removed even if
+    /// the other changes cannot be written.
+    pub fn remove_block(&mut self, id: u64) {
+        self.blocks.insert(id, None);
+    }
+
+    /// Returns the ids of the blocks that are stored.
+    pub fn put_blocks(&self) -> impl Iterator<Item = u64> {
+        self.block_changes().filter_map(|(id, bytes)| bytes.map(|_| id))
+    }
+
+    /// Returns the changes of blocks. `None` removes the block.
+    pub(super) fn block_changes(&self) -> impl Iterator<Item = (u64, Option<&Bytes>)> {
+        self.blocks.iter().map(|(id, bytes)| (*id, bytes.as_ref()))
+    }
+
     /// Returns whether a table has changes.
     pub fn has(&self, table: Table) -> bool {
         self.tables.contains_key(&table)
@@ -41,14 +66,15 @@ impl Changes {
         for (table, values) in later.tables {
             self.tables.entry(table).or_default().extend(values);
         }
+        self.blocks.extend(later.blocks);
     }
 
     /// Returns whether there is nothing to write.
     pub fn is_empty(&self) -> bool {
-        self.tables.is_empty()
+        self.tables.is_empty() && self.blocks.is_empty()
     }
 
-    /// Returns the changes, table by table.
+    /// Returns the changes of keys, table by table.
     pub fn iter(&self) -> impl Iterator<Item = (Table, &[u8], Option<&[u8]>)> {
         self.tables
             .iter()

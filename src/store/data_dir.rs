@@ -6,10 +6,12 @@ use std::path::{Path, PathBuf};
 use parking_lot::Mutex;
 
 use super::StoreError;
+use super::disk::is_full;
 use super::identity::{FORMAT, StoredIdentity, Unreadable};
+use super::reserve::Reserve;
 use crate::machine::files::{self, Files, SystemFiles};
 
-const IDENTITY: &str = "identity";
+pub(super) const IDENTITY: &str = "identity";
 const LOCK: &str = "lock";
 
 /// A data directory. It belongs to this process alone until the value is dropped.
@@ -21,11 +23,28 @@ pub struct DataDir {
     _lock: Option<Lock>,
     /// Held while a file is replaced, because all files are written under one temporary name.
     writing: Mutex<()>,
+    pub(super) reserve: Reserve,
 }
 
 /// The locked file of a data directory.
 #[derive(Debug)]
 struct Lock(File);
+
+impl Lock {
+    fn take(mut file: File, dir: &Path) -> Result<Lock, StoreError> {
+        match file.try_lock() {
+            Ok(()) => Ok(Lock(file)),
+            Err(TryLockError::WouldBlock) => {
+                let mut pid = String::new();
+                let _ = file.read_to_string(&mut pid);
+                Err(StoreError::InUse { path: dir.to_owned(), pid: pid.trim().parse().ok() })
+            }
+            Err(TryLockError::Error(error)) => {
+                Err(StoreError::Io { action: "lock", path: dir.join(LOCK), error })
+            }
+        }
+    }
+}
 
 impl Drop for Lock {
     fn drop(&mut self) {
@@ -55,7 +74,22 @@ impl DataDir {
             Some(files) => (files, None),
             None => (Box::new(SystemFiles(path.to_owned())) as _, Some(DataDir::lock(path)?)),
         };
-        Ok(DataDir { path: path.to_owned(), files, _lock: lock, writing: Mutex::new(()) })
+        Ok(DataDir { _lock: lock, ..DataDir::unlocked(path, files) })
+    }
+
+    /// Opens and locks a directory that exists. It creates no file and changes none.
+    pub(super) fn open_to_read(path: &Path) -> Result<DataDir, StoreError> {
+        let lock = match File::open(path.join(LOCK)) {
+            Ok(file) => Some(Lock::take(file, path)?),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+            Err(error) => return Err(StoreError::Io { action: "read", path: path.join(LOCK), error }),
+        };
+        Ok(DataDir { _lock: lock, ..DataDir::unlocked(path, Box::new(SystemFiles(path.to_owned()))) })
+    }
+
+    pub(super) fn unlocked(path: &Path, files: Box<dyn Files>) -> DataDir {
+        let reserve = Reserve::find(&*files);
+        DataDir { path: path.to_owned(), files, _lock: None, writing: Mutex::new(()), reserve }
     }
 
     fn lock(path: &Path) -> Result<Lock, StoreError> {
@@ -73,7 +107,7 @@ impl DataDir {
             tracing::warn!(path = %path.display(), "every user of this machine may read the data directory: close it with chmod 700");
         }
         let lock_path = path.join(LOCK);
-        let mut lock = OpenOptions::new()
+        let lock = OpenOptions::new()
             .read(true)
             .write(true)
             .create(true)
@@ -81,18 +115,10 @@ impl DataDir {
             .mode(0o600)
             .open(&lock_path)
             .map_err(|error| failed("write to the data directory, its file")(&lock_path, error))?;
-        match lock.try_lock() {
-            Ok(()) => {}
-            Err(TryLockError::WouldBlock) => {
-                let mut pid = String::new();
-                let _ = lock.read_to_string(&mut pid);
-                return Err(StoreError::InUse { path: path.to_owned(), pid: pid.trim().parse().ok() });
-            }
-            Err(TryLockError::Error(error)) => return Err(failed("lock")(&lock_path, error)),
-        }
+        let mut lock = Lock::take(lock, path)?;
         // The process id is only for the message of a process that is refused. The lock holds without it.
-        let _ = note_pid(&mut lock);
-        Ok(Lock(lock))
+        let _ = note_pid(&mut lock.0);
+        Ok(lock)
     }
 
     /// Returns the files in the directory.
@@ -131,7 +157,7 @@ impl DataDir {
         self.replace(IDENTITY, &identity.encode())
     }
 
-    /// Replaces a file as a whole.
+    /// Replaces a file as a whole. On a full volume it uses the reserve.
     pub fn replace(&self, name: &str, content: &[u8]) -> Result<(), StoreError> {
         let _writing = self.writing.lock();
         let new = format!("{name}.new");
@@ -142,14 +168,18 @@ impl DataDir {
             file.sync()?;
             self.files.rename(&new, name)
         };
-        write().map_err(|error| StoreError::Io { action: "write", path: self.path.join(name), error })
+        let written = match write() {
+            Err(error) if is_full(&error) => self.reserve.lend(self.files(), content.len() as u64, write),
+            written => written,
+        };
+        written.map_err(|error| StoreError::Io { action: "write", path: self.path.join(name), error })
     }
 
-    fn free_name(&self, name: &str) -> String {
-        let taken = self.files.names().unwrap_or_default();
+    /// Returns `name`, with a number added if a file has that name.
+    pub(super) fn free_name(&self, name: &str) -> String {
         let mut names =
             std::iter::once(name.to_owned()).chain((1..).map(|number| format!("{name}.{number}")));
-        names.find(|name| !taken.contains(name)).unwrap_or_default()
+        names.find(|name| !self.files.has(name).unwrap_or_default()).unwrap_or_default()
     }
 }
 

@@ -1,8 +1,11 @@
-//! The file that the engine of a state file reads and writes.
+//! The files of a data directory, as the parts of a state file use them.
 
-use redb::{BackendError, StorageBackend};
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
 
-use crate::machine::files::File;
+use super::{Damage, DataDir, StoreError};
+use crate::machine::files::{File, Files};
 
 /// Whether a write waits until the data is on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -10,45 +13,70 @@ pub enum Sync {
     /// A write waits. Nothing that was written is lost, whatever fails.
     Yes,
     /// The operating system decides when the data reaches the disk. The end of the process loses nothing. If the
-    /// machine fails, the file may be damaged.
+    /// machine fails, the files may be damaged.
     No,
 }
 
-/// A file whose writes reach the disk according to [`Sync`].
-#[derive(Debug)]
-pub struct SyncedFile {
-    file: Box<dyn File>,
-    sync: Sync,
+/// A data directory whose writes reach the disk according to [`Sync`]. Its errors name the file.
+#[derive(Clone, Debug)]
+pub(super) struct Disk {
+    pub dir: Arc<DataDir>,
+    pub sync: Sync,
 }
 
-impl SyncedFile {
-    /// Takes a file that is open for reading and writing.
-    pub fn new(file: Box<dyn File>, sync: Sync) -> SyncedFile {
-        SyncedFile { file, sync }
-    }
-}
-
-impl StorageBackend for SyncedFile {
-    fn len(&self) -> Result<u64, BackendError> {
-        Ok(self.file.size()?)
+impl Disk {
+    pub fn files(&self) -> &dyn Files {
+        self.dir.files()
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
-        Ok(self.file.read(offset, out)?)
+    pub fn path(&self, name: &str) -> PathBuf {
+        self.dir.path().join(name)
     }
 
-    fn set_len(&self, len: u64) -> Result<(), BackendError> {
-        Ok(self.file.resize(len)?)
+    /// Returns the names of all files, sorted.
+    pub fn names(&self) -> Result<Vec<String>, StoreError> {
+        let mut names = self.files().names().map_err(self.failed("list", ""))?;
+        names.sort_unstable();
+        Ok(names)
     }
 
-    fn sync_data(&self) -> Result<(), BackendError> {
-        match self.sync {
-            Sync::Yes => Ok(self.file.sync()?),
-            Sync::No => Ok(()),
+    pub fn size_of(&self, name: &str) -> Result<u64, StoreError> {
+        self.files().open_to_read(name).and_then(|file| file.size()).map_err(self.failed("read", name))
+    }
+
+    pub fn sync(&self, file: &dyn File) -> io::Result<()> {
+        if self.sync == Sync::Yes { file.sync() } else { Ok(()) }
+    }
+
+    pub fn sync_names(&self) -> io::Result<()> {
+        if self.sync == Sync::Yes { self.files().sync_names() } else { Ok(()) }
+    }
+
+    /// Removes a file, if it is there.
+    pub fn remove(&self, name: &str) -> Result<(), StoreError> {
+        match self.files().remove(name) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed.map_err(self.failed("remove", name)),
         }
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
-        Ok(self.file.write(offset, data)?)
+    /// Adds a suffix to the name of a file, so that no node reads or deletes the file.
+    pub fn set_aside(&self, name: &str, suffix: &str) -> Result<(), StoreError> {
+        let kept_as = self.dir.free_name(&format!("{name}.{suffix}"));
+        self.files().rename(name, &kept_as).map_err(self.failed("set aside", name))
     }
+
+    pub fn damage(&self, name: &str, offset: u64, what: impl Into<String>) -> Damage {
+        Damage { path: self.path(name), offset, what: what.into() }
+    }
+
+    /// Returns a function that adds the action and the file to an error.
+    pub fn failed(&self, action: &'static str, name: &str) -> impl Fn(io::Error) -> StoreError {
+        move |error| StoreError::Io { action, path: self.path(name), error }
+    }
+}
+
+/// Returns whether an error says that the volume has no room.
+pub(super) fn is_full(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
 }

@@ -2,14 +2,26 @@
 //!
 //! A [`DataDir`] belongs to one process at a time. Its small files are replaced as a whole, and the new file reaches
 //! the disk before the old one goes. So after any crash the node finds either the old or the new one. The [`StateFile`]
-//! takes [`Changes`], each of which is in it completely or not at all. Unreadable files are never deleted. Calls block,
-//! so make them on threads that may block. This module knows nothing of clusters, sessions or messages.
+//! takes [`Changes`], each of which is in it completely or not at all. Every stored byte has a checksum. Unreadable files
+//! are never deleted. Calls block, so make them on threads that may block. This module knows nothing of clusters,
+//! sessions or messages.
 
+mod block_index;
+mod block_segments;
 mod changes;
+mod check;
+mod damage;
 mod data_dir;
 mod disk;
+mod engine;
+mod format;
 mod fsync;
 mod identity;
+mod log;
+mod names;
+mod overlay;
+mod redb_file;
+mod reserve;
 mod state_file;
 #[cfg(test)]
 mod state_file_tests;
@@ -20,6 +32,8 @@ use std::io;
 use std::path::PathBuf;
 
 pub use changes::{Changes, Table};
+pub use check::{Checked, check};
+pub use damage::Damage;
 pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::Sync;
 pub use fsync::Fsync;

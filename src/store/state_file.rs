@@ -1,181 +1,153 @@
-//! The file `state`: keys and values in tables, changed by atomic batches.
+//! The state of a node: keys and values in tables, and blocks, changed by atomic batches.
 //!
-//! The engine is redb, a copy-on-write tree. If the process or the machine ends during a batch, the next start sees
-//! nothing of that batch.
+//! | file | content |
+//! |---|---|
+//! | `state` | the number of the format; without this file the others do not count |
+//! | `state-NUMBER-SALT.log` | a segment of the log: changes of tables, and the positions of blocks |
+//! | `state-NUMBER.blocks` | a segment with blocks |
+//! | `state.extent` | how far the log reaches |
+//! | `state.reserve` | space for the time when the volume is full |
 
-use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use bytes::Bytes;
 use parking_lot::Mutex;
-use redb::{Builder, Database, ReadableDatabase, ReadableTable, TableDefinition, TableError};
 
-use super::disk::{Sync, SyncedFile};
-use super::{Changes, DataDir, StoreError, Table};
+use super::block_index::BlockIndex;
+use super::disk::{Disk, Sync};
+use super::engine::Engine;
+use super::format::{self, Layout};
+use super::names::STATE;
+use super::{Changes, Damage, DataDir, StoreError, Table};
 
-const NAME: &str = "state";
-const NEW: &str = "state.new";
-/// The format that is written, and the highest that can be read.
-const FORMAT: u32 = 1;
-const ABOUT: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
-/// The memory for recently used pages. It is small, because values are read only once, when the node starts.
-const CACHE_BYTES: usize = 16 << 20;
-
-type Bytes = &'static [u8];
-/// Opens the file. Called the first time and after each error.
-pub(super) type Open = Box<dyn Fn(&Builder) -> Result<Database, redb::Error> + Send + std::marker::Sync>;
-
-/// The state that a node keeps. Writes and reads exclude each other.
+/// The state that a node keeps. `write`, `tidy` and `for_each` exclude each other. No other method waits for them.
 pub struct StateFile {
     path: PathBuf,
-    open: Open,
-    /// `None` after an error. Then the next write opens the file again, which repairs what the failed write has left.
-    database: Mutex<Option<Database>>,
-    /// Keeps the directory locked while this file is open.
-    dir: Option<Arc<DataDir>>,
+    /// Keeps the directory locked while the state is open.
+    disk: Disk,
+    engine: Mutex<Engine>,
+    blocks: Arc<BlockIndex>,
+    damage: Mutex<Vec<Damage>>,
+    /// The size of the file `state`.
+    format_bytes: u64,
+    segment_bytes: AtomicU64,
+    wants_tidy: AtomicBool,
 }
 
 impl StateFile {
-    /// Opens the state file of a data directory. Creates it if there is none.
+    /// Opens the state of a data directory. Creates it if there is none, and converts a file of format 1. Damage to
+    /// segments is no error: see [`StateFile::damage`].
     ///
     /// # Errors
-    /// The file is damaged or of a later version, or the system refuses access.
+    /// A file of format 1 is damaged, the state is of a later version, or the system refuses access.
     pub fn open(dir: Arc<DataDir>, sync: Sync) -> Result<StateFile, StoreError> {
-        let path = dir.path().join(NAME);
-        let failed = |action, error| StoreError::Io { action, path: path.clone(), error };
-        if !dir.files().has(NAME).map_err(|error| failed("use", error))? {
-            // The file gets its own name only when it is complete.
-            dir.files().open(NEW).and_then(|new| new.resize(0)).map_err(|error| failed("write", error))?;
-            drop(StateFile::with(dir.path().join(NEW), on_disk(dir.clone(), NEW, sync))?);
-            dir.files().rename(NEW, NAME).map_err(|error| failed("write", error))?;
-        }
-        // The engine would take an empty file for a new one.
-        if dir.files().open(NAME).and_then(|file| file.size()).map_err(|error| failed("use", error))? == 0 {
-            return Err(StoreError::Damaged { path, reason: "it is empty".to_owned() });
-        }
-        let file = StateFile::with(path, on_disk(dir.clone(), NAME, sync))?;
-        Ok(StateFile { dir: Some(dir), ..file })
+        let (disk, mut damage) = (Disk { dir, sync }, Vec::new());
+        Layout::find(&disk, &mut damage)?.make_current(&disk)?;
+        let engine = Engine::read(disk.clone(), &mut damage)?;
+        let state = StateFile {
+            path: disk.path(STATE),
+            format_bytes: disk.size_of(STATE)?,
+            disk,
+            blocks: engine.blocks.index.clone(),
+            engine: Mutex::new(engine),
+            damage: Mutex::new(damage),
+            segment_bytes: AtomicU64::new(0),
+            wants_tidy: AtomicBool::new(false),
+        };
+        state.with_engine(Engine::recover)?;
+        Ok(state)
     }
 
-    /// Returns whether an earlier start has left such a file.
+    /// Returns whether an earlier start has left a state.
     pub fn exists(dir: &DataDir) -> bool {
-        dir.files().has(NAME).unwrap_or_default()
+        dir.files().has(STATE).unwrap_or_default()
     }
 
-    pub(super) fn with(path: PathBuf, open: Open) -> Result<StateFile, StoreError> {
-        let database = open_database(&path, &open)?;
-        Ok(StateFile { path, open, database: Mutex::new(Some(database)), dir: None })
-    }
-
-    /// Returns the path of the file.
+    /// Returns the path of the file `state`.
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Calls `visit` with each key of a table and its value, in the order of the keys.
-    ///
-    /// # Errors
-    /// The file cannot be read.
-    pub fn for_each(&self, table: Table, mut visit: impl FnMut(&[u8], &[u8])) -> Result<(), StoreError> {
-        self.with_database(|database| {
-            let transaction = database.begin_read()?;
-            let values = match transaction.open_table(TableDefinition::<Bytes, Bytes>::new(table.0)) {
-                Err(TableError::TableDoesNotExist(_)) => return Ok(()),
-                values => values?,
-            };
-            for entry in values.iter()? {
-                let (key, value) = entry?;
-                visit(key.value(), value.value());
-            }
-            Ok(())
-        })
+    /// Returns the damage that the start has found, and then any that was found in the log since. The next start does
+    /// not report it again. Damage inside a block is found only when the block is read.
+    pub fn damage(&self) -> Vec<Damage> {
+        self.damage.lock().clone()
     }
 
-    /// Makes all of the changes, or none. When this returns, they are in the file. After an error it is not known
-    /// whether they are. They may be written again.
+    /// Calls `visit` with each key of a table and its value, in the order of the keys. `visit` may read blocks.
     ///
     /// # Errors
-    /// The disk is full or fails.
+    /// A file cannot be read.
+    pub fn for_each(&self, table: Table, visit: impl FnMut(&[u8], &[u8])) -> Result<(), StoreError> {
+        self.with_engine(|engine| engine.log.for_each(table.0.as_bytes(), visit))
+    }
+
+    /// Returns the id and length of each block, sorted by id.
+    pub fn blocks(&self) -> Vec<(u64, usize)> {
+        self.blocks.list()
+    }
+
+    /// Reads a block. Returns `None` if there is no block with this id.
+    ///
+    /// # Errors
+    /// The block is damaged, or its file cannot be read.
+    pub fn read_block(&self, id: u64) -> Result<Option<Bytes>, StoreError> {
+        self.blocks.read(&self.disk, id)
+    }
+
+    /// Makes all of the changes, or none. When this returns, they are in the files. After an error it is not known
+    /// whether they are, and the blocks that they remove may be gone in any case. They may be written again.
+    ///
+    /// # Errors
+    /// The disk is full or fails. Changes that remove at least twice what they add may use the reserve.
     pub fn write(&self, changes: &Changes) -> Result<(), StoreError> {
-        self.with_database(|database| {
-            let transaction = database.begin_write()?;
-            let mut changes = changes.iter().peekable();
-            while let Some(&(table, ..)) = changes.peek() {
-                let mut values = transaction.open_table(TableDefinition::<Bytes, Bytes>::new(table.0))?;
-                while let Some((_, key, value)) = changes.next_if(|(other, ..)| *other == table) {
-                    match value {
-                        Some(value) => drop(values.insert(key, value)?),
-                        None => drop(values.remove(key)?),
-                    }
-                }
-            }
-            Ok(transaction.commit()?)
-        })
+        self.with_engine(|engine| engine.write(changes))
     }
 
-    /// Deletes the file with all its content.
+    /// Returns whether [`StateFile::tidy`] has work. After an error it returns `false` until a write succeeds.
+    pub fn wants_tidy(&self) -> bool {
+        self.wants_tidy.load(Ordering::Relaxed)
+    }
+
+    /// Gives dead space back, by one step of at most a few MiB. Returns whether there is more to do.
+    ///
+    /// # Errors
+    /// The disk is full or fails. Nothing is lost.
+    pub fn tidy(&self) -> Result<bool, StoreError> {
+        self.with_engine(Engine::tidy).map(|()| self.wants_tidy())
+    }
+
+    /// Returns the bytes of the state's files, without those that were set aside. It does not block.
+    pub fn size(&self) -> u64 {
+        self.format_bytes + self.segment_bytes.load(Ordering::Relaxed) + self.disk.dir.reserve.size()
+    }
+
+    /// Returns the bytes that can still be written to the volume, if the system tells.
+    pub fn free_bytes(&self) -> Option<u64> {
+        self.disk.files().free_bytes().ok()
+    }
+
+    /// Deletes the state. If this is interrupted, the next start finds all of the state or none.
     ///
     /// # Errors
     /// The system refuses.
     pub fn delete(self) -> Result<(), StoreError> {
-        drop(self.database);
-        self.dir.map_or(Ok(()), |dir| dir.files().remove(NAME)).map_err(|error| StoreError::Io {
-            action: "remove",
-            path: self.path,
-            error,
-        })
+        drop(self.engine);
+        format::delete(&self.disk)
     }
 
-    fn with_database<T>(
+    /// Works with the engine, and then publishes what other threads may ask without waiting.
+    fn with_engine(
         &self,
-        work: impl FnOnce(&Database) -> Result<T, redb::Error>,
-    ) -> Result<T, StoreError> {
-        let mut database = self.database.lock();
-        let open = match database.take() {
-            Some(open) => open,
-            None => open_database(&self.path, &self.open)?,
-        };
-        let done = work(&open).map_err(|error| explain(&self.path, error))?;
-        *database = Some(open);
-        Ok(done)
-    }
-}
-
-fn on_disk(dir: Arc<DataDir>, name: &'static str, sync: Sync) -> Open {
-    Box::new(move |builder| Ok(builder.create_with_backend(SyncedFile::new(dir.files().open(name)?, sync))?))
-}
-
-fn open_database(path: &Path, open: &Open) -> Result<Database, StoreError> {
-    let opened = open(Database::builder().set_cache_size(CACHE_BYTES));
-    let database = opened.map_err(|error| explain(path, error))?;
-    match check_format(&database).map_err(|error| explain(path, error))? {
-        FORMAT => Ok(database),
-        found if found > FORMAT => Err(StoreError::TooNew { path: path.to_owned(), found, known: FORMAT }),
-        found => Err(StoreError::Damaged { path: path.to_owned(), reason: format!("no format {found}") }),
-    }
-}
-
-/// Returns the format of the file. A new file gets the current format.
-fn check_format(database: &Database) -> Result<u32, redb::Error> {
-    match database.begin_read()?.open_table(ABOUT) {
-        Ok(about) => return Ok(about.get("format")?.map_or(0, |format| format.value())),
-        Err(TableError::TableDoesNotExist(_)) => {}
-        Err(error) => return Err(error.into()),
-    }
-    let transaction = database.begin_write()?;
-    transaction.open_table(ABOUT)?.insert("format", FORMAT)?;
-    transaction.commit()?;
-    Ok(FORMAT)
-}
-
-/// Converts an error of the engine. Tells errors of the machine from damaged content.
-fn explain(path: &Path, error: redb::Error) -> StoreError {
-    let is_content =
-        |error: &io::Error| matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof);
-    match error {
-        redb::Error::Io(error) if !is_content(&error) => {
-            StoreError::Io { action: "use", path: path.to_owned(), error }
-        }
-        error => StoreError::Damaged { path: path.to_owned(), reason: error.to_string() },
+        work: impl FnOnce(&mut Engine) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        let mut engine = self.engine.lock();
+        let done = work(&mut engine);
+        self.segment_bytes.store(engine.size(), Ordering::Relaxed);
+        self.wants_tidy.store(done.is_ok() && engine.wants_tidy(), Ordering::Relaxed);
+        self.damage.lock().append(&mut engine.log.damage);
+        done
     }
 }

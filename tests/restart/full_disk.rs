@@ -63,7 +63,11 @@ fn publishes_that_need_the_disk_are_refused_while_it_is_full() {
         // The mounted directory disappears with the process.
         let copy = dir.0.join("copy");
         fs::create_dir_all(&copy).expect("a directory");
-        fs::copy(node.path(&format!("{mount}/state")), copy.join("state")).expect("a copy");
+        for file in fs::read_dir(node.path(&mount)).expect("a directory").flatten() {
+            if file.file_name().to_string_lossy().starts_with("state") {
+                fs::copy(file.path(), copy.join(file.file_name())).expect("a copy");
+            }
+        }
         drop(node);
         let node = Launch::new("n1").flag("--data-dir", copy.to_str().expect("text")).start();
         let mut subscriber = Client::start(node.mqtt_addr(), lasting("s", 3600));

@@ -10,6 +10,9 @@ use rumormq::machine::files::{File, Files};
 use super::Millis;
 use crate::random::Random;
 
+/// The free space of a disk that is not full. It is so large that a node keeps no reserve, which would cost memory.
+const FREE_BYTES: u64 = 1 << 50;
+
 /// The contents of all files, by name.
 pub type Contents = BTreeMap<String, Vec<u8>>;
 
@@ -146,6 +149,11 @@ impl Files for Mounted {
         Ok(Box::new(OpenFile(self.clone(), name.to_owned())))
     }
 
+    fn open_to_read(&self, name: &str) -> io::Result<Box<dyn File>> {
+        self.with_file(name, |_| ())?;
+        Ok(Box::new(OpenFile(self.clone(), name.to_owned())))
+    }
+
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         self.with_file(from, |_| ())?;
         self.take(Step::Rename(from.to_owned(), to.to_owned()))?;
@@ -155,6 +163,14 @@ impl Files for Mounted {
     fn remove(&self, name: &str) -> io::Result<()> {
         self.with_file(name, |_| ())?;
         self.take(Step::Remove(name.to_owned()))
+    }
+
+    fn sync_names(&self) -> io::Result<()> {
+        self.take(Step::Sync)
+    }
+
+    fn free_bytes(&self) -> io::Result<u64> {
+        Ok(if self.disk.lock().is_full { 0 } else { FREE_BYTES })
     }
 }
 

@@ -1,0 +1,92 @@
+//! Checks every stored byte of a data directory that no node uses.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use super::data_dir::IDENTITY;
+use super::disk::{Disk, Sync};
+use super::engine::Engine;
+use super::format::Layout;
+use super::identity::{FORMAT, StoredIdentity, Unreadable};
+use super::names::{STATE, is_segment};
+use super::{Damage, DataDir, StoreError};
+
+/// The result of [`check`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Checked {
+    /// The number of keys with a readable value, in all tables.
+    pub entries: u64,
+    /// The number of blocks that were read, damaged ones included.
+    pub blocks: u64,
+    /// The size of the files that were checked.
+    pub bytes: u64,
+    /// The damage that was found.
+    pub damage: Vec<Damage>,
+}
+
+/// Reads the identity, all entries and all blocks of a data directory. It changes nothing and creates nothing.
+///
+/// # Errors
+/// The directory is missing, in use or of a later version, or the system refuses access.
+pub fn check(path: &Path) -> Result<Checked, StoreError> {
+    check_dir(Arc::new(DataDir::open_to_read(path)?))
+}
+
+pub(super) fn check_dir(dir: Arc<DataDir>) -> Result<Checked, StoreError> {
+    let (disk, mut checked) = (Disk { dir, sync: Sync::No }, Checked::default());
+    for name in disk.names()? {
+        if name == IDENTITY {
+            check_identity(&disk, &mut checked)?;
+        }
+        if name == IDENTITY || name == STATE || is_segment(&name) {
+            checked.bytes += disk.size_of(&name)?;
+        }
+    }
+    match check_state(&disk, &mut checked) {
+        Err(StoreError::Damaged { path, reason }) => {
+            checked.damage.push(Damage {
+                path,
+                offset: 0,
+                what: format!("{reason}; no node starts with this file"),
+            });
+        }
+        done => done?,
+    }
+    Ok(checked)
+}
+
+fn check_identity(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
+    match StoredIdentity::decode(&disk.files().read(IDENTITY).map_err(disk.failed("read", IDENTITY))?) {
+        Ok(_) => {}
+        Err(Unreadable::Damaged) => checked.damage.push(disk.damage(IDENTITY, 0, "the file is unreadable")),
+        Err(Unreadable::TooNew(found)) => {
+            return Err(StoreError::TooNew { path: disk.path(IDENTITY), found, known: FORMAT });
+        }
+    }
+    Ok(())
+}
+
+fn check_state(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
+    match Layout::find(disk, &mut checked.damage)? {
+        Layout::Nothing => Ok(()),
+        Layout::Old(file) => file.for_each(|_, _, _| {
+            checked.entries += 1;
+            Ok(())
+        }),
+        Layout::Current | Layout::Unmarked => check_segments(disk, checked),
+    }
+}
+
+fn check_segments(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
+    let Engine { mut log, blocks, .. } = Engine::read(disk.clone(), &mut checked.damage)?;
+    checked.damage.append(&mut log.damage);
+    let ids = blocks.index.list().into_iter().map(|(id, _)| id);
+    let mut positions: Vec<_> = ids.filter_map(|id| Some((id, blocks.index.get(id)?))).collect();
+    positions.sort_unstable_by_key(|(_, position)| (position.segment, position.offset));
+    checked.blocks = positions.len() as u64;
+    checked.entries = log.keys() - checked.blocks - blocks.unlogged.len() as u64;
+    for (id, position) in positions {
+        checked.damage.extend(position.read_checked(disk, id)?.err());
+    }
+    Ok(())
+}

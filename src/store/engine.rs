@@ -1,0 +1,256 @@
+//! Writes changes to the log and to the segments of blocks, in an order that every crash can follow.
+//!
+//! Blocks are on disk before the log has their positions. A segment is removed when the log has no position in it.
+
+use super::block_index::{BlockPosition, POSITIONS};
+use super::block_segments::BlockSegments;
+use super::disk::{Disk, is_full};
+use super::log::{Batch, Kind, Log};
+use super::reserve::RESERVE_BYTES;
+use super::{Changes, Damage, StoreError};
+
+/// The most steps of compaction that one write takes to make room on a full volume.
+const RESCUE_STEPS: usize = 16;
+/// The part of the reserve that is kept for compacting a segment of the log.
+const COMPACTION_BYTES: u64 = 1280 << 10;
+
+/// The room on the volume. It decides how much dead space is worth a compaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Room {
+    Plenty,
+    /// A write has just failed for lack of room.
+    Scarce,
+}
+
+/// The writing side of a state file.
+pub(super) struct Engine {
+    disk: Disk,
+    pub log: Log,
+    pub blocks: BlockSegments,
+}
+
+/// The new positions of blocks. `None` removes the block.
+type Moves = Vec<(u64, Option<BlockPosition>)>;
+
+impl Engine {
+    /// Reads the state, and adds what it finds to `damage`. It changes no file.
+    pub fn read(disk: Disk, damage: &mut Vec<Damage>) -> Result<Engine, StoreError> {
+        let mut log = Log::read(disk.clone())?;
+        let blocks = BlockSegments::read(disk.clone(), &mut log, damage)?;
+        Ok(Engine { disk, log, blocks })
+    }
+
+    /// Cleans up after a crash, and sets damaged segments aside, so that the next start finds no damage.
+    pub fn recover(&mut self) -> Result<(), StoreError> {
+        self.log.settle()?;
+        if !self.log.damage.is_empty() {
+            self.blocks.set_aside_empty()?;
+        }
+        self.blocks.remove_empty();
+        // The node can start without the rest. Later writes and compactions catch up.
+        if let Err(error) = self.mend() {
+            tracing::warn!(%error, "the node's state cannot be tidied at the start");
+        }
+        self.refill_reserve();
+        Ok(())
+    }
+
+    fn mend(&mut self) -> Result<(), StoreError> {
+        self.log.sync_extent()?;
+        self.log.remove_obsolete()?;
+        self.commit(&Changes::default())?;
+        while self.log.has_damaged_segments() {
+            self.log.compact()?;
+        }
+        Ok(())
+    }
+
+    /// Returns the bytes of all segments.
+    pub fn size(&self) -> u64 {
+        self.log.size() + self.blocks.size()
+    }
+
+    /// Makes all of the changes or none, except that a full volume does not keep blocks from being removed.
+    pub fn write(&mut self, changes: &Changes) -> Result<(), StoreError> {
+        self.refill_reserve();
+        let written = match self.commit(changes) {
+            Err(error) if lacks_room(&error) => self.write_to_full_volume(changes),
+            written => written,
+        };
+        if written.is_ok() {
+            // The changes are written, whatever happens here. The next `tidy` reports a lasting error.
+            let _ = self.keep_up(changes);
+        }
+        self.refill_reserve();
+        written
+    }
+
+    /// Returns whether [`Engine::tidy`] has work.
+    pub fn wants_tidy(&self) -> bool {
+        self.has_dead_space(Room::Plenty)
+    }
+
+    /// Takes one step of compaction.
+    pub fn tidy(&mut self) -> Result<(), StoreError> {
+        let tidied = match self.compact(Room::Plenty) {
+            Err(error) if lacks_room(&error) => {
+                self.with_reserve(RESERVE_BYTES, |it| it.compact(Room::Plenty))
+            }
+            tidied => tidied,
+        };
+        self.refill_reserve();
+        tidied
+    }
+
+    fn write_to_full_volume(&mut self, changes: &Changes) -> Result<(), StoreError> {
+        let (added, removed) = self.weigh(changes);
+        self.log.settle()?;
+        changes
+            .block_changes()
+            .filter(|(_, bytes)| bytes.is_none())
+            .for_each(|(id, _)| self.blocks.give_up(id));
+        self.blocks.remove_empty();
+        if self.has_dead_space(Room::Scarce) {
+            // The write below tells whether this has made enough room.
+            let _ = self.with_reserve(RESERVE_BYTES, |it| {
+                (0..RESCUE_STEPS).try_for_each(|_| it.compact(Room::Scarce))
+            });
+        }
+        self.refill_reserve();
+        match self.commit(changes) {
+            Err(error) if lacks_room(&error) && 2 * added <= removed => {
+                let bytes = added + self.batch(changes, &Moves::new()).len() as u64;
+                let bytes = bytes + 64 * changes.block_changes().count() as u64;
+                // Without room for a compaction, the removals would never give their space back.
+                let spare =
+                    self.disk.dir.reserve.size().saturating_sub(COMPACTION_BYTES.min(self.log.size()));
+                if spare == 0 {
+                    return Err(error);
+                }
+                self.with_reserve(bytes.min(spare), |it| it.commit(changes))
+            }
+            written => written,
+        }
+    }
+
+    /// Returns the live bytes that the changes add, and those that they remove or replace.
+    fn weigh(&self, changes: &Changes) -> (u64, u64) {
+        let keys = changes.iter().map(|(table, key, value)| {
+            let new = value.map_or(0, |value| Batch::entry_len(table.0.as_bytes(), key, value));
+            (new, self.log.len_of(table.0.as_bytes(), key))
+        });
+        let blocks = changes.block_changes().map(|(id, bytes)| {
+            (bytes.map_or(0, |bytes| bytes.len()), self.blocks.index.get(id).map(|position| position.len))
+        });
+        keys.chain(blocks)
+            .fold((0, 0), |sum, (new, old)| (sum.0 + new as u64, sum.1 + u64::from(old.unwrap_or(0))))
+    }
+
+    /// Compacts in proportion to a write, so that dead space stays bounded without calls of `tidy`.
+    fn keep_up(&mut self, changes: &Changes) -> Result<(), StoreError> {
+        let written = changes.iter().map(|(table, key, value)| {
+            Batch::entry_len(table.0.as_bytes(), key, value.unwrap_or_default()) as u64
+        });
+        let mut budget = 4 * written.sum::<u64>() + 1;
+        while budget > 0 && self.log.wants_compaction(Room::Plenty) {
+            budget = budget.saturating_sub(self.log.compact()?.max(1));
+        }
+        let appended: usize = changes.block_changes().filter_map(|(_, bytes)| Some(bytes?.len())).sum();
+        for _ in 0..appended.div_ceil(1 << 20) {
+            if self.blocks.is_wasteful() {
+                self.compact_blocks(Room::Plenty)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn has_dead_space(&self, room: Room) -> bool {
+        self.blocks.sparsest(room).is_some() || self.log.wants_compaction(room)
+    }
+
+    fn compact(&mut self, room: Room) -> Result<(), StoreError> {
+        if self.log.wants_compaction(room) { self.log.compact().map(drop) } else { self.compact_blocks(room) }
+    }
+
+    /// Moves the blocks of the sparsest segment. A damaged block keeps its checksum, so that its reader is told.
+    fn compact_blocks(&mut self, room: Room) -> Result<(), StoreError> {
+        let Some(ids) = self.blocks.sparsest(room) else { return Ok(()) };
+        let old: Vec<_> = ids.iter().filter_map(|id| Some((*id, self.blocks.index.get(*id)?))).collect();
+        if old.first().is_some_and(|(_, position)| position.segment == self.blocks.last_number()) {
+            self.blocks.close();
+        }
+        let disk = self.disk.clone();
+        self.transact(&Changes::default(), |blocks| {
+            let copy = |(id, position): (u64, BlockPosition)| {
+                let bytes = position.read(&disk)?.unwrap_or_else(|| vec![0; position.len as usize]);
+                Ok((id, Some(blocks.append(&bytes, position.checksum)?)))
+            };
+            old.into_iter().map(copy).collect()
+        })
+    }
+
+    fn commit(&mut self, changes: &Changes) -> Result<(), StoreError> {
+        self.transact(changes, |blocks| {
+            let mut append = |bytes: &bytes::Bytes| blocks.append(bytes, crc32fast::hash(bytes));
+            changes.block_changes().map(|(id, bytes)| Ok((id, bytes.map(&mut append).transpose()?))).collect()
+        })
+    }
+
+    /// Appends blocks, and then one batch with their positions and the changes of keys.
+    fn transact(
+        &mut self,
+        changes: &Changes,
+        append: impl FnOnce(&mut BlockSegments) -> Result<Moves, StoreError>,
+    ) -> Result<(), StoreError> {
+        self.log.settle()?;
+        let first = self.blocks.last_number();
+        let logged = append(&mut self.blocks).and_then(|moves| {
+            self.blocks.sync()?;
+            self.log.append(self.batch(changes, &moves))?;
+            Ok(moves)
+        });
+        match &logged {
+            Ok(moves) => {
+                self.blocks.unlogged.clear();
+                moves.iter().for_each(|(id, position)| self.blocks.set(*id, *position));
+                self.blocks.remove_empty();
+            }
+            Err(_) => {
+                self.blocks.close();
+                // Until the log is settled, a start may find the batch, and needs its blocks.
+                if self.log.settle().is_ok() {
+                    self.blocks.cut_off_failed(first);
+                    self.blocks.remove_empty();
+                }
+            }
+        }
+        logged.map(drop)
+    }
+
+    fn batch(&self, changes: &Changes, moves: &Moves) -> Batch {
+        let mut batch = Batch::default();
+        let mut set = |table: &[u8], key: &[u8], value: Option<&[u8]>| match value {
+            Some(value) => batch.push(Kind::Put, table, key, value),
+            None if self.log.len_of(table, key).is_some() => batch.push(Kind::Remove, table, key, &[]),
+            None => {}
+        };
+        for (id, position) in self.blocks.unlogged.iter().map(|id| (*id, None)).chain(moves.iter().copied()) {
+            set(POSITIONS, &id.to_be_bytes(), position.map(BlockPosition::encode).as_deref());
+        }
+        changes.iter().for_each(|(table, key, value)| set(table.0.as_bytes(), key, value));
+        batch
+    }
+
+    fn with_reserve<T>(&mut self, bytes: u64, work: impl FnOnce(&mut Engine) -> T) -> T {
+        let dir = self.disk.dir.clone();
+        dir.reserve.lend(dir.files(), bytes, || work(self))
+    }
+
+    fn refill_reserve(&self) {
+        self.disk.dir.reserve.refill(self.disk.files(), self.size());
+    }
+}
+
+fn lacks_room(error: &StoreError) -> bool {
+    matches!(error, StoreError::Io { error, .. } if is_full(error))
+}

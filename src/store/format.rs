@@ -1,0 +1,121 @@
+//! Brings a data directory into the current format, and deletes its state.
+//!
+//! `state.new` is on disk before the first segment, and becomes `state` after the last. So whatever step a crash
+//! interrupts, the next start finds either all of the state or the reason to begin again.
+
+use super::disk::{Disk, Sync};
+use super::log::{Batch, Kind, Log};
+use super::names::{DAMAGED, EXTENT, MENDED, ORPHANED, RESERVE, STATE, UNFINISHED, is_segment};
+use super::redb_file::{FORMAT, RedbFile, write_format};
+use super::{Damage, StoreError};
+
+/// The bytes of a batch of a migration.
+const BATCH_BYTES: usize = 960 << 10;
+
+/// The state that a data directory holds.
+pub(super) enum Layout {
+    /// No state.
+    Nothing,
+    /// A file of format 1.
+    Old(RedbFile),
+    /// Segments.
+    Current,
+    /// Segments, and a damaged file `state`.
+    Unmarked,
+}
+
+impl Layout {
+    /// Looks at the directory, and adds what it finds to `damage`. It changes no file.
+    pub fn find(disk: &Disk, damage: &mut Vec<Damage>) -> Result<Layout, StoreError> {
+        let names = disk.names()?;
+        let has_segments = has_finished_segments(&names);
+        let layout = match names.iter().any(|name| name == STATE).then(|| RedbFile::open(disk)) {
+            None => Layout::Nothing,
+            Some(Ok(file)) if file.format == FORMAT => return Ok(Layout::Current),
+            Some(Ok(file)) => Layout::Old(file),
+            Some(Err(StoreError::Damaged { reason, .. })) if has_segments => {
+                damage.push(disk.damage(
+                    STATE,
+                    0,
+                    format!("the file is unreadable ({reason}); nothing is lost"),
+                ));
+                return Ok(Layout::Unmarked);
+            }
+            Some(Err(error)) => return Err(error),
+        };
+        if has_segments {
+            let what = "the file was moved away or replaced, so the files state-* do not count; a start renames them \
+                        to *.orphaned";
+            damage.push(disk.damage(STATE, 0, what));
+        }
+        Ok(layout)
+    }
+
+    /// Makes the layout [`Layout::Current`]. It syncs in any case, because the old state is gone afterwards.
+    pub fn make_current(self, disk: &Disk) -> Result<(), StoreError> {
+        let disk = &Disk { sync: Sync::Yes, ..disk.clone() };
+        match self {
+            Layout::Nothing => create(disk, None),
+            Layout::Old(file) => create(disk, Some(file)),
+            Layout::Current => Ok(()),
+            Layout::Unmarked => {
+                // The segments can be used without it, and the next start tries again.
+                let _ = mend(disk);
+                Ok(())
+            }
+        }
+    }
+}
+
+/// Deletes the state.
+pub(super) fn delete(disk: &Disk) -> Result<(), StoreError> {
+    disk.files().rename(STATE, UNFINISHED).map_err(disk.failed("remove", STATE))?;
+    remove_segments(disk)?;
+    [RESERVE, UNFINISHED].into_iter().try_for_each(|name| disk.remove(name))
+}
+
+fn has_finished_segments(names: &[String]) -> bool {
+    names.iter().any(|name| is_segment(name)) && !names.iter().any(|name| name == UNFINISHED)
+}
+
+fn create(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
+    let names = disk.names()?;
+    if has_finished_segments(&names) {
+        let mut orphans = names.iter().filter(|name| is_segment(name) || *name == EXTENT);
+        orphans.try_for_each(|name| disk.set_aside(name, ORPHANED))?;
+    }
+    remove_segments(disk)?;
+    write_format(disk, UNFINISHED, FORMAT)?;
+    if let Err(error) = fill(disk, old) {
+        // The version that wrote the old file may need the room.
+        let _ = remove_segments(disk);
+        return Err(error);
+    }
+    disk.files().rename(UNFINISHED, STATE).map_err(disk.failed("write", STATE))
+}
+
+fn fill(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
+    let (mut log, mut batch) = (Log::create(disk.clone())?, Batch::default());
+    let Some(old) = old else { return Ok(()) };
+    tracing::info!(path = %disk.path(STATE).display(), "the node's state is converted to format {FORMAT}");
+    old.for_each(|table, key, value| {
+        batch.push(Kind::Put, table.as_bytes(), key, value);
+        if batch.len() < BATCH_BYTES { Ok(()) } else { log.append(std::mem::take(&mut batch)) }
+    })?;
+    log.append(batch)?;
+    log.sync_extent()
+}
+
+fn remove_segments(disk: &Disk) -> Result<(), StoreError> {
+    let names = disk.names()?;
+    names.iter().filter(|name| is_segment(name) || *name == EXTENT).try_for_each(|name| disk.remove(name))?;
+    disk.files().sync_names().map_err(disk.failed("write", ""))
+}
+
+/// Replaces a damaged file `state`. It is copied aside, because without it the segments would not count.
+fn mend(disk: &Disk) -> Result<(), StoreError> {
+    let content = disk.files().read(STATE).map_err(disk.failed("read", STATE))?;
+    disk.dir.replace(&disk.dir.free_name(&format!("{STATE}.{DAMAGED}")), &content)?;
+    write_format(disk, MENDED, FORMAT)?;
+    disk.files().rename(MENDED, STATE).map_err(disk.failed("write", STATE))
+}

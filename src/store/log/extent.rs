@@ -1,0 +1,45 @@
+//! The file `state.extent`: a witness of how far the log reaches.
+//!
+//! A log alone cannot tell a lost end from an end that was never written. So the extent is written after each batch is
+//! on disk. It is not synced then, which would double the cost of a batch. After a power cut it may say too little.
+
+use std::io;
+
+use super::entry::word;
+use crate::store::StoreError;
+use crate::store::disk::Disk;
+use crate::store::names::EXTENT;
+
+/// The part of the log that is known to be complete.
+#[derive(Clone, Copy, Debug)]
+pub struct Extent {
+    /// The number of the oldest segment. It is on disk before older segments are removed.
+    pub first: u32,
+    /// The number of the newest segment.
+    pub last: u32,
+    /// The end of the last batch in the newest segment.
+    pub end: u32,
+}
+
+impl Extent {
+    /// Reads the file. Returns `None` if it is missing or damaged.
+    pub fn read(disk: &Disk) -> Result<Option<Extent>, StoreError> {
+        match disk.files().read(EXTENT) {
+            Ok(bytes) => Ok(Extent::decode(&bytes)),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(disk.failed("read", EXTENT)(error)),
+        }
+    }
+
+    fn decode(bytes: &[u8]) -> Option<Extent> {
+        let bytes = bytes.get(..16)?;
+        let extent = Extent { first: word(bytes, 0), last: word(bytes, 4), end: word(bytes, 8) };
+        (extent.encode() == bytes).then_some(extent)
+    }
+
+    pub fn encode(self) -> Vec<u8> {
+        let mut bytes = [self.first, self.last, self.end].map(u32::to_le_bytes).concat();
+        bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
+        bytes
+    }
+}

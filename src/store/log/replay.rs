@@ -1,0 +1,146 @@
+//! Reads the log at a start, and tells a torn last batch from damage. It changes no file.
+
+use std::hash::{BuildHasher, RandomState};
+use std::ops::Range;
+
+use super::entry::{Kind, word};
+use super::extent::Extent;
+use super::scanner::{Found, Scanner};
+use super::{Log, Segment};
+use crate::store::StoreError;
+use crate::store::disk::Disk;
+use crate::store::names::{EXTENT, LogName};
+
+/// The bytes that a disk writes completely or not at all.
+const SECTOR: u32 = 512;
+const COST: &str = "the changes there are lost, and their keys may have older values";
+
+impl Log {
+    /// Reads all segments, and notes their damage.
+    pub fn read(disk: Disk) -> Result<Log, StoreError> {
+        let extent = Extent::read(&disk)?;
+        let mut names: Vec<_> = disk.names()?.iter().filter_map(|name| LogName::parse(name)).collect();
+        names.sort_by_key(|name| name.number);
+        let mut log = Log::empty(disk);
+        if extent.is_none() {
+            let what =
+                "the file is missing or unreadable, so a loss at either end of the log would not be noticed";
+            log.damage.push(log.disk.damage(EXTENT, 0, what));
+        }
+        let lowest = names.first().map_or(1, |name| name.number);
+        let extent = extent.unwrap_or(Extent { first: lowest, last: lowest, end: 0 });
+        log.obsolete = names.extract_if(.., |name| name.number < extent.first).collect();
+        let last = names.last().map_or(0, |name| name.number).max(extent.last);
+        let mut expected = extent.first;
+        for name in names {
+            log.note_missing(expected..name.number);
+            let known_end = if name.number == extent.last { extent.end } else { 0 };
+            log.replay(name, (name.number == last).then_some(known_end))?;
+            expected = name.number + 1;
+        }
+        if expected <= last {
+            log.note_missing(expected..last + 1);
+            log.begin_segment(last + 1);
+        }
+        Ok(log)
+    }
+
+    /// Adds an empty segment. Its file is created with the next write.
+    pub(super) fn begin_segment(&mut self, number: u32) {
+        let name = LogName { number, salt: RandomState::new().hash_one(number) as u32 };
+        let before = std::mem::replace(&mut self.newest, Segment::new(name));
+        self.older.extend((before.name.number != 0).then_some(before));
+        self.tail = None;
+    }
+
+    fn note_missing(&mut self, numbers: Range<u32>) {
+        if !numbers.is_empty() {
+            let what =
+                format!("segments of the log are missing ({} from this one on); {COST}", numbers.len());
+            self.damage.push(self.disk.damage(&format!("state-{:08}-*.log", numbers.start), 0, what));
+            self.damaged_until = numbers.end;
+        }
+    }
+
+    /// Applies the entries of a segment. `known_end` is given for the newest segment, which is not closed.
+    fn replay(&mut self, name: LogName, known_end: Option<u32>) -> Result<(), StoreError> {
+        let (disk, file) = (self.disk.clone(), name.file());
+        let mut scanner = Scanner::open(&disk, name)?;
+        let len = match known_end {
+            Some(known_end) => find_end(&mut scanner, known_end, &disk, &file)?,
+            None => scanner.size,
+        };
+        let (mut is_closed, mut damage) = (false, Vec::new());
+        scanner.scan(0..len, |found| match found {
+            Found::Entry(offset, entry) => {
+                is_closed = entry.kind == Kind::Close;
+                self.index.apply(name.number, offset, entry);
+                if entry.value.is_none() {
+                    let what = match entry.kind {
+                        Kind::Put => {
+                            format!("a value in the table \"{}\" is lost", entry.table.escape_ascii())
+                        }
+                        _ => "the end of a batch is unreadable; nothing is lost".to_owned(),
+                    };
+                    damage.push((offset, what));
+                }
+            }
+            Found::Unreadable(range) => {
+                // These bytes may have closed the segment.
+                is_closed = true;
+                damage.push((range.start, format!("{} bytes are unreadable; {COST}", range.len())));
+            }
+        })?;
+        if scanner.size < len || (known_end.is_none() && !is_closed) {
+            damage.push((scanner.size, format!("the file is cut off; {COST}")));
+        }
+        self.begin_segment(name.number);
+        self.newest = Segment { name, len, is_damaged: !damage.is_empty() };
+        if self.newest.is_damaged {
+            self.damaged_until = name.number + 1;
+        }
+        self.damage.extend(damage.into_iter().map(|(offset, what)| disk.damage(&file, offset.into(), what)));
+        Ok(())
+    }
+}
+
+/// Returns the end of the last batch that was completed. A batch begins only when the one before is on disk.
+fn find_end(scanner: &mut Scanner<'_>, known_end: u32, disk: &Disk, file: &str) -> Result<u32, StoreError> {
+    let (mut end, mut last_batch, mut last_fault, mut last_entry) =
+        (known_end, known_end..known_end, None, 0);
+    scanner.scan(known_end..u32::MAX, |found| match found {
+        Found::Entry(offset, entry) => {
+            (end, last_entry) = (end.max(last_batch.end), offset + entry.len);
+            match entry.value {
+                Some(start) if entry.kind == Kind::Commit && start.len() == 4 => {
+                    last_batch = word(start, 0).min(offset)..offset + entry.len;
+                    let is_whole = last_fault.is_none_or(|fault| fault < last_batch.start);
+                    end = end.max(if is_whole { last_batch.end } else { last_batch.start });
+                }
+                Some(_) => {}
+                None => last_fault = Some(offset),
+            }
+        }
+        Found::Unreadable(range) => last_fault = Some(range.end - 1),
+    })?;
+    if end < last_batch.end && !has_unwritten_sector(scanner, last_batch.clone())? {
+        end = last_batch.end;
+    }
+    if end < last_entry {
+        tracing::info!(path = %disk.path(file).display(), offset = end, "a write that was not completed is left out");
+    }
+    Ok(end)
+}
+
+/// Returns whether a batch looks torn. It was written over zeros, which a sector that the disk did not get still has.
+fn has_unwritten_sector(scanner: &mut Scanner<'_>, batch: Range<u32>) -> Result<bool, StoreError> {
+    let mut at = batch.start;
+    while at < batch.end {
+        let next = (at - at % SECTOR).saturating_add(SECTOR).min(batch.end);
+        if scanner.bytes(at, (next - at) as usize)?.iter().all(|byte| *byte == 0) {
+            return Ok(true);
+        }
+        at = next;
+    }
+    Ok(false)
+}

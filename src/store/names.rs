@@ -1,0 +1,57 @@
+//! The names of the files that make up the state of a node.
+
+/// States the format. The segments count only while this file is there.
+pub(super) const STATE: &str = "state";
+/// Exists while the segments are created, migrated or deleted. Then they are incomplete, and worth nothing.
+pub(super) const UNFINISHED: &str = "state.new";
+/// Replaces a damaged [`STATE`].
+pub(super) const MENDED: &str = "state.mended";
+/// States how far the log reaches.
+pub(super) const EXTENT: &str = "state.extent";
+/// Holds space for the time when the volume is full.
+pub(super) const RESERVE: &str = "state.reserve";
+
+/// The suffix of a segment with blocks.
+pub(super) const BLOCKS: &str = "blocks";
+/// The suffix of a segment whose blocks were given up before the log could say so.
+pub(super) const FREED: &str = "freed";
+/// The suffix of a damaged file that was set aside.
+pub(super) const DAMAGED: &str = "damaged";
+/// The suffix of a segment that was set aside because its [`STATE`] was moved away or replaced.
+pub(super) const ORPHANED: &str = "orphaned";
+
+/// The identity of a segment of the log.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LogName {
+    pub number: u32,
+    /// A random part of each checksum, so that no payload passes for an entry. Damage cannot hit it in the name.
+    pub salt: u32,
+}
+
+impl LogName {
+    pub fn parse(name: &str) -> Option<LogName> {
+        let (number, salt) = name.strip_prefix("state-")?.strip_suffix(".log")?.split_once('-')?;
+        let parsed = LogName { number: number.parse().ok()?, salt: u32::from_str_radix(salt, 16).ok()? };
+        (parsed.file() == name).then_some(parsed)
+    }
+
+    pub fn file(self) -> String {
+        format!("state-{:08}-{:08x}.log", self.number, self.salt)
+    }
+}
+
+/// Returns the name of a segment with the suffix [`BLOCKS`] or [`FREED`].
+pub(super) fn numbered(number: u32, suffix: &str) -> String {
+    format!("state-{number:08}.{suffix}")
+}
+
+/// Returns the number in a name that [`numbered`] has made.
+pub(super) fn number_of(name: &str, suffix: &str) -> Option<u32> {
+    let number = name.strip_prefix("state-")?.split_once('.')?.0.parse().ok()?;
+    (numbered(number, suffix) == name).then_some(number)
+}
+
+/// Returns whether the file is a segment of any kind.
+pub(super) fn is_segment(name: &str) -> bool {
+    LogName::parse(name).is_some() || [BLOCKS, FREED].iter().any(|suffix| number_of(name, suffix).is_some())
+}

@@ -1,0 +1,106 @@
+//! The file `state`, a redb database. In format 1 it holds all tables. In format 2 it holds only the number of the
+//! format, in the place where versions that read format 1 look for it.
+
+use std::io;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use redb::{CompactionMode, Database, ReadableDatabase, ReadableTable, TableDefinition, TableHandle};
+
+use super::StoreError;
+use super::disk::Disk;
+use super::names::STATE;
+use super::overlay::Overlay;
+
+/// The format that is written, and the highest that can be read.
+pub(super) const FORMAT: u32 = 2;
+const ABOUT: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
+/// The memory for recently used pages. It is small, because values are read only once.
+const CACHE_BYTES: usize = 8 << 20;
+
+/// The file `state`, checked and open for reading.
+pub(super) struct RedbFile {
+    disk: Disk,
+    database: Database,
+    /// 1 or [`FORMAT`].
+    pub format: u32,
+}
+
+impl RedbFile {
+    pub fn open(disk: &Disk) -> Result<RedbFile, StoreError> {
+        let path = disk.path(STATE);
+        // The engine would take an empty file for a new one.
+        if disk.size_of(STATE)? == 0 {
+            return Err(StoreError::Damaged { path, reason: "it is empty".to_owned() });
+        }
+        let (database, format) = guarded(disk, || {
+            let database = Database::builder()
+                .set_cache_size(CACHE_BYTES)
+                .set_check_integrity_on_open(true)
+                .create_with_backend(Overlay::over(disk.files().open_to_read(STATE)?)?)?;
+            let format = database.begin_read()?.open_table(ABOUT)?.get("format")?.map_or(0, |it| it.value());
+            Ok((database, format))
+        })?;
+        match format {
+            0 => Err(StoreError::Damaged { path, reason: "it states no format".to_owned() }),
+            1..=FORMAT => Ok(RedbFile { disk: disk.clone(), database, format }),
+            found => Err(StoreError::TooNew { path, found, known: FORMAT }),
+        }
+    }
+
+    /// Calls `visit` with the table, key and value of each entry, until it fails.
+    pub fn for_each(
+        &self,
+        mut visit: impl FnMut(&str, &[u8], &[u8]) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        guarded(&self.disk, || {
+            let transaction = self.database.begin_read()?;
+            for table in transaction.list_tables()?.filter(|table| table.name() != ABOUT.name()) {
+                let values = transaction.open_table(TableDefinition::<&[u8], &[u8]>::new(table.name()))?;
+                for entry in values.iter()? {
+                    let (key, value) = entry?;
+                    if let Err(error) = visit(table.name(), key.value(), value.value()) {
+                        return Ok(Err(error));
+                    }
+                }
+            }
+            Ok(Ok(()))
+        })?
+    }
+}
+
+/// Writes a database that holds only the number of a format. When this returns, it is on disk.
+pub(super) fn write_format(disk: &Disk, name: &str, format: u32) -> Result<(), StoreError> {
+    let content = guarded(disk, || {
+        let overlay = Overlay::default();
+        let mut database = Database::builder().create_with_backend(overlay.clone())?;
+        let transaction = database.begin_write()?;
+        transaction.open_table(ABOUT)?.insert("format", format)?;
+        transaction.commit()?;
+        database.compact(CompactionMode::Maximum)?;
+        drop(database);
+        Ok(overlay.content()?)
+    })?;
+    let write = || {
+        let file = disk.files().open(name)?;
+        file.resize(0)?;
+        file.write(0, &content)?;
+        file.sync()?;
+        disk.files().sync_names()
+    };
+    write().map_err(disk.failed("write", name))
+}
+
+/// Runs redb, which may panic on damaged content. Tells errors of the machine from damage.
+fn guarded<T>(disk: &Disk, work: impl FnOnce() -> Result<T, redb::Error>) -> Result<T, StoreError> {
+    let is_content =
+        |error: &io::Error| matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof);
+    let reason = match catch_unwind(AssertUnwindSafe(work)) {
+        Ok(Ok(done)) => return Ok(done),
+        Ok(Err(redb::Error::Io(error))) if !is_content(&error) => {
+            return Err(disk.failed("read", STATE)(error));
+        }
+        Ok(Err(error)) => error.to_string(),
+        Err(_) => "its pages make no sense".to_owned(),
+    };
+    Err(StoreError::Damaged { path: disk.path(STATE), reason })
+}

@@ -1,0 +1,74 @@
+//! The file `state.reserve`: space that a node holds, because freeing space on a full volume takes some.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use parking_lot::Mutex;
+
+use super::names::RESERVE;
+use crate::machine::files::Files;
+
+/// The size of the reserve, unless that is more than a quarter of the space that the state can have.
+pub(super) const RESERVE_BYTES: u64 = 4 << 20;
+/// The step in which the reserve grows, and the allowance for what a write needs beyond its bytes.
+const STEP: u64 = 64 << 10;
+/// A volume with this much free space needs no reserve.
+const ENDLESS: u64 = 1 << 50;
+
+/// The reserve of a data directory. It is a help only, so its errors are not reported.
+#[derive(Debug, Default)]
+pub(super) struct Reserve {
+    size: AtomicU64,
+    /// Held while space is lent, so that the reserve does not take it back too early.
+    lending: Mutex<()>,
+}
+
+impl Reserve {
+    /// Finds the reserve that an earlier start has left.
+    pub fn find(files: &dyn Files) -> Reserve {
+        let size = files.open_to_read(RESERVE).and_then(|file| file.size()).unwrap_or(0);
+        Reserve { size: size.into(), ..Reserve::default() }
+    }
+
+    /// Returns its size in bytes.
+    pub fn size(&self) -> u64 {
+        self.size.load(Ordering::Relaxed)
+    }
+
+    /// Frees room for writing `bytes`, as far as there is any, and does the work.
+    pub fn lend<T>(&self, files: &dyn Files, bytes: u64, work: impl FnOnce() -> T) -> T {
+        let _lending = self.lending.lock();
+        let size = self.size().saturating_sub(bytes + STEP);
+        // Some file systems reuse space only after a sync.
+        let shrink = || files.open(RESERVE).and_then(|file| file.resize(size).and_then(|()| file.sync()));
+        if size < self.size() && shrink().is_ok() {
+            self.size.store(size, Ordering::Relaxed);
+        }
+        work()
+    }
+
+    /// Grows the reserve, as far as the volume has room. `state_bytes` is the size of the segments.
+    pub fn refill(&self, files: &dyn Files, state_bytes: u64) {
+        let _lending = self.lending.lock();
+        let size = self.size();
+        if size >= RESERVE_BYTES {
+            return;
+        }
+        let Some(free) = files.free_bytes().ok().filter(|free| *free < ENDLESS) else { return };
+        let wanted = RESERVE_BYTES.min((free + size + state_bytes) / 4).min(size + free.saturating_sub(STEP));
+        if wanted < size + STEP && wanted < RESERVE_BYTES {
+            return;
+        }
+        let Ok(file) = files.open(RESERVE) else { return };
+        // Zeros would take no space on a file system that compresses.
+        let noise: Vec<u8> = (0..STEP as u32 / 4).flat_map(|at| scramble(at).to_le_bytes()).collect();
+        let _ = (size..wanted)
+            .step_by(STEP as usize)
+            .try_for_each(|at| file.write(at, &noise[..STEP.min(wanted - at) as usize]));
+        self.size.store(file.size().unwrap_or(size), Ordering::Relaxed);
+    }
+}
+
+fn scramble(number: u32) -> u32 {
+    let mixed = number.wrapping_mul(0x9e37_79b1);
+    (mixed ^ mixed >> 15).wrapping_mul(0x85eb_ca6b)
+}
