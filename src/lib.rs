@@ -44,8 +44,8 @@
 //   broker       connects sessions, router and cluster, and decides the effects of each packet
 //   cluster      interest, links, and forwarding between nodes
 //   router       topic trie: local subscribers, and the nodes with subscribers for a filter
-//   store        the data on disk
 //   session      the protocol state of one client
+//   backlog      messages that wait, mostly on disk                  store    the data on disk
 //   message      application messages        codec    bytes <-> packets
 //   observation  traces of a client or topic, slow subscribers, top topics: bounded, and off by default
 //   access       authentication and permissions        topic    names and filters
@@ -69,6 +69,8 @@
 #[doc(hidden)]
 pub mod access;
 pub mod admin;
+#[doc(hidden)]
+pub mod backlog;
 #[doc(hidden)]
 #[allow(clippy::disallowed_methods, reason = "it is no part of a node")]
 pub mod bench;

@@ -3,6 +3,7 @@
 mod carried;
 
 mod delivery_token;
+mod in_block;
 mod on_disk;
 
 use std::num::NonZeroU32;
@@ -19,6 +20,7 @@ pub use carried::CarriedProperties;
 #[cfg(test)]
 pub(crate) use delivery_token::tests::OtherNode;
 pub use delivery_token::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
+pub use in_block::{BLOCK_MESSAGES_MAX, BLOCK_NAME_BITS, InBlock};
 pub use on_disk::{OnDisk, Unneeded};
 
 /// Payloads of at least this many bytes are shared instead of copied.
@@ -85,6 +87,7 @@ impl<'a> ApplicationMessage<'a> {
             publish: None,
             taken_at: None,
             on_disk: OnDisk::default(),
+            in_block: InBlock::default(),
         }
     }
 }
@@ -120,6 +123,9 @@ pub struct Message {
     /// The copy on disk. All sessions with the message share it.
     #[doc(hidden)]
     pub on_disk: OnDisk,
+    /// The place of its body in a block.
+    #[doc(hidden)]
+    pub in_block: InBlock,
 }
 
 /// A message in a form that can be sent to another node. It has the rest of the expiry interval instead of a time.
@@ -183,6 +189,7 @@ impl PortableMessage {
             publish: self.publish,
             taken_at: Some(now),
             on_disk: OnDisk::default(),
+            in_block: InBlock::default(),
         })
     }
 }
@@ -351,6 +358,8 @@ pub struct QueuedMessage {
     pub token: Option<Arc<DeliveryToken>>,
     /// The number of the message in its session; 0 if it has none yet.
     pub saved: u64,
+    /// Whether it comes from a run of its queue, and is not stored by itself.
+    pub is_loaded: bool,
 }
 
 impl QueuedMessage {
@@ -358,7 +367,7 @@ impl QueuedMessage {
     #[inline]
     pub fn new(message: Arc<Message>, qos: QoS, retain: bool, identifiers: &[NonZeroU32]) -> QueuedMessage {
         let identifiers = (!identifiers.is_empty()).then(|| identifiers.into());
-        QueuedMessage { message, qos, retain, identifiers, token: None, saved: 0 }
+        QueuedMessage { message, qos, retain, identifiers, token: None, saved: 0, is_loaded: false }
     }
 
     /// Sets the token, if the subscriber gets the message as a member of a group.
@@ -369,7 +378,7 @@ impl QueuedMessage {
 
     /// Sets the number of the message in its session.
     pub fn saved_as(self, number: u64) -> QueuedMessage {
-        QueuedMessage { saved: number, ..self }
+        QueuedMessage { saved: number, is_loaded: false, ..self }
     }
 
     /// Settles the message, because its subscriber has it or does not need it. No other member gets it.

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 25] = [
+const LAYERS: [&str; 26] = [
     "machine",
     "expiring_map",
     "log_throttle",
@@ -18,8 +18,9 @@ const LAYERS: [&str; 25] = [
     "codec",
     "message",
     "observation",
-    "session",
     "store",
+    "backlog",
+    "session",
     "router",
     "cluster",
     "broker",

@@ -20,6 +20,9 @@ tests:
       - {series: 'rumormq_forward_dropped_total{cluster="c", node="n1@h", peer="n2@h", reason="no_link"}', values: "0+9x80"}
       - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="offline"}', values: "0+9x80"}
       - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="queue_full"}', values: "3x80"}
+      - {series: 'rumormq_unseen_losses{cluster="c", node="n1@h"}', values: "0x80"}
+      - {series: 'rumormq_backlog_bytes{cluster="c", node="n1@h", place="disk"}', values: "80x80"}
+      - {series: 'rumormq_backlog_budget_bytes{cluster="c", node="n1@h", place="disk"}', values: "100x80"}
       - {series: 'rumormq_gossip_restarts_total{cluster="c", node="n1@h"}', values: "0x80"}
       - {series: 'rumormq_name_conflicts{cluster="c", node="n1@h"}', values: "0x80"}
       - {series: 'up{job="rumormq", cluster="c", node="n1@h"}', values: "1 0 0 1x77"}
@@ -29,6 +32,8 @@ tests:
       - {eval_time: 5m, alertname: RumorMQForwardBufferOld}
       - {eval_time: 20m, alertname: RumorMQDiverged}
       - {eval_time: 20m, alertname: RumorMQForwardsLost}
+      - {eval_time: 20m, alertname: RumorMQMessagesLost}
+      - {eval_time: 20m, alertname: RumorMQBacklogsLarge}
       - {eval_time: 20m, alertname: RumorMQMessagesDropped}
       - {eval_time: 20m, alertname: RumorMQGossipRestarted}
       - {eval_time: 20m, alertname: RumorMQNameConflict}
@@ -42,6 +47,9 @@ tests:
       - {series: 'rumormq_forward_oldest_seconds{cluster="c", node="n1@h", peer="n2@h"}', values: "0+15x40"}
       - {series: 'rumormq_forward_dropped_total{cluster="c", node="n1@h", peer="n2@h", reason="overflow"}', values: "0x10 100x30"}
       - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="queue_full"}', values: "0+3x40"}
+      - {series: 'rumormq_unseen_losses{cluster="c", node="n1@h"}', values: "0x10 5x30"}
+      - {series: 'rumormq_backlog_bytes{cluster="c", node="n1@h", place="disk"}', values: "81x40"}
+      - {series: 'rumormq_backlog_budget_bytes{cluster="c", node="n1@h", place="disk"}', values: "100x80"}
       - {series: 'rumormq_gossip_restarts_total{cluster="c", node="n1@h"}', values: "0x10 1x30"}
       - {series: 'rumormq_name_conflicts{cluster="c", node="n1@h"}', values: "0x10 1x30"}
       - {series: 'up{job="rumormq", cluster="c", node="n1@h", instance="h:18083"}', values: "1x4 0x40"}
@@ -71,7 +79,7 @@ tests:
             exp_annotations:
               summary: "Messages for n2@h wait on n1@h since 6m 0s"
               description: >-
-                They are dropped when they are older than forward_buffer_age (by default an hour), or when the buffer is
+                They are dropped when they are older than forward_buffer_age (by default a week), or when the buffer is
                 full. Bring n2@h back, or let it leave.
       - eval_time: 4m
         alertname: RumorMQForwardsLost
@@ -90,6 +98,20 @@ tests:
               summary: "n1@h drops messages: queue_full"
               description: >-
                 Subscribers do not get all messages. docs/limits.md explains the reason.
+      - eval_time: 4m
+        alertname: RumorMQMessagesLost
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, node: n1@h}
+            exp_annotations:
+              summary: "n1@h has lost acknowledged messages"
+              description: "Its log says whose, and why. Then run rumormq backlogs --seen."
+      - eval_time: 4m
+        alertname: RumorMQBacklogsLarge
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, node: n1@h, place: disk}
+            exp_annotations:
+              summary: "Backlogs on n1@h take more than 80 % of backlog_disk"
+              description: "rumormq backlogs says whose they are. At 100 %, messages are dropped or refused."
       - eval_time: 4m
         alertname: RumorMQGossipRestarted
         exp_alerts:

@@ -44,7 +44,7 @@ groups:
         annotations:
           summary: "Messages for {{ $labels.peer }} wait on {{ $labels.node }} since {{ $value | humanizeDuration }}"
           description: >-
-            They are dropped when they are older than forward_buffer_age (by default an hour), or when the buffer is
+            They are dropped when they are older than forward_buffer_age (by default a week), or when the buffer is
             full. Bring {{ $labels.peer }} back, or let it leave.
 
       - alert: RumorMQForwardsLost
@@ -58,6 +58,22 @@ groups:
           description: >-
             The node was away for longer than the buffer allows. Raise forward_buffer_bytes or forward_buffer_age, or
             set forward_overflow to refuse, so that publishers get an error.
+
+      - alert: RumorMQMessagesLost
+        expr: rumormq_unseen_losses > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.node }} has lost acknowledged messages"
+          description: "Its log says whose, and why. Then run rumormq backlogs --seen."
+
+      - alert: RumorMQBacklogsLarge
+        expr: rumormq_backlog_bytes / rumormq_backlog_budget_bytes > 0.8
+        labels:
+          severity: warning
+        annotations:
+          summary: "Backlogs on {{ $labels.node }} take more than 80 % of backlog_{{ $labels.place }}"
+          description: "rumormq backlogs says whose they are. At 100 %, messages are dropped or refused."
 
       - alert: RumorMQMessagesDropped
         expr: >-

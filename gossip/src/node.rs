@@ -72,6 +72,10 @@ pub struct Node {
     started: Instant,
     /// See [`Node::hold_earlier_starts`].
     hold: Duration,
+    /// See [`Node::leave_forgetting_to_caller`].
+    forgets: bool,
+    /// See [`Node::hold_tombstones`].
+    tombstones_until: Option<Instant>,
     sets: Vec<ReplicatedSet>,
     /// The winners of stamped sets, by set; `None` for plain sets.
     registers: Vec<Option<Registers>>,
@@ -212,6 +216,8 @@ impl Node {
             me,
             started: now,
             hold: Duration::ZERO,
+            forgets: true,
+            tombstones_until: None,
         }
     }
 

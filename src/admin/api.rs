@@ -10,7 +10,8 @@ use axum::response::{IntoResponse, Response};
 
 use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
-use super::handlers::{backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
+use super::handlers::{backlogs, backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
+use super::parameters::LimitParameter;
 use super::parameters::{
     BanParameters, ClientsParameters, EventsParameters, KickParameters, MatchParameters, PageParameters,
     RetainedParameters, RoutesParameters, ScopeParameter, SlowParameters, SubscriptionsParameters,
@@ -18,6 +19,7 @@ use super::parameters::{
 };
 use super::refusal::ApiError;
 use super::shared::{ApiView, Shared, Watchers};
+use super::view::{BacklogsView, SeenLossesView};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
     ClusterView, Confirmed, EventsView, HealthView, KickedView, LeavingView, MatchView, PublishRequest,
@@ -187,6 +189,11 @@ fn endpoints() -> Vec<ApiEndpoint> {
         .body::<BackupPage>()
         .answers::<RestoredView>(OK, "What was taken back.")
         .refuses(StatusCode::CONFLICT, "It cannot be read, or there is no room for more. What came before is there."),
+        ApiEndpoint::get("/api/v1/backlogs", "backlogs", "The node's largest backlogs, its budgets for them, and its losses.", backlogs::list)
+            .query::<LimitParameter>()
+            .answers::<BacklogsView>(OK, "The backlogs."),
+        ApiEndpoint::delete("/api/v1/backlogs/losses", "seeLosses", "Says that the node's losses are seen.", backlogs::see_losses)
+            .answers::<SeenLossesView>(OK, "They are no longer shown."),
         ApiEndpoint::get("/api/v1/leave", "leaving", "How far a node is that is drained.", leaving::leaving)
             .answers::<LeavingView>(OK, "How far."),
         ApiEndpoint::post("/api/v1/leave", "leave", "Has the node leave its cluster for good, and end.", leaving::leave)

@@ -148,6 +148,17 @@ pub trait NodeView: Send + Sync + 'static {
     }
     /// Returns a page of the subscriptions of these clients.
     fn subscriptions(&self, query: &SubscriptionsQuery) -> SubscriptionsPage;
+    /// Returns the node's budgets for backlogs, its losses, and its `limit` largest backlogs. It may take a while.
+    fn backlogs(&self, limit: usize) -> view::BacklogsView {
+        let _ = limit;
+        view::BacklogsView::default()
+    }
+
+    /// Notes that an operator has seen the node's losses. Returns their number.
+    fn note_losses_seen(&self) -> u64 {
+        0
+    }
+
     /// Returns a page of the clients that are slow to acknowledge messages. It may take a while.
     fn slow_subscribers(&self, query: &SlowQuery) -> SlowSubscribersPage;
     /// Begins to count the publishes by topic. The count runs for `seconds`, until it is fetched by this name.

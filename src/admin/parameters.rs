@@ -187,6 +187,12 @@ parameters! {
         cursor: Option<String>,
     }
 
+    /// Of `/backlogs`.
+    LimitParameter {
+        /// Most backlogs in the list, the largest first: 0 to 1000, by default 100.
+        limit: Option<usize>,
+    }
+
     /// Of `/top-topics`.
     TopTopicsParameters {
         /// How many seconds to count, from the request on: 1 to 60, by default 5.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+mod backlogs;
 mod backup;
 mod bans;
 mod clients;
@@ -19,6 +20,7 @@ mod top_topics;
 mod trace;
 mod users;
 
+pub use backlogs::{BacklogView, BacklogsView, BudgetView, ReceiverKind, SeenLossesView};
 pub use backup::{
     AccessBackup, BackupList, BackupPage, BackupRequest, Encoded, RestoredView, RetainedBackup, SessionBackup,
 };

@@ -290,7 +290,7 @@ impl Bridge {
         let messages = receive_maximum.min(limits.session.max_inflight).get().into();
         let gate = Gate::new(
             peer.version,
-            GateWindow { messages, bytes: limits.session.max_queued_bytes },
+            GateWindow { messages, bytes: limits.session.max_inflight_bytes() },
             clock::now(),
         );
         let cluster = match peer.cluster.take_if(|name| *name == self.node.cluster) {

@@ -30,6 +30,8 @@ pub struct Batch {
     pub notes_crowd: bool,
     /// The noted clients.
     pub crowd: Vec<Arc<Client>>,
+    /// Whether a queue was sealed, so that publishers may have to wait for the disk.
+    pub has_sealed: bool,
     /// Bytes that were read from the client.
     pub bytes_in: u64,
     bytes_out: u64,
@@ -78,6 +80,7 @@ impl Batch {
             work: 0,
             notes_crowd: false,
             crowd: Vec::new(),
+            has_sealed: false,
             bytes_in: 0,
             bytes_out: 0,
             packets_out: Sent::default(),

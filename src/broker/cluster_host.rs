@@ -61,14 +61,14 @@ impl SharedDataHost for ClusterHost {
     fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime) {
         if let Some(broker) = self.0.upgrade() {
             broker.retained.show(entry, source, time);
-            broker.storage.unsaved.note_retained(entry.key(), entry.value().map(|_| entry));
+            broker.storage.note_retained(entry);
         }
     }
 
     fn hide_retained(&self, key: &[u8], stamp: Option<Stamp>) {
         if let Some(broker) = self.0.upgrade() {
             broker.retained.hide(key, stamp);
-            broker.storage.unsaved.note_retained(key, None);
+            broker.storage.note_cleared(key, stamp);
         }
     }
 

@@ -336,6 +336,9 @@ impl ClientConnection {
             batch.flush();
             state = self.client.lock();
         }
+        if state.session.backlog().is_in_use() {
+            state.tend_backlog(&self.client, &broker.context);
+        }
         let maximum = usize::from(limits.session.receive_maximum.get());
         // A client that was told the Receive Maximum respects it by itself, and its other packets are still read
         // [MQTT-4.9.0-3]. Publishes of its former connections count as well, so there is a limit in any case.

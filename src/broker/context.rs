@@ -8,6 +8,8 @@ use rumormq_gossip::MemberState;
 
 use super::Limits;
 use super::observe::Metrics;
+use crate::backlog::Blocks;
+use crate::broker::backlogs::LoadRequests;
 use crate::cluster::Cluster;
 use crate::machine::clock;
 use crate::observation::slow::SlowSubscribers;
@@ -31,6 +33,10 @@ pub struct BrokerContext {
     pub slow: SlowSubscribers,
     /// The topics with the most messages, if they are counted.
     pub top_topics: TopTopics,
+    /// The blocks and the budgets of all backlogs.
+    pub blocks: Arc<Blocks>,
+    /// The runs that clients wait for.
+    pub loads: LoadRequests,
 }
 
 impl BrokerContext {
@@ -46,6 +52,8 @@ impl BrokerContext {
             tracer: Tracer::default(),
             slow,
             top_topics: TopTopics::default(),
+            blocks: Arc::default(),
+            loads: LoadRequests::default(),
         }
     }
 

@@ -13,6 +13,7 @@
 //! | [`retained`] | [`RetainedMessages`] | keeps retained messages, and sends them to new subscriptions |
 //! | [`sessions`] | [`Sessions`] | has the sessions of this node, and their timers |
 //! | [`client`] | [`client::Client`] | has one session behind its lock, and writes its output |
+//! | `backlogs` | in [`BrokerContext`] | keeps the queues of sessions within the budgets, and mostly out of memory |
 //! | [`handover`] | | gives sessions to other nodes, and takes them from there |
 //! | [`persistence`] | [`Storage`] | collects changes for the disk and for other nodes |
 //! | [`observe`] | in [`BrokerContext`] | has the metrics, the traces and `$SYS` |
@@ -20,6 +21,7 @@
 //! Connections call the broker through [`connection`], and the cluster through `cluster_host`.
 
 pub mod auth;
+mod backlogs;
 pub mod batch;
 pub mod client;
 mod cluster_host;
@@ -54,7 +56,8 @@ pub use extras::Extras;
 pub use limits::{Limits, RateLimits};
 pub use observe::{Census, DisconnectReason, Disconnected, Lag};
 pub use persistence::{
-    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, write_changes,
+    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, write_blocks,
+    write_changes,
 };
 pub use publish::{Delayed, NotPublished, Published, RewriteRule, RouteBarrier, TopicResolver, Unpublished};
 use publish::{Rewrite, Subscriber};
@@ -91,6 +94,8 @@ pub struct Broker {
     pub route_barrier: RouteBarrier,
     system: observe::SystemTopics,
     message_interner: handover::MessageInterner,
+    budget_watch: backlogs::BudgetWatch,
+    imports: persistence::Imports,
     /// All sessions of this node.
     pub sessions: Sessions,
     /// The changes for the disk and for other nodes.
@@ -118,6 +123,8 @@ impl Broker {
             route_barrier: RouteBarrier::new(context.clone()),
             system: observe::SystemTopics::new(extras.sys_interval),
             message_interner: Default::default(),
+            budget_watch: Default::default(),
+            imports: persistence::Imports::default(),
             routing: Routing::new(context.clone(), router.clone(), rewrite, extras),
             router,
             sessions: Sessions::new(context.clone()),
@@ -163,5 +170,7 @@ impl Broker {
         self.publish_delayed(&mut batch);
         self.publish_system(&mut batch);
         batch.finish(&self.context.metrics);
+        batch.end_turn();
+        self.review_backlogs(now);
     }
 }

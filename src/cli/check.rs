@@ -1,4 +1,7 @@
-//! `rumormq check`: prints the resolved configuration, or its errors. With a topic, it explains the access rules.
+//! `rumormq check`: prints the resolved configuration, or its errors. It reads the data directory for damage. With a
+//! topic, it explains the access rules.
+
+use std::path::Path;
 
 use clap::Args;
 use serde::Serialize;
@@ -12,6 +15,7 @@ use super::remote::ask::print;
 use super::table::TextTable;
 use crate::config::{LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
 use crate::node::unusable_files;
+use crate::store::{self, StoreError};
 
 /// Arguments of `rumormq check`: the same settings as those of `rumormq run`.
 #[derive(Debug, Args)]
@@ -68,6 +72,9 @@ impl Check {
             }
             return verdict;
         }
+        if errors.is_empty() {
+            errors.extend(resolution.config.data_dir.iter().flat_map(|path| damage_in(path)));
+        }
         if resolution.errors.is_empty() {
             for advice in resolution.config.doubts() {
                 tracing::warn!("{advice}");
@@ -85,6 +92,23 @@ impl Check {
             print(&table.to_string())?;
         }
         if report.valid { Ok(()) } else { Err(Failure::Usage(report.errors.join("\n"))) }
+    }
+}
+
+/// Reads all of a data directory, if it exists and no node uses it. Returns the damage that it has.
+fn damage_in(path: &Path) -> Vec<String> {
+    match path.exists().then(|| store::check(path)) {
+        None => Vec::new(),
+        Some(Ok(checked)) if checked.damage.is_empty() => {
+            tracing::info!(path = %path.display(), "the data directory has no damage");
+            Vec::new()
+        }
+        Some(Ok(checked)) => checked.damage.iter().map(ToString::to_string).collect(),
+        Some(Err(error @ (StoreError::InUse { .. } | StoreError::Io { .. }))) => {
+            tracing::warn!(%error, "the data directory is not checked");
+            Vec::new()
+        }
+        Some(Err(error)) => vec![error.to_string()],
     }
 }
 

@@ -10,6 +10,7 @@ use rumormq_gossip::seal::ClusterKeys;
 use super::forward::ForwardLimits;
 use super::link::{Addresses, LinkTls, SPOKEN};
 use super::membership::{PROTOCOL, ZONE};
+use crate::backlog::Blocks;
 use crate::store::KnownPeer;
 
 /// The settings of the cluster, resolved.
@@ -54,6 +55,8 @@ pub struct ClusterConfig {
     /// Most bytes of the copies of shared messages that other nodes have. They are kept until a member has acknowledged
     /// the message.
     pub max_shared_bytes: usize,
+    /// The blocks of this node's backlogs, which the broker has, too.
+    pub blocks: Arc<Blocks>,
 }
 
 impl ClusterConfig {

@@ -12,6 +12,7 @@ use super::membership::{Members, Peers};
 use super::observe::{ClusterCounters, Events};
 use super::shared::identity_of;
 use super::{Peer, origin_of};
+use crate::backlog::Blocks;
 use crate::machine::clock;
 use crate::router::PeerSet;
 
@@ -33,7 +34,7 @@ impl ClusterContext {
     pub(super) fn new(config: ClusterConfig, host: Arc<dyn Host>) -> ClusterContext {
         ClusterContext {
             members: Members::default(),
-            peers: Peers::new(config.forward, config.forward_total_bytes),
+            peers: Peers::new(config.forward, config.forward_total_bytes, config.blocks.clone()),
             identity: identity_of(config.replica.name.as_str()),
             counters: ClusterCounters::default(),
             events: Events::default(),
@@ -45,6 +46,11 @@ impl ClusterContext {
     /// Returns the nodes that have matching subscribers.
     pub fn destinations(&self, matched: &PeerSet) -> SmallVec<[Arc<Peer>; 4]> {
         self.peers.destinations(matched).into_iter().map(|(peer, _)| peer).collect()
+    }
+
+    /// Returns the blocks of this node's backlogs.
+    pub fn blocks(&self) -> &Arc<Blocks> {
+        &self.config.blocks
     }
 
     /// Returns the name of the cluster.

@@ -10,6 +10,7 @@ use super::sets::{ACCESS, RETAINED};
 use super::transport::Endpoint;
 use super::wakeups::wait_while;
 use super::{Cluster, handover, tick};
+use super::{copies, forward};
 use crate::machine::clock;
 
 /// The longest time for which a node that ends waits until its peers have what it has written.
@@ -25,6 +26,9 @@ impl Cluster {
         self.start_transport(endpoint).await?;
         self.transport.spawn(tick::run(self.clone()));
         self.transport.spawn(handover::run(self.clone()));
+        self.transport.spawn(forward::load_runs(self.clone()));
+        self.transport.spawn(copies::fetch_blocks(self.clone()));
+        self.transport.spawn(copies::collect_blocks(self.clone()));
         Ok(())
     }
 

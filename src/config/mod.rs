@@ -58,6 +58,8 @@ pub use crate::access::Authenticator;
 pub use crate::access::acl::Acl;
 pub use crate::access::jwt::JwtKeys;
 pub use crate::access::password::file::PasswordFile;
+pub use crate::backlog::BacklogOverflow;
+use crate::backlog::UNLIMITED;
 pub use crate::bridge::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, ResponseTopic, RewriteRule, ServerReference,
@@ -76,7 +78,8 @@ pub use crate::store::Fsync;
 pub struct Config {
     /// The node's name, `NAME@HOST`. It must be unique in the cluster, and other nodes remember it. They are also told
     /// to connect to HOST, unless a setting `advertise_*` says otherwise. None: `rumormq@` and the address of
-    /// `cluster`, or the machine's name if that address is unspecified.
+    /// `cluster`, or the machine's name if that address is unspecified. If `data_dir` names its node, that name is used,
+    /// and other nodes are told to connect to the present host.
     pub node: Option<NodeName>,
     /// Members of the cluster to contact first. One live member is enough, and gossip finds the others. Empty: the node
     /// starts a cluster of its own, which other nodes may join.
@@ -90,6 +93,9 @@ pub struct Config {
     /// which costs each acknowledgement a write to the disk. `interval`: every 50 ms. `never`: when the operating
     /// system writes them.
     pub fsync: Fsync,
+    /// How long retained messages with QoS 0 may wait before they are written to `data_dir`, unless `fsync` is `always`.
+    /// A crash loses them unless another node has them. A shorter time wears out flash memory sooner.
+    pub qos0_write_interval: Duration,
 
     /// The address for other nodes: UDP for gossip and TCP for links, on the same port. An address other than loopback
     /// needs a cookie. Port 0 is any free one.
@@ -258,12 +264,13 @@ pub struct Config {
     /// wills of their clients and adopts none of their sessions meanwhile. A shorter time brings false wills in a split;
     /// a longer one delays true wills after the loss of most machines.
     pub minority_wait: Duration,
-    /// How long the routes and the forward buffer of a dead or stopped node are kept for its return. A shorter time
-    /// loses messages in a long outage; a longer one keeps memory for machines that never return.
+    /// How long a dead or stopped node is kept for its return, with its routes and its forward buffer. A node that still
+    /// owns sessions which outlive their connection is kept for `forward_buffer_age`, with the routes of those. A shorter
+    /// time loses messages for other sessions in a long split; a longer one collects them for machines that never return.
     pub forget_after: Duration,
-    /// How long a cleared retained message is remembered, so that a node that was cut off does not bring back an older
-    /// one. It must exceed `forget_after`. A longer time costs memory for every cleared message; if a split lasts
-    /// longer than this, messages that were cleared during it can come back.
+    /// How long a cleared retained message is remembered at least, so that a node that was cut off does not bring back an
+    /// older one. It is remembered for longer while messages wait for such a node. It must exceed `forget_after`. A longer
+    /// time costs memory for every cleared message.
     pub tombstone_ttl: Duration,
     /// QoS 1 and 2 messages that are kept for one peer until it has confirmed them. If the buffer is full, the oldest
     /// message is dropped if the peer is dead, and publishers wait if it is alive. A lower value loses messages in
@@ -284,9 +291,21 @@ pub struct Config {
     /// drops the oldest one there, and `refuse` refuses the new one. A refused message reaches no subscriber, on any
     /// node. Clients of 5.0 are told so; others are disconnected.
     pub forward_overflow: ForwardOverflow,
-    /// Bytes of the copies that are kept of shared subscriptions' messages while another node delivers them. Above it
-    /// the oldest copies are dropped. Such a message is lost if that node fails.
+    /// Bytes of the copies that are kept of shared subscriptions' messages while another node delivers them, or no member
+    /// can be reached. Above it, or above `backlog_memory`, the oldest copies are dropped. Such a message is lost unless
+    /// another node has it and survives.
     pub shared_buffer_bytes: usize,
+
+    /// Memory for the messages that wait for clients and nodes; 0: a quarter of the machine's memory, of the control
+    /// group's limit or of `max_memory`, whichever is least. With a data directory, little of it is used. Without one, a
+    /// lower value loses messages in shorter outages.
+    pub backlog_memory: usize,
+    /// Bytes of the data directory for those messages, and for the copies of other nodes' messages; 0: half of the free
+    /// space at the start. A lower value loses messages in shorter outages; a higher one may fill the volume.
+    pub backlog_disk: usize,
+    /// The policy when one of these two is used up: `drop_oldest` drops the oldest messages of the largest backlog, and
+    /// `refuse` refuses QoS 1 and 2 publishes that would have to wait here, and has other nodes refuse those for this one.
+    pub backlog_overflow: BacklogOverflow,
 
     /// Clients that a draining node disconnects in a second. A lower value spares the other nodes a rush of connects; a
     /// higher one drains the node sooner.
@@ -376,12 +395,16 @@ impl Default for Config {
             minority_wait: Duration::from_secs(300),
             forget_after: Duration::from_secs(3600),
             tombstone_ttl: Duration::from_secs(24 * 3600),
-            forward_buffer_messages: 100_000,
-            forward_buffer_bytes: 256 << 20,
-            forward_buffer_age: Duration::from_secs(3600),
-            forward_total_bytes: 512 << 20,
+            forward_buffer_messages: UNLIMITED,
+            forward_buffer_bytes: UNLIMITED,
+            forward_buffer_age: Duration::from_secs(7 * 24 * 3600),
+            forward_total_bytes: UNLIMITED,
+            qos0_write_interval: Duration::from_secs(5),
+            backlog_memory: 0,
+            backlog_disk: 0,
+            backlog_overflow: BacklogOverflow::DropOldest,
             forward_overflow: ForwardOverflow::DropOldest,
-            shared_buffer_bytes: 256 << 20,
+            shared_buffer_bytes: UNLIMITED,
             drain_rate: 200,
             drain_grace: Duration::from_secs(10),
             limits: Limits::default(),

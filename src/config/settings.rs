@@ -56,6 +56,14 @@ pub const SETTINGS: &[Setting] = &[
     text(Top, "fsync", "WHEN", "When changes there reach the disk: always, interval (50 ms) or never", |c| {
         &mut c.fsync
     }),
+    number(
+        Top,
+        "qos0_write_interval",
+        Millis,
+        0..=HOUR,
+        "How long retained QoS 0 messages may wait for the disk",
+        |c| &mut c.qos0_write_interval,
+    ),
     text(
         Top,
         "log_level",
@@ -589,6 +597,29 @@ pub const SETTINGS: &[Setting] = &[
     number(Limits, "receive_maximum", Count, 1..=65_535, "Unacknowledged publishes of a client", |c| {
         &mut session(c).receive_maximum
     }),
+    number(
+        Limits,
+        "backlog_memory",
+        Bytes,
+        0..=MANY,
+        "Memory for messages that wait; 0: a quarter of what there is",
+        |c| &mut c.backlog_memory,
+    ),
+    number(
+        Limits,
+        "backlog_disk",
+        Bytes,
+        0..=MANY << 10,
+        "Disk for messages that wait; 0: half of the free space",
+        |c| &mut c.backlog_disk,
+    ),
+    text(
+        Limits,
+        "backlog_overflow",
+        "POLICY",
+        "What to do if one of these is used up: drop_oldest or refuse",
+        |c| &mut c.backlog_overflow,
+    ),
     number(
         Limits,
         "max_queued_messages",

@@ -84,7 +84,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "shared_strategy" => ["random", "local_first", "sticky"],
         "fsync" => ["always", "never", "always"],
         "session_copies" => ["1", "1", "1"],
-        "forward_overflow" => ["refuse", "refuse", "refuse"],
+        "forward_overflow" | "backlog_overflow" => ["refuse", "refuse", "refuse"],
         "retain_available" | "wildcard_subscriptions" | "subscription_identifiers" => {
             ["false", "false", "false"]
         }
@@ -613,7 +613,7 @@ fn a_program_that_sets_fields_is_held_to_the_same_rules() {
     Arc::make_mut(&mut config.limits.session).max_outbox_bytes = 1;
     assert_eq!(
         config.validate().unwrap_err().to_string(),
-        "the field max_outbox_bytes: 1 is not between 1KiB and 1024GiB"
+        "the field max_outbox_bytes: 1 is not between 1KiB and unlimited"
     );
     config.limits = Limits::default();
     config.cluster_name = "two words".to_owned();

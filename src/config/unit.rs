@@ -1,5 +1,7 @@
 //! Numbers with units: `500ms`, `2h`, `1MiB`.
 
+use crate::backlog::UNLIMITED;
+
 /// The unit of a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {
@@ -32,6 +34,9 @@ impl Unit {
 
     /// Parses a whole number and one unit.
     pub(super) fn parse(self, text: &str) -> Option<u64> {
+        if text == "unlimited" && !matches!(self, Unit::Millis) {
+            return Some(UNLIMITED as u64);
+        }
         let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
         let (number, unit) = text.split_at(digits);
         let (_, factor) = self.scale().iter().find(|(name, _)| *name == unit.trim_start())?;
@@ -40,6 +45,9 @@ impl Unit {
 
     /// Returns the shortest text that [`Unit::parse`] reads as `value`.
     pub(super) fn show(self, value: u64) -> String {
+        if value == UNLIMITED as u64 && !matches!(self, Unit::Millis) {
+            return "unlimited".to_owned();
+        }
         let scale = self.scale();
         let exact = scale.iter().find(|(_, factor)| value >= *factor && value.is_multiple_of(*factor));
         let (name, factor) = exact.unwrap_or(&scale[scale.len() - 1]);
@@ -61,6 +69,7 @@ mod tests {
         for (unit, text, value) in [
             (Count, "0", 0),
             (Count, "1000000", 1_000_000),
+            (Count, "unlimited", super::UNLIMITED as u64),
             (Bytes, "0", 0),
             (Bytes, "1000", 1000),
             (Bytes, "64KiB", 64 << 10),

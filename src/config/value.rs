@@ -16,6 +16,7 @@ use crate::access::Authenticator;
 use crate::access::acl::Acl;
 use crate::access::jwt::JwtKeys;
 use crate::access::password::file::PasswordFile;
+use crate::backlog::BacklogOverflow;
 use crate::broker::{ResponseTopic, ServerReference};
 use crate::codec::packet::QoS;
 use crate::http_client::{ServiceHeaders, ServiceUrl};
@@ -85,6 +86,7 @@ texts! {
     LogFormat: |text| parse_word(text, "text or json"), ToString::to_string;
     Strategy: |text| one_of(text, Strategy::ALL, Strategy::name), |it| it.name().to_owned();
     ForwardOverflow: |text| one_of(text, ForwardOverflow::ALL, ForwardOverflow::name), |it| it.name().to_owned();
+    BacklogOverflow: |text| one_of(text, BacklogOverflow::ALL, BacklogOverflow::name), |it| it.name().to_owned();
     Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
 
     Option<String>: |text| Ok((!text.is_empty()).then(|| text.to_owned())), |it| show_all(it);

@@ -1,7 +1,7 @@
 //! The monotonic clock and the wall clock.
 
 use std::sync::OnceLock;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use super::simulated;
 
@@ -26,4 +26,48 @@ pub fn beginning() -> Instant {
 /// Returns the time on the wall clock. It may jump in both directions.
 pub fn wall() -> SystemTime {
     simulated().map_or_else(SystemTime::now, |machine| machine.wall_clock())
+}
+
+/// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
+/// clock.
+#[derive(Clone, Copy, Debug)]
+pub struct Clocks {
+    /// The monotonic clock.
+    pub now: Instant,
+    /// The wall clock, in milliseconds since 1970.
+    pub wall_ms: u64,
+}
+
+impl Clocks {
+    /// Reads both clocks.
+    pub fn read() -> Clocks {
+        Clocks {
+            now: now(),
+            wall_ms: wall().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64,
+        }
+    }
+
+    /// Returns what the wall clock will show at `at`, which is not in the past.
+    pub fn to_wall_ms(self, at: Instant) -> u64 {
+        let left = u64::try_from(at.saturating_duration_since(self.now).as_millis()).unwrap_or(u64::MAX);
+        self.wall_ms.saturating_add(left)
+    }
+
+    /// Returns what the wall clock has shown at `at`, which is not in the future.
+    pub fn to_past_wall_ms(self, at: Instant) -> u64 {
+        let ago = u64::try_from(self.now.saturating_duration_since(at).as_millis()).unwrap_or(u64::MAX);
+        self.wall_ms.saturating_sub(ago)
+    }
+
+    /// Returns when the wall clock has shown `wall_ms`, or the present if this process cannot express that.
+    pub fn to_past_instant(self, wall_ms: u64) -> Instant {
+        let ago = Duration::from_millis(self.wall_ms.saturating_sub(wall_ms));
+        self.now.checked_sub(ago).unwrap_or(self.now)
+    }
+
+    /// Returns when the wall clock will show `wall_ms`, or the present if that has passed.
+    pub fn to_instant(self, wall_ms: u64) -> Instant {
+        let left = Duration::from_millis(wall_ms.saturating_sub(self.wall_ms));
+        self.now.checked_add(left).unwrap_or(self.now)
+    }
 }

@@ -58,6 +58,8 @@ pub struct Admission {
 pub struct ConnectionPermit {
     /// Whether the connection may serve a client. If not, the client is refused because the node is full.
     pub(super) is_open: bool,
+    /// Whether a client with a backlog is let in nevertheless, for it frees the memory that the node lacks.
+    pub(super) admits_consumer: bool,
     /// The name of its listener; `None` for a part of this node.
     pub(super) listener: Option<Arc<str>>,
     /// The port of the listener.
@@ -69,9 +71,15 @@ pub struct ConnectionPermit {
 }
 
 impl ConnectionPermit {
+    /// Lets in a client that was only to be refused. It counts as any other from now on.
+    pub(super) fn open(&mut self) {
+        (self.is_open, self._permit) = (true, None);
+    }
+
     /// A permit for a part of this node, which does not count as a client.
     pub(super) const INTERNAL: ConnectionPermit = ConnectionPermit {
         is_open: true,
+        admits_consumer: false,
         listener: None,
         port: None,
         _used: None,
@@ -123,11 +131,13 @@ impl Admission {
             && on_listener < self.broker.context.limits_on(Some(&port.listener)).max_connections;
         let exceeded = self.broker.intake.exceeded_limit();
         let is_open = has_room && exceeded.is_none();
+        let admits_consumer = has_room && exceeded == Some("max_memory");
         let permit = ConnectionPermit {
             is_open,
+            admits_consumer,
             listener: Some(port.listener.clone()),
             port: Some(port.number),
-            _used: Some(used).filter(|_| is_open),
+            _used: Some(used).filter(|_| is_open || admits_consumer),
             _permit: None,
             _address: None,
         };

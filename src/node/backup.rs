@@ -3,36 +3,51 @@
 use std::error::Error;
 use std::ops::ControlFlow;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
+use crate::broker::client::Client;
 use crate::broker::{Broker, NotRestored, RestoredMessages, SessionsBackup};
 use crate::machine::clock;
 
 /// Bytes after which a page ends. It has more if the last session is large.
 const PAGE: usize = 4 << 20;
+/// The longest wait for the messages of one session. An HTTP request has failed by then, so its backup is not taken for whole.
+const ARRIVES_WITHIN: Duration = Duration::from_secs(310);
+/// The longest time for a page that is taken back to reach the disk and the keeper.
+const STORED_WITHIN: Duration = Duration::from_secs(25);
 /// Most retained messages, users and bans on a page. Each page searches all of them.
 const ENTRIES_MAX: usize = 50_000;
 
-/// Returns the sessions of the clients that follow `after`.
+/// Returns the sessions of the clients that follow `after`. If that has a NUL, which no client identifier has, and a
+/// number after it, the page has the part of that client's backlog that begins there.
 pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Option<String>) -> BackupPage {
     let mut backup = SessionsBackup::default();
     let mut next = None;
-    client_pages.walk(
-        &ClientsQuery::default(),
-        after.as_deref(),
-        || broker.sessions.clients(),
-        |_| true,
-        |client| {
-            if backup.bytes() >= PAGE {
-                return ControlFlow::Break(());
-            }
-            backup.add(client);
-            next = (backup.bytes() >= PAGE).then(|| next_page(client.id()));
-            ControlFlow::Continue(())
-        },
-    );
+    let part_of = |id: &str, from: Option<u64>| from.map(|from| next_page(&format!("{id}\0{from}")));
+    if let Some((id, from)) = after.as_deref().and_then(|after| after.split_once('\0')) {
+        let client = broker.sessions.find(id).zip(from.parse().ok());
+        let rest = client.and_then(|(client, from)| add_when_here(&mut backup, &client, Some(from), broker));
+        next = part_of(id, rest).or_else(|| Some(next_page(id)));
+    } else {
+        client_pages.walk(
+            &ClientsQuery::default(),
+            after.as_deref(),
+            || broker.sessions.clients(),
+            |_| true,
+            |client| {
+                if next.is_some() {
+                    return ControlFlow::Break(());
+                }
+                let rest = add_when_here(&mut backup, client, None, broker);
+                next = part_of(client.id(), rest)
+                    .or_else(|| (backup.bytes() >= PAGE).then(|| next_page(client.id())));
+                ControlFlow::Continue(())
+            },
+        );
+    }
     let sessions = backup.sessions.into_iter();
     BackupPage {
         sessions: sessions
@@ -42,6 +57,27 @@ pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Optio
         next,
         ..BackupPage::default()
     }
+}
+
+/// Like [`SessionsBackup::add`]. If the session has just moved here, this waits for its messages.
+fn add_when_here(
+    backup: &mut SessionsBackup,
+    client: &Client,
+    from: Option<u64>,
+    broker: &Broker,
+) -> Option<u64> {
+    let began = clock::now();
+    while clock::since(began) < ARRIVES_WITHIN {
+        match backup.add(client, from, &broker.context.blocks) {
+            Ok(next) => return next,
+            Err(_) => std::thread::sleep(Duration::from_millis(200)),
+        }
+    }
+    tracing::error!(
+        client = client.id(),
+        "the session is not in the backup, for its messages are on a node that is away: bring that back, and export again"
+    );
+    None
 }
 
 /// Returns the retained messages of the topics that follow `after`.
@@ -114,11 +150,18 @@ fn restore_counting(
     }
     let messages = RestoredMessages::read(page.messages.iter().map(|message| &message.0[..]))?;
     for SessionBackup { client, session } in &page.sessions {
+        if client.is_empty() {
+            broker.restore_backup_part(&session.0, &messages)?;
+            continue;
+        }
         match broker.restore_backup(client, &session.0, &messages) {
             Ok(()) => restored.sessions += 1,
             Err(NotRestored::Exists) => restored.sessions_kept += 1,
             Err(error) => return Err(error.into()),
         }
+    }
+    if !broker.storage.await_stored(STORED_WITHIN) {
+        return Err("the node cannot store the backup: check its disk, and import the backup again".into());
     }
     Ok(())
 }

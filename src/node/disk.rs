@@ -18,6 +18,10 @@ const WRITE_EVERY: Duration = Duration::from_millis(40);
 /// as the failed attempt took, because it takes seconds to open a large file again.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
+/// Publishes are refused while less than this is free, and less than a quarter of what the state can have. So what was
+/// acknowledged until then still fits.
+const FREE_MIN: u64 = 64 << 20;
+
 /// The task that writes. If it is dropped, the task ends without writing, like a crash.
 pub(super) struct DiskWriter {
     jobs: mpsc::UnboundedSender<Job>,
@@ -33,10 +37,10 @@ enum Job {
 }
 
 impl DiskWriter {
-    pub fn start(state: StateFile, broker: Arc<Broker>, errors: IntCounter) -> DiskWriter {
+    pub fn start(state: Arc<StateFile>, broker: Arc<Broker>, errors: IntCounter) -> DiskWriter {
         let (jobs, waiting) = mpsc::unbounded_channel();
         let writer = Writer {
-            state: Arc::new(state),
+            state,
             broker,
             errors,
             changes: Changes::default(),
@@ -44,6 +48,7 @@ impl DiskWriter {
             waiting: Vec::new(),
             began: None,
             failing: None,
+            is_short: false,
         };
         DiskWriter { jobs, task: tokio::spawn(writer.run(waiting)) }
     }
@@ -79,6 +84,8 @@ struct Writer {
     began: Option<Instant>,
     /// The time to wait before the next attempt. It is set after an error.
     failing: Option<Duration>,
+    /// Whether the volume was nearly full at the last write.
+    is_short: bool,
 }
 
 impl Writer {
@@ -93,12 +100,16 @@ impl Writer {
                     Some(Job::Write(changes, stored, done)) => {
                         self.changes.append(changes);
                         stored.into_iter().for_each(|stored| self.stored.append(stored));
+                        // Origins need not keep the forwards that no stored session has got.
+                        if self.changes.is_empty() && self.stored.is_empty() && self.stored.collected.is_some() {
+                            self.broker.storage.handle_stored(std::mem::take(&mut self.stored));
+                        }
                         match self.failing {
                             Some(_) => drop(done.map(|done| done.send(false))),
                             None => self.waiting.extend(done),
                         }
                     }
-                    Some(Job::End { keeps_state: true }) => return self.write().await,
+                    Some(Job::End { keeps_state: true }) => return self.write_last().await,
                     Some(Job::End { keeps_state: false }) => return self.delete().await,
                 },
             }
@@ -110,15 +121,33 @@ impl Writer {
         let pause = match self.failing {
             Some(pause) => pause,
             None if !self.waiting.is_empty() => Duration::ZERO,
-            None if self.changes.is_empty() && self.stored.is_empty() => return None,
+            None if self.changes.is_empty() && self.stored.is_empty() && !self.state.wants_tidy() => {
+                self.is_short.then_some(RETRY_AFTER)?
+            }
             None => WRITE_EVERY,
         };
         Some(self.began.map_or(Duration::ZERO, |began| pause.saturating_sub(clock::since(began))))
     }
 
+    async fn write_last(mut self) {
+        self.write().await;
+        if self.failing.is_some() {
+            tracing::error!(
+                "the node stops without its last changes, which may be acknowledged messages: check its disk, and whether a keeper had them"
+            );
+        }
+    }
+
     async fn delete(self) {
-        // No write is in progress, so nothing else refers to the state.
-        let Some(state) = Arc::into_inner(self.state) else { return };
+        // No write is in progress, but a block may be read just now.
+        let mut shared = self.state;
+        let state = loop {
+            match Arc::try_unwrap(shared) {
+                Ok(state) => break state,
+                Err(in_use) => shared = in_use,
+            }
+            tokio::time::sleep(WRITE_EVERY).await;
+        };
         if let Err(error) = blocking(move || state.delete()).await {
             tracing::error!(%error, "the node has left its cluster and would find its old state at its next start: remove the file");
         }
@@ -129,13 +158,27 @@ impl Writer {
         let began = clock::now();
         self.began = Some(began);
         let (state, changes) = (self.state.clone(), std::mem::take(&mut self.changes));
-        let (written, changes) = blocking(move || {
+        let (written, changes, free) = blocking(move || {
             let written = if changes.is_empty() { Ok(()) } else { state.write(&changes) };
-            (written, changes)
+            // Space comes back step by step. If a step fails, so will the next batch, which reports it.
+            if written.is_ok() && state.wants_tidy() {
+                let _ = state.tidy();
+            }
+            (written, changes, state.free_bytes())
         })
         .await;
+        let is_short =
+            free.is_some_and(|free| free < FREE_MIN.min(free.saturating_add(self.state.size()) / 4));
+        self.broker.storage.note_short_of_space(is_short);
+        if !std::mem::replace(&mut self.is_short, is_short) && is_short && written.is_ok() {
+            tracing::warn!(
+                free,
+                "the volume of the data directory is nearly full, so QoS 1 and 2 publishes for stored sessions are refused: make room"
+            );
+        }
         match &written {
             Ok(()) => {
+                self.broker.context.blocks.handle_written(changes.put_blocks());
                 let stored = std::mem::take(&mut self.stored);
                 let age_us = clock::since(stored.collected.unwrap_or(began)).as_micros();
                 tracing::trace!(age_us, "changes are written");

@@ -28,20 +28,25 @@ pub(super) struct Start {
 }
 
 impl Start {
-    /// Opens the data directory, if one is configured, and records the new start in it.
-    pub(super) async fn begin(path: Option<PathBuf>, node: &NodeName) -> Result<Start, StoreError> {
+    /// Opens the data directory, if one is configured, and records the new start in it. With `is_default`, the
+    /// name that the directory has takes the place of `node`.
+    pub(super) async fn begin(
+        path: Option<PathBuf>,
+        node: &NodeName,
+        is_default: bool,
+    ) -> Result<Start, StoreError> {
         let node = node.clone();
         match path {
             None => Ok(Start { identity: Start::identity(node, None), dir: None }),
-            Some(path) => blocking(move || Start::from(path, node)).await,
+            Some(path) => blocking(move || Start::from(path, node, is_default)).await,
         }
     }
 
-    fn from(path: PathBuf, node: NodeName) -> Result<Start, StoreError> {
+    fn from(path: PathBuf, node: NodeName, is_default: bool) -> Result<Start, StoreError> {
         let dir = DataDir::open(&path)?;
         let former = match dir.load_identity()? {
             FoundIdentity::Nothing => None,
-            FoundIdentity::Identity(former) if former.node != node => {
+            FoundIdentity::Identity(former) if former.node != node && !is_default => {
                 let (owner, node) = (former.node.to_string(), node.to_string());
                 return Err(StoreError::OtherNode { path, owner, node });
             }
@@ -55,6 +60,7 @@ impl Start {
                 None
             }
         };
+        let node = former.as_ref().map_or(node, |former| former.node.clone());
         let identity = Start::identity(node, former);
         dir.save_identity(&identity)?;
         Ok(Start { identity, dir: Some(Arc::new(dir)) })

@@ -1,8 +1,10 @@
 //! Runs a node in a program: starts the listeners, the broker and its cluster, and stops them.
 
 mod authentication;
+mod backlogs;
 mod backup;
 mod blocking;
+mod budget;
 mod clients;
 mod departure;
 mod disk;
@@ -31,10 +33,11 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
 use rumormq_gossip::{LaneLimits, NodeName, ReplicaId};
-use tokio::task::JoinHandle;
+use tokio::task::{JoinHandle, JoinSet};
 
 use crate::access::Access;
 use crate::admin::{Guard, HttpServer, NodeView, RunningServer};
+use crate::backlog::Blocks;
 use crate::bridge::{Bridges, RemoteError};
 use crate::broker::client::Close;
 use crate::broker::{Broker, Limits, Load};
@@ -49,7 +52,7 @@ use crate::machine::{clock, socket, spawn_blocking};
 pub use crate::message::Message;
 use crate::net::tls::TlsError;
 use crate::net::{Admission, TrustedProxies};
-use crate::store::{StoreError, StoredIdentity};
+use crate::store::{Fsync, StoreError, StoredIdentity};
 use crate::topic::Topic;
 use authentication::AuthenticationServices;
 use departure::{DrainPlan, NodeExit};
@@ -241,18 +244,25 @@ impl Node {
                  another node has a copy; --data-dir DIR keeps both"
             );
         }
-        let start = Start::begin(config.data_dir.clone(), &name).await?;
+        let start = Start::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
+        let hosts = own_hosts(&name, config.advertise_http.as_ref());
+        let name = start.identity.node.clone();
         let broker = Broker::with_extras(config.limits.clone(), config.extras.clone());
         broker.context.replace_listener_limits(listeners::limits(&config));
         let authentication = AuthenticationServices::start(&config);
         let broker = Arc::new(broker.with_access(Access::new(authentication.access(&config))));
-        let settings = cluster_config(&config, &start.identity, advertise, reached)?;
+        let settings =
+            cluster_config(&config, &start.identity, advertise, reached, broker.context.blocks.clone())?;
+        // The other members may not know runs.
+        broker.context.blocks.pause_sealing(true);
         let cluster = Arc::new(Cluster::new(settings, broker.cluster_host()));
         broker.join(cluster.clone());
         let dir = start.dir.map(|dir| (dir, identity_file::count_errors(&broker.context.metrics.registry)));
         let directory = dir.clone().map(|(dir, errors)| Directory { dir, fsync: config.fsync, errors });
+        let is_prompt = config.fsync == Fsync::Always;
+        broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
         let scope = if config.session_copies > 1 { CopyScope::Sessions } else { CopyScope::Wills };
-        let saver = Saver::start(directory, scope, broker.clone(), cluster.clone());
+        let saver = Saver::start(directory, scope, budget::of(&config), broker.clone(), cluster.clone());
         let saver = Some(saver.await?);
         let mut bridges = Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?
             .with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
@@ -269,11 +279,12 @@ impl Node {
         let answerer: Arc<dyn Answerer> = view.clone();
         cluster.admin_rpc.answer_by(Arc::downgrade(&answerer));
         let guard = Guard::new(config.http_token.clone(), config.http_read_token.clone())
-            .with_hosts(own_hosts(&name, config.advertise_http.as_ref()))
+            .with_hosts(hosts)
             .with_counter(broker.context.metrics.http_refused.clone());
         let http_server = http.spawn(view.clone(), guard.clone());
         let tasks = vec![
             tokio::spawn(tick(broker.clone())),
+            tokio::spawn(load_runs(broker.clone())),
             tokio::spawn({
                 let broker = broker.clone();
                 async move { broker.routing.remove_leftovers().await }
@@ -410,7 +421,7 @@ impl Node {
     pub async fn stop(mut self) {
         note(&self.cluster, "stops");
         self.say_goodbye(Close::ShuttingDown).await;
-        self.hand_on().await;
+        self.hand_on(self.identity_writer.is_some()).await;
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
         self.finish_moves(clock::now() + GOODBYE_MAX).await;
@@ -447,11 +458,12 @@ impl Node {
         }
         note(&self.cluster, "leaves the cluster for good");
         self.say_goodbye(Close::Leaving).await;
-        self.hand_on().await;
+        self.hand_on(false).await;
         if let Some(saver) = &self.saver {
             saver.end_copy().await;
         }
         self.cluster.hand_over().await;
+        self.cluster.await_fetches(None).await;
         self.cluster.leave(clock::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;
@@ -464,11 +476,12 @@ impl Node {
     }
 
     /// Finishes the moves of sessions, and waits until all that this node has is in two places without it, if there are
-    /// nodes for that.
-    async fn hand_on(&self) {
+    /// nodes for that. Unless the node `keeps_state`, it waits for as long as others fetch its backlogs.
+    async fn hand_on(&self, keeps_state: bool) {
         let deadline = clock::now() + HAND_ON_MAX;
         self.finish_moves(deadline).await;
         self.cluster.await_whole().await;
+        self.cluster.await_fetches(keeps_state.then_some(deadline)).await;
         self.cluster.hand_on_orphans(deadline).await;
         // Clients have connected to other nodes meanwhile, and the keeper may have begun to stop, too.
         self.finish_moves(deadline).await;
@@ -544,6 +557,21 @@ async fn tick(broker: Arc<Broker>) {
     }
 }
 
+/// Reads the runs that clients wait for.
+async fn load_runs(broker: Arc<Broker>) {
+    let mut loads = JoinSet::new();
+    loop {
+        for (client, run) in broker.context.loads.next().await {
+            let broker = broker.clone();
+            loads.spawn(async move {
+                let loaded = broker.context.blocks.load(run).await;
+                client.upgrade().inspect(|client| broker.handle_loaded(client, &loaded));
+            });
+        }
+        while loads.try_join_next().is_some() {}
+    }
+}
+
 /// Returns the resident memory of this process.
 fn resident_bytes() -> Option<usize> {
     let pages = std::fs::read_to_string("/proc/self/statm").ok()?;
@@ -572,6 +600,7 @@ fn cluster_config(
     start: &StoredIdentity,
     advertise: Addresses,
     advertise_socket: SocketAddr,
+    blocks: Arc<Blocks>,
 ) -> Result<ClusterConfig, StartError> {
     let keys = keys(&config.cluster_name, &config.cookies)?;
     let tls = config.cluster_tls_files()?.map(|files| LinkTls::load(&files, &start.node)).transpose()?;
@@ -607,5 +636,6 @@ fn cluster_config(
         },
         forward_total_bytes: config.forward_total_bytes,
         max_shared_bytes: config.shared_buffer_bytes,
+        blocks,
     })
 }

@@ -9,11 +9,15 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
+use super::budget::with_disk;
 use super::disk::DiskWriter;
+use crate::backlog::{Budget, LossReason};
+use crate::broker::write_blocks;
 use crate::broker::{Broker, FullSync, Saving, Stored, write_changes};
 use crate::cluster::copies::{CopyBatch, CopyOutcome, CopyScope, Keeper};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
+use crate::machine::clock::Clocks;
 use crate::store::{Changes, DataDir, Fsync, StateFile, StoreError, Sync};
 
 /// The time between two batches for the data directory. A change is on disk after this time, as long as the disk keeps
@@ -26,6 +30,9 @@ const COPY_EVERY: Duration = Duration::from_millis(500);
 const CHECK_EVERY: Duration = Duration::from_millis(20);
 /// The most bytes of changes that wait for a silent keeper. Beyond that, its copy begins anew.
 const UNSENT_MAX: usize = 64 << 20;
+
+/// The largest step of the wall clock that stored times may be off by.
+const STEP_MAX: Duration = Duration::from_secs(30);
 
 /// The data directory of a node.
 pub(super) struct Directory {
@@ -58,6 +65,7 @@ impl Saver {
     pub(super) async fn start(
         directory: Option<Directory>,
         scope: CopyScope,
+        budget: Budget,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
     ) -> Result<Saver, StoreError> {
@@ -67,9 +75,12 @@ impl Saver {
                 if StateFile::exists(&directory.dir) {
                     cluster.copies.note_restored();
                 }
-                Some(load(directory, broker.clone()).await?)
+                Some(load(directory, budget, broker.clone()).await?)
             }
-            None => None,
+            None => {
+                broker.context.blocks.set_budget(Budget { disk: None, ..budget });
+                None
+            }
         };
         let waits_for_disk = fsync == Some(Fsync::Always);
         if waits_for_disk {
@@ -85,6 +96,7 @@ impl Saver {
             copying: None,
             searched_at: None,
             early: Stored::default(),
+            clocks: Clocks::read(),
             broker,
             cluster,
         };
@@ -129,13 +141,18 @@ impl Saver {
     }
 }
 
-async fn load(directory: Directory, broker: Arc<Broker>) -> Result<DiskWriter, StoreError> {
+async fn load(directory: Directory, budget: Budget, broker: Arc<Broker>) -> Result<DiskWriter, StoreError> {
     let Directory { dir, fsync, errors } = directory;
     let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
     let to = broker.clone();
     let state = blocking(move || {
-        let state = StateFile::open(dir, sync)?;
+        let state = Arc::new(StateFile::open(dir, sync)?);
+        to.context.blocks.set_budget(with_disk(budget, &state));
         let restored = to.restore(&state)?;
+        for damage in state.damage() {
+            tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
+            to.context.blocks.losses.note(LossReason::Damage, "the data directory", 1);
+        }
         if restored.unreadable > 0 {
             tracing::error!(
                 path = %state.path().display(),
@@ -167,6 +184,8 @@ struct Collector {
     searched_at: Option<Instant>,
     /// The progress that counts with the next batch, because the keeper does not have its changes yet.
     early: Stored,
+    /// The clocks at the last batch.
+    clocks: Clocks,
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
 }
@@ -211,6 +230,7 @@ impl Collector {
                     Some(Request::End { keeps_state }) => {
                         self.stop_copying();
                         if keeps_state {
+                            self.broker.storage.let_qos0_wait(Duration::ZERO);
                             self.save().await;
                         }
                         if let Some(disk) = self.disk {
@@ -225,10 +245,18 @@ impl Collector {
     }
 
     async fn save(&mut self) {
+        let (before, clocks) = (self.clocks, Clocks::read());
+        self.clocks = clocks;
+        let step = Duration::from_millis(before.to_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
+        if step > STEP_MAX && self.broker.storage.notes_unsaved() {
+            tracing::info!(?step, "the clock was set, so all stored times are written again");
+            self.write_all().await;
+        }
         self.choose_keeper();
         if !self.broker.storage.notes_unsaved() {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }
+        self.broker.storage.note_congestion(self.broker.context.blocks.is_congested());
         self.save_batch().await;
         if let Some(copying) = &mut self.copying
             && self.scope == CopyScope::Sessions
@@ -241,8 +269,26 @@ impl Collector {
             self.broker.storage.wait_for_copy(true);
             self.save_batch().await;
         }
-        if self.copying.as_ref().is_some_and(|it| !it.is_silent && (!it.is_named || it.is_passing)) {
+        if self.copying.as_ref().is_some_and(|it| {
+            !it.is_silent
+                && (!it.is_named && !self.cluster.copies.keeper_lacks_blocks()
+                    || it.is_passing
+                    || !it.full_sync.is_complete())
+        }) {
             self.broker.storage.gate.wake_writer();
+        }
+    }
+
+    /// Writes the whole state to the disk again, and begins the copy anew.
+    async fn write_all(&mut self) {
+        self.end_copying();
+        self.cluster.copies.begin_copy_anew();
+        let mut rest = self.disk.as_ref().map(|_| self.broker.begin_full_sync(CopyScope::Sessions));
+        while let Some(full_sync) = &mut rest {
+            let mut changes = Changes::default();
+            let saving = self.broker.take_unsaved(full_sync, &mut changes, true);
+            rest.take_if(|it| it.is_complete());
+            self.write(changes, saving).await;
         }
     }
 
@@ -276,6 +322,7 @@ impl Collector {
             copying.unsent.extend(write_changes(&changes, self.scope));
             if self.scope == CopyScope::Sessions {
                 copying.unsent.append(&mut saving.passed_on);
+                write_blocks(&mut copying.unsent, &std::mem::take(&mut saving.blocks));
                 copying.is_passing = saving.is_passing || copying.is_passing && !fills;
             }
             if copying.is_passing {
@@ -302,6 +349,11 @@ impl Collector {
                 true
             }
             Some(disk) if self.waits_for_disk && is_changed => disk.write_now(changes, stored).await,
+            // This only slows down publishers. Nobody was promised that the disk has the changes.
+            Some(disk) if self.broker.context.blocks.is_congested() => {
+                disk.write_now(changes, stored).await;
+                true
+            }
             Some(disk) => {
                 disk.write(changes, Some(stored));
                 true
@@ -407,7 +459,8 @@ impl Collector {
     fn next_batch(&mut self) -> Option<CopyBatch> {
         let copying = self.copying.as_mut()?;
         // The first batches are sent even if they are empty, because they show that the keeper has everything.
-        if copying.unconfirmed.is_some() || copying.is_named && copying.unsent.is_empty() {
+        let has_all = copying.is_named && !self.cluster.copies.keeper_lacks_blocks();
+        if copying.unconfirmed.is_some() || has_all && copying.unsent.is_empty() {
             self.cluster.copies.note_whole(copying.is_named && !copying.is_passing);
             return copying.unconfirmed.take();
         }
@@ -424,7 +477,10 @@ impl Collector {
         // No client waits for the copy of a will.
         let is_complete =
             copying.full_sync.is_complete() && (copying.is_awaited || self.scope == CopyScope::Wills);
-        if is_complete && !std::mem::replace(&mut copying.is_named, true) {
+        if is_complete
+            && !self.cluster.copies.keeper_lacks_blocks()
+            && !std::mem::replace(&mut copying.is_named, true)
+        {
             self.cluster.name_keeper(self.scope);
         }
         self.cluster.copies.note_whole(copying.is_named && !copying.is_passing);

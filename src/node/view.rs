@@ -16,6 +16,7 @@ use super::stats::Stats;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
 use crate::access::bans::{Ban, BanTarget};
+use crate::admin::view::BacklogsView;
 use crate::admin::view::{
     BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind, EventView,
     HeadView, LeavingView, LinkKind, MatchView, MemberState, MemberView, NodeStats, RestoredView,
@@ -257,6 +258,17 @@ impl NodeView for View {
         clients::subscriptions(&self.broker, &self.client_pages, &self.name(), query)
     }
 
+    fn backlogs(&self, limit: usize) -> BacklogsView {
+        super::backlogs::list(&self.broker, &self.cluster, limit)
+    }
+
+    fn note_losses_seen(&self) -> u64 {
+        let losses = &self.broker.context.blocks.losses;
+        let seen = losses.unseen().messages;
+        losses.set_unseen(Default::default());
+        seen
+    }
+
     fn slow_subscribers(&self, query: &SlowQuery) -> SlowSubscribersPage {
         slow::list(&self.broker, &self.name(), query)
     }
@@ -346,6 +358,11 @@ impl NodeView for View {
         }
         if !self.ready.load(Ordering::Acquire) {
             return Readiness::NotReady("the first synchronisation with a peer is not done".to_owned());
+        }
+        if self.broker.intake.exceeded_limit() == Some("max_memory") {
+            return Readiness::NotReady(
+                "the node is above max_memory, and lets in only clients with a backlog".to_owned(),
+            );
         }
         let snapshot = self.cluster.sets.status(clock::now());
         let live = snapshot.members.iter().filter(|member| member.state.is_some_and(State::is_live));

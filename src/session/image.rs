@@ -13,8 +13,10 @@ use serde::{Deserialize, Serialize};
 use super::pending_replays::{PendingReplaysState, SessionPart};
 use super::window::Window;
 use super::{InFlight, Session, SessionLimits};
+use crate::backlog::{Blocks, Item, PublishSet, Run, interleave};
 use crate::codec::packet::{PacketId, QoS};
-use crate::message::{DeliveryToken, Message, PortableMessage, PortableToken, PublishId, QueuedMessage};
+use crate::machine::clock::Clocks;
+use crate::message::{DeliveryToken, Message, PortableMessage, PortableToken, QueuedMessage};
 
 /// No real session reaches a higher number. If a peer claims one, there must still be numbers left.
 pub const NUMBER_MAX: u64 = u64::MAX / 2;
@@ -26,8 +28,10 @@ pub struct MessageImage<M = QueuedMessage> {
     pub progress: MessageProgress,
     /// The messages by number. A number that is missing here counts as acknowledged.
     pub messages: BTreeMap<u64, M>,
+    /// Further queued messages, in the order of their numbers.
+    pub runs: Vec<Run>,
     /// The publishes that the session has had since a stale session may turn up, see [`Session::note_publishes`].
-    pub seen: Option<Vec<PublishId>>,
+    pub seen: Option<PublishSet>,
 }
 
 /// The progress of a session with its messages.
@@ -70,6 +74,11 @@ pub trait Accept {
     fn accept_message(&self, message: Message) -> Arc<Message> {
         Arc::new(message)
     }
+
+    /// Returns the run with references to its blocks, or `None` if it is malformed.
+    fn accept_run(&self, _run: &Run) -> Option<Run> {
+        None
+    }
 }
 
 /// Accepts messages that no other node has a copy of.
@@ -86,15 +95,22 @@ impl Session {
     /// Returns the session as a disk would have it.
     pub fn image(&self, now: Instant) -> MessageImage {
         let mut last = self.numbered;
-        let numbered = self.kept().map(|queued| {
+        let numbered = self.stored_singly().map(|queued| {
             last += u64::from(queued.saved == 0);
-            (if queued.saved == 0 { last } else { queued.saved }, queued.clone())
+            let number = if queued.saved == 0 { last } else { queued.saved };
+            (number, queued.clone().saved_as(number))
         });
         let messages: BTreeMap<_, _> = numbered.collect();
-        let queue_from = messages.keys().nth(messages.len() - self.queue.len()).map_or(last + 1, |it| *it);
+        let unnumbered = self.queue.iter().filter(|queued| queued.saved == 0).count() as u64;
+        let queue_from = self.queue_from().unwrap_or(last + 1 - unnumbered);
         let mut numbers = messages.keys();
         let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from, now);
-        MessageImage { progress, messages, seen: self.seen().map(|seen| seen.iter().collect()) }
+        MessageImage {
+            progress,
+            messages,
+            runs: self.queue.runs().cloned().collect(),
+            seen: self.seen().cloned(),
+        }
     }
 
     /// Returns the session for its next owner. This node goes on forwarding the client's publishes. For `own` and `reached`, see [`Session::export_pending_replays`].
@@ -115,7 +131,10 @@ impl Session {
         now: Instant,
     ) -> Result<Session, InvalidState> {
         let numbered = Some(image.last()).filter(|last| *last <= NUMBER_MAX).ok_or(InvalidState)?;
-        let MessageImage { progress, mut messages, seen } = image;
+        let MessageImage { progress, mut messages, runs, seen } = image;
+        if !runs.iter().all(Run::is_linked) || !runs.is_sorted_by(|run, next| run.last() < next.first()) {
+            return Err(InvalidState);
+        }
         messages.iter_mut().for_each(|(number, queued)| queued.saved = *number);
         let waiting = messages.split_off(&progress.queue_from);
         let entries = progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number)));
@@ -126,6 +145,11 @@ impl Session {
             numbered,
             ..Session::new(limits)
         };
+        if !runs.is_empty() {
+            let backlog = &mut session.queue.allocate().backlog;
+            runs.into_iter().for_each(|run| backlog.insert_run(run));
+            backlog.remove_through(progress.queue_from.saturating_sub(1), drop);
+        }
         if let Some(seen) = seen {
             session.set_seen(seen);
         }
@@ -175,7 +199,13 @@ impl Session {
         self.kept().filter_map(|queued| queued.token.as_deref()).for_each(DeliveryToken::release);
     }
 
-    /// Returns the messages in flight, and then those in the queue.
+    /// Like [`Session::kept`], without the queued messages that are in runs.
+    pub(super) fn stored_singly(&self) -> impl Iterator<Item = &QueuedMessage> {
+        let in_flight = self.window.iter().filter_map(|(_, entry)| entry.published());
+        in_flight.chain(self.queue.iter().filter(|queued| !queued.is_loaded))
+    }
+
+    /// Returns the messages in flight, and then those of the queue that are in memory.
     pub(super) fn kept(&self) -> impl Iterator<Item = &QueuedMessage> {
         self.window.iter().filter_map(|(_, entry)| entry.published()).chain(self.queue.iter())
     }
@@ -184,25 +214,36 @@ impl Session {
 impl<M> MessageImage<M> {
     /// Creates an image without notes of the publishes that the session has had.
     pub fn new(progress: MessageProgress, messages: BTreeMap<u64, M>) -> MessageImage<M> {
-        MessageImage { progress, messages, seen: None }
+        MessageImage { progress, messages, runs: Vec::new(), seen: None }
+    }
+
+    /// Returns the image with these runs.
+    pub fn with_runs(self, runs: Vec<Run>) -> MessageImage<M> {
+        MessageImage { runs, ..self }
     }
 
     /// Returns the highest number that a message has had.
     pub fn last(&self) -> u64 {
         let last = self.messages.last_key_value().map_or(0, |(last, _)| *last);
-        last.max(self.progress.queue_from.saturating_sub(1))
+        last.max(self.progress.queue_from.saturating_sub(1)).max(self.runs.last().map_or(0, Run::last))
     }
 
     fn map<N>(self, convert: impl Fn(M) -> Option<N>) -> MessageImage<N> {
         let messages = self.messages.into_iter().filter_map(|(number, it)| Some((number, convert(it)?)));
-        MessageImage { progress: self.progress, messages: messages.collect(), seen: self.seen }
+        MessageImage {
+            progress: self.progress,
+            messages: messages.collect(),
+            runs: self.runs,
+            seen: self.seen,
+        }
     }
 }
 
 impl MessageImage<PortableQueued> {
     /// Takes over the messages. Those that no client may get are left out.
     pub fn accept(self, accept: &dyn Accept, now: Instant) -> MessageImage {
-        self.map(|queued| queued.into_queued(accept, now))
+        let runs = self.runs.iter().filter_map(|run| accept.accept_run(run)).collect();
+        self.map(|queued| queued.into_queued(accept, now)).with_runs(runs)
     }
 }
 
@@ -212,10 +253,32 @@ impl MessageImage {
         self.map(|queued| Some(PortableQueued::of(&queued, now)))
     }
 
+    /// Returns the image without runs, for a form that has none. It blocks the thread while it reads their messages.
+    /// Returns `None` if a block has still to be fetched.
+    pub fn without_runs(mut self, blocks: &Blocks, clocks: Clocks) -> Option<MessageImage> {
+        for run in std::mem::take(&mut self.runs) {
+            let (messages, _) = blocks.load_now(&run)?.entries::<QueuedMessage>(clocks);
+            let waiting = messages.into_iter().filter(|queued| queued.saved >= self.progress.queue_from);
+            self.messages.extend(
+                waiting.map(|queued| (queued.saved, QueuedMessage::saved_as(queued.clone(), queued.saved))),
+            );
+        }
+        Some(self)
+    }
+
+    /// Returns the publishes that the client may not have.
+    pub fn waiting(&self) -> PublishSet {
+        let mut waiting: PublishSet = self.messages.values().filter_map(|it| it.message.publish).collect();
+        for (number, origin, numbers) in self.runs.iter().flat_map(Run::publishes) {
+            let sent = self.progress.queue_from.saturating_sub(number);
+            waiting.insert_range(origin, numbers.start().saturating_add(sent)..=*numbers.end());
+        }
+        waiting
+    }
+
     /// Returns the publishes that the client has got, as far as the session has noted them.
-    pub fn delivered(&self) -> HashSet<PublishId> {
-        let waiting: HashSet<_> = self.messages.values().filter_map(|it| it.message.publish).collect();
-        self.seen.iter().flatten().filter(|publish| !waiting.contains(publish)).copied().collect()
+    pub fn delivered(&self) -> PublishSet {
+        self.seen.as_ref().map(|seen| seen.without(&self.waiting())).unwrap_or_default()
     }
 
     /// Returns the packet identifiers of QoS 2 publishes that the client has not completed.
@@ -233,9 +296,14 @@ impl MessageImage {
 
     /// Returns the messages that the client may not have, oldest first, each with its number or 0. Those that were sent
     /// and not acknowledged are among them.
-    pub fn into_undelivered(self, now: Instant) -> impl Iterator<Item = (u64, QueuedMessage)> {
+    pub fn into_undelivered(self, now: Instant) -> impl Iterator<Item = (u64, Item<QueuedMessage>)> {
         let held = self.progress.held.into_iter().filter_map(move |it| it.into_queued(&AcceptLocal, now));
-        self.messages.into_iter().chain(held.map(|queued| (0, queued)))
+        let loose = self.messages.into_iter().map(|(number, queued)| queued.saved_as(number));
+        let numbered = interleave(loose, self.runs).filter_map(move |item| match &item {
+            Item::Loose(queued) => Some((queued.saved, item)),
+            Item::Stub(stub) => (stub.number >= self.progress.queue_from).then_some((stub.number, item)),
+        });
+        numbered.chain(held.map(|queued| (0, Item::Loose(queued))))
     }
 }
 

@@ -2,6 +2,11 @@
 
 use std::num::NonZeroU16;
 
+use crate::backlog::UNLIMITED;
+
+/// The most bytes of messages in flight to a client.
+const INFLIGHT_BYTES: usize = 16 << 20;
+
 /// Limits of a session. See `docs/limits.md`.
 #[derive(Clone, Debug)]
 pub struct SessionLimits {
@@ -10,7 +15,8 @@ pub struct SessionLimits {
     pub max_inflight: NonZeroU16,
     /// QoS 1 and 2 publishes of a client that are not acknowledged yet. It is announced as Receive Maximum.
     pub receive_maximum: NonZeroU16,
-    /// Messages that wait for a client that is away or slow.
+    /// Messages that wait for a client that is away or slow. Further ones are dropped, although their publishers get an
+    /// acknowledgement. By default only the budgets of the node limit them.
     pub max_queued_messages: usize,
     /// Bytes of those messages.
     pub max_queued_bytes: usize,
@@ -18,13 +24,22 @@ pub struct SessionLimits {
     pub max_outbox_bytes: usize,
 }
 
+impl SessionLimits {
+    /// Returns the most bytes of messages in flight to a client.
+    #[doc(hidden)]
+    #[inline]
+    pub fn max_inflight_bytes(&self) -> usize {
+        self.max_queued_bytes.min(INFLIGHT_BYTES)
+    }
+}
+
 impl Default for SessionLimits {
     fn default() -> Self {
         SessionLimits {
             max_inflight: NonZeroU16::new(1024).unwrap_or(NonZeroU16::MIN),
             receive_maximum: NonZeroU16::new(1024).unwrap_or(NonZeroU16::MIN),
-            max_queued_messages: 1000,
-            max_queued_bytes: 16 << 20,
+            max_queued_messages: UNLIMITED,
+            max_queued_bytes: UNLIMITED,
             max_outbox_bytes: 1 << 20,
         }
     }

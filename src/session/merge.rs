@@ -1,52 +1,84 @@
 //! Merges the messages of two holdings of a session, by their [versions](super::version).
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{HashMap, HashSet, VecDeque};
 
 use super::Session;
 use super::image::MessageImage;
 use super::version::{Dot, Version};
+use crate::backlog::{Entry, Item, Run};
 use crate::message::{PublishId, QueuedMessage};
 
 impl Session {
     /// Removes the queued messages that the client has got from another holding. `own` is this session's version.
     pub fn forget_delivered(&mut self, own: &Version, other: &MessageImage, version: &Version) {
-        let waiting: HashSet<Dot> = other.messages.keys().filter_map(|number| version.dot(*number)).collect();
+        let loose: HashSet<Dot> = other.messages.keys().filter_map(|number| version.dot(*number)).collect();
+        let run_with = |number: u64| other.runs.get(other.runs.partition_point(|run| run.last() < number));
+        let mut last_run: Option<(u64, Vec<u64>)> = None;
+        let mut waits = |number: u64, dot: Dot| {
+            let is_queued = number >= other.progress.queue_from && version.dot(number) == Some(dot);
+            let Some(run) = run_with(number).filter(|_| is_queued) else { return loose.contains(&dot) };
+            last_run.take_if(|(first, _)| *first != run.first());
+            let (_, numbers) = last_run
+                .get_or_insert_with(|| (run.first(), run.stubs().iter().map(|it| it.number).collect()));
+            numbers.binary_search(&number).is_ok() || loose.contains(&dot)
+        };
         // A merge gives a message another number.
-        let named: HashSet<PublishId> = other.messages.values().filter_map(|it| it.message.publish).collect();
+        let named = other.waiting();
+        let mut is_delivered = |number: u64, publish: Option<PublishId>| {
+            own.dot(number).is_some_and(|dot| version.has_had(dot) && !waits(number, dot))
+                && publish.is_none_or(|publish| !named.contains(publish))
+        };
         self.take_queued_if(|queued| {
-            queued.token.is_none()
-                && own.dot(queued.saved).is_some_and(|dot| version.has_had(dot) && !waiting.contains(&dot))
-                && queued.message.publish.is_none_or(|publish| !named.contains(&publish))
+            queued.token.is_none() && is_delivered(queued.saved, queued.message.publish)
         });
-        self.note_delivered(other.delivered());
+        if let Some(queue) = self.queue.if_allocated() {
+            let is_twin =
+                |run: &Run| run.first() >= other.progress.queue_from && run_with(run.first()) == Some(run);
+            queue.backlog.retain_stubs(|run| !is_twin(run), |stub| !is_delivered(stub.number, stub.publish));
+        }
+        self.note_delivered(&other.delivered());
     }
 
     /// Puts the queued publishes of each origin in the order of their numbers. Late ones may have been appended.
     pub fn restore_order(&mut self) {
-        let name = |queued: &QueuedMessage| queued.message.publish.filter(|_| queued.token.is_none());
-        let (mut lowest, mut first) = (HashMap::new(), None);
-        let named: Vec<_> = self.queue.iter().map(name).collect();
-        for (at, publish) in named.iter().enumerate().rev().filter_map(|(at, it)| Some((at, (*it)?))) {
-            let lowest = lowest.entry(publish.origin).or_insert(publish.number);
-            first = if publish.number > *lowest { Some(at) } else { first };
-            *lowest = publish.number.min(*lowest);
-        }
-        let Some(first) = first else { return };
-        let mut places = 0..;
-        let mut tail = self.take_queued_if(|_| places.next().is_some_and(|at| at >= first));
-        let mut by_origin: HashMap<u64, Vec<QueuedMessage>> = HashMap::new();
-        for queued in &tail {
-            name(queued)
-                .into_iter()
-                .for_each(|it| by_origin.entry(it.origin).or_default().push(queued.clone()));
-        }
-        by_origin.values_mut().for_each(|own| own.sort_by_key(|queued| std::cmp::Reverse(name(queued))));
-        for queued in &mut tail {
-            if let Some(next) = name(queued).and_then(|it| by_origin.get_mut(&it.origin)?.pop()) {
-                *queued = next;
-            }
-        }
-        // Numbers rise along the queue.
-        tail.into_iter().for_each(|queued| self.queue.allocate().push(queued.saved_as(0)));
+        self.number_messages();
+        let Some(first) = self.first_out_of_order() else { return };
+        let queue = self.queue.allocate();
+        let tail: Vec<Item<QueuedMessage>> = queue.backlog.split_off(first).collect();
+        queue.note_removed(
+            tail.iter().filter_map(|item| if let Item::Loose(queued) = item { Some(queued) } else { None }),
+        );
+        let name = |item: &Item<QueuedMessage>| match item {
+            Item::Loose(queued) => name_of(queued),
+            Item::Stub(stub) => stub.publish,
+        };
+        // Each origin keeps its places in the queue.
+        let places: Vec<Option<u64>> = tail.iter().map(|item| name(item).map(|it| it.origin)).collect();
+        let mut by_origin: HashMap<Option<u64>, VecDeque<Item<QueuedMessage>>> = HashMap::new();
+        tail.into_iter()
+            .zip(&places)
+            .for_each(|(item, origin)| by_origin.entry(*origin).or_default().push_back(item));
+        by_origin.values_mut().for_each(|own| own.make_contiguous().sort_by_key(name));
+        self.push_items(places.iter().filter_map(|origin| by_origin.get_mut(origin)?.pop_front()));
     }
+
+    /// Returns the number of the first queued message that comes before an earlier publish of its origin.
+    fn first_out_of_order(&self) -> Option<u64> {
+        let loose = self.queue.iter().filter_map(|it| Some((it.number(), name_of(it)?)));
+        let loose = loose.map(|(number, publish)| (number, publish.origin, publish.number..=publish.number));
+        let mut named: Vec<_> = loose.chain(self.queue.unloaded_from(0).flat_map(Run::publishes)).collect();
+        named.sort_by_key(|(number, ..)| *number);
+        let (mut lowest, mut first) = (HashMap::new(), None);
+        for (number, origin, publishes) in named.into_iter().rev() {
+            let lowest = lowest.entry(origin).or_insert(*publishes.end());
+            first = if *publishes.end() > *lowest { Some(number) } else { first };
+            *lowest = *publishes.start().min(lowest);
+        }
+        first
+    }
+}
+
+/// Returns the name of a message. One of a shared subscription has none, because it came to this session alone.
+fn name_of(queued: &QueuedMessage) -> Option<PublishId> {
+    queued.message.publish.filter(|_| queued.token.is_none())
 }

@@ -19,6 +19,7 @@ pub mod limits;
 mod merge;
 mod outbound_alias;
 pub mod outbox;
+mod paging;
 pub mod pending_replays;
 mod queue;
 pub mod saved;
@@ -606,7 +607,7 @@ impl Session {
 
     fn may_send(&self, negotiated: Negotiated) -> bool {
         self.resend.is_empty()
-            && self.window.has_room(usize::from(negotiated.receive_maximum), self.limits.max_queued_bytes)
+            && self.window.has_room(usize::from(negotiated.receive_maximum), self.limits.max_inflight_bytes())
     }
 
     /// Moves waiting messages to the outbox, as far as the client's Receive Maximum and the outbox allow.
@@ -623,7 +624,7 @@ impl Session {
                 self.send_again(packet_id, negotiated, now);
                 continue;
             }
-            if !self.window.has_room(receive_maximum, self.limits.max_queued_bytes) {
+            if !self.window.has_room(receive_maximum, self.limits.max_inflight_bytes()) {
                 return;
             }
             let Some(queued) = self.queue.if_allocated().and_then(|queue| queue.pop(now, &mut self.expired))

@@ -21,12 +21,17 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 
 use super::seen_publishes::SeenPublishes;
-use super::{Delivered, Delivery, Frames, Session, SessionLimits};
+use super::{Delivered, Delivery, Frames, Session};
+use crate::backlog::{PublishSet, Run, UNLIMITED};
 use crate::codec::packet::{PacketId, QoS, ReasonCode};
 use crate::message::{PublishId, QueuedMessage};
 
-/// The number of publishes that a session notes, unless two of its queues can hold more.
+/// The most publishes of one origin that a session notes while it waits for that origin.
 const SEEN_MAX: usize = 1 << 16;
+/// The most messages that wait apart from a queue without a limit. They are in memory.
+const APART_MAX: usize = 4096;
+/// The most bytes of those.
+const APART_BYTES: usize = 16 << 20;
 /// The maximum number of parts of one session. If there are more, the oldest is dropped.
 const PARTS_MAX: usize = 64;
 /// How long direct publishes of an origin wait for its replay. Then they are delivered out of order.
@@ -61,7 +66,7 @@ pub(super) struct PendingReplays {
     /// The origins that do not cover the session.
     uncovered: BTreeMap<u64, Uncovered>,
     /// The publishes that the session has had. They are noted while a stale session may turn up.
-    seen: Option<SeenPublishes<PublishId>>,
+    seen: Option<SeenPublishes>,
     /// The identifiers under which a stale session has sent QoS 2 publishes. PUBREL is sent, and PUBCOMP is awaited.
     unreleased: BTreeSet<PacketId>,
 }
@@ -74,13 +79,15 @@ struct Uncovered {
     replayed: Vec<QueuedMessage>,
     /// The messages that the origin has sent directly, while they wait for the replay.
     direct: Vec<QueuedMessage>,
+    /// The size of these and of the replayed ones.
+    bytes: usize,
     waits: bool,
     waits_since: Option<Instant>,
     /// Direct publishes with lower numbers than this one are ignored. The session has had them, or gets them by a
     /// replay.
     from: u64,
     /// The numbers of the origin's publishes that the session has had.
-    seen: SeenPublishes<u64>,
+    seen: BTreeSet<u64>,
 }
 
 /// The part of the pending replays that moves with a session.
@@ -148,17 +155,25 @@ impl SessionPart {
 
 impl Uncovered {
     fn had(&self, number: u64) -> bool {
-        self.seen.contains(number)
+        self.seen.contains(&number)
     }
 
     fn note(&mut self, number: u64) {
-        self.seen.insert(number, SEEN_MAX);
+        if self.seen.len() < SEEN_MAX {
+            self.seen.insert(number);
+        }
     }
 
     /// Ends the wait, and returns the direct messages.
     fn end_wait(&mut self) -> Vec<QueuedMessage> {
         (self.waits, self.waits_since) = (false, None);
-        std::mem::take(&mut self.direct)
+        let direct = std::mem::take(&mut self.direct);
+        self.count_bytes();
+        direct
+    }
+
+    fn count_bytes(&mut self) {
+        self.bytes = self.messages().map(QueuedMessage::size).sum();
     }
 
     fn messages(&self) -> impl Iterator<Item = &QueuedMessage> {
@@ -187,8 +202,7 @@ impl Session {
     /// the first ones are noted.
     pub fn note_publishes(&mut self) {
         if self.replays.as_ref().is_none_or(|replays| replays.seen.is_none()) {
-            let had: Vec<PublishId> = self.publishes().collect();
-            self.set_seen(had);
+            self.set_seen(self.publishes());
         }
     }
 
@@ -201,13 +215,22 @@ impl Session {
     }
 
     /// Notes publishes that the client has got from a stale session. They are not sent again.
-    pub fn note_delivered(&mut self, publishes: HashSet<PublishId>) {
+    pub fn note_delivered(&mut self, publishes: &PublishSet) {
+        if publishes.is_empty() {
+            return;
+        }
+        let is_delivered =
+            |publish: Option<PublishId>| publish.is_some_and(|publish| publishes.contains(publish));
         // A message for a shared subscription came to this session alone.
-        self.take_queued_if(|queued| {
-            queued.token.is_none()
-                && queued.message.publish.is_some_and(|publish| publishes.contains(&publish))
-        });
-        publishes.into_iter().for_each(|publish| self.note(Some(publish)));
+        self.take_queued_if(|queued| queued.token.is_none() && is_delivered(queued.message.publish));
+        if let Some(queue) = self.queue.if_allocated() {
+            queue.backlog.retain_stubs(|_| true, |stub| !is_delivered(stub.publish));
+        }
+        let Some(replays) = &mut self.replays else { return };
+        replays.seen.iter_mut().for_each(|seen| seen.add(publishes));
+        for (origin, uncovered) in &mut replays.uncovered {
+            publishes.newest_of(*origin).take(SEEN_MAX).for_each(|number| uncovered.note(number));
+        }
     }
 
     /// Returns whether there may be a stale session.
@@ -216,14 +239,13 @@ impl Session {
     }
 
     /// Returns the noted names if a stale session may turn up.
-    pub(super) fn seen(&self) -> Option<&SeenPublishes<PublishId>> {
-        self.replays.as_ref()?.seen.as_ref()
+    pub(super) fn seen(&self) -> Option<&PublishSet> {
+        self.replays.as_ref()?.seen.as_ref().map(SeenPublishes::names)
     }
 
     /// Notes the names that came with the session.
-    pub(super) fn set_seen(&mut self, names: Vec<PublishId>) {
-        let max = seen_max(&self.limits);
-        self.replays.get_or_insert_default().seen.insert(SeenPublishes::default()).extend(names, max);
+    pub(super) fn set_seen(&mut self, names: PublishSet) {
+        self.replays.get_or_insert_default().seen.insert(SeenPublishes::default()).add(&names);
     }
 
     /// Releases identifiers under which a stale session has sent QoS 2 publishes, because the client may hold them.
@@ -274,7 +296,7 @@ impl Session {
     pub(super) fn note(&mut self, publish: Option<PublishId>) {
         let (Some(replays), Some(publish)) = (&mut self.replays, publish) else { return };
         if let Some(seen) = &mut replays.seen {
-            seen.insert(publish, seen_max(&self.limits));
+            seen.insert(publish);
         }
         self.note_number(publish);
     }
@@ -328,9 +350,9 @@ impl Session {
         self.replays.as_ref()?.uncovered.get(&origin)
     }
 
-    fn has_had(&self, publish: PublishId) -> bool {
+    pub(super) fn has_had(&self, publish: PublishId) -> bool {
         let Some(replays) = &self.replays else { return false };
-        replays.seen.as_ref().is_some_and(|seen| seen.contains(publish))
+        replays.seen.as_ref().is_some_and(|seen| seen.names().contains(publish))
             || replays.uncovered.get(&publish.origin).is_some_and(|uncovered| uncovered.had(publish.number))
     }
 
@@ -349,14 +371,18 @@ impl Session {
         now: Instant,
     ) -> Result<(), QueuedMessage> {
         if !self.has_room_apart(queued.size()) {
+            self.queue_replayed(origin, now);
+        }
+        if !self.has_room_apart(queued.size()) {
             self.end_wait(origin, now);
             return Err(queued);
         }
         let uncovered = self.replays.as_mut().and_then(|replays| replays.uncovered.get_mut(&origin));
-        match (uncovered, source) {
-            (None, _) => return Err(queued),
-            (Some(uncovered), MessageSource::Replay(_)) => uncovered.replayed.push(queued),
-            (Some(uncovered), _) => {
+        let Some(uncovered) = uncovered else { return Err(queued) };
+        uncovered.bytes += queued.size();
+        match source {
+            MessageSource::Replay(_) => uncovered.replayed.push(queued),
+            _ => {
                 uncovered.waits_since.get_or_insert(now);
                 uncovered.direct.push(queued);
             }
@@ -365,9 +391,42 @@ impl Session {
     }
 
     fn has_room_apart(&self, size: usize) -> bool {
-        let bytes: usize = self.held_messages().map(QueuedMessage::size).sum();
-        self.held() + self.queue.len() < self.limits.max_queued_messages
-            && bytes + self.queue.bytes() + size <= self.limits.max_queued_bytes
+        let (held, limits) = (self.held(), &self.limits);
+        let bytes =
+            self.replays.as_ref().map_or(0, |replays| replays.uncovered.values().map(|it| it.bytes).sum());
+        let (max, max_bytes) = match limits.max_queued_messages {
+            UNLIMITED.. => (APART_MAX, APART_BYTES),
+            _ => (usize::MAX, usize::MAX),
+        };
+        held < max.min(limits.max_queued_messages.saturating_sub(self.queue.len()))
+            && bytes + size <= max_bytes.min(limits.max_queued_bytes.saturating_sub(self.queue.bytes()))
+    }
+
+    /// Queues the older half of a long replay before its end. A repeated request goes on after that half. The publishes
+    /// of an origin are nearly in order in its streams, so none with a lower number is still to come.
+    fn queue_replayed(&mut self, origin: u64, now: Instant) {
+        let Some(PendingReplays { parts, uncovered, .. }) = self.replays.as_deref_mut() else { return };
+        let Some(uncovered) = uncovered.get_mut(&origin) else { return };
+        let number = |queued: &QueuedMessage| queued.message.publish.map_or(0, |publish| publish.number);
+        uncovered.replayed.sort_by_key(number);
+        let Some(from) = uncovered.replayed.get(uncovered.replayed.len() / 2).map(number) else { return };
+        let mut older: Vec<QueuedMessage> =
+            uncovered.replayed.extract_if(.., |it| number(it) < from).collect();
+        older.extend(uncovered.direct.extract_if(.., |it| number(it) < from));
+        older.sort_by_key(number);
+        older.dedup_by_key(|queued| number(queued));
+        uncovered.count_bytes();
+        for position in parts.iter_mut().filter_map(|part| part.after.get_mut(&origin)) {
+            position.from = position.from.max(from);
+        }
+        older.retain(|queued| !queued.message.publish.is_some_and(|publish| self.has_had(publish)));
+        older.into_iter().for_each(|queued| self.push_seen(queued));
+        if let Some(uncovered) = self.replays.as_mut().and_then(|replays| replays.uncovered.get_mut(&origin))
+        {
+            uncovered.from = uncovered.from.max(from);
+            uncovered.seen = uncovered.seen.split_off(&from);
+        }
+        self.pump(now);
     }
 
     /// Returns the number of messages that wait for origins.
@@ -382,29 +441,27 @@ impl Session {
         uncovered.flat_map(|uncovered| &uncovered.direct)
     }
 
-    /// Returns the messages that wait for origins.
-    pub(super) fn held_messages(&self) -> impl Iterator<Item = &QueuedMessage> {
-        let uncovered = self.replays.iter().flat_map(|replays| replays.uncovered.values());
-        uncovered.flat_map(Uncovered::messages)
-    }
-
     /// Adds the messages that arrived here while the session was moving, and that it does not have. They are in the
     /// queue of `other`. The queue may then have up to twice the messages and bytes that the limits allow.
     pub fn absorb(&mut self, mut other: Session, now: Instant) {
-        let known: HashSet<PublishId> = self.publishes().collect();
-        for queued in other.queue.take().into_messages() {
+        let known = self.publishes();
+        for queued in other.take_queued_if(|_| true) {
             // A message for a shared subscription went to this session only, even if its other subscriptions match it
             // as well.
             let publish = queued.message.publish.filter(|_| queued.token.is_none());
-            if publish.is_none_or(|publish| !known.contains(&publish)) {
+            if publish.is_none_or(|publish| !known.contains(publish)) {
                 self.absorb_one(queued, now);
             }
         }
     }
 
     /// Returns the identifiers of the messages that the session has, without those of shared subscriptions.
-    fn publishes(&self) -> impl Iterator<Item = PublishId> {
-        self.kept().filter(|queued| queued.token.is_none()).filter_map(|queued| queued.message.publish)
+    fn publishes(&self) -> PublishSet {
+        let plain = self.kept().filter(|queued| queued.token.is_none());
+        let mut publishes: PublishSet = plain.filter_map(|queued| queued.message.publish).collect();
+        let sealed = self.queue.unloaded_from(0).flat_map(Run::publishes);
+        sealed.for_each(|(_, origin, numbers)| publishes.insert_range(origin, numbers));
+        publishes
     }
 
     /// Queues a message that has waited, and notes that the session has had it.
@@ -441,11 +498,10 @@ impl Session {
     /// sent here, except those in `missing`. Messages that are still on their way from these may have reached the
     /// session elsewhere.
     pub fn finish_arrival(&mut self, missing: &[u64]) {
-        let kept: Vec<PublishId> = self.publishes().collect();
+        let kept = if missing.is_empty() { PublishSet::default() } else { self.publishes() };
         for &origin in missing {
             let uncovered = self.replays.get_or_insert_default().uncovered.entry(origin).or_default();
-            let numbers = kept.iter().filter(|publish| publish.origin == origin);
-            numbers.for_each(|publish| uncovered.note(publish.number));
+            kept.newest_of(origin).take(SEEN_MAX / 2).for_each(|number| uncovered.note(number));
         }
         if let Some(replays) = &mut self.replays {
             let PendingReplays { parts, uncovered, .. } = &mut **replays;
@@ -503,6 +559,7 @@ impl Session {
         if let Some(uncovered) = uncovered {
             uncovered.request = request;
             uncovered.replayed.clear();
+            uncovered.count_bytes();
         }
     }
 
@@ -595,7 +652,7 @@ impl Session {
         let mut parts = replays.parts.clone();
         parts.extend((!own.after.is_empty()).then(|| own.clone()));
         let seen = replays.uncovered.iter();
-        let seen = seen.map(|(origin, uncovered)| (*origin, uncovered.seen.iter().collect()));
+        let seen = seen.map(|(origin, uncovered)| (*origin, uncovered.seen.iter().copied().collect()));
         let (from, seen) = (from.into_iter().collect(), seen.collect());
         PendingReplaysState { parts, from, seen, avoids_ids: self.window.leaps() }
     }
@@ -630,7 +687,7 @@ impl Session {
                 uncovered.entry(origin).or_default().from = from;
             }
             for (origin, numbers) in seen {
-                uncovered.entry(origin).or_default().seen.extend(numbers, SEEN_MAX);
+                uncovered.entry(origin).or_default().seen.extend(numbers.into_iter().take(SEEN_MAX));
             }
         }
         for origin in parts.iter().flat_map(|part| part.after.keys()) {
@@ -656,8 +713,4 @@ impl Session {
             parts.remove(0);
         }
     }
-}
-
-fn seen_max(limits: &SessionLimits) -> usize {
-    SEEN_MAX.max(2 * limits.max_queued_messages)
 }

@@ -1,9 +1,14 @@
 //! Messages that cannot be sent yet, because the client is disconnected, slow, or has too many unacknowledged messages.
 
-use std::collections::VecDeque;
+use std::num::NonZeroU32;
+use std::ops::Deref;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::message::QueuedMessage;
+use crate::backlog::{Backlog, Entry, How, Stub};
+use crate::codec::packet::QoS;
+use crate::machine::clock::Clocks;
+use crate::message::{Message, PublishId, QueuedMessage};
 use crate::sparse::Empty;
 
 /// How often a full queue is searched for expired messages.
@@ -12,77 +17,70 @@ const PURGE_INTERVAL: Duration = Duration::from_secs(1);
 /// A first-in, first-out queue. The session limits its size.
 #[derive(Debug, Default)]
 pub struct Queue {
-    messages: VecDeque<QueuedMessage>,
-    bytes: usize,
+    pub(super) backlog: Backlog<QueuedMessage>,
     purged_at: Option<Instant>,
-    /// The numbers on disk of messages that were removed, but not from the front.
+    /// The numbers of messages that were removed or sealed, but not from the front.
     removed: Vec<u64>,
+    /// Whether a stored copy of the session needs these numbers.
+    notes_removed: bool,
 }
 
 impl Empty for Queue {
     const EMPTY: &'static Queue =
-        &Queue { messages: VecDeque::new(), bytes: 0, purged_at: None, removed: Vec::new() };
+        &Queue { backlog: Backlog::new(), purged_at: None, removed: Vec::new(), notes_removed: false };
+}
+
+impl Deref for Queue {
+    type Target = Backlog<QueuedMessage>;
+
+    #[inline]
+    fn deref(&self) -> &Backlog<QueuedMessage> {
+        &self.backlog
+    }
 }
 
 impl FromIterator<QueuedMessage> for Queue {
     fn from_iter<I: IntoIterator<Item = QueuedMessage>>(messages: I) -> Queue {
-        let mut queue = Queue::default();
+        let mut queue = Queue { notes_removed: true, ..Queue::default() };
         messages.into_iter().for_each(|message| queue.push(message));
         queue
     }
 }
 
 impl Queue {
-    /// Returns the number of messages.
-    pub fn len(&self) -> usize {
-        self.messages.len()
-    }
-
-    /// Returns whether the queue is empty.
-    pub fn is_empty(&self) -> bool {
-        self.messages.is_empty()
-    }
-
-    /// Returns the size of the messages in bytes.
-    pub fn bytes(&self) -> usize {
-        self.bytes
-    }
-
     /// Appends a message.
     pub fn push(&mut self, message: QueuedMessage) {
-        self.bytes += message.size();
-        self.messages.push_back(message);
+        self.backlog.push(message);
     }
 
-    /// Returns the messages, oldest first.
+    /// Returns the messages that are in memory, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = &QueuedMessage> {
-        self.messages.iter()
+        self.backlog.loose().iter()
     }
 
-    /// Returns the messages at the end that have no number, or a higher one than `last`.
+    /// Returns the messages in memory that have no number, or a higher one than `last`.
     pub fn after_mut(&mut self, last: u64) -> impl Iterator<Item = &mut QueuedMessage> {
-        let unsaved = self.messages.iter().rev().take_while(|it| !(1..=last).contains(&it.saved)).count();
-        self.messages.range_mut(self.messages.len() - unsaved..)
+        self.backlog.loose_mut(self.backlog.index_of(last.saturating_add(1)))
     }
 
-    /// Takes the numbers on disk of messages that were removed, but not from the front.
+    /// Takes the numbers of messages that were removed or sealed, but not from the front.
     pub fn take_removed(&mut self) -> Vec<u64> {
+        self.notes_removed = true;
         std::mem::take(&mut self.removed)
     }
 
-    /// Removes the messages for which `take` returns `true`. Returns them in order.
-    pub fn take_if(&mut self, mut take: impl FnMut(&QueuedMessage) -> bool) -> Vec<QueuedMessage> {
-        let (taken, left): (Vec<_>, Vec<_>) =
-            std::mem::take(&mut self.messages).into_iter().partition(|queued| take(queued));
-        self.messages = left.into();
-        self.bytes = self.messages.iter().map(QueuedMessage::size).sum();
-        self.removed.extend(taken.iter().map(|queued| queued.saved).filter(|number| *number > 0));
-        taken
+    /// Notes that messages are not in the queue by themselves any more.
+    pub fn note_removed<'a>(&mut self, messages: impl IntoIterator<Item = &'a QueuedMessage>) {
+        if self.notes_removed {
+            self.removed.extend(messages.into_iter().map(|queued| queued.saved).filter(|number| *number > 0));
+        }
     }
 
-    /// Returns all messages, oldest first.
-    pub fn into_messages(self) -> VecDeque<QueuedMessage> {
-        self.messages
+    /// Removes the messages in memory for which `take` returns `true`. Returns them in order.
+    pub fn take_if(&mut self, take: impl FnMut(&QueuedMessage) -> bool) -> Vec<QueuedMessage> {
+        let taken = self.backlog.take_if(take);
+        self.note_removed(&taken);
+        taken
     }
 
     /// Drops expired messages, which must not be delivered [MQTT-3.3.2-5]. Returns their number. Searches at most once
@@ -92,34 +90,60 @@ impl Queue {
             return 0;
         }
         self.purged_at = Some(now);
-        let before = self.messages.len();
-        let removed = &mut self.removed;
-        self.messages.retain(|queued| {
-            let expired = queued.message.is_expired(now);
-            if expired {
-                queued.consume();
-                removed.extend((queued.saved > 0).then_some(queued.saved));
-            }
-            !expired
-        });
-        self.bytes = self.messages.iter().map(QueuedMessage::size).sum();
-        (before - self.messages.len()) as u64
+        let expired = self.take_if(|queued| queued.message.is_expired(now));
+        expired.iter().for_each(QueuedMessage::consume);
+        expired.len() as u64
     }
 
-    /// Removes and returns the oldest message. Expired ones are dropped, and counted in `expired` [MQTT-3.3.2-5].
+    /// Removes and returns the oldest message, unless that has to be loaded first. Expired ones are dropped, and counted
+    /// in `expired` [MQTT-3.3.2-5].
     pub fn pop(&mut self, now: Instant, expired: &mut u64) -> Option<QueuedMessage> {
         loop {
-            let message = self.messages.pop_front()?;
-            self.bytes -= message.size();
-            if self.messages.is_empty() && self.messages.capacity() > 64 {
-                self.messages = VecDeque::new();
+            let message = self.backlog.pop()?;
+            if !message.message.is_expired(now) {
+                return Some(message);
             }
-            if message.message.is_expired(now) {
-                *expired += 1;
-                message.consume();
-                continue;
-            }
-            return Some(message);
+            *expired += 1;
+            message.consume();
         }
+    }
+}
+
+impl Entry for QueuedMessage {
+    const IDLE_CAPACITY: usize = 64;
+
+    #[inline]
+    fn number(&self) -> u64 {
+        if self.saved == 0 { u64::MAX } else { self.saved }
+    }
+
+    #[inline]
+    fn size(&self) -> usize {
+        QueuedMessage::size(self)
+    }
+
+    fn is_loaded(&self) -> bool {
+        self.is_loaded
+    }
+
+    /// A message of a shared subscription stays in memory, because it may have to go to another member at any time.
+    fn sealable(&self) -> Option<&Arc<Message>> {
+        self.token.is_none().then_some(&self.message)
+    }
+
+    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
+        // Writing to memory what serde can express does not fail.
+        let how =
+            postcard::to_extend(&(self.qos, self.retain, self.identifiers()), How::new()).unwrap_or_default();
+        (self.message.publish, how, self.message.taken_at)
+    }
+
+    fn load(stub: &Stub, message: Message, _clocks: Clocks) -> Option<QueuedMessage> {
+        let (qos, retain, identifiers): (QoS, bool, Vec<NonZeroU32>) =
+            postcard::from_bytes(&stub.how).ok()?;
+        let mut queued = QueuedMessage::new(Arc::new(message.named(stub.publish)), qos, retain, &identifiers);
+        (queued.saved, queued.is_loaded) = (stub.number, true);
+        // A message with QoS 0 would never be acknowledged.
+        (qos != QoS::AtMostOnce).then_some(queued)
     }
 }

@@ -3,6 +3,7 @@
 //! A message that arrives and is acknowledged between two saves never gets a number. So the cost of a save depends only
 //! on the number of changes and of messages in flight.
 
+use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
@@ -12,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::Session;
 use super::image::{MessageImage, MessageProgress};
 use super::queue::Queue;
+use crate::backlog::{Run, RunChanges, SavedRuns};
 use crate::codec::packet::QoS;
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::topic::SubscriptionFilter;
@@ -32,8 +34,11 @@ pub struct SavedMessages {
     progress: Option<MessageProgress>,
     /// The highest number that was written.
     last: u64,
-    /// The numbers of messages on disk that belong to a holding which has been replaced.
+    /// The numbers of the messages that are stored by themselves.
+    singles: BTreeSet<u64>,
+    /// Those of a holding which has been replaced.
     replaced: Vec<u64>,
+    runs: SavedRuns,
 }
 
 /// The changes that bring the copy on disk up to date.
@@ -43,8 +48,10 @@ pub struct Difference {
     pub progress: Option<MessageProgress>,
     /// Messages that are not on disk yet, by number.
     pub added: Vec<(u64, QueuedMessage)>,
-    /// Numbers of messages that are no longer needed on disk. Some of these were never there.
+    /// Numbers of messages that are no longer needed on disk by themselves. They are removed before others are added.
     pub removed: Vec<u64>,
+    /// The changes of the runs.
+    pub runs: RunChanges,
 }
 
 impl MessageProgress {
@@ -79,7 +86,13 @@ impl SavedQueued {
 impl SavedMessages {
     /// Describes an image that was read from the disk.
     pub fn of(image: &MessageImage) -> SavedMessages {
-        SavedMessages { progress: Some(image.progress.clone()), last: image.last(), replaced: Vec::new() }
+        SavedMessages {
+            progress: Some(image.progress.clone()),
+            last: image.last(),
+            singles: image.messages.keys().copied().collect(),
+            replaced: Vec::new(),
+            runs: SavedRuns::of(&image.runs),
+        }
     }
 
     /// Returns the progress that was last written.
@@ -89,15 +102,19 @@ impl SavedMessages {
 
     /// Notes that another holding has replaced the session. It is written as a whole.
     pub fn begin_anew(&mut self) {
-        *self = SavedMessages { replaced: self.numbers().collect(), ..SavedMessages::default() };
+        self.replaced.extend(std::mem::take(&mut self.singles));
+        (self.progress, self.last) = (None, 0);
+        self.runs.begin_anew();
     }
 
-    /// Returns the numbers of all messages that may be on disk.
+    /// Returns the numbers of all messages that are stored by themselves.
     pub fn numbers(&self) -> impl Iterator<Item = u64> {
-        let saved = self.progress.iter();
-        saved
-            .flat_map(|progress| progress.in_flight().chain(progress.queue_from..=self.last))
-            .chain(self.replaced.iter().copied())
+        self.singles.iter().chain(&self.replaced).copied()
+    }
+
+    /// Returns the stored runs.
+    pub fn runs(&self) -> impl Iterator<Item = &Run> {
+        self.runs.iter()
     }
 }
 
@@ -105,18 +122,19 @@ impl Session {
     /// Returns everything that the disk has of the session, for another node that has nothing of it. Call this after
     /// [`Session::save`] and under the same lock.
     pub fn saved(&self, saved: &SavedMessages) -> Difference {
-        let kept = self.kept().filter(|queued| queued.saved > 0);
+        let kept = self.stored_singly().filter(|queued| queued.saved > 0);
         Difference {
             progress: saved.progress.clone(),
             added: kept.map(|queued| (queued.saved, queued.clone())).collect(),
             removed: Vec::new(),
+            runs: RunChanges { added: saved.runs().cloned().collect(), removed: Vec::new() },
         }
     }
 
     /// Gives each message a number, which it keeps on disks, in copies and on other nodes. Returns the highest number
     /// so far.
     pub fn number_messages(&mut self) -> u64 {
-        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(u64::MAX));
+        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(u64::MAX - 1));
         for queued in self.window.published_mut().chain(waiting).filter(|it| it.saved == 0) {
             self.numbered += 1;
             queued.saved = self.numbered;
@@ -136,29 +154,34 @@ impl Session {
 
     /// Compares the session with its copy on disk. Returns the difference, and treats it as written.
     pub fn save(&mut self, saved: &mut SavedMessages, now: Instant) -> Difference {
-        let mut difference = Difference::default();
         self.number_messages();
         let last = std::mem::replace(&mut saved.last, self.numbered);
-        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(last));
-        for queued in self.window.published_mut().chain(waiting).filter(|it| it.saved > last) {
-            difference.added.push((queued.saved, queued.clone()));
-        }
-        let queue_from = self.queue.iter().next().map_or(saved.last + 1, |queued| queued.saved);
-        let progress = self.progress(|queued| queued.saved, queue_from, now);
-        difference.removed = self.queue.if_allocated().map(Queue::take_removed).unwrap_or_default();
-        difference.removed.append(&mut saved.replaced);
-        if saved.progress.as_ref() != Some(&progress) {
+        let progress = self.progress(|queued| queued.saved, self.queue_from().unwrap_or(saved.last + 1), now);
+        let mut removed = self.queue.if_allocated().map(Queue::take_removed).unwrap_or_default();
+        let is_changed = saved.progress.as_ref() != Some(&progress);
+        if is_changed {
             // Numbers rise from the front of the window to the end of the queue.
             let in_flight: Vec<u64> = progress.in_flight().collect();
-            let is_gone = |number: &u64| in_flight.binary_search(number).is_err();
-            if let Some(former) = &saved.progress {
-                let waited = former.queue_from..progress.queue_from;
-                difference.removed.extend(former.in_flight().chain(waited).filter(is_gone));
-            }
-            difference.progress = Some(progress.clone());
-            saved.progress = Some(progress);
+            removed.extend(
+                saved.singles.range(..progress.queue_from).filter(|it| in_flight.binary_search(it).is_err()),
+            );
+            saved.progress = Some(progress.clone());
         }
-        difference
+        removed.retain(|number| saved.singles.remove(number));
+        removed.append(&mut saved.replaced);
+        let sent = self.window.published_mut().filter_map(|queued| {
+            (std::mem::take(&mut queued.is_loaded) || queued.saved > last).then_some(queued)
+        });
+        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(last));
+        let added = sent.chain(waiting.filter(|queued| !queued.is_loaded));
+        let added: Vec<_> = added.map(|queued| (queued.saved, queued.clone())).collect();
+        saved.singles.extend(added.iter().map(|(number, _)| number));
+        Difference {
+            progress: is_changed.then_some(progress),
+            added,
+            removed,
+            runs: saved.runs.update(&self.queue),
+        }
     }
 
     /// Notes that the session comes from a disk, which may have missed the last PUBRELs of its client.

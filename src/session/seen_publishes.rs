@@ -1,70 +1,44 @@
 //! Notes of the publishes that a session has had, to recognize them if they arrive again.
 
-use std::hash::Hash;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
-use hashbrown::HashSet;
+use crate::backlog::PublishSet;
+use crate::message::PublishId;
 
-use crate::machine::FastHasher;
+/// Most names that all sessions of the process add to their notes one by one. They take 130 MB at most.
+const ALL_MAX: u64 = 1 << 26;
 
-/// Most names that all sessions of the process note together. They take about 100 MB.
-const ALL_MAX: usize = 1 << 22;
+static ALL: AtomicU64 = AtomicU64::new(0);
 
-static ALL: AtomicUsize = AtomicUsize::new(0);
-
-/// A set of names. When it is full, new names are not added.
-#[derive(Debug)]
-pub struct SeenPublishes<T> {
-    names: HashSet<T, FastHasher>,
+/// A set of names. When the process has too many, new names are not added.
+#[derive(Debug, Default)]
+pub struct SeenPublishes {
+    names: PublishSet,
+    added: u64,
 }
 
-impl<T> Default for SeenPublishes<T> {
-    fn default() -> SeenPublishes<T> {
-        SeenPublishes { names: HashSet::default() }
-    }
-}
-
-impl<T: Copy + Eq + Hash> SeenPublishes<T> {
-    /// Adds a name, unless there are `max` already.
-    pub fn insert(&mut self, name: T, max: usize) {
-        if self.names.len() < max && ALL.load(Ordering::Relaxed) < ALL_MAX && self.names.insert(name) {
+impl SeenPublishes {
+    /// Adds a name.
+    pub fn insert(&mut self, name: PublishId) {
+        if ALL.load(Ordering::Relaxed) < ALL_MAX && self.names.insert(name) {
             ALL.fetch_add(1, Ordering::Relaxed);
+            self.added += 1;
         }
     }
 
-    /// Adds names as long as there are fewer than `max`.
-    pub fn extend(&mut self, names: Vec<T>, max: usize) {
-        self.names.reserve(names.len().min(max));
-        names.into_iter().for_each(|name| self.insert(name, max));
+    /// Adds names.
+    pub fn add(&mut self, names: &PublishSet) {
+        self.names.add(names);
     }
 
-    /// Returns whether the name is noted.
-    pub fn contains(&self, name: T) -> bool {
-        self.names.contains(&name)
-    }
-
-    /// Returns all names.
-    pub fn iter(&self) -> impl Iterator<Item = T> {
-        self.names.iter().copied()
+    /// Returns the names.
+    pub fn names(&self) -> &PublishSet {
+        &self.names
     }
 }
 
-impl<T> Drop for SeenPublishes<T> {
+impl Drop for SeenPublishes {
     fn drop(&mut self) {
-        ALL.fetch_sub(self.names.len(), Ordering::Relaxed);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn names_are_noted_as_long_as_there_is_room() {
-        let mut seen = SeenPublishes::default();
-        (0..5).for_each(|name| seen.insert(name, 3));
-        assert_eq!([0, 2, 3].map(|name| seen.contains(name)), [true, true, false]);
-        assert_eq!(seen.iter().count(), 3);
-        assert!(ALL.load(Ordering::Relaxed) >= 3);
+        ALL.fetch_sub(self.added, Ordering::Relaxed);
     }
 }

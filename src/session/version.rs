@@ -36,6 +36,8 @@ pub struct Version {
     merged: Vec<Dot>,
     /// The claims of the last owners that have handed it over, oldest first.
     moved_from: Vec<u64>,
+    /// Own messages up to this number may be missing because of damage, so they do not count as had.
+    damaged_through: u64,
 }
 
 /// The name of a message in all holdings of its session.
@@ -56,7 +58,18 @@ impl Version {
         is_open: false,
         merged: Vec::new(),
         moved_from: Vec::new(),
+        damaged_through: 0,
     };
+
+    /// Returns the version of this holding if it may lack messages that its client has not got. Any twin outranks it.
+    pub fn damaged(self) -> Version {
+        Version {
+            rank: Rank { changes: 0, ..self.rank },
+            merged: Vec::new(),
+            damaged_through: self.last(),
+            ..self
+        }
+    }
 
     /// Returns whether the holding has a version. Those of release a0e3e2a have none.
     pub fn is_known(&self) -> bool {
@@ -108,7 +121,16 @@ impl Version {
 
     /// Returns whether the holding has had a message.
     pub fn has_had(&self, dot: Dot) -> bool {
-        self.lines.iter().chain(&self.merged).any(|own| own.line == dot.line && own.number >= dot.number)
+        let lines = self.lines.iter().filter(|_| dot.number > self.damaged_through);
+        lines.chain(&self.merged).any(|own| own.line == dot.line && own.number >= dot.number)
+    }
+
+    /// Returns whether the holding has had all messages that `other` has numbered from `first` to `last`.
+    pub fn has_had_all(&self, other: &Version, first: u64, last: u64) -> bool {
+        other
+            .dot(first)
+            .zip(other.dot(last))
+            .is_some_and(|(first, last)| first.line == last.line && self.has_had(last))
     }
 
     /// Returns whether the holding has had all that `other` had when its last message had this number.

@@ -77,7 +77,7 @@ fn a_flood_of_retained_messages_and_wills() {
 
 #[test]
 fn a_subscriber_to_everything_that_never_reads() {
-    let node = launch().start();
+    let node = launch().flag("--backlog-memory", "16MiB").start();
     let payload = "x".repeat(16 << 10);
     endures(&node, 64, || {
         let mut deaf = Client::connect(node.mqtt_addr(), connect("deaf"));

@@ -198,9 +198,10 @@ fn the_manifest_for_kubernetes_fits_together() {
         assert!(path.starts_with(mounted));
         assert!(mounts.iter().any(|it| it["mountPath"].as_str() == Some(mounted)), "{mounted}");
     }
-    let stop = container["lifecycle"]["preStop"]["exec"]["command"].as_vec().expect("a command");
-    let stop: Vec<&str> = stop.iter().filter_map(|it| it.as_str()).collect();
-    assert_eq!(stop[1..], ["leave", "--drain"]);
+    assert!(
+        !read("kubernetes/rumormq.yaml").contains("preStop"),
+        "a pod with a volume is stopped, not drained"
+    );
     for probe in ["livenessProbe", "startupProbe", "readinessProbe"] {
         let path = container[probe]["httpGet"]["path"].as_str();
         assert_eq!(path, Some(if probe == "readinessProbe" { "/readyz" } else { "/healthz" }));

@@ -11,13 +11,13 @@ use super::support::client::{Client, Q1, Q2, connect, lasting, options, publish}
 
 const RUMORMQ: &str = env!("CARGO_BIN_EXE_rumormq");
 
-fn rumormq(node: &Process, arguments: &[&str]) -> Output {
+pub fn rumormq(node: &Process, arguments: &[&str]) -> Output {
     let http = format!("http://{}", node.http_addr());
     Command::new(RUMORMQ).args(arguments).args(["--http", &http]).output().expect("a result")
 }
 
 #[track_caller]
-fn succeeds(output: &Output, words: &[&str]) {
+pub fn succeeds(output: &Output, words: &[&str]) {
     let text =
         format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success() && words.iter().all(|word| text.contains(word)), "{text}");

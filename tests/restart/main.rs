@@ -2,6 +2,7 @@
 //!
 //! `cargo test --test restart -- --ignored` runs the long variants.
 
+mod backlogs;
 mod backup;
 mod crash_loop;
 mod full_disk;

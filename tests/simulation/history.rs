@@ -8,6 +8,7 @@ use rumormq::codec::packet::QoS;
 
 use crate::device::Habit;
 use crate::operator::Fault;
+use crate::scenario::Room;
 use crate::world::{HostId, Millis};
 
 /// The index of a device, of a connection and of a message in the [`History`].
@@ -18,6 +19,9 @@ pub type MessageId = usize;
 #[derive(Clone, Debug, Default)]
 pub struct History {
     pub devices: Vec<Habit>,
+    pub room: Room,
+    /// The times at which a node has shown the operator that messages are lost, with their number.
+    pub announcements: Vec<(Millis, HostId, u64)>,
     pub connections: Vec<Connection>,
     pub messages: Vec<Message>,
     /// The times at which the first device has got the will of a connection.

@@ -33,6 +33,8 @@ pub enum Fault {
     Forget,
     /// It gets SIGTERM, and comes back with an earlier snapshot of its data directory.
     OldDisk,
+    /// It gets SIGTERM, and comes back with a flipped bit in its stored state.
+    Damage,
     /// It gets SIGSTOP.
     Pause,
     /// It gets SIGTERM and is started at once. When it is ready, the next node follows.
@@ -99,6 +101,7 @@ impl Step {
             FullDisk,
             ClockJump(ahead),
             Forget,
+            Damage,
         ];
         Step {
             number,
@@ -153,6 +156,7 @@ impl Operator {
         while self.now() < end {
             let is_busy = !self.open.is_empty() || !self.rolling.0.is_empty();
             self.nodes.world.run((end - self.now()).min(if is_busy { 50 } else { 1000 }));
+            self.note_announcements();
             for node in self.open.keys().copied().collect::<Vec<_>>() {
                 self.review(node);
             }
@@ -160,6 +164,15 @@ impl Operator {
                 && let Some(node) = self.rolling.0.pop()
             {
                 self.cause(self.rolling.1, Fault::RollingRestart, node, 0);
+            }
+        }
+    }
+
+    /// Looks at the losses that the nodes show.
+    fn note_announcements(&mut self) {
+        for node in self.nodes.members() {
+            if let Some(lost @ 1..) = self.nodes.ask(node, |view| view.note_losses_seen()) {
+                self.plant.lock().history.announcements.push((self.now(), node, lost));
             }
         }
     }
@@ -215,7 +228,7 @@ impl Operator {
             && match fault {
                 Fault::Drain | Fault::Leave | Fault::Forget => staying.count() >= 2,
                 Fault::OldDisk => self.nodes.have_disks && self.snapshots.contains_key(&node),
-                Fault::SlowDisk | Fault::FullDisk => self.nodes.have_disks,
+                Fault::SlowDisk | Fault::FullDisk | Fault::Damage => self.nodes.have_disks,
                 _ => true,
             }
     }
@@ -238,7 +251,9 @@ impl Operator {
             had_copy,
         };
         match fault {
-            Fault::Stop | Fault::OldDisk | Fault::RollingRestart => self.nodes.terminate(node),
+            Fault::Stop | Fault::OldDisk | Fault::Damage | Fault::RollingRestart => {
+                self.nodes.terminate(node)
+            }
             Fault::Kill => self.nodes.world.kill(node),
             Fault::PowerOff | Fault::LoseDisk | Fault::Forget => self.nodes.world.power_off(node),
             Fault::Drain | Fault::Leave if !self.nodes.leave(node, fault == Fault::Drain) => return,
@@ -306,6 +321,10 @@ impl Operator {
         match fault {
             Fault::Drain | Fault::Leave | Fault::Forget => return self.nodes.remove(node),
             Fault::LoseDisk => self.nodes.world.disk(node).restore(Contents::new()),
+            Fault::Damage => {
+                let mut random = Random::of(self.now(), node as u64);
+                self.nodes.world.disk(node).flip_bit(&mut random);
+            }
             Fault::OldDisk => self.nodes.world.disk(node).restore(self.snapshots[&node].clone()),
             fault => self.switch(fault, node, false),
         }
@@ -319,6 +338,9 @@ impl Fault {
     /// Returns whether the node's process ends.
     pub fn ends_process(self) -> bool {
         use Fault::*;
-        matches!(self, Stop | Kill | PowerOff | LoseDisk | OldDisk | RollingRestart | Drain | Leave | Forget)
+        matches!(
+            self,
+            Stop | Kill | PowerOff | LoseDisk | OldDisk | Damage | RollingRestart | Drain | Leave | Forget
+        )
     }
 }

@@ -10,12 +10,12 @@ use crate::nodes::name_of;
 use crate::script::{SOON, Script};
 use crate::world::{Contents, HostId};
 
-fn lasting(id: &'static str) -> Login<'static> {
+pub fn lasting(id: &'static str) -> Login<'static> {
     Login { id, version: ProtocolVersion::V500, lasts: true, will: None }
 }
 
 /// Leaves a session on the first node that has subscribed to `a`.
-fn leave_session(script: &mut Script, id: &'static str) {
+pub fn leave_session(script: &mut Script, id: &'static str) {
     let client = script.connect(1, lasting(id));
     script.subscribe(&client, "a");
     script.nodes.world.kill(client.host);

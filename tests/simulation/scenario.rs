@@ -27,10 +27,23 @@ const HABITS: [Habit; 11] = {
     [Steady, Steady, Steady, Slow, Moving, Moving, Sleeping, Sleeping, Sleeping, Transient, Transient]
 };
 
+/// The budgets of the nodes for backlogs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Room {
+    /// The defaults. All that devices publish stays in memory.
+    #[default]
+    Default,
+    /// They are never used up, but a few messages already make a run.
+    Small,
+    /// They are used up again and again.
+    Tight,
+}
+
 pub struct Scenario {
     pub seed: u64,
     pub nodes: usize,
     pub have_disks: bool,
+    pub room: Room,
     /// The operator's steps. Those without a fault only take their time.
     pub steps: Vec<(Millis, Option<Step>)>,
 }
@@ -45,14 +58,29 @@ impl Scenario {
             passed <= time
         });
         let steps = steps.map(|step| (step.after, Some(step))).collect();
-        Scenario { seed, nodes: *random.one_of(&[3, 3, 3, 4]), have_disks: random.below(3) > 0, steps }
+        let (nodes, have_disks) = (*random.one_of(&[3, 3, 3, 4]), random.below(3) > 0);
+        let room = *random.one_of(&[
+            Room::Default,
+            Room::Default,
+            Room::Small,
+            Room::Small,
+            Room::Small,
+            Room::Tight,
+        ]);
+        Scenario { seed, nodes, have_disks, room, steps }
     }
 
     /// Returns the history, and a hash of all traffic.
     pub fn run(&self) -> (History, u64) {
-        let history = History { devices: HABITS.to_vec(), ..History::default() };
+        let history = History { devices: HABITS.to_vec(), room: self.room, ..History::default() };
         let plant = Arc::new(Mutex::new(Plant { history, ..Plant::default() }));
-        let mut operator = Operator::new(Nodes::new(self.seed, self.have_disks), self.nodes, plant.clone());
+        let mut nodes = Nodes::new(self.seed, self.have_disks);
+        nodes.configure = match self.room {
+            Room::Default => |_| {},
+            Room::Small => |config| config.backlog_memory = 200 << 10,
+            Room::Tight => |config| (config.backlog_memory, config.backlog_disk) = (24 << 10, 3 << 10),
+        };
+        let mut operator = Operator::new(nodes, self.nodes, plant.clone());
         let devices: Vec<_> = (0..HABITS.len()).map(|id| Device::new(id, plant.clone(), self.seed)).collect();
         operator.nodes.world.start(DEVICES, async move {
             devices.into_iter().for_each(|device| drop(tokio::spawn(device.live())));

@@ -41,6 +41,8 @@ enum Order {
 struct Seen {
     /// The number of CONNACKs, SUBACKs and PUBACKs.
     answers: usize,
+    /// The number of PUBACKs with an error.
+    refusals: usize,
     had_session: bool,
     payloads: Vec<String>,
 }
@@ -135,6 +137,16 @@ impl Script {
     /// Publishes with QoS 1, and waits for the acknowledgement.
     pub fn publish(&mut self, client: &Client, topic: &str, payload: &str, retain: bool) {
         self.order(client, Order::Publish { topic: topic.to_owned(), payload: payload.to_owned(), retain });
+        assert_eq!(client.seen.lock().refusals, 0, "a publish is refused");
+    }
+
+    /// Like [`Script::publish`]. Returns whether the message is accepted.
+    pub fn try_publish(&mut self, client: &Client, topic: &str, payload: &str) -> bool {
+        self.order(
+            client,
+            Order::Publish { topic: topic.to_owned(), payload: payload.to_owned(), retain: false },
+        );
+        std::mem::take(&mut client.seen.lock().refusals) == 0
     }
 
     fn order(&mut self, client: &Client, order: Order) {
@@ -157,7 +169,7 @@ async fn serve(
     seen: Arc<Mutex<Seen>>,
 ) -> io::Result<()> {
     let (mut connection, had_session) = Connection::open(node, login).await?;
-    *seen.lock() = Seen { answers: 1, had_session, payloads: Vec::new() };
+    *seen.lock() = Seen { answers: 1, had_session, ..Seen::default() };
     let mut pings = tokio::time::interval(Duration::from_secs(KEEP_ALIVE_SECS.into()));
     let (qos, id) = (QoS::AtLeastOnce, PacketId::MIN);
     loop {
@@ -175,7 +187,10 @@ async fn serve(
                     seen.lock().payloads.push(String::from_utf8_lossy(publish.payload).into_owned());
                     connection.send(Packet::PubAck(mqtt::ack(publish.packet_id.expect("QoS 1")))).await?;
                 }
-                Packet::PubAck(ack) if ack.reason.is_error() => panic!("a publish is refused: {ack:?}"),
+                Packet::PubAck(ack) if ack.reason.is_error() => {
+                    let mut seen = seen.lock();
+                    (seen.answers, seen.refusals) = (seen.answers + 1, seen.refusals + 1);
+                }
                 Packet::PubAck(_) | Packet::SubAck(_) => seen.lock().answers += 1,
                 _ => {}
             },

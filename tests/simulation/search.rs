@@ -19,9 +19,16 @@ const FIXED_SEEDS: u64 = 8;
 pub fn judge(scenario: &Scenario) {
     let (history, traffic) = scenario.run();
     let findings = check::findings(&history);
-    let Scenario { seed, nodes, .. } = scenario;
-    println!("SEED={seed}: {nodes} nodes, {} messages, traffic {traffic:016x}", history.messages.len());
+    let Scenario { seed, nodes, room, .. } = scenario;
+    println!(
+        "SEED={seed}: {nodes} nodes, {room:?} room, {} messages, traffic {traffic:016x}",
+        history.messages.len()
+    );
     history.incidents.iter().for_each(|incident| println!("{incident}"));
+    let lost: u64 = history.announcements.iter().map(|(.., lost)| lost).sum();
+    if lost > 0 {
+        println!("announced as lost: {lost}");
+    }
     if !findings.is_empty() {
         print!("{}", check::report(&history, &findings));
         std::process::exit(1);
@@ -62,6 +69,9 @@ fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
             let mut count = |what: &str| *counts.entry(what.to_owned()).or_default() += 1;
             count("seeds");
             text.lines().filter(|line| line.starts_with("step ")).for_each(|_| count("faults"));
+            text.lines()
+                .filter(|line| line.starts_with("announced"))
+                .for_each(|_| count("with announced losses"));
             text.lines()
                 .filter_map(|line| line.strip_prefix("FINDING ")?.split(':').next())
                 .for_each(&mut count);

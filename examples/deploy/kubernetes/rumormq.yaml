@@ -51,8 +51,8 @@ spec:
     metadata:
       labels: { app: rumormq }
     spec:
-      # The time for a drain: drain_grace, clients divided by drain_rate, and the time to move the sessions.
-      terminationGracePeriodSeconds: 600
+      # A node that stops first waits until all that it has is in two other places, or in its volume and one other.
+      terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -114,12 +114,6 @@ spec:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 2
             failureThreshold: 1
-          lifecycle:
-            preStop:
-              exec:
-                # Other nodes take the sessions before the pod ends. It returns as a new node. If there is no other
-                # node, this fails, and the node stops normally.
-                command: [/usr/local/bin/rumormq, leave, --drain]
           resources:
             requests: { cpu: 500m, memory: 512Mi }
             limits: { memory: 4Gi }

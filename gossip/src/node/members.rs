@@ -91,6 +91,10 @@ impl Member {
         self.state.is_some_and(MemberState::is_live)
     }
 
+    fn down_for(&self, now: Instant) -> Option<Duration> {
+        self.down_since.map(|since| now.saturating_duration_since(since))
+    }
+
     pub fn conflict_reported(&self) -> bool {
         self.conflict_reported
     }
@@ -425,11 +429,8 @@ impl Node {
         for replica in concerned {
             self.review_member(&replica, now);
             let Some(member) = self.members.get(&replica) else { continue };
-            let down_for = member.down_since.map(|since| now.saturating_duration_since(since));
-            if down_for.is_some_and(|time| time >= self.config.forget_after) {
-                self.counters.forgotten += 1;
-                self.departed.insert(&replica, DropReason::Forgotten);
-                self.drop_member(&replica, None, now);
+            if self.forgets && member.down_for(now).is_some_and(|time| time >= self.config.forget_after) {
+                self.forget(&replica, now);
             } else if self.has_departed_successor(&replica, now) {
                 self.counters.superseded += 1;
                 self.drop_member(&replica, None, now);
@@ -533,6 +534,28 @@ impl Node {
     /// most for this time. This is for applications in which a node may start without the state behind these elements.
     pub fn hold_earlier_starts(&mut self, at_most: Duration) {
         self.hold = at_most;
+    }
+
+    /// Keeps replicas that have not been live for [`Config::forget_after`](crate::Config::forget_after), until
+    /// [`Node::forget`] is called for them. This is for applications that wait longer for some replicas.
+    pub fn leave_forgetting_to_caller(&mut self) {
+        self.forgets = false;
+    }
+
+    /// Returns the replicas that have not been live for [`Config::forget_after`](crate::Config::forget_after), each
+    /// with the time for which that has been so.
+    pub fn overdue(&self, now: Instant) -> impl Iterator<Item = (&ReplicaId, Duration)> {
+        let down = self.members.iter().filter_map(move |(replica, it)| Some((replica, it.down_for(now)?)));
+        down.filter(|(_, time)| *time >= self.config.forget_after)
+    }
+
+    /// Drops a replica that has been away for too long. If it returns, it must begin a new lane.
+    pub fn forget(&mut self, replica: &ReplicaId, now: Instant) {
+        if self.members.contains_key(replica) {
+            self.counters.forgotten += 1;
+            self.departed.insert(replica, DropReason::Forgotten);
+            self.drop_member(replica, None, now);
+        }
     }
 
     /// Handles the news that a replica needs the elements of its node's earlier starts no longer.

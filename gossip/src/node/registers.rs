@@ -129,6 +129,12 @@ impl Node {
         Some(Written { seq, stamp, replaced })
     }
 
+    /// Keeps tombstones beyond [`Config::tombstone_ttl`](crate::Config::tombstone_ttl) until this time, because a
+    /// node may return that has been away for longer.
+    pub fn hold_tombstones(&mut self, until: Instant) {
+        self.tombstones_until = Some(until);
+    }
+
     /// Notes the time of the wall clock, in milliseconds since 1970. Call this regularly. Stamps that are more than a
     /// day ahead of it are compared as usual, and a write here is later than the entry it replaces; but they do not
     /// push all stamps of this node ahead. Before the first call all stamps are believed.
@@ -333,8 +339,12 @@ impl Node {
             {
                 let sink = &mut tell(&mut self.events, set);
                 registers.prune(lanes, is_everywhere, now, sink);
-                let expiry =
-                    Expiry { acknowledged, retired_ttl: config.retired_ttl, max: config.max_tombstones };
+                let expiry = Expiry {
+                    acknowledged,
+                    retired_ttl: config.retired_ttl,
+                    max: config.max_tombstones,
+                    is_held: self.tombstones_until > Some(now),
+                };
                 self.counters.tombstones_early += registers.expire(lanes, expiry, now, sink);
             }
             registers.adopt(lanes, &others, config.adoption_patience, config.tombstone_ttl, now);

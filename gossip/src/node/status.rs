@@ -169,6 +169,14 @@ impl Node {
         shown.flat_map(|(replica, lane)| lane.elements().map(move |(_, element)| (replica, element)))
     }
 
+    /// Returns the elements of one replica's lane.
+    ///
+    /// # Panics
+    /// If there is no such set.
+    pub fn elements_of(&self, set: SetId, replica: &ReplicaId) -> impl Iterator<Item = &Element> + use<'_> {
+        self.lane(set, replica).into_iter().flat_map(|lane| lane.elements().map(|(_, element)| element))
+    }
+
     /// Returns the state of a replica's lane on this node.
     pub fn applied(&self, set: SetId, replica: &ReplicaId) -> Option<Head> {
         Some(self.lane(set, replica)?.head())

@@ -77,6 +77,8 @@ pub(crate) struct Expiry {
     pub retired_ttl: Duration,
     /// Most tombstones. Above it the oldest are removed early.
     pub max: usize,
+    /// Whether tombstones stay although their time is over.
+    pub is_held: bool,
 }
 
 impl Registers {
@@ -113,7 +115,7 @@ impl Registers {
                 break;
             }
             self.tombstones.cleared.pop_front();
-            if !too_many && !self.is_alone(set, dot) {
+            if !too_many && (expiry.is_held || !self.is_alone(set, dot)) {
                 self.tombstones.cleared.push_front((now + 10 * PAUSE, dot));
                 break;
             }
@@ -126,12 +128,13 @@ impl Registers {
                 break;
             }
             self.tombstones.retired.pop_front();
-            if too_many || first.at_most <= now {
+            if too_many || first.at_most <= now && !expiry.is_held {
                 early += u64::from(self.erase(set, first.dot, sink) && first.at_most > now);
             } else if first.dot <= expiry.acknowledged && self.is_alone(set, first.dot) {
                 self.tombstones.known.push_back((now + expiry.retired_ttl, first.dot));
             } else {
-                let due = (now + 10 * PAUSE).min(first.at_most);
+                let next = now + 10 * PAUSE;
+                let due = if first.at_most > now { next.min(first.at_most) } else { next };
                 self.tombstones.retired.push_front(Retired { due, ..first });
                 break;
             }

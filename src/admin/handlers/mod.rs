@@ -1,5 +1,6 @@
 //! The handlers of requests, one file for each subject. The module `api` has the path of each.
 
+pub(super) mod backlogs;
 pub(super) mod backup;
 pub(super) mod bans;
 pub(super) mod clients;

@@ -5,7 +5,7 @@ const STALE_AFTER = 6000;
 const ASK_EVERY = 2000;
 const KEPT_EVENTS = 256;
 
-const state = { cluster: null, stats: null, former: new Map(), rates: new Map(), events: [], last: 0, heard: 0, ended: false };
+const state = { cluster: null, stats: null, former: new Map(), rates: new Map(), events: [], last: 0, heard: 0, ended: false, lost: 0 };
 let running = null;
 
 const tone = { alive: 'good', suspect: 'warn', dead: 'bad', stopped: 'warn', left: 'unknown' };
@@ -99,6 +99,7 @@ function showBadge() {
   if (state.ended) [text, className] = ['node stopped', 'bad'];
   else if (running === null) [text, className] = [element('ask').hidden ? 'paused' : 'needs a token', 'unknown'];
   else if (state.cluster && silent > STALE_AFTER) [text, className] = [`no data for ${Math.round(silent / 1000)} s`, 'bad'];
+  else if (state.lost > 0) [text, className] = [`${state.lost} acknowledged messages lost: see rumormq backlogs`, 'bad'];
   else if (state.cluster && !state.cluster.converged) [text, className] = ['behind', 'warn'];
   else if (state.cluster && present(state.cluster.members).some(member => member.state === 'suspect' || member.state === 'dead')) {
     [text, className] = ['converged, members missing', 'warn'];
@@ -249,6 +250,9 @@ async function question(signal) {
       state.stats = await answer.json();
       noteRates(state.stats.nodes);
       showStats();
+      const backlogs = await ask('/api/v1/backlogs?limit=0', signal);
+      state.lost = (await backlogs.json()).unseen_losses;
+      showBadge();
     } catch (error) {
       if (signal.aborted) return;
       console.debug(error);

@@ -103,7 +103,10 @@ impl Broker {
             self.permissions.check_read(record, client.own_id(), topic).is_err()
                 && !automatic.iter().any(|automatic| automatic.filter.matches(topic))
         });
+        session.doubt_runs();
         state.note_unsaved();
+        // Its connection asks for the next run again.
+        state.attachment.iter().for_each(|attachment| attachment.signal.waker.wake());
         drop(state);
         self.pass_on(taken, batch);
     }

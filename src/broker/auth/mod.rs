@@ -50,6 +50,11 @@ pub struct Permissions {
 }
 
 impl Permissions {
+    /// Returns what all parts of the broker use.
+    pub(crate) fn context(&self) -> &BrokerContext {
+        &self.context
+    }
+
     pub(super) fn new(context: Arc<BrokerContext>, access: Access) -> Permissions {
         Permissions {
             context,

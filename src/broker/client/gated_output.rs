@@ -18,7 +18,9 @@ pub struct DurabilityGate {
     for_disk: AtomicBool,
     /// Whether output waits for a copy on another node.
     for_copy: AtomicBool,
-    /// Whether output waits now: `for_disk` or `for_copy` is set, and the disk works.
+    /// Whether output waits because the disk is behind.
+    for_room: AtomicBool,
+    /// Whether output waits now: any of these is set, and the disk works.
     is_on: AtomicBool,
     /// Wakes the writer.
     wake: Notify,
@@ -50,6 +52,12 @@ impl DurabilityGate {
         self.resume();
     }
 
+    /// Sets whether output is held back because the disk is behind. Returns whether that is a change, which counts from
+    /// the next [`DurabilityGate::resume`].
+    pub fn note_congestion(&self, is_congested: bool) -> bool {
+        self.for_room.swap(is_congested, Ordering::Relaxed) != is_congested
+    }
+
     /// Returns whether output waits for the disk when the disk works.
     pub fn waits_for_disk(&self) -> bool {
         self.for_disk.load(Ordering::Relaxed)
@@ -62,7 +70,9 @@ impl DurabilityGate {
 
     /// Holds output back again, if there is anything to wait for.
     pub fn resume(&self) {
-        let is_on = self.waits_for_disk() || self.for_copy.load(Ordering::Relaxed);
+        let is_on = self.waits_for_disk()
+            || self.for_copy.load(Ordering::Relaxed)
+            || self.for_room.load(Ordering::Relaxed);
         self.is_on.store(is_on, Ordering::Release);
     }
 

@@ -70,6 +70,11 @@ impl ClientState {
         }
     }
 
+    /// Notes a change of the queue that no client learns of.
+    pub fn note_stored_form(&mut self) {
+        self.stored_copy.iter_mut().filter(|copy| !copy.is_will_only).for_each(|copy| copy.note());
+    }
+
     /// Notes that the client has connected. Messages that are sent with CONNACK wait until the session is stored.
     pub fn note_opened(&mut self) {
         if let Some(copy) = &mut self.stored_copy {

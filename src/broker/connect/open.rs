@@ -14,6 +14,7 @@ use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, Client, ClientState};
 use crate::broker::sessions::{ConnectionRecord, PendingWill, SessionRecord};
 use crate::broker::{Broker, Limits, Sessions, observe};
+use crate::cluster::handover::Wanted;
 use crate::cluster::wall_clock_ms;
 use crate::codec;
 use crate::codec::packet::{
@@ -255,6 +256,7 @@ impl Broker {
         state.take_over();
         let mounted = self.will(connect, &identity);
         state.session.mount(identity.mountpoint());
+        let was_transient = state.record.expiry.is_zero();
         state.record.handle_connect(identity, mounted, self.session_expiry(connect));
         self.sessions.set_token_timer(client, &mut state);
         state.record.asked_at = attachment.waits_since.or(Some(batch.now));
@@ -281,7 +283,11 @@ impl Broker {
         state.note_opened();
         state.send_connack(connack, &self.storage.gate);
         let is_subscribed = !state.record.subscriptions.is_empty();
+        let begins_to_last = is_subscribed && was_transient && !state.record.expiry.is_zero();
+        let lasting: Vec<_> =
+            state.record.subscriptions.keys().take_while(|_| begins_to_last).cloned().collect();
         drop(state);
+        cluster.filter(|_| begins_to_last).inspect(|cluster| cluster.let_interest_last(&lasting, batch.now));
         let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
         if is_subscribed {
             let shared = self.shares.note_presence(client, batch.now);
@@ -289,7 +295,7 @@ impl Broker {
         }
         if let Some(cluster) = cluster {
             // The session is visible here before it is claimed. So a node that claims it later finds it.
-            let claimed = cluster.claim_session(client.id(), connect.clean_start, batch.now);
+            let claimed = cluster.claim_session(client.id(), self.wanted(connect), batch.now);
             client.end_claim(claimed.stamp);
             cluster.offer_to_owner(client.id(), claimed.stamp);
             // A node that cannot be reached may have another session of this client. It may not have been noticed yet
@@ -405,6 +411,11 @@ impl Broker {
             }
         }
         true
+    }
+
+    /// Returns the kind of session for which a client connects.
+    pub(super) fn wanted(&self, connect: &Connect<'_>) -> Wanted {
+        Wanted { discard: connect.clean_start, is_transient: self.session_expiry(connect).is_zero() }
     }
 
     fn session_expiry(&self, connect: &Connect<'_>) -> Duration {

@@ -158,8 +158,8 @@ impl Broker {
         }
         self.check_will(connect, id, &identity, *peer)?;
         let will = self.permissions.ask_about_will(connect, &identity, attachment);
-        let (cluster, clean_start) = (self.context.cluster.get().cloned(), connect.clean_start);
-        let ask = move |id: &str| cluster?.ask_for_session(id, clean_start, clock::now());
+        let (cluster, wanted) = (self.context.cluster.get().cloned(), self.wanted(connect));
+        let ask = move |id: &str| cluster?.ask_for_session(id, wanted, clock::now());
         let awaited: Option<Wait<Awaited>> = match self.follow(&whole_id, signal) {
             Some(mut follower) => Some(Box::pin(async move {
                 follower.wait().await;

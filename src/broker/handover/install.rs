@@ -11,11 +11,11 @@ use super::record::PortableRecord;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::persistence::Clocks;
 use crate::broker::publish::Subscriber;
 use crate::broker::sessions::{Ancestry, Fresh};
 use crate::cluster::host::MalformedSession;
 use crate::machine::clock;
+use crate::machine::clock::Clocks;
 use crate::session::Session;
 use crate::session::image::NUMBER_MAX;
 use crate::session::pending_replays::SessionPart;
@@ -31,7 +31,7 @@ const RESTORED_WILL_WAITS: Duration = Duration::from_secs(3);
 /// Where an image comes from.
 pub enum ImageSource<'a> {
     /// This node's disk, where it has this number.
-    Disk(u64, SavedMessages),
+    Disk(u64, Box<SavedMessages>),
     /// Its former owner. Messages of the origins in the list may still be on their way here.
     Move(&'a [u64]),
     /// The copy of a lost node, with the publishes that this node would still have got.
@@ -79,7 +79,8 @@ impl Broker {
             self.routing.route(filter, Subscriber(client.clone()), *subscription, false);
         }
         let filters: Vec<_> = subscriptions.into_keys().collect();
-        let routed_by = self.context.cluster.get().map_or(0, |it| it.add_interest(&filters, &filters, now));
+        let routed_by =
+            self.context.cluster.get().map_or(0, |it| it.add_interest(&filters, &filters, true, now));
         drop(changing);
         Ok((client, routed_by))
     }
@@ -147,7 +148,7 @@ impl Broker {
         match source {
             ImageSource::Disk(number, saved) => {
                 state.session.doubt_unreleased();
-                self.storage.tie_to_restored(client, &mut state, number, saved);
+                self.storage.tie_to_restored(client, &mut state, number, *saved);
             }
             ImageSource::Move(missing) => state.session.finish_arrival(missing),
             ImageSource::Copy(_) | ImageSource::Backup => state.session.finish_arrival(&[]),
@@ -162,6 +163,7 @@ impl Broker {
         let earliest = if is_restored { now + RESTORED_WILL_WAITS } else { now };
         self.install_will(client, &mut state, &head, earliest, clocks);
         client.set_claim(claim);
+        state.tend_backlog(client, &self.context);
         drop(state);
         let former = self.sessions.registry.replace_if(client.clone(), |former| is_older(former, claim));
         match former.map_err(|_| MalformedSession)? {

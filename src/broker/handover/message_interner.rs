@@ -7,6 +7,7 @@ use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 
+use crate::backlog::Run;
 use crate::broker::Broker;
 use crate::message::{DeliveryToken, Message, PortableToken};
 use crate::session::image::Accept;
@@ -46,6 +47,10 @@ impl Accept for Broker {
             Some(cluster) => cluster.accept_token(token),
             None => DeliveryToken::local(Arc::new(token.share)),
         }
+    }
+
+    fn accept_run(&self, run: &Run) -> Option<Run> {
+        run.link(&self.context.blocks)
     }
 
     fn accept_message(&self, message: Message) -> Arc<Message> {

@@ -7,6 +7,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::replays::with_session_here;
 use super::{ImageSource, PortableRecord, SessionImage};
+use crate::backlog::{BlockRef, Run};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::{Occasion, deliver_copy};
@@ -18,6 +19,7 @@ use crate::cluster::host::{
 use crate::cluster::origin_of;
 use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
+use crate::machine::clock::Clocks;
 use crate::message::QueuedMessage;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::router::CombinedOptions;
@@ -263,10 +265,16 @@ impl Departing for Kept {
             broker.sessions.cancel_timer(timer);
         }
         state.record.timers.allocate().will_due = timer.map(TimerKey::at);
-        let SessionImage { mut head, body, mut ancestry } = state.export(&self.client, own, reached, now);
+        let SessionImage { mut head, mut body, mut ancestry } = state.export(&self.client, own, reached, now);
         head.claim = self.claim.0;
         head.will.take_if(|_| timer.is_none()); // Only a will that waits for its delay moves.
         ancestry.fresh.take_if(|fresh| !self.broker.upgrade().is_some_and(|it| it.is_fresh(fresh, now)));
+        drop(state);
+        if !body.runs.is_empty() {
+            let blocks = &self.broker.upgrade()?.context.blocks;
+            blocks.lend(body.runs.iter().flat_map(Run::blocks).map(BlockRef::name));
+            body = if protocol <= 4 { body.without_runs(blocks, Clocks::read())? } else { body };
+        }
         SessionImage { head, body: body.into_portable(now), ancestry }.write(protocol)
     }
 

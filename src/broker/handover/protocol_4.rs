@@ -6,12 +6,16 @@ use serde::{Deserialize, Serialize};
 
 use super::image::{PortableWill, SessionHead, SessionImage};
 use super::record::{PortableRecord, PortableSubscriptions};
+use crate::backlog::PublishSet;
 use crate::broker::sessions::Ancestry;
 use crate::codec::packet::PacketId;
 use crate::message::PublishId;
 use crate::session::InFlight;
 use crate::session::image::{MessageImage, MessageProgress, PortableQueued};
 use crate::session::pending_replays::PendingReplaysState;
+
+/// The most publishes that such a node notes.
+const SEEN_MAX: usize = 1 << 16;
 
 /// A session. The listener of its client follows, if there is any.
 #[derive(Serialize, Deserialize)]
@@ -31,15 +35,16 @@ struct MovingSession {
     replays: PendingReplaysState,
 }
 
+/// Writes an image that has no runs.
 pub fn write(image: SessionImage<PortableQueued>) -> Option<Vec<u8>> {
-    let SessionImage { head, body: MessageImage { progress, mut messages, seen }, .. } = image;
+    let SessionImage { head, body: MessageImage { progress, mut messages, seen, .. }, .. } = image;
     let record = PortableRecord::read(&head.record).ok()?;
     let session = MovingSession {
         first: progress.first,
         queue: messages.split_off(&progress.queue_from).into_values().collect(),
         window: progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number))).collect(),
         unreleased: progress.unreleased,
-        seen,
+        seen: seen.map(|seen| seen.iter().take(SEEN_MAX).collect()),
         unused: 0,
         unreleased_elsewhere: progress.unreleased_elsewhere,
         head: Some((head.claim, record.username, record.is_node, record.subscriptions)),
@@ -77,7 +82,10 @@ pub fn read(bytes: &[u8]) -> Option<SessionImage<PortableQueued>> {
     };
     Some(SessionImage {
         head: SessionHead { claim, record: record.write(), will: session.will, ..SessionHead::default() },
-        body: MessageImage { progress, messages, seen: session.seen },
+        body: MessageImage {
+            seen: session.seen.map(PublishSet::from_iter),
+            ..MessageImage::new(progress, messages)
+        },
         ancestry: Ancestry::default(),
     })
 }
@@ -110,8 +118,8 @@ mod tests {
             replays: Some(PendingReplaysState::default()),
             held: Vec::new(),
         };
-        let seen = Some(vec![PublishId { origin: 1, number: 2 }]);
-        let body = MessageImage { progress, messages: (1..=4).map(queued).collect(), seen };
+        let seen = Some(PublishSet::from_iter([PublishId { origin: 1, number: 2 }]));
+        let body = MessageImage { progress, messages: (1..=4).map(queued).collect(), runs: Vec::new(), seen };
         let image = || SessionImage {
             head: SessionHead { claim: 7, record: record.write(), ..SessionHead::default() },
             body: body.clone().into_portable(Instant::now()),

@@ -51,7 +51,11 @@ impl ReplayHost for ClusterHost {
         }
         batch.flush();
         batch.report(&broker.context.metrics);
-        broker.sessions.with_resident(id, |state| state.session.restore_order()).is_some()
+        let restore_order = |state: &mut ClientState| {
+            state.session.restore_order();
+            state.note_stored_form();
+        };
+        broker.sessions.with_resident(id, restore_order).is_some()
     }
 
     fn await_origins(&self, id: &str, origins: &[u64]) {
@@ -84,6 +88,10 @@ impl ReplayHost for ClusterHost {
 pub(super) fn with_session_here<T>(client: &Client, work: impl FnOnce(&mut ClientState) -> T) -> Option<T> {
     let mut state = client.lock();
     let done = state.record.is_here().then(|| work(&mut state))?;
+    // The next run may be another one now. The connection asks for it.
+    if let Some(attachment) = state.attachment.as_ref().filter(|_| state.session.backlog().has_runs()) {
+        attachment.signal.waker.wake();
+    }
     drop(state);
     client.flush_uncounted(clock::now());
     Some(done)

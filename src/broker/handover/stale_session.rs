@@ -13,14 +13,16 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::{PortableRecord, SessionImage};
+use crate::backlog::Item;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::persistence::Clocks;
 use crate::broker::publish::Subscriber;
 use crate::broker::sessions::{Ancestry, Fresh, SessionRecord};
 use crate::cluster::host::{ClientAwareness, MalformedSession, Merged};
 use crate::machine::clock;
+use crate::machine::clock::Clocks;
+use crate::message::PublishId;
 use crate::message::QueuedMessage;
 use crate::router::MatchOptions;
 use crate::session::Session;
@@ -191,31 +193,29 @@ impl Broker {
         session.forget_delivered(&version, &body, &ancestry.version);
         state.note_record_unsaved();
         drop(state);
-        let is_sent_here = |number: u64, queued: &QueuedMessage| {
-            let Some(publish) = queued.message.publish.filter(|_| queued.token.is_none()) else {
-                return false;
+        let is_known = |number: u64, publish: Option<PublishId>| {
+            let is_sent_here = |publish: PublishId| {
+                let is_later = |fresh: Fresh| {
+                    !(1..=fresh.last).contains(&number) && fresh.restored_on != Some(publish.origin)
+                };
+                let is_earlier = had_below.get(&publish.origin).is_some_and(|below| publish.number < *below);
+                descends && (is_earlier || ancestry.fresh.is_some_and(is_later))
             };
-            let is_later = |fresh: Fresh| {
-                !(1..=fresh.last).contains(&number) && fresh.restored_on != Some(publish.origin)
-            };
-            let is_earlier = had_below.get(&publish.origin).is_some_and(|below| publish.number < *below);
-            descends && (is_earlier || ancestry.fresh.is_some_and(is_later))
+            ancestry.version.dot(number).is_some_and(|dot| version.has_had(dot))
+                || publish.is_some_and(is_sent_here)
         };
-        for (number, queued) in body.into_undelivered(now) {
-            if ancestry.version.dot(number).is_some_and(|dot| version.has_had(dot))
-                || is_sent_here(number, &queued)
+        body.runs.retain(|run| !version.has_had_all(&ancestry.version, run.first(), run.last()));
+        let unknown = body.into_undelivered(now).filter_map(|(number, item)| match &item {
+            Item::Loose(queued)
+                if is_known(number, queued.message.publish.filter(|_| queued.token.is_none())) =>
             {
                 queued.consume();
-                continue;
+                None
             }
-            let state = client.lock();
-            if !state.record.is_here() {
-                return Err(MalformedSession); // The next owner knows which messages this session had.
-            }
-            if !self.deliver_moved(client, state, &queued, MessageSource::StaleSession, batch) {
-                self.pass_on(vec![queued], batch);
-            }
-        }
+            Item::Stub(stub) if is_known(number, stub.publish) => None,
+            _ => Some(item),
+        });
+        self.deliver_stale(client, unknown, batch)?;
         let mut state = client.lock();
         state.session.restore_order();
         let own = state.record.lineage.ancestry.allocate();
@@ -223,6 +223,32 @@ impl Broker {
         own.version.merge(&ancestry.version);
         own.notes.will_of = own.notes.will_of.max(ancestry.notes.will_of);
         state.note_record_unsaved();
+        state.tend_backlog(client, &self.context);
+        Ok(())
+    }
+
+    /// Gives a session the messages of another holding. Returns an error if the session moves or ends meanwhile.
+    fn deliver_stale(
+        &self,
+        client: &Arc<Client>,
+        items: impl Iterator<Item = Item<QueuedMessage>>,
+        batch: &mut Batch,
+    ) -> Result<(), MalformedSession> {
+        let mut items = items.peekable();
+        while let Some(item) = items.next() {
+            let mut state = client.lock();
+            if !state.record.is_here() {
+                return Err(MalformedSession); // The next owner knows which messages this session had.
+            }
+            match item {
+                Item::Stub(first) => state.session.absorb_stubs(first.with_following(&mut items)),
+                Item::Loose(queued) => {
+                    if !self.deliver_moved(client, state, &queued, MessageSource::StaleSession, batch) {
+                        self.pass_on(vec![queued], batch);
+                    }
+                }
+            }
+        }
         Ok(())
     }
 
@@ -322,7 +348,7 @@ impl Broker {
         state.note_record_unsaved();
         drop(state);
         let cluster = self.context.cluster.get().filter(|_| !added.is_empty());
-        let routed_by = cluster.map(|cluster| cluster.add_interest(&added, &added, now));
+        let routed_by = cluster.map(|cluster| cluster.add_interest(&added, &added, true, now));
         drop(changing);
         if !added.is_empty() || !ended.is_empty() {
             let (added_count, ended_count) = (added.len(), ended.len());

@@ -5,6 +5,7 @@ use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, 
 
 use super::disconnects::DisconnectReason;
 use crate::access::Denial;
+use crate::backlog::LossReason;
 
 /// The metrics of the broker. Frequent counters are updated once a turn, not once a message.
 #[derive(Debug)]
@@ -29,6 +30,8 @@ pub struct Metrics {
     pub messages_delivered: [IntCounter; 3],
     /// Copies dropped, by reason.
     pub messages_dropped: IntCounterVec,
+    /// Acknowledged messages that were lost, by reason.
+    pub messages_lost: IntCounterVec,
     /// Time from reading a publish until it is written to its subscribers on this node.
     pub delivery_seconds: Histogram,
     /// Bytes read from clients.
@@ -101,7 +104,8 @@ const ABUSE_LIMITS: [&str; 11] = [
 ];
 
 /// The reasons for dropped messages that are known in advance.
-const DROPPED: [&str; 13] = [
+const DROPPED: [&str; 14] = [
+    "backlog_full",
     "delayed_full",
     "denied",
     "disk_full",
@@ -168,6 +172,8 @@ impl Metrics {
             counters("messages_delivered_total", "Messages given to local subscribers.", &["qos"]);
         let dropped =
             counters("messages_dropped_total", "Messages not delivered, or not retained.", &["reason"]);
+        let lost =
+            counters("messages_lost_total", "Acknowledged messages that will never arrive.", &["reason"]);
         let connects = counters("connect_total", "CONNECT packets, by result.", &["result"]);
         let authentications =
             counters("auth_total", "Clients that had to prove who they are, by result.", &["result"]);
@@ -223,6 +229,7 @@ impl Metrics {
             messages_received: by_qos(&received),
             messages_delivered: by_qos(&delivered),
             messages_dropped: with(dropped, &DROPPED),
+            messages_lost: with(lost, &LossReason::ALL.map(LossReason::label)),
             bytes_in: bytes.with_label_values(&["in"]),
             bytes_out: bytes.with_label_values(&["out"]),
             packets_in: PACKETS_IN.map(|name| packets.with_label_values(&["in", name])),

@@ -1,15 +1,22 @@
 //! Backups: sessions and retained messages in a form that a node takes back later, or that another cluster takes over.
 //!
 //! Sessions are written as to the disk, but without their wills: these would be published when the backup is taken
-//! back. Messages that several sessions have are written once for each [`SessionsBackup`].
+//! back. Messages that several sessions have are written once for each [`SessionsBackup`]. A long backlog goes on in
+//! further ones, as entries without a client identifier.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use parking_lot::Mutex;
+
 use rumormq_gossip::{Entry, Stamp};
 
+use super::entries::read_both;
 use super::{Clocks, SavedMessage, write};
+use crate::backlog::Blocks;
+use crate::backlog::Run;
 use crate::broker::Broker;
+use crate::broker::batch::Batch;
 use crate::broker::client::Client;
 use crate::broker::handover::{ImageSource, PortableRecord, SessionHead, SessionImage};
 use crate::broker::retained::value;
@@ -17,13 +24,24 @@ use crate::cluster::RetainAt;
 use crate::cluster::host::MalformedSession;
 use crate::machine::clock;
 use crate::message::Message;
+use crate::message::QueuedMessage;
 use crate::session::image::{MessageImage, MessageProgress};
 use crate::session::saved::SavedQueued;
 use crate::topic::discouraged_character;
 
-/// A session's record, its progress, and its messages. Each message has its number in the session, its index in the
-/// backup, and how the session has it.
-type SavedSession = (Vec<u8>, MessageProgress, Vec<(u64, usize, SavedQueued)>);
+/// A session's record, its progress, and its messages. If its backlog goes on, the number of the next message follows.
+type SavedSession = (Vec<u8>, MessageProgress, SavedMessages);
+/// A further part of a backlog: the client, the number of its first message, its messages, and that of the next part.
+type SavedPart = (String, u64, SavedMessages, Option<u64>);
+/// Messages, each with its number in the session, its index in the backup, and how the session has it.
+type SavedMessages = Vec<(u64, usize, SavedQueued)>;
+
+/// The bytes of runs after which a part of a backlog ends.
+const PART_BYTES: usize = 4 << 20;
+
+/// The sessions that were taken from a backup and whose backlogs go on, each with the number of its next message there.
+#[derive(Debug, Default)]
+pub(in crate::broker) struct Imports(Mutex<HashMap<String, u64>>);
 
 /// Some sessions, with the messages that they have.
 #[derive(Default)]
@@ -37,26 +55,53 @@ pub struct SessionsBackup {
     bytes: usize,
 }
 
+/// The error for a session whose messages are still on their way from another node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct IncompleteBacklog;
+
 impl SessionsBackup {
     /// Adds a client's session, unless it ends with its connection, or belongs to a part of the node such as a bridge.
-    pub fn add(&mut self, client: &Client) {
+    /// With `from`, it adds only the part of its backlog that begins there. Returns where the next part begins.
+    pub fn add(
+        &mut self,
+        client: &Client,
+        from: Option<u64>,
+        blocks: &Blocks,
+    ) -> Result<Option<u64>, IncompleteBacklog> {
         let clocks = Clocks::read();
-        let (record, MessageImage { progress, messages, .. }) = {
+        let (record, mut image) = {
             let state = client.lock();
             let record = &state.record;
             if !record.is_here() || record.expiry.is_zero() || record.identity.is_node() {
-                return;
+                return Ok(None);
             }
             (PortableRecord::of(record).write(), state.session.image(clocks.now))
         };
-        let queued = messages.into_iter().map(|(number, queued)| {
+        let (first, mut bytes) = (from.unwrap_or(0), 0);
+        image.runs.retain(|run| run.last() >= first);
+        let has_room = |run: &&Run| {
+            bytes += run.bytes();
+            bytes - run.bytes() < PART_BYTES
+        };
+        let count = image.runs.iter().take_while(has_room).count();
+        let next = image.runs.drain(count..).next().map(|run| run.first());
+        let MessageImage { progress, messages, .. } =
+            image.without_runs(blocks, clocks).ok_or(IncompleteBacklog)?;
+        let part =
+            messages.into_iter().filter(|(number, _)| (first..next.unwrap_or(u64::MAX)).contains(number));
+        let queued = part.map(|(number, queued)| {
             let how = SavedQueued::of(&queued);
             (number, self.place(queued.message, clocks), how)
         });
-        let session: SavedSession = (record, progress, queued.collect());
-        let session = write(&session);
-        self.bytes += client.id().len() + session.len();
-        self.sessions.push((client.id().to_owned(), session));
+        let (id, queued): (_, SavedMessages) = (client.id().to_owned(), queued.collect());
+        let entry = match (from, next) {
+            (None, None) => (id, write(&(record, progress, queued))),
+            (None, next) => (id, write(&((record, progress, queued), next))),
+            (Some(from), next) => (String::new(), write(&(id, from, queued, next))),
+        };
+        self.bytes += entry.0.len() + entry.1.len();
+        self.sessions.push(entry);
+        Ok(next)
     }
 
     /// Returns the size of the backup so far.
@@ -80,6 +125,13 @@ impl SessionsBackup {
 pub struct RestoredMessages(Vec<Option<Arc<Message>>>);
 
 impl RestoredMessages {
+    /// Returns those of a session's messages that have not expired, with their numbers in the backup.
+    fn queued(&self, saved: SavedMessages) -> impl Iterator<Item = (u64, QueuedMessage)> {
+        saved.into_iter().filter_map(|(number, place, how)| {
+            Some((number, how.into_queued(0, self.0.get(place)?.clone()?)?))
+        })
+    }
+
     /// Reads the messages.
     ///
     /// # Errors
@@ -103,6 +155,11 @@ pub enum NotRestored {
     /// The session cannot be read.
     #[error("a session in the backup cannot be read: the backup is damaged, or from a newer version")]
     Malformed,
+    /// The session has moved or ended before all of its backlog was back.
+    #[error(
+        "a client has gone to another node before all its messages were back: kick it, and import the backup again while it is away"
+    )]
+    Gone,
     /// The node has as many sessions as the limit allows.
     #[error("the node has as many sessions as max_sessions allows: raise it, and import the backup again")]
     Full,
@@ -131,8 +188,8 @@ impl Broker {
         session: &[u8],
         messages: &RestoredMessages,
     ) -> Result<(), NotRestored> {
-        let (record, mut progress, queued): SavedSession =
-            postcard::from_bytes(session).map_err(|_| NotRestored::Malformed)?;
+        let ((record, mut progress, queued), next): (SavedSession, Option<u64>) =
+            read_both(session).ok_or(NotRestored::Malformed)?;
         if id.is_empty() || id.len() > usize::from(u16::MAX) || discouraged_character(id).is_some() {
             return Err(NotRestored::Malformed);
         }
@@ -140,19 +197,44 @@ impl Broker {
         if self.sessions.registry.len() >= limits.max_sessions {
             return Err(NotRestored::Full);
         }
-        let queued = queued.into_iter().filter_map(|(number, place, how)| {
-            let message = messages.0.get(place)?.clone()?;
-            Some((number, how.into_queued(0, message)?))
-        });
         progress.replays = None; // The origins of the earlier cluster owe this session nothing any more.
-        let body = MessageImage::new(progress, queued.collect());
+        let body = MessageImage::new(progress, messages.queued(queued).collect());
         let cluster = self.context.cluster.get().ok_or(NotRestored::Malformed)?;
         // The record is checked before the claim, because other nodes learn of the claim.
         PortableRecord::read(&record)?.into_record()?;
         let claim = cluster.claim_missing(id, clock::now()).ok_or(NotRestored::Exists)?;
         let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
         let image = SessionImage { head, body, ancestry: Default::default() };
-        Ok(self.create_from_image(image, claim, ImageSource::Backup)?)
+        self.create_from_image(image, claim, ImageSource::Backup)?;
+        self.imports.0.lock().extend(next.map(|next| (id.to_owned(), next)));
+        Ok(())
+    }
+
+    /// Appends a further part of a backlog from a backup, if its session was taken from there and lacks this part.
+    ///
+    /// # Errors
+    /// The part cannot be read, or its session has moved or ended.
+    pub fn restore_backup_part(&self, part: &[u8], messages: &RestoredMessages) -> Result<(), NotRestored> {
+        let (id, from, queued, next): SavedPart =
+            postcard::from_bytes(part).map_err(|_| NotRestored::Malformed)?;
+        let mut imports = self.imports.0.lock();
+        if imports.get(&id) != Some(&from) {
+            return Ok(());
+        }
+        imports.remove(&id);
+        let client = self.sessions.registry.find(&id).ok_or(NotRestored::Gone)?;
+        let (mut batch, mut state) = (Batch::new(clock::now()), client.lock());
+        if !state.record.is_here() {
+            return Err(NotRestored::Gone);
+        }
+        state.session.append_imported(messages.queued(queued).map(|(_, queued)| queued), batch.now);
+        state.note_stored_form();
+        state.tend_backlog(&client, &self.context);
+        batch.touch_locked(&client, &mut state);
+        drop(state);
+        batch.finish(&self.context.metrics);
+        imports.extend(next.map(|next| (id, next)));
+        Ok(())
     }
 }
 

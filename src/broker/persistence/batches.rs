@@ -22,7 +22,7 @@ struct Numbers {
     /// The last batch of each earlier start.
     restored: BTreeMap<ReplicaId, u64>,
     last: u64,
-    /// Whether a new keeper has still to get `restored`.
+    /// Whether a new keeper or the disk has still to get `restored`.
     resends: bool,
 }
 
@@ -33,9 +33,11 @@ impl Batches {
         state: &StateFile,
         unreadable: &mut usize,
     ) -> Result<Option<ReplicaId>, StoreError> {
-        let restored = &mut self.0.lock().restored;
+        let Numbers { restored, resends, .. } = &mut *self.0.lock();
+        // A damaged state may lack any batch, so that every copy counts as newer.
+        *resends = !state.damage().is_empty();
         for_each(state, BATCHES, unreadable, |start, last: u64| {
-            restored.insert(postcard::from_bytes(start).ok()?, last);
+            restored.insert(postcard::from_bytes(start).ok()?, if *resends { 0 } else { last });
             Some(())
         })?;
         Ok(restored.last_key_value().map(|(start, _)| start.clone()))

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
+use super::Clocks;
 use super::entries::{for_each_raw, read_both, write};
-use super::{Clocks, Unsaved};
 use crate::broker::Storage;
+use crate::cluster::forward::StreamChange;
 use crate::cluster::forward::wire::Publication;
 use crate::cluster::forward::{SavedForward, StreamKey, StreamName};
 use crate::message::Message;
@@ -18,6 +19,11 @@ use crate::store::{Changes, StateFile, StoreError, Table};
 pub(super) const BUFFERED: Table = Table("buffered");
 /// Inherited streams: a [`SavedBuffered`] by the [`StreamName`] and the position in the stream.
 pub(super) const INHERITED: Table = Table("inherited");
+
+/// The runs of this node's own streams, with keys like those of [`BUFFERED`].
+pub(super) const BUFFERED_RUNS: Table = Table("buffered_runs");
+/// The runs of inherited streams, with keys like those of [`INHERITED`].
+pub(super) const INHERITED_RUNS: Table = Table("inherited_runs");
 
 /// How a message waits for a node.
 #[derive(Serialize, Deserialize)]
@@ -44,32 +50,40 @@ impl SavedBuffered {
     }
 }
 
-impl Unsaved {
-    /// Adds a forward to `changes`, or its removal.
-    pub(super) fn put_forward(
+impl Storage {
+    /// Adds a change of a stream to `changes`.
+    pub(super) fn put_stream_change(
         &self,
         changes: &mut Changes,
-        (stream, sequence): (StreamKey<'_>, u64),
-        forward: Option<SavedForward>,
+        stream: StreamKey<'_>,
+        change: StreamChange,
         clocks: Clocks,
     ) {
-        self.begin(1);
+        let name = || match stream {
+            StreamKey::Own(to) => (BUFFERED, BUFFERED_RUNS, to.as_str().as_bytes().to_vec()),
+            StreamKey::Inherited(name) => (INHERITED, INHERITED_RUNS, write(name)),
+        };
+        let (sequence, forward) = match change {
+            StreamChange::Single(sequence, forward) => (sequence, forward),
+            StreamChange::Runs(runs) if runs.added.is_empty() && runs.removed.is_empty() => return,
+            StreamChange::Runs(runs) => {
+                let (_, table, name) = name();
+                self.unsaved.begin(1);
+                return self.put_runs(changes, (table, &name), runs);
+            }
+        };
+        self.unsaved.begin(1);
         let saved = forward.map(|SavedForward { publication, message, since }| SavedBuffered {
-            message: self.sessions.put_message(changes, &message, clocks),
+            message: self.unsaved.sessions.put_message(changes, &message, clocks),
             retained: publication.retained.map(|stamp| stamp.0),
             since_ms: clocks.to_past_wall_ms(since),
             number: Some(publication.number),
         });
-        let (table, name) = match stream {
-            StreamKey::Own(to) => (BUFFERED, to.as_str().as_bytes().to_vec()),
-            StreamKey::Inherited(name) => (INHERITED, write(name)),
-        };
+        let (table, _, name) = name();
         let key = [&name[..], &sequence.to_be_bytes()].concat();
         changes.set(table, &key, saved.map(|saved| write(&(&saved, saved.number))));
     }
-}
 
-impl Storage {
     /// Restores the messages that wait for other nodes. Those of the node's own streams belong to its last start.
     pub(super) fn restore_forwards(
         &self,
@@ -91,6 +105,14 @@ impl Storage {
                 sequence,
                 forward(saved),
             );
+            Some(())
+        })?;
+        for_each_raw(state, INHERITED_RUNS, unreadable, |key, value| {
+            cluster.streams.inherit_run(&read_inherited_key(key)?.0, self.read_run(value)?, true);
+            Some(())
+        })?;
+        for_each_raw(state, BUFFERED_RUNS, unreadable, |key, value| {
+            cluster.streams.restore_run(last_start?, read_buffered_key(key)?.0, self.read_run(value)?);
             Some(())
         })?;
         for_each_raw(state, INHERITED, unreadable, |key, value| {

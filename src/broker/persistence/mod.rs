@@ -1,7 +1,7 @@
 //! The state that the broker keeps on disk and restores at its next start: sessions, retained messages, and delayed
 //! messages.
 //!
-//! The broker serves from memory alone. It notes what changes (`Unsaved`). A writer regularly collects these changes
+//! The broker serves from memory, but for the [runs](crate::backlog) of long queues. It notes what changes (`Unsaved`). A writer regularly collects these changes
 //! ([`Broker::take_unsaved`]) and writes them in one batch, so the disk has a recent and consistent state of
 //! everything. Without a writer, nothing is noted.
 
@@ -15,6 +15,8 @@ mod full_sync;
 mod groups;
 mod positions;
 mod restore;
+mod retained;
+mod runs;
 mod sessions;
 mod shares;
 mod storage;
@@ -25,6 +27,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 use rumormq_gossip::{Entry, ReplicaId};
 use serde::{Deserialize, Serialize};
@@ -32,14 +35,16 @@ use serde::{Deserialize, Serialize};
 use super::client::Client;
 use super::publish::Subscriber;
 use crate::broker::Broker;
+use crate::cluster::SavedStreams;
 use crate::cluster::forward::StreamKey;
 use crate::cluster::host::WhenStored;
-use crate::cluster::{SavedStreams, wall_clock_ms};
 use crate::machine::clock;
+use crate::machine::clock::Clocks;
 use crate::message::{Message, PortableMessage};
 use crate::router::{Match, ShareGroup};
 use crate::session::pending_replays::StreamPosition;
 use crate::store::{Changes, Table};
+pub(super) use backup::Imports;
 use batches::Batches;
 pub(super) use copies::CopiedStates;
 use entries::write;
@@ -50,10 +55,8 @@ use shares::RestoredShare;
 pub use storage::Storage;
 pub(super) use wills::OrphanedWills;
 
-/// Retained messages. The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in
-/// the replicated set.
-const RETAINED: Table = Table("retained");
-/// Operators' decisions about clients, in the same form as retained messages.
+/// Operators' decisions about clients. The value is the stamp (8 bytes, little endian), followed by the value in the
+/// replicated set.
 const ACCESS: Table = Table("access");
 /// Delayed messages: a [`SavedDelayed`] by number.
 const DELAYED: Table = Table("delayed");
@@ -69,14 +72,15 @@ pub(crate) struct Unsaved {
     notes_wills: AtomicBool,
     /// Whether there is a disk. Retained messages are noted only for a disk, because other nodes need no copy of them.
     has_disk: AtomicBool,
-    /// The changed retained messages by topic. `None` stands for a topic that has no message any more.
-    retained: Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
-    /// The changed decisions of operators about clients, in the same form.
+    retained: retained::SavedRetained,
+    /// The changed decisions of operators about clients. `None` stands for a key that has no value any more.
     access: Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
     sessions: UnsavedSessions,
     positions: SavedPositions,
     batches: Batches,
     groups: groups::SavedGroups,
+    /// The new blocks of the batch that is being collected.
+    for_keeper: Mutex<Vec<(u64, Bytes)>>,
     /// Restored messages for shared subscriptions whose origins had a copy.
     restored_shares: Mutex<Vec<RestoredShare>>,
     /// The calls that wait until all changes so far are stored.
@@ -89,6 +93,8 @@ pub(crate) struct Unsaved {
     collected: AtomicUsize,
     /// Whether the last batch could not be written.
     is_failing: AtomicBool,
+    /// Whether the volume is nearly full.
+    is_short: AtomicBool,
 }
 
 /// A batch that was collected and is not stored yet.
@@ -102,6 +108,8 @@ pub struct Saving {
     pub passed_on: Vec<u8>,
     /// Whether the keeper lacked a part of these copies before this batch.
     pub is_passing: bool,
+    /// The new blocks, by their names. The keeper gets them with their runs.
+    pub blocks: Vec<(u64, Bytes)>,
 }
 
 /// Clients whose output waits for a batch, and streams whose publishers do.
@@ -138,7 +146,7 @@ impl Stored {
 
 pub use backup::{NotRestored, RestoredMessages, SessionsBackup};
 /// Returns what another node is to have of `changes`.
-pub use copies::write_changes;
+pub use copies::{write_blocks, write_changes};
 
 /// A message in a form that outlives the process.
 #[derive(Serialize, Deserialize)]
@@ -152,14 +160,6 @@ struct SavedMessage {
 struct SavedDelayed {
     due_ms: u64,
     message: SavedMessage,
-}
-
-/// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
-/// clock.
-#[derive(Clone, Copy)]
-pub(super) struct Clocks {
-    pub now: Instant,
-    wall_ms: u64,
 }
 
 impl Unsaved {
@@ -177,13 +177,6 @@ impl Unsaved {
         self.collected.fetch_add(count, Ordering::Relaxed);
     }
 
-    /// Notes a topic's new retained message, or that it has none any more.
-    pub(super) fn note_retained(&self, topic: &[u8], message: Option<&Entry>) {
-        if self.has_disk.load(Ordering::Relaxed) {
-            self.retained.lock().insert(topic.into(), message.cloned());
-        }
-    }
-
     /// Notes the value that a key has in the set of operators' decisions about clients.
     pub(super) fn note_access(&self, key: &[u8], entry: Option<&Entry>) {
         if self.has_disk.load(Ordering::Relaxed) {
@@ -191,21 +184,16 @@ impl Unsaved {
         }
     }
 
-    /// Adds the noted changes of a replicated set to `changes`.
-    fn take_entries(
-        &self,
-        changed: &Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
-        table: Table,
-        changes: &mut Changes,
-    ) {
+    /// Adds the changed decisions of operators to `changes`.
+    fn take_access(&self, changes: &mut Changes) {
         let entries = {
-            let mut changed = changed.lock();
+            let mut changed = self.access.lock();
             self.begin(changed.len());
             std::mem::take(&mut *changed)
         };
         for (key, entry) in entries {
             let write = |entry: Entry| Some([&entry.stamp().0.to_le_bytes(), entry.value()?].concat());
-            changes.set(table, &key, entry.and_then(write));
+            changes.set(ACCESS, &key, entry.and_then(write));
         }
     }
 }
@@ -224,7 +212,7 @@ impl Broker {
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
     pub fn unsaved(&self) -> usize {
         let unsaved = &self.storage.unsaved;
-        let entries = unsaved.retained.lock().len() + unsaved.access.lock().len();
+        let entries = unsaved.retained.len() + unsaved.access.lock().len();
         let of_cluster = self.context.cluster.get().map_or(0, |cluster| {
             let streams = &cluster.streams;
             cluster.handovers.unsaved_pins() + streams.unsaved_forwards() + cluster.shared.unsaved_shares()
@@ -242,11 +230,13 @@ impl Broker {
             false => Default::default(),
         };
         let clocks = Clocks::read();
+        self.storage.sweep_tombstones(clocks.now);
+        self.context.blocks.take_removed(changes);
         // All that has left a copy by now is a part of this node's own state.
         let (kept, passed_on, is_passing) = self.storage.copies.take_unsaved(full_sync.passes_on());
         let atomic = self.storage.unsaved.atomic.write();
-        self.storage.unsaved.take_entries(&self.storage.unsaved.retained, RETAINED, changes);
-        self.storage.unsaved.take_entries(&self.storage.unsaved.access, ACCESS, changes);
+        self.storage.take_retained(changes, clocks.now);
+        self.storage.unsaved.take_access(changes);
         self.delayed.take_unsaved(|number, message| {
             self.storage.unsaved.begin(1);
             let saved = message.map(|(due, message)| SavedDelayed {
@@ -262,8 +252,8 @@ impl Broker {
                 changes.set(SLOTS, client.as_bytes(), slot);
             });
             self.storage.unsaved.take_shares(cluster, changes, clocks);
-            let mut put = |stream: StreamKey<'_>, sequence, forward| {
-                self.storage.unsaved.put_forward(changes, (stream, sequence), forward, clocks);
+            let mut put = |stream: StreamKey<'_>, change| {
+                self.storage.put_stream_change(changes, stream, change, clocks)
             };
             streams = cluster.streams.save_forwards(&mut put);
             full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
@@ -279,12 +269,15 @@ impl Broker {
         }
         changes.append(kept);
         self.take_groups(changes);
+        self.storage.take_losses(changes);
+        self.context.blocks.take_unsaved(changes);
         let count = self.storage.unsaved.collected.swap(0, Ordering::Relaxed);
         Saving {
             waiting: Waiting(waiting, if covers { streams } else { SavedStreams::default() }),
             stored: Stored { positions, count, awaited, collected: Some(clocks.now) },
             passed_on,
             is_passing,
+            blocks: std::mem::take(&mut *self.storage.unsaved.for_keeper.lock()),
         }
     }
 }
@@ -367,6 +360,24 @@ impl Storage {
         self.unsaved.is_failing.load(Ordering::Relaxed)
     }
 
+    /// Notes whether the volume is nearly full. Then publishes are refused as if it failed.
+    pub fn note_short_of_space(&self, is_short: bool) {
+        self.unsaved.is_short.store(is_short, Ordering::Relaxed);
+    }
+
+    /// Returns whether the disk fails or is nearly full.
+    #[inline]
+    pub(super) fn lacks_disk(&self) -> bool {
+        self.is_disk_failing() || self.unsaved.is_short.load(Ordering::Relaxed)
+    }
+
+    /// Blocks the thread until the present state is stored, for at most `limit`. Returns whether it is.
+    pub fn await_stored(&self, limit: Duration) -> bool {
+        let (stored, is_stored) = std::sync::mpsc::channel();
+        self.when_stored(Box::new(move || _ = stored.send(())));
+        is_stored.recv_timeout(limit).is_ok() && !self.is_disk_failing()
+    }
+
     /// Returns whether a QoS 1 or 2 publish is refused because the disk fails. This is so if it is retained, or if a
     /// stored session would get it.
     #[cold]
@@ -375,7 +386,7 @@ impl Storage {
         let members = |group: &Arc<ShareGroup<Subscriber>>| {
             group.connected.iter().chain(&group.offline).any(|member| is_stored(&member.subscriber))
         };
-        self.is_disk_failing()
+        self.lacks_disk()
             && (retain
                 || matches.locals.iter().any(|local| is_stored(&local.subscriber))
                 || matches.groups.iter().any(members))
@@ -390,35 +401,5 @@ impl SavedMessage {
     fn into_message(self, clocks: Clocks) -> Option<Message> {
         let age = Duration::from_millis(clocks.wall_ms.saturating_sub(self.saved_ms));
         self.message.aged(age).into_message(clocks.now)
-    }
-}
-
-impl Clocks {
-    pub fn read() -> Clocks {
-        Clocks { now: clock::now(), wall_ms: wall_clock_ms() }
-    }
-
-    /// Returns what the wall clock will show at `at`, which is not in the past.
-    fn to_wall_ms(self, at: Instant) -> u64 {
-        let left = u64::try_from(at.saturating_duration_since(self.now).as_millis()).unwrap_or(u64::MAX);
-        self.wall_ms.saturating_add(left)
-    }
-
-    /// Returns what the wall clock has shown at `at`, which is not in the future.
-    fn to_past_wall_ms(self, at: Instant) -> u64 {
-        let ago = u64::try_from(self.now.saturating_duration_since(at).as_millis()).unwrap_or(u64::MAX);
-        self.wall_ms.saturating_sub(ago)
-    }
-
-    /// Returns when the wall clock has shown `wall_ms`, or the present if this process cannot express that.
-    fn to_past_instant(self, wall_ms: u64) -> Instant {
-        let ago = Duration::from_millis(self.wall_ms.saturating_sub(wall_ms));
-        self.now.checked_sub(ago).unwrap_or(self.now)
-    }
-
-    /// Returns when the wall clock will show `wall_ms`, or the present if that has passed.
-    pub fn to_instant(self, wall_ms: u64) -> Instant {
-        let left = Duration::from_millis(wall_ms.saturating_sub(self.wall_ms));
-        self.now.checked_add(left).unwrap_or(self.now)
     }
 }

@@ -8,9 +8,11 @@ use std::time::Instant;
 use rumormq_gossip::Stamp;
 
 use super::entries::{for_each, for_each_raw, read_both, read_number};
+use super::sessions::RUNS;
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
 use super::shares::RestoredShare;
-use super::{ACCESS, Clocks, DELAYED, RETAINED, SLOTS, SavedDelayed, SavedMessage};
+use super::{ACCESS, Clocks, DELAYED, SLOTS, SavedDelayed, SavedMessage};
+use crate::backlog::Run;
 use crate::broker::handover::{ImageSource, SessionHead, SessionImage};
 use crate::broker::sessions::{Ancestry, ForkNotes};
 use crate::broker::{Broker, Storage};
@@ -46,7 +48,8 @@ impl Broker {
     ///
     /// # Errors
     /// The file cannot be read.
-    pub fn restore(&self, state: &StateFile) -> Result<Restored, StoreError> {
+    pub fn restore(&self, state: &Arc<StateFile>) -> Result<Restored, StoreError> {
+        self.context.blocks.restore(state);
         let (clocks, mut restored) = (Clocks::read(), Restored::default());
         self.restore_replicated(state, &mut restored, clocks)?;
         for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayed| {
@@ -62,6 +65,8 @@ impl Broker {
         self.storage.restore_pins(state, &mut restored.unreadable)?;
         self.restore_sessions(state, &mut restored, clocks)?;
         self.storage.copies.restore(state, &mut restored.unreadable)?;
+        self.storage.restore_losses(state, &mut restored.unreadable)?;
+        self.context.blocks.finish_restore();
         Ok(restored)
     }
 
@@ -71,11 +76,9 @@ impl Broker {
         restored: &mut Restored,
         clocks: Clocks,
     ) -> Result<(), StoreError> {
-        let retained = entries(state, RETAINED, &mut restored.unreadable)?;
+        self.storage.restore_retained(state, restored, clocks.now)?;
         let access = entries(state, ACCESS, &mut restored.unreadable)?;
-        restored.retained = retained.len();
         if let Some(cluster) = self.context.cluster.get() {
-            cluster.restore_retained(retained.iter().map(borrow), clocks.now);
             cluster.restore_access(access.iter().map(borrow), clocks.now);
         }
         Ok(())
@@ -110,6 +113,11 @@ impl Broker {
             }
             Some(())
         })?;
+        let mut runs: HashMap<u64, Vec<Run>> = HashMap::new();
+        for_each_raw(state, RUNS, unreadable, |key, value| {
+            runs.entry(read_queued_key(key)?.0).or_default().push(self.storage.read_run(value)?);
+            Some(())
+        })?;
         let last_start = self.storage.unsaved.batches.restore(state, unreadable)?;
         self.storage.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
         self.storage.restore_shares(state, &messages, unreadable, clocks)?;
@@ -136,8 +144,14 @@ impl Broker {
                 .map(|messages| RestoredShare { client: head.client.clone(), messages });
             self.storage.unsaved.restored_shares.lock().extend(shares);
             let image = progress.map(|(progress, version)| {
+                let version = if state.damage().is_empty() { version } else { version.damaged() };
                 let ancestry = Ancestry { version, notes, ..Ancestry::default() };
-                SessionImage { head, body: MessageImage::new(progress, messages), ancestry }
+                SessionImage {
+                    head,
+                    body: MessageImage::new(progress, messages)
+                        .with_runs(runs.remove(&number).unwrap_or_default()),
+                    ancestry,
+                }
             });
             match image.map(|image| self.restore_session(number, image, clocks.now)) {
                 Some(Ok(())) => restored.sessions += 1,
@@ -156,7 +170,7 @@ impl Broker {
         let SessionHead { claim, discard_below, .. } = image.head;
         let connected = Stamp(image.rank().connected);
         let (client, source) =
-            (image.head.client.clone(), ImageSource::Disk(number, SavedMessages::of(&image.body)));
+            (image.head.client.clone(), ImageSource::Disk(number, Box::new(SavedMessages::of(&image.body))));
         self.create_from_image(image, Stamp(claim), source)?;
         if let Some(cluster) = self.context.cluster.get() {
             cluster.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
@@ -185,7 +199,11 @@ fn borrow((key, value, stamp): &SavedEntry) -> (&[u8], &[u8], Stamp) {
 }
 
 /// Returns the entries of a replicated set from a table.
-fn entries(state: &StateFile, table: Table, unreadable: &mut usize) -> Result<Vec<SavedEntry>, StoreError> {
+pub(super) fn entries(
+    state: &StateFile,
+    table: Table,
+    unreadable: &mut usize,
+) -> Result<Vec<SavedEntry>, StoreError> {
     let mut entries = Vec::new();
     state.for_each(table, |key, bytes| match bytes.split_first_chunk() {
         Some((stamp, value)) => {

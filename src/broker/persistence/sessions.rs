@@ -35,6 +35,8 @@ pub(super) const PROGRESS: Table = Table("progress");
 /// is the number of the message in [`MESSAGES`] and a [`SavedQueued`]. For a message of a shared subscription,
 /// the origin that keeps a copy of it follows.
 pub(super) const QUEUED: Table = Table("queued");
+/// The further messages of sessions: a [run](crate::backlog::Run) by the session's number and that of the run's first message.
+pub(super) const RUNS: Table = Table("runs");
 /// The messages of sessions: a [`SavedMessage`] by number.
 pub(super) const MESSAGES: Table = Table("messages");
 
@@ -216,12 +218,13 @@ impl Broker {
         changes: &mut Changes,
         clocks: Clocks,
     ) {
-        let (Difference { progress, added, removed }, record, version) = match change {
+        let (Difference { progress, added, removed, runs }, record, version) = match change {
             SessionChange::Will(will) => return put_will(session, will, changes),
             SessionChange::Ended(messages) => {
                 changes.remove(SESSIONS, &session.to_be_bytes());
                 changes.remove(PROGRESS, &session.to_be_bytes());
                 messages.numbers().for_each(|number| changes.remove(QUEUED, &queued_key(session, number)));
+                messages.runs().for_each(|run| changes.remove(RUNS, &queued_key(session, run.first())));
                 return;
             }
             SessionChange::Changed { difference, record, version } => (difference, record, version),
@@ -238,6 +241,7 @@ impl Broker {
         for (number, queued) in added {
             self.storage.unsaved.sessions.add(changes, session, (number, &queued), clocks);
         }
+        self.storage.put_runs(changes, (RUNS, &session.to_be_bytes()), runs);
         if let Some(progress) = progress {
             changes.put(PROGRESS, &session.to_be_bytes(), write(&(progress, version)));
         }
@@ -282,7 +286,9 @@ fn compare(client: &Client, series: u64, clocks: Clocks) -> Option<(u64, Session
     ancestry.version.rank.changes +=
         u64::from(ancestry.is_served && (copy.is_record_changed || difference.progress.is_some()));
     if is_complete {
-        difference = Difference { removed: difference.removed, ..messages.saved(&copy.messages) };
+        let whole = messages.saved(&copy.messages);
+        (difference.progress, difference.added, difference.runs.added) =
+            (whole.progress, whole.added, whole.runs.added);
     }
     let is_record_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
     if difference.progress.is_none() && (begins_line || is_record_changed) {

@@ -20,10 +20,10 @@ pub struct Storage {
 impl Storage {
     pub(crate) fn new(context: Arc<BrokerContext>) -> Storage {
         Storage {
-            context,
             unsaved: Unsaved::default(),
             gate: Arc::default(),
-            copies: CopiedStates::default(),
+            copies: CopiedStates::new(context.blocks.clone()),
+            context,
         }
     }
 }

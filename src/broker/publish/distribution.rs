@@ -53,6 +53,10 @@ impl Broker {
         let publish = publication
             .and_then(|publication| Some(self.context.cluster.get()?.streams.publish_id(publication)));
         let mut message = self.deliver(application, publish, matches, batch);
+        if batch.has_sealed {
+            batch.has_sealed = false;
+            self.storage.wait_if_congested(batch);
+        }
         let mut shares = Vec::new();
         if !matches.groups.is_empty() {
             let for_others = self.share_out(application, matches, from, message, batch);

@@ -82,11 +82,13 @@ impl Inbound for LinkInbound {
         self.batch.crowd.retain(|client| {
             let state = client.lock();
             let waiting_for = |session: &Session| session.queued() + session.held();
-            let queued = if state.attachment.is_some() { waiting_for(&state.session) } else { 0 };
+            let is_limited = state.attachment.is_some() && state.session.has_queue_limit();
+            let queued = if is_limited { waiting_for(&state.session) } else { 0 };
             waiting += queued;
             queued > 0
         });
-        waiting
+        let is_congested = self.broker.upgrade().is_some_and(|broker| broker.context.blocks.is_congested());
+        waiting + usize::from(is_congested)
     }
 }
 

@@ -15,7 +15,7 @@ use crate::broker::batch::Batch;
 use crate::broker::client::Client;
 use crate::broker::sessions::PendingWill;
 use crate::cluster::RetainAt;
-use crate::codec::packet::ReasonCode;
+use crate::codec::packet::{QoS, ReasonCode};
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::{Match, MatchCache, Router};
@@ -168,8 +168,25 @@ impl Broker {
     /// Returns whether any publishes may have to be refused.
     #[inline]
     fn may_refuse(&self) -> bool {
-        self.storage.is_disk_failing()
-            || self.context.cluster.get().is_some_and(|cluster| cluster.streams.may_refuse())
+        self.storage.lacks_disk()
+            || self.context.blocks.is_full()
+            || self
+                .context
+                .cluster
+                .get()
+                .is_some_and(|it| it.streams.may_refuse() || it.streams.may_have_full_peer())
+    }
+
+    /// Returns whether a message would join a backlog of this node.
+    fn would_wait(&self, matches: &Match<Subscriber>) -> bool {
+        let is_behind = |subscriber: &Subscriber| {
+            let state = subscriber.lock();
+            state.attachment.is_none() || state.session.backlog().has_runs()
+        };
+        let peers = self.context.cluster.get().map(|cluster| cluster.context.destinations(&matches.peers));
+        matches.locals.iter().any(|local| local.qos > QoS::AtMostOnce && is_behind(&local.subscriber))
+            || matches.groups.iter().any(|group| group.connected.is_empty() && !group.offline.is_empty())
+            || peers.iter().flatten().any(|peer| !peer.is_reached())
     }
 
     /// Checks that the node can keep the promise of an acknowledgement. Counts the message if it cannot.
@@ -185,6 +202,11 @@ impl Broker {
             ("disk_full", Rejection::DiskFull)
         } else if cluster.is_some_and(|cluster| cluster.streams.refuses(&matches.peers)) {
             ("forward_full", Rejection::ForwardFull)
+        } else if !is_delayed
+            && (self.context.blocks.is_full() && self.would_wait(matches)
+                || cluster.is_some_and(|it| it.streams.has_full_peer(&matches.peers)))
+        {
+            ("backlog_full", Rejection::Refused(ReasonCode::QuotaExceeded))
         } else {
             return Ok(());
         };

@@ -7,12 +7,15 @@ use std::sync::Arc;
 
 use parking_lot::MutexGuard;
 
+use crate::backlog::LossReason;
+use crate::broker::BrokerContext;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::{Permissions, observe};
 use crate::codec::packet::QoS;
 use crate::message::{DeliveryToken, QueuedMessage};
 use crate::router::{CombinedOptions, Local, MatchOptions};
+use crate::session::DropReason;
 use crate::session::frames::Frames;
 use crate::session::pending_replays::MessageSource;
 use crate::session::{Delivered, Delivery, Session};
@@ -123,6 +126,7 @@ pub(crate) fn deliver_copy(
             if token.is_some() && matches!(unsent, Delivered::Dropped(_)) {
                 return Ok(unsent);
             }
+            note_unsent(permissions.context(), client, state, unsent, batch);
             begins_to_lose = state.record.note_outcome(unsent, batch.now);
             (false, batch.notes_crowd && token.is_none() && state.attachment.is_some())
         }
@@ -139,6 +143,24 @@ pub(crate) fn deliver_copy(
         batch.touched.push(client.clone());
     }
     Ok(delivered)
+}
+
+/// Looks after the queue of a client that has not got a message at once.
+#[inline(never)]
+fn note_unsent(
+    context: &BrokerContext,
+    client: &Arc<Client>,
+    state: &mut ClientState,
+    unsent: Delivered,
+    batch: &mut Batch,
+) {
+    match unsent {
+        Delivered::Queued => batch.has_sealed |= state.tend_backlog(client, context),
+        Delivered::Dropped(DropReason::QueueFull) => {
+            context.blocks.losses.note(LossReason::Limit, client.id(), 1)
+        }
+        _ => {}
+    }
 }
 
 impl Deref for Subscriber {

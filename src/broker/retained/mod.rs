@@ -26,6 +26,7 @@ use crate::topic::{Topic, TopicFilter};
 use ahead::Ahead;
 pub use owed::OwedRetained;
 use value::Summary;
+pub(super) use value::summary;
 
 /// The retained message of each topic.
 pub struct RetainedMessages {

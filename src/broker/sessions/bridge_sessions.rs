@@ -40,6 +40,7 @@ impl Broker {
         let mut state = client.lock();
         let taken =
             state.session.take_queued(|queued| !Topic::new(queued.message.topic()).is_ok_and(&is_wanted));
+        state.session.doubt_runs();
         state.note_unsaved();
         taken.len()
     }

@@ -53,6 +53,11 @@ impl Sessions {
         self.registry.clients()
     }
 
+    /// Returns the client with this identifier.
+    pub fn find(&self, id: &str) -> Option<Arc<Client>> {
+        self.registry.find(id)
+    }
+
     /// Returns the client with this identifier, if it has a session on this node.
     pub fn client(&self, id: &str) -> Option<Arc<Client>> {
         self.registry.find(id)

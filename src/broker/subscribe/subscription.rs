@@ -103,7 +103,10 @@ impl Broker {
         // The routes are looked up at the end, because a new incarnation gives them other sequence numbers.
         let awaited = if is_complete { &subscribed.granted[..] } else { &[] };
         let cluster = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty());
-        let sequence = cluster.map(|cluster| cluster.add_interest(&subscribed.new, awaited, now));
+        let sequence = cluster.map(|cluster| {
+            let lasts = !client.lock().record.expiry.is_zero();
+            cluster.add_interest(&subscribed.new, awaited, lasts, now)
+        });
         drop(changing);
         self.routing.remove_some_leftovers(subscribed.new.len(), now);
         subscribed.new.clear();

@@ -68,7 +68,8 @@ pub(super) struct Entries {
 
 impl Entries {
     fn add(&mut self, page: &BackupPage) {
-        self.sessions += page.sessions.len();
+        // An entry without a client has a further part of a backlog.
+        self.sessions += page.sessions.iter().filter(|it| !it.client.is_empty()).count();
         self.retained += page.retained.len();
         self.access += page.access.len();
     }

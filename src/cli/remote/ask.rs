@@ -5,6 +5,7 @@ use std::io::{self, Write};
 
 use clap::Args;
 
+use super::backlogs::{BACKLOGS, losses};
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView};
 use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::Failure;
@@ -25,7 +26,9 @@ impl Status {
         if self.client.json {
             return print(&body);
         }
-        print(&summary(&parse(&body)?, terminal_width()))
+        // A node of release a0e3e2a has no such path.
+        let backlogs = self.client.ask(BACKLOGS, &[("limit", "0")]).ok().and_then(|body| parse(&body).ok());
+        print(&summary(&parse(&body)?, backlogs.as_ref().and_then(losses), terminal_width()))
     }
 }
 
@@ -60,7 +63,7 @@ pub(in crate::cli) fn tell(line: &str) {
     let _ = writeln!(io::stderr(), "{line}");
 }
 
-fn summary(cluster: &ClusterView, width: Option<usize>) -> String {
+fn summary(cluster: &ClusterView, losses: Option<Vec<String>>, width: Option<usize>) -> String {
     let mut states: BTreeMap<MemberState, usize> = BTreeMap::new();
     for member in &cluster.members {
         *states.entry(member.state).or_default() += 1;
@@ -84,6 +87,7 @@ fn summary(cluster: &ClusterView, width: Option<usize>) -> String {
     let mut table = TextTable::new(&["node", &cluster.node]);
     table.push(vec!["members".to_owned(), states.join(", ")]);
     table.push(vec!["converged".to_owned(), converged]);
+    losses.into_iter().for_each(|row| table.push(row));
     format!("{}\n{}\n{LEGEND}", table.within(width), members(&cluster.members).within(width))
 }
 
@@ -144,7 +148,7 @@ mod tests {
     #[test]
     fn a_cluster_is_summed_up() {
         assert_eq!(
-            summary(&cluster(), Some(80)),
+            summary(&cluster(), None, Some(80)),
             "node       node1@h\n\
              members    1 alive, 1 suspect, 1 dead\n\
              converged  no, behind node2@h\n\

@@ -1,6 +1,7 @@
 //! The commands that send requests to a running node.
 
 pub(super) mod ask;
+pub(super) mod backlogs;
 pub(super) mod ban;
 pub(super) mod confirmed;
 pub(super) mod forget;

@@ -61,7 +61,7 @@ fn table(all: &[SlowSubscriberView], now: Duration) -> TextTable {
 }
 
 /// Returns a time in a suitable unit.
-fn shown(ms: u64) -> String {
+pub(super) fn shown(ms: u64) -> String {
     match ms {
         0..1000 => format!("{ms} ms"),
         1000..120_000 => format!("{}.{} s", ms / 1000, ms % 1000 / 100),

@@ -50,7 +50,7 @@ impl Cluster {
     pub fn ask_for_all_topics(&self) {
         let mut awaited = self.copies.awaited.lock();
         if !awaited.names.is_empty() && !std::mem::replace(&mut awaited.has_route, true) {
-            self.add_interest(&all_topics(), &[], clock::now());
+            self.add_interest(&all_topics(), &[], true, clock::now());
         }
     }
 

@@ -114,6 +114,12 @@ pub trait CopyHost {
         changes: &[u8],
     ) -> Result<bool, MalformedSession>;
 
+    /// Returns whether a block of a node's copy with this number has still to come.
+    fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool;
+
+    /// Returns about how many bytes of blocks are here only for a copy.
+    fn block_bytes(&self, copy: CopyId) -> usize;
+
     /// Returns the copies, each after the one that it came with.
     fn copies(&self) -> Vec<KeptCopy>;
 

@@ -9,11 +9,13 @@
 //! | the node cannot be reached | its keeper passes the copy on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
 //! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
 //! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning`, `awaited_keepers` |
+//! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
 //! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `questions` |
 //!
 //! With `session_copies = 1`, the keeper gets only the [wills](CopyScope::Wills) of the connected clients.
 
 mod awaited_keepers;
+mod blocks;
 mod host;
 mod kept;
 mod own;
@@ -30,6 +32,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::watch;
 
+pub(super) use blocks::{collect as collect_blocks, fetch as fetch_blocks};
 pub use host::{Copied, CopyHead, CopyHost, CopyId, CopyStage, KeptCopy, Outdated, PublishedWill};
 use kept::Watches;
 pub(super) use kept::tick;
@@ -57,6 +60,7 @@ pub struct Copies {
     incoming: IncomingCopies,
     watches: Mutex<Watches>,
     questions: OpenQuestions,
+    blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
     /// See [`PROCESS`].
@@ -83,6 +87,7 @@ impl Copies {
             incoming: IncomingCopies::default(),
             watches: Mutex::default(),
             questions: OpenQuestions::default(),
+            blocks: Default::default(),
             given_up: Mutex::new(ExpiringMap::new(GIVEN_UP_MAX, WhenFull::ReplaceEarliest)),
             process: getrandom::u64().unwrap_or_default(),
             is_restored: AtomicBool::new(false),
@@ -137,7 +142,7 @@ impl Copies {
     pub(super) fn handle_message(&self, from: &ReplicaId, message: CopyMessage<'_>) {
         match message {
             CopyMessage::Piece(piece) => self.handle_piece(from, piece),
-            CopyMessage::Ack(series, pieces) => self.handle_ack(series, pieces),
+            CopyMessage::Ack(series, pieces, lacks) => self.handle_ack(series, pieces, lacks),
             CopyMessage::WillsTaken(of_sessions) => self.context.host.drop_restored_wills(of_sessions),
         }
     }
@@ -161,6 +166,8 @@ impl Cluster {
                 self.copies.handle_told(copy, &wills, is_whole)
             }
             CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
+            CustodyMessage::WantBlock(name) => self.serve_block(from, name),
+            CustodyMessage::Block(name, bytes) => self.copies.handle_block(from, name, bytes),
             CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }
     }

@@ -35,6 +35,8 @@ pub(super) struct OwnCopy {
     pieces: u64,
     /// Whether the keeper has everything, and clients wait for it.
     is_whole: bool,
+    /// Whether the keeper had still to fetch a block at its last answer.
+    lacks_blocks: bool,
     /// Whether the keeper can continue the copy after a silence.
     may_resume: bool,
     /// The last keeper that did not answer, and when that was last noticed.
@@ -159,7 +161,15 @@ impl Copies {
         own.is_whole = is_whole && own.keeper.is_some();
     }
 
-    pub(super) fn handle_ack(&self, series: u64, pieces: u64) {
+    /// Returns whether the keeper has still to fetch a block of the copy.
+    pub fn keeper_lacks_blocks(&self) -> bool {
+        self.own.lock().lacks_blocks
+    }
+
+    pub(super) fn handle_ack(&self, series: u64, pieces: u64, lacks_blocks: bool) {
+        if (series, pieces) >= *self.acknowledged.borrow() {
+            self.own.lock().lacks_blocks = lacks_blocks;
+        }
         self.acknowledged.send_if_modified(|last| {
             let is_later = (series, pieces) > *last;
             if is_later {
@@ -172,7 +182,7 @@ impl Copies {
     pub(super) fn handle_refused(&self, series: u64) {
         if self.own.lock().series == series {
             self.begin_copy_anew();
-            self.handle_ack(series, REFUSED);
+            self.handle_ack(series, REFUSED, false);
             self.context.host.want_batch();
         }
     }
@@ -182,7 +192,7 @@ impl Copies {
         let is_there = |node: &ReplicaId| self.context.answers(node) && self.context.is_reachable(node);
         let keeper = {
             let own = self.own.lock();
-            own.keeper.clone().filter(|_| own.is_whole)?
+            own.keeper.clone().filter(|_| own.is_whole && !own.lacks_blocks)?
         };
         let copies = self.context.host.copies();
         let mut alone = copies.iter().filter(|copy| !copy.head.is_arriving && !copy.is_passed_on);
@@ -255,7 +265,8 @@ impl Cluster {
     /// Returns the nodes that can keep a copy.
     fn able_keepers(&self) -> Vec<DrainTarget> {
         let mut able = self.handovers.drain_targets();
-        able.retain(|target| self.context.protocol_of(&target.replica).is_some());
+        let lowest = if self.context.blocks().has_any() { Some(5) } else { Some(0) };
+        able.retain(|target| self.context.protocol_of(&target.replica) >= lowest);
         able
     }
 

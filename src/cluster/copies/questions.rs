@@ -37,6 +37,8 @@ pub(super) struct Answers {
     pub from: BTreeMap<NodeName, bool>,
     /// Whether all have answered, none is busy, and no session waits for an origin that can be reached.
     pub is_quiet: bool,
+    /// Whether all have answered.
+    pub has_all: bool,
 }
 
 impl OpenQuestions {
@@ -92,7 +94,7 @@ impl Cluster {
         held.is_whole &= has_all;
         let is_waited_for =
             reachable.iter().chain([&me]).any(|origin| held.needs.contains(&origin_of(origin)));
-        Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, held, from }
+        Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, has_all, held, from }
     }
 
     /// Does what a question asks for, and returns the answer. The question may be this node's own.
@@ -107,11 +109,15 @@ impl Cluster {
                 held.is_busy = self.copies.settlement() == Settlement::Asking && *asker != self.sets.me();
                 return held;
             }
+            CustodyQuestion::Blocks(names) => {
+                held.needs = self.needed_blocks(names);
+                return held;
+            }
             CustodyQuestion::Forget(name) => {
                 self.end_membership(name);
                 return held;
             }
-            CustodyQuestion::Returned(_) => {
+            CustodyQuestion::Returned(disk) => {
                 if *asker != self.sets.me() {
                     self.ask_for_all_topics();
                     held.reaches = self.reachable().len();
@@ -120,6 +126,10 @@ impl Cluster {
                 }
                 if !held.unknown.is_empty() {
                     held.groups = self.sets.former_groups();
+                    // This node has restarted, too, so any member that it knows nothing of may be the sender's keeper.
+                    if !disk.is_restored && self.context.config.known.iter().any(|it| it.name == asker.name) {
+                        held.keepers = Some(held.unknown.iter().map(|it| it.name.to_string()).collect());
+                    }
                 }
                 (&asker.name, &|of| of.name == asker.name && of != asker)
             }

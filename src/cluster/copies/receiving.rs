@@ -34,6 +34,10 @@ impl IncomingCopies {
 impl Copies {
     /// Handles a piece of a copy from its node.
     pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
+        // The node takes the silence for a fault, and looks for another keeper.
+        if self.declines(from) {
+            return;
+        }
         let knows_custody = self.context.knows_custody(from);
         let mut copies = self.incoming.0.lock();
         let copy = copies.entry(from.clone()).or_default();
@@ -68,7 +72,9 @@ impl Copies {
         match is_refused {
             true => self.context.tell(from, &CustodyMessage::Refused(series)),
             // If a piece before this one was lost, the batch comes again.
-            false => self.context.send(from, &CopyMessage::Ack(series, pieces)),
+            false => self
+                .context
+                .send(from, &CopyMessage::Ack(series, pieces, self.context.host.lacks_blocks(from, series))),
         }
     }
 }

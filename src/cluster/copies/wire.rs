@@ -26,8 +26,9 @@ const CUSTODY: u8 = 18;
 pub enum CopyMessage<'a> {
     /// A piece of the sender's sessions for its keeper.
     Piece(Piece<'a>),
-    /// The answer to each piece: its series, and how many pieces of the series have arrived.
-    Ack(u64, u64),
+    /// The answer to each piece: its series, how many pieces of the series have arrived, and whether the keeper has still
+    /// to fetch a block of the copy. Link protocol 4 lacks the last.
+    Ack(u64, u64, bool),
     /// Link protocol 4 has this for [`CustodyMessage::Taken`]. The receiver was away for so long that the sender publishes the wills of its clients. The value says whether the
     /// wills of sessions that outlive their connection are among them.
     WillsTaken(bool),
@@ -70,6 +71,10 @@ pub enum CustodyMessage {
     WillPublished(Box<str>, Stamp),
     /// A message about inherited streams.
     Heir(HeirMessage),
+    /// Asks for the block with this name.
+    WantBlock(u64),
+    /// The answer. It has no bytes if the sender does not have the block.
+    Block(u64, #[serde(with = "serde_bytes")] Option<Vec<u8>>),
 }
 
 /// The reason why a node asks all others what they hold.
@@ -84,6 +89,8 @@ pub enum CustodyQuestion {
     TakeOver(NodeName),
     /// This node is no member any more.
     Forget(NodeName),
+    /// The sender is about to delete these blocks.
+    Blocks(Vec<u64>),
 }
 
 /// The state that a node has of its earlier starts.
@@ -100,7 +107,7 @@ pub struct DiskState {
 pub struct Held {
     /// Whether it is still taking over a copy, or handing sessions back.
     pub is_busy: bool,
-    /// The origins whose streams to that node its sessions still need.
+    /// The origins whose streams to that node its sessions still need, or the blocks that it still needs.
     pub needs: BTreeSet<u64>,
     /// Whether all that it answers for is in two places, or it has no other node to copy to. For a node that has
     /// started, also whether that can get all retained messages.
@@ -159,7 +166,9 @@ impl<'a> CopyMessage<'a> {
     pub fn read(body: &'a [u8]) -> Option<CopyMessage<'a>> {
         match body.split_first()? {
             (&PIECE, rest) => postcard::from_bytes(rest).map(Self::Piece).ok(),
-            (&ACK, rest) => postcard::from_bytes(rest).map(|(series, pieces)| Self::Ack(series, pieces)).ok(),
+            (&ACK, rest) => postcard::take_from_bytes(rest)
+                .map(|((series, pieces), rest)| Self::Ack(series, pieces, rest == [1]))
+                .ok(),
             (&WILLS_TAKEN, rest) => postcard::from_bytes(rest).map(Self::WillsTaken).ok(),
             _ => None,
         }
@@ -170,7 +179,8 @@ impl Serialize for CopyMessage<'_> {
     fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Piece(piece) => (PIECE, piece).serialize(to),
-            Self::Ack(series, pieces) => (ACK, series, pieces).serialize(to),
+            Self::Ack(series, pieces, false) => (ACK, series, pieces).serialize(to),
+            Self::Ack(series, pieces, true) => (ACK, series, pieces, true).serialize(to),
             Self::WillsTaken(of_sessions) => (WILLS_TAKEN, of_sessions).serialize(to),
         }
     }
@@ -186,7 +196,7 @@ mod tests {
         let piece = Piece { series: 1, number: 2, bytes: &[3], is_last: true };
         for (message, written) in [
             (CopyMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),
-            (CopyMessage::Ack(1, 2), &[16, 1, 2]),
+            (CopyMessage::Ack(1, 2, false), &[16, 1, 2]),
             (CopyMessage::WillsTaken(true), &[17, 1]),
         ] {
             assert_eq!(postcard::to_stdvec(&message).unwrap(), written);

@@ -4,6 +4,10 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
+use tokio::sync::Notify;
+
+use crate::backlog::Blocks;
+
 /// Buffers report their size in steps of this many bytes, so that most messages cause no report.
 const STEP: usize = 64 << 10;
 
@@ -14,12 +18,36 @@ pub struct ForwardBudget {
     used: AtomicUsize,
     max: usize,
     waits_for_storage: AtomicBool,
+    blocks: Arc<Blocks>,
+    /// Wakes the task that loads runs.
+    loads: Notify,
 }
 
 impl ForwardBudget {
     /// Creates a budget of `max` bytes.
-    pub fn new(max: usize) -> ForwardBudget {
-        ForwardBudget { used: AtomicUsize::new(0), max, waits_for_storage: AtomicBool::new(false) }
+    pub fn new(max: usize, blocks: Arc<Blocks>) -> ForwardBudget {
+        ForwardBudget {
+            used: AtomicUsize::new(0),
+            max,
+            waits_for_storage: AtomicBool::new(false),
+            blocks,
+            loads: Notify::new(),
+        }
+    }
+
+    /// Returns the blocks of the node.
+    pub fn blocks(&self) -> &Arc<Blocks> {
+        &self.blocks
+    }
+
+    /// Notes that a stream needs a run loaded.
+    pub fn want_load(&self) {
+        self.loads.notify_one();
+    }
+
+    /// Resolves when a stream needs a run loaded.
+    pub async fn load_wanted(&self) {
+        self.loads.notified().await;
     }
 
     /// Sets whether publishers wait until their messages for an unreachable node are stored.
@@ -99,7 +127,7 @@ mod tests {
 
     #[test]
     fn what_streams_hold_is_known_to_within_two_steps_each() {
-        let budget = Arc::new(ForwardBudget::new(10 * STEP));
+        let budget = Arc::new(ForwardBudget::new(10 * STEP, Arc::default()));
         let mut charges = [0; 3].map(|_| Charge::new(budget.clone()));
         let mut held = [0usize; 3];
         let mut random = 1u64;

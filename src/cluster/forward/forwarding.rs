@@ -11,6 +11,7 @@ use super::inherited::StreamName;
 use super::limits::ForwardOverflow;
 use super::loss_alarms::Loss;
 use super::wire::Publication;
+use crate::backlog::LossReason;
 use crate::cluster::Streams;
 use crate::cluster::forward::Destinations;
 use crate::cluster::host::{Receipt, confirm_all};
@@ -51,6 +52,18 @@ impl Streams {
         self.context.config.forward.overflow == ForwardOverflow::Refuse
     }
 
+    /// Returns whether another node may have asked for publishes to be refused, because it has no room for backlogs.
+    #[inline]
+    pub fn may_have_full_peer(&self) -> bool {
+        self.context.members.may_be_full()
+    }
+
+    /// Returns whether one of these nodes has.
+    pub fn has_full_peer(&self, matched: &PeerSet) -> bool {
+        self.may_have_full_peer()
+            && self.context.destinations(matched).iter().any(|peer| self.context.members.is_full(peer.name()))
+    }
+
     /// Returns whether to refuse a publish to these nodes, because one of them cannot be reached and its buffer is
     /// full.
     pub fn refuses(&self, matched: &PeerSet) -> bool {
@@ -80,7 +93,9 @@ impl Streams {
                 candidates.map(|peer| (peer.backlog(now).bytes, peer)).max_by_key(|(bytes, _)| *bytes);
             let Some((bytes, peer)) = fullest.filter(|(bytes, _)| *bytes > 0) else { return };
             let mut done = Vec::new();
-            peer.counters.dropped_total_overflow.inc_by(peer.stream().give_up(RELIEF.min(bytes), &mut done));
+            let dropped = peer.stream().give_up(RELIEF.min(bytes), &mut done);
+            peer.counters.dropped_total_overflow.inc_by(dropped);
+            self.context.blocks().losses.note(LossReason::Limit, peer.name().as_str(), dropped);
             confirm_all(done, now);
         }
     }
@@ -88,22 +103,21 @@ impl Streams {
     /// Empties the buffer of a peer that is removed. Returns the number of its messages.
     pub(crate) fn drop_buffer(&self, peer: &Arc<Peer>, now: Instant) -> u64 {
         let mut done = Vec::new();
-        let dropped = peer.stream().give_up(usize::MAX, &mut done);
-        peer.stream().handle_ack(0, u64::MAX, now, &mut done);
+        let dropped = peer.stream().clear(now, &mut done);
         self.saved_forwards.abandon(peer);
         confirm_all(done, now);
         dropped
     }
 
     /// Drops the buffer for a node that will not come back. If it has left, its sessions may be elsewhere. Then `me`
-    /// keeps the forwards for a while, for their replays.
-    pub(crate) fn abandon_buffer(&self, me: &ReplicaId, peer: &Arc<Peer>, left: bool, now: Instant) {
+    /// keeps the forwards for a while, for their replays. Returns their number.
+    pub(crate) fn abandon_buffer(&self, me: &ReplicaId, peer: &Arc<Peer>, left: bool, now: Instant) -> u64 {
         let name = StreamName { origin: me.clone(), to: peer.name().clone() };
-        let forwards: Vec<_> = peer.stream().forwards(0..if left { u64::MAX } else { 0 }).collect();
-        forwards
-            .into_iter()
-            .for_each(|(sequence, forward)| self.inherit(&name, sequence, Some(forward), false));
-        let dropped = self.drop_buffer(peer, now);
+        if left {
+            let forwards = peer.stream().forwards_after(0);
+            self.inherit_all(&name, forwards);
+        }
+        let dropped = self.drop_buffer(peer, now) + if left { 0 } else { self.drop_inherited(peer.name()) };
         let counter =
             if left { &self.context.counters.dropped_left } else { &self.context.counters.dropped_forgotten };
         counter.inc_by(dropped);
@@ -117,11 +131,12 @@ impl Streams {
                 false => tracing::warn!(
                     peer = %peer.name(),
                     dropped,
-                    "messages for a node that has been away for too long are dropped: start it sooner next time, or raise \
-                     forget_after and forward_buffer_age"
+                    "messages for a node that has been away for too long are dropped: if it had sessions that are nowhere else, start \
+                     it sooner next time, or raise forget_after and forward_buffer_age"
                 ),
             }
         }
+        dropped
     }
 
     /// Logs the losses since the last warning.
@@ -152,8 +167,8 @@ impl Streams {
                 its_bytes = backlog.bytes,
                 its_oldest_seconds = backlog.oldest.as_secs(),
                 all_bytes = self.forward_bytes(),
-                "acknowledged messages for nodes that cannot be reached were dropped: bring the nodes back, or raise forward_buffer_* and \
-                 forward_total_bytes"
+                "acknowledged messages for nodes that cannot be reached were dropped: bring the nodes back, or raise the limit that was \
+                 reached: backlog_disk, backlog_memory, forward_buffer_* or forward_total_bytes"
             );
         }
     }

@@ -16,12 +16,15 @@ use serde::{Deserialize, Serialize};
 
 use super::inherited::{BATCH_BYTES, StreamName};
 use super::wire::{Addressees, Publication};
-use super::{Backlog, ForwardVerdict, Replayed, SavedForward, origin_of};
+use super::{Forward, ForwardVerdict, Forwards, SavedForward, origin_of};
+use crate::backlog::{BacklogSize, LossReason, Run};
 use crate::cluster::copies::wire::CustodyMessage;
+use crate::cluster::host::confirm_all;
 use crate::cluster::link::HeldAck;
 use crate::cluster::membership::{HEIR_OF, write_origins};
 use crate::cluster::{Cluster, Peer, Streams};
 use crate::machine::clock;
+use crate::machine::clock::Clocks;
 use crate::message::{PortableMessage, PublishId, ShareOutcome, TokenOrigin};
 use crate::session::pending_replays::ReplayStream;
 
@@ -87,13 +90,53 @@ impl Streams {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert(sequence, forward, is_stored);
     }
 
+    /// Like [`Streams::inherit`], for a run.
+    pub fn inherit_run(&self, name: &StreamName, run: Run, is_stored: bool) {
+        self.inherited.lock().streams.entry(name.clone()).or_default().insert_run(run, is_stored);
+    }
+
+    /// Takes over all forwards of a stream at once, so that none is sent before an earlier one is here.
+    pub fn inherit_all(&self, name: &StreamName, Forwards { loose, runs }: Forwards) {
+        if !loose.is_empty() || !runs.is_empty() {
+            let mut inherited = self.inherited.lock();
+            let stream = inherited.streams.entry(name.clone()).or_default();
+            loose.into_iter().for_each(|(sequence, forward)| stream.insert(sequence, Some(forward), false));
+            runs.into_iter().for_each(|run| stream.insert_run(run, false));
+        }
+    }
+
+    /// Makes this node the heir of its former incarnation, so that destinations know which forwards they have had.
+    pub(crate) fn inherit_own(&self, former: &ReplicaId, now: Instant) {
+        let mut done = Vec::new();
+        for peer in self.context.peers.all().iter().filter(|peer| *peer.name() != former.name) {
+            let mut stream = peer.stream();
+            if stream.kept_bytes() > 0 {
+                self.inherit_all(
+                    &StreamName { origin: former.clone(), to: peer.name().clone() },
+                    stream.forwards_after(0),
+                );
+                self.inherited.lock().paused.insert(peer.name().clone());
+                stream.is_paused = true;
+                stream.clear(now, &mut done);
+            }
+        }
+        confirm_all(done, now);
+    }
+
+    /// Drops the inherited forwards for a node that is forgotten. Returns how many it had not accepted.
+    pub(super) fn drop_inherited(&self, to: &NodeName) -> u64 {
+        let mut inherited = self.inherited.lock();
+        let streams = inherited.streams.iter_mut().filter(|(name, _)| name.to == *to);
+        streams.map(|(_, stream)| stream.remove_through(u64::MAX)).sum()
+    }
+
     /// Returns the origins whose forwards this node has inherited.
     pub(crate) fn inherited_origins(&self) -> BTreeSet<ReplicaId> {
         let inherited = self.inherited.lock();
         inherited
             .streams
             .iter()
-            .filter(|(_, it)| !it.is_empty())
+            .filter(|(_, it)| !it.log.is_empty())
             .map(|(name, _)| name.origin.clone())
             .collect()
     }
@@ -104,7 +147,7 @@ impl Streams {
     }
 
     /// Returns the forwards that a peer has not acknowledged, of this node and of the origins whose heir it is.
-    pub fn backlog(&self, peer: &Peer, now: Instant) -> Backlog {
+    pub fn backlog(&self, peer: &Peer, now: Instant) -> BacklogSize {
         let (mut backlog, inherited) = (peer.backlog(now), self.inherited.lock());
         let streams = inherited.streams.iter().filter(|(name, _)| name.to == *peer.name());
         streams.for_each(|(_, stream)| stream.count(&mut backlog, now));
@@ -118,21 +161,14 @@ impl Streams {
         streams.all(|(name, stream)| origin_of(&name.origin) != origin || stream.is_accepted(Some(to)))
     }
 
-    /// Calls `visit` with the inherited publishes of an origin for the node `to`, after a position.
-    pub(crate) fn for_each_inherited(
-        &self,
-        origin: u64,
-        to: &str,
-        after: u64,
-        mut visit: impl FnMut(Replayed),
-    ) {
-        for (name, stream) in &self.inherited.lock().streams {
-            if name.to.as_str() == to && origin_of(&name.origin) == origin {
-                for (_, SavedForward { publication, message, .. }) in stream.after(after) {
-                    visit(Replayed { publication: *publication, message: message.clone() });
-                }
-            }
-        }
+    /// Returns the inherited forwards of an origin for the node `to`, after a position.
+    pub(crate) fn inherited_after(&self, origin: u64, to: &str, position: u64) -> Vec<Forwards> {
+        let inherited = self.inherited.lock();
+        let streams = inherited
+            .streams
+            .iter()
+            .filter(|(name, _)| name.to.as_str() == to && origin_of(&name.origin) == origin);
+        streams.map(|(_, stream)| stream.log.after(position)).collect()
     }
 
     /// Returns whether a node lacks forwards of this node's earlier starts.
@@ -215,7 +251,13 @@ impl Cluster {
         });
     }
 
-    fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
+    pub(super) fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
+        let window = self.context.blocks().budget().window_bytes();
+        if let Some(run) =
+            self.streams.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_load(to, window))
+        {
+            tokio::spawn(self.clone().load_inherited(name.clone(), to.clone(), run));
+        }
         let batch = self.streams.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_send(to, now));
         let Some(batch) = batch else { return };
         let portable = |(sequence, forward): (u64, SavedForward)| {
@@ -231,10 +273,17 @@ impl Cluster {
     fn forward_as_own(&self, name: &StreamName, peer: &Peer, now: Instant) {
         let mut inherited = self.streams.inherited.lock();
         let Some(stream) = inherited.streams.get_mut(name) else { return };
-        let forwards: Vec<SavedForward> = stream.after(0).map(|(_, forward)| forward.clone()).collect();
-        stream.remove_while(|_, _| true);
+        let Forwards { mut loose, runs } = stream.log.after(0);
+        for run in &runs {
+            let Some(loaded) = self.context.blocks().load_now(run) else { return };
+            loose.extend(
+                loaded.entries::<Forward>(Clocks::read()).0.iter().map(|it| (it.sequence, it.saved())),
+            );
+        }
+        loose.sort_by_key(|(sequence, _)| *sequence);
+        stream.remove_through(u64::MAX);
         drop(inherited);
-        for SavedForward { publication, message, since } in forwards {
+        for (_, SavedForward { publication, message, since }) in loose {
             let publication =
                 Publication { number: self.streams.next_publication(None).number, ..publication };
             peer.forward(publication, message, None, None, since.min(now), &mut Vec::new());
@@ -248,10 +297,12 @@ impl Cluster {
         let Some(stream) = inherited.streams.get_mut(name) else { return };
         stream.unwanted_since = all_may_ask.then(|| stream.unwanted_since.unwrap_or(now));
         let is_unwanted = stream.unwanted_since.is_some_and(|since| now >= since + LINGER);
-        let lost = stream.remove_while(|_, it| is_unwanted || now.saturating_duration_since(it.since) >= age);
+        let last = if is_unwanted { Some(u64::MAX) } else { stream.log.last_older_than(0, age, now) };
+        let lost = last.map_or(0, |last| stream.remove_through(last));
         drop(inherited);
         if let Some(peer) = self.context.peers.find(&name.to).filter(|_| !has_left) {
             peer.counters.dropped_age.inc_by(lost);
+            self.context.blocks().losses.note(LossReason::Abandoned, name.to.as_str(), lost);
         }
     }
 }
@@ -277,7 +328,10 @@ pub fn tick(cluster: &Arc<Cluster>, now: Instant) {
     }
     if !names.is_empty() {
         let is_saved = streams.saved_forwards.is_on();
-        streams.inherited.lock().streams.retain(|_, it| !it.is_empty() || is_saved && it.unsaved() > 0);
+        streams.inherited.lock().streams.retain(|_, stream| {
+            stream.tend(cluster.context.blocks());
+            !stream.log.is_empty() || is_saved && stream.unsaved() > 0
+        });
         streams.keep_order(&me, now);
         let (key, value) = streams.published_key();
         cluster.transport.announce(&key, value);

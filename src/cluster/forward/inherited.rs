@@ -2,12 +2,14 @@
 //! destination takes each forward once, from whichever heir it comes.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{NodeName, ReplicaId};
 use serde::{Deserialize, Serialize};
 
-use super::stream::{Backlog, RESEND_BYTES, SavedForward};
+use super::log::{Forward, ForwardLog, SavedForward};
+use crate::backlog::{BacklogSize, Blocks, Entry, Run};
 
 /// The most forwards that are sent at once. Subscribers have room for them.
 const BATCH_MAX: usize = 256;
@@ -36,11 +38,9 @@ pub struct InheritedStreams {
 /// The forwards of a stream that its destination has not released.
 #[derive(Debug, Default)]
 pub struct InheritedStream {
-    forwards: BTreeMap<u64, SavedForward>,
-    /// The numbers of forwards that were added or removed since they were last saved.
-    unsaved: BTreeSet<u64>,
-    /// The first forward that a new keeper has still to get.
-    resend_from: Option<u64>,
+    pub log: ForwardLog,
+    /// The first forward that may have to be written.
+    unsaved_from: Option<u64>,
     /// The last forward that an incarnation of the destination has accepted.
     accepted: Option<(ReplicaId, u64)>,
     asked_at: Option<Instant>,
@@ -51,46 +51,60 @@ pub struct InheritedStream {
 impl InheritedStream {
     /// Adds a forward. `is_stored` says whether it is stored as a part of this stream already.
     pub fn insert(&mut self, sequence: u64, forward: Option<SavedForward>, is_stored: bool) {
-        if !is_stored || forward.is_none() {
-            self.unsaved.insert(sequence);
+        let forward = forward.filter(|_| !self.log.contains(sequence));
+        if is_stored {
+            self.log.note_stored(sequence, forward.is_none());
+        } else if forward.is_some() {
+            self.unsaved_from = Some(self.unsaved_from.map_or(sequence, |from| from.min(sequence)));
         }
-        self.forwards.extend(forward.map(|forward| (sequence, forward)));
+        self.log
+            .backlog
+            .insert_loose(forward.map(|forward| Forward::new(sequence, forward)).into_iter().collect());
     }
 
-    /// Returns whether no forward is left.
-    pub fn is_empty(&self) -> bool {
-        self.forwards.is_empty()
+    /// Like [`InheritedStream::insert`], for a run.
+    pub fn insert_run(&mut self, run: Run, is_stored: bool) {
+        if is_stored {
+            self.log.note_stored_run(run.clone());
+        }
+        self.log.backlog.merge_run(run);
     }
 
-    /// Returns the forwards after this position.
-    pub fn after(&self, position: u64) -> impl DoubleEndedIterator<Item = (u64, &SavedForward)> {
-        self.forwards.range(position.saturating_add(1)..).map(|(sequence, forward)| (*sequence, forward))
-    }
-
-    /// Returns the forwards that this incarnation of the destination is not known to have.
-    fn waiting(&self, to: Option<&ReplicaId>) -> impl DoubleEndedIterator<Item = (u64, &SavedForward)> {
+    /// Returns the first position that this incarnation of the destination is not known to have.
+    fn next(&self, to: Option<&ReplicaId>) -> u64 {
         let accepted = self.accepted.as_ref().filter(|(by, _)| to.is_none_or(|to| by == to));
-        self.after(accepted.map_or(0, |(_, sequence)| *sequence))
+        accepted.map_or(0, |(_, sequence)| sequence.saturating_add(1))
     }
 
     /// Returns whether this incarnation of the destination has all forwards. Without one, any counts.
     pub fn is_accepted(&self, by: Option<&ReplicaId>) -> bool {
-        self.waiting(by).next().is_none()
+        self.log.next_number(self.next(by)).is_none()
     }
 
     /// Returns the next forwards for the destination, if it is time to send any or to ask for its position.
     pub fn poll_send(&mut self, to: &ReplicaId, now: Instant) -> Option<Vec<(u64, SavedForward)>> {
-        if self.forwards.is_empty() || self.asked_at.is_some_and(|asked_at| now < asked_at + ASK_AGAIN) {
+        let from = self.next(Some(to));
+        let is_loading = !self.is_accepted(Some(to)) && self.log.loaded_from(from).next().is_none();
+        if self.log.is_empty()
+            || is_loading
+            || self.asked_at.is_some_and(|asked_at| now < asked_at + ASK_AGAIN)
+        {
             return None;
         }
         self.asked_at = Some(now);
         let mut bytes = 0;
-        let batch = self.waiting(Some(to)).take(BATCH_MAX).take_while(|(_, forward)| {
-            let has_room = bytes == 0 || bytes + forward.message.size() <= BATCH_BYTES;
-            bytes += forward.message.size();
+        let batch = self.log.loaded_from(from).take(BATCH_MAX).take_while(|forward| {
+            let has_room = bytes == 0 || bytes + forward.size() <= BATCH_BYTES;
+            bytes += forward.size();
             has_room
         });
-        Some(batch.map(|(sequence, forward)| (sequence, forward.clone())).collect())
+        Some(batch.map(|forward| (forward.sequence, forward.saved())).collect())
+    }
+
+    /// Returns the run to load for the destination. Each is returned once.
+    pub fn poll_load(&mut self, to: &ReplicaId, window: usize) -> Option<Run> {
+        let from = self.next(Some(to));
+        self.log.backlog.poll_load(from, window)
     }
 
     /// Handles the answer of the destination.
@@ -99,59 +113,50 @@ impl InheritedStream {
         if former != self.accepted && !self.is_accepted(Some(from)) {
             self.asked_at = None;
         }
-        self.remove_while(|number, _| number <= released);
+        self.remove_through(released);
+        self.log.backlog.unload(|run| run.last() <= sequence);
     }
 
-    /// Removes the oldest forwards as long as `goes` accepts them. Returns how many of them were not accepted.
-    pub fn remove_while(&mut self, goes: impl Fn(u64, &SavedForward) -> bool) -> u64 {
-        let (accepted, mut lost) = (self.accepted.as_ref().map_or(0, |(_, sequence)| *sequence), 0);
-        while let Some(oldest) = self.forwards.first_entry().filter(|it| goes(*it.key(), it.get())) {
-            let (sequence, _) = oldest.remove_entry();
-            self.unsaved.insert(sequence);
-            lost += u64::from(sequence > accepted);
+    /// Removes the forwards up to this one. Returns how many of them were not accepted.
+    pub fn remove_through(&mut self, last: u64) -> u64 {
+        let before = self.waiting().0;
+        self.log.backlog.remove_through(last, drop);
+        before.saturating_sub(self.waiting().0) as u64
+    }
+
+    /// Returns the number and the bytes of the forwards that the destination has not accepted.
+    fn waiting(&self) -> (usize, usize) {
+        let accepted = self.log.size_before(self.next(None));
+        (self.log.len() - accepted.0, self.log.bytes() - accepted.1)
+    }
+
+    /// Adds those forwards to a backlog.
+    pub fn count(&self, backlog: &mut BacklogSize, now: Instant) {
+        let (messages, bytes) = self.waiting();
+        backlog.messages += messages;
+        backlog.bytes += bytes;
+        backlog.oldest = backlog.oldest.max(self.log.age_from(self.next(None), now));
+    }
+
+    /// Seals the forwards if there are many in memory. Call this periodically.
+    pub fn tend(&mut self, blocks: &Arc<Blocks>) {
+        let budget = blocks.budget();
+        if self.log.has_run_to_seal(budget.window_bytes(), budget.run_bytes()) && blocks.may_seal() {
+            self.log.seal((self.next(None), budget.window_bytes()), blocks);
         }
-        lost
+        self.log.backlog.charge(blocks);
     }
 
-    /// Adds the forwards that the destination has not accepted to a backlog.
-    pub fn count(&self, backlog: &mut Backlog, now: Instant) {
-        for (_, forward) in self.waiting(None) {
-            backlog.messages += 1;
-            backlog.bytes += forward.message.size();
-            backlog.oldest = backlog.oldest.max(now.saturating_duration_since(forward.since));
-        }
-    }
-
-    /// Returns how many changes [`InheritedStream::save`] would report.
+    /// Returns about how many changes [`InheritedStream::save`] would report. It is 0 only if there are none.
     pub fn unsaved(&self) -> usize {
-        self.unsaved.len()
+        self.log.unsaved() + usize::from(self.unsaved_from.is_some())
     }
 
     /// Calls `save` with the number of each forward that has changed, and with the forward if it is to be written.
-    pub fn save(&mut self, mut save: impl FnMut(u64, Option<SavedForward>)) {
-        for sequence in std::mem::take(&mut self.unsaved) {
-            save(sequence, self.forwards.get(&sequence).cloned());
-        }
-    }
-
-    /// Notes that a new keeper has none of the forwards.
-    pub fn begin_resend(&mut self) {
-        self.resend_from = Some(0);
-    }
-
-    /// Calls `save` with the next forwards that a new keeper lacks. Returns whether there are more.
-    pub fn resend(&mut self, mut save: impl FnMut(u64, Option<SavedForward>)) -> bool {
-        let (Some(from), mut bytes) = (self.resend_from, 0) else { return false };
-        let last = self.forwards.range(from..).find(|(sequence, forward)| {
-            bytes += forward.message.size();
-            save(**sequence, Some((*forward).clone()));
-            bytes >= RESEND_BYTES
-        });
-        self.resend_from = last.map(|(last, _)| last.saturating_add(1));
-        self.resend_from.is_some()
+    pub fn save(&mut self, save: impl FnMut(u64, Option<SavedForward>)) {
+        self.log.save(self.unsaved_from.take().unwrap_or(u64::MAX)..u64::MAX, save);
     }
 }
-
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
@@ -185,6 +190,6 @@ mod tests {
         assert_eq!(sends(&mut stream, 1, 1), Some(vec![]), "it only asks");
         assert_eq!(sends(&mut stream, 2, 2), Some(vec![4, 7]), "the next start may lack them");
         stream.handle_ack(&start(2), 7, 7);
-        assert!(stream.is_empty() && stream.unsaved() == 3);
+        assert!(stream.log.is_empty() && stream.unsaved() == 3);
     }
 }

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use crate::backlog::UNLIMITED;
+
 /// The limits of a forward buffer for one destination.
 #[derive(Clone, Copy, Debug)]
 pub struct ForwardLimits {
@@ -17,8 +19,8 @@ pub struct ForwardLimits {
 
 impl Default for ForwardLimits {
     fn default() -> Self {
-        let age = Duration::from_secs(3600);
-        ForwardLimits { messages: 100_000, bytes: 256 << 20, age, overflow: ForwardOverflow::default() }
+        let age = Duration::from_secs(7 * 24 * 3600);
+        ForwardLimits { messages: UNLIMITED, bytes: UNLIMITED, age, overflow: ForwardOverflow::default() }
     }
 }
 

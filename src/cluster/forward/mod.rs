@@ -8,7 +8,8 @@
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
 //! origin may forget all forwards up to the *released* position. The released position lags behind while a session that
-//! has moved away may still need a replay: see `replayable`.
+//! has moved away may still need a replay: see `replay`. A stream keeps its forwards in a `log`, which is a
+//! [backlog](crate::backlog); `loading` reads its runs.
 //!
 //! Forwards that may be in no other place are stored with the origin's sessions. If the origin ends, its next start or its
 //! keeper inherits them (`inherited`), and delivers them under the origin's name and numbers (`heir`).
@@ -21,7 +22,9 @@ mod heir;
 mod inbound;
 mod inherited;
 mod limits;
-mod replayable;
+mod loading;
+mod log;
+mod replay;
 mod send_window;
 mod stream;
 pub mod wire;
@@ -44,10 +47,14 @@ pub(super) use heir::{REPLY_BYTES, tick};
 pub(super) use inbound::{ForwardVerdict, HighWater, Received, Way};
 pub use inherited::StreamName;
 pub use limits::{ForwardLimits, ForwardOverflow};
+pub(super) use loading::run as load_runs;
+pub(super) use log::Forward;
+pub use log::{Forwards, SavedForward};
 pub use publications::origin_of;
-pub use replayable::Replayed;
-pub use saved_forwards::{SavedStreams, StreamKey};
-pub use stream::{Backlog, SavedForward};
+pub(super) use replay::Replay;
+pub use replay::Replayed;
+pub use saved_forwards::{SavedStreams, StreamChange, StreamKey};
+
 pub(super) use stream::{ForwardStream, Forwarding, Outgoing};
 pub(super) use streams::Destinations;
 pub use streams::Streams;

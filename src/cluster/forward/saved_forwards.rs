@@ -8,8 +8,9 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::inherited::StreamName;
-use super::stream::SavedForward;
+use super::log::SavedForward;
 use super::wire::Publication;
+use crate::backlog::{Run, RunChanges};
 use crate::cluster::Streams;
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
@@ -26,6 +27,14 @@ pub enum StreamKey<'a> {
     Own(&'a NodeName),
     /// An inherited stream.
     Inherited(&'a StreamName),
+}
+
+/// A change of the stored part of a stream.
+pub enum StreamChange {
+    /// The forward at this position is to be written. Without one, its entry is to be deleted.
+    Single(u64, Option<SavedForward>),
+    /// Runs are to be deleted and written.
+    Runs(RunChanges),
 }
 
 /// Whether and which forwards are stored.
@@ -56,44 +65,49 @@ impl Streams {
     }
 
     /// Calls `save` with the stream and the number of each forward that has changed since the last call, and with the
-    /// forward if it is to be written. Otherwise it is to be deleted.
-    pub fn save_forwards(
-        &self,
-        mut save: impl FnMut(StreamKey<'_>, u64, Option<SavedForward>),
-    ) -> SavedStreams {
+    /// forward if it is to be written. Otherwise it is to be deleted. The changes of each stream's runs follow.
+    pub fn save_forwards(&self, mut save: impl FnMut(StreamKey<'_>, StreamChange)) -> SavedStreams {
         if !self.saved_forwards.is_on() {
             return SavedStreams::default();
         }
         // A node that was forgotten may be back under the same name. Its new stream counts, so it comes last.
         let abandoned = std::mem::take(&mut *self.saved_forwards.abandoned.lock());
         let mut save_own = |peer: Arc<Peer>| {
-            let saved =
-                peer.stream().save(|number, forward| save(StreamKey::Own(peer.name()), number, forward));
+            let (mut stream, key) = (peer.stream(), StreamKey::Own(peer.name()));
+            let saved = stream.save(|number, forward| save(key, StreamChange::Single(number, forward)));
+            save(key, StreamChange::Runs(stream.stored().save_runs()));
+            drop(stream);
             (peer, saved)
         };
         abandoned.into_iter().for_each(|peer| drop(save_own(peer)));
         let own = self.context.peers.all().into_iter().map(save_own).collect();
         for (name, stream) in &mut self.inherited.lock().streams {
-            stream.save(|number, forward| save(StreamKey::Inherited(name), number, forward));
+            stream.save(|number, forward| {
+                save(StreamKey::Inherited(name), StreamChange::Single(number, forward))
+            });
+            save(StreamKey::Inherited(name), StreamChange::Runs(stream.log.save_runs()));
         }
         SavedStreams(own)
     }
 
     /// Notes that a new keeper has none of the stored forwards.
     pub fn begin_resend(&self) {
-        self.context.peers.all().iter().for_each(|peer| peer.stream().begin_resend());
-        self.inherited.lock().streams.values_mut().for_each(|stream| stream.begin_resend());
+        self.context.peers.all().iter().for_each(|peer| peer.stream().stored().begin_resend());
+        self.inherited.lock().streams.values_mut().for_each(|stream| stream.log.begin_resend());
     }
 
     /// Like [`Streams::save_forwards`], for the next forwards that a new keeper lacks. Returns whether there are more.
-    pub fn resend(&self, mut save: impl FnMut(StreamKey<'_>, u64, Option<SavedForward>)) -> bool {
+    pub fn resend(&self, mut save: impl FnMut(StreamKey<'_>, StreamChange)) -> bool {
         let mut has_more = false;
         for peer in self.context.peers.all() {
-            has_more |=
-                peer.stream().resend(|number, forward| save(StreamKey::Own(peer.name()), number, forward));
+            has_more |= peer.stream().stored().resend(|number, forward| {
+                save(StreamKey::Own(peer.name()), StreamChange::Single(number, forward))
+            });
         }
         for (name, stream) in &mut self.inherited.lock().streams {
-            has_more |= stream.resend(|number, forward| save(StreamKey::Inherited(name), number, forward));
+            has_more |= stream.log.resend(|number, forward| {
+                save(StreamKey::Inherited(name), StreamChange::Single(number, forward))
+            });
         }
         has_more
     }
@@ -118,7 +132,7 @@ impl Streams {
     pub fn handle_forwards_stored(&self, SavedStreams(streams): &SavedStreams, now: Instant) {
         let mut done = Vec::new();
         for (peer, saved) in streams {
-            peer.stream().handle_saved(*saved, &mut done);
+            peer.stream().confirm_stored(*saved, &mut done);
         }
         confirm_all(done, now);
     }
@@ -126,6 +140,12 @@ impl Streams {
     /// Sets whether publishers wait until their messages for unreachable nodes are stored.
     pub fn wait_for_storage(&self, waits: bool) {
         self.context.peers.budget().wait_for_storage(waits);
+    }
+
+    /// Restores a run of this node's last start, which was `origin`.
+    pub fn restore_run(&self, origin: &ReplicaId, to: NodeName, run: Run) {
+        self.context.peers.find_or_insert(&to).stream().stored().note_stored_run(run.clone());
+        self.inherit_run(&StreamName { origin: origin.clone(), to }, run, false);
     }
 
     /// Restores a forward of this node's last start, which was `origin`. Release a0e3e2a has stored no origin, and its
@@ -138,7 +158,7 @@ impl Streams {
         forward: Option<SavedForward>,
     ) {
         let peer = self.context.peers.find_or_insert(&to);
-        peer.stream().delete_saved(number);
+        peer.stream().stored().note_stored(number, true);
         match (origin, forward) {
             (_, None) => {}
             (Some(origin), forward) => {

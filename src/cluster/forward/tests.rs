@@ -10,8 +10,9 @@ use proptest::prelude::*;
 use super::budget::ForwardBudget;
 use super::inbound::{ForwardVerdict, HighWater};
 use super::limits::{ForwardLimits, ForwardOverflow};
-use super::stream::{Backlog, ForwardStream, Outgoing};
+use super::stream::{ForwardStream, Outgoing};
 use super::wire::{ForwardAck, Publication};
+use crate::backlog::BacklogSize;
 use crate::cluster::host::{Confirm, Receipt, confirm_all};
 use crate::codec::packet::{PropertySet, QoS};
 use crate::message::{ApplicationMessage, Message};
@@ -119,7 +120,7 @@ struct World {
 
 impl World {
     fn new(limits: ForwardLimits) -> World {
-        let budget = Arc::new(ForwardBudget::new(1 << 30));
+        let budget = Arc::new(ForwardBudget::new(1 << 30, Arc::default()));
         World {
             stream: ForwardStream::new(limits, budget.clone()),
             budget,
@@ -241,7 +242,7 @@ proptest! {
         let mut confirmed = world.publisher.0.lock().clone();
         confirmed.sort_unstable();
         prop_assert_eq!(confirmed, (1..=world.pushed).collect::<Vec<_>>());
-        prop_assert_eq!(world.stream.backlog(world.now), Backlog::default());
+        prop_assert_eq!(world.stream.backlog(world.now), BacklogSize::default());
         prop_assert_eq!(world.budget.used(), 0);
     }
 }
@@ -291,7 +292,8 @@ fn nobody_waits_longer_than_the_patience() {
 
 #[test]
 fn a_receiver_that_claims_every_number_there_is_breaks_nothing() {
-    let mut stream = ForwardStream::new(ForwardLimits::default(), Arc::new(ForwardBudget::new(1 << 20)));
+    let mut stream =
+        ForwardStream::new(ForwardLimits::default(), Arc::new(ForwardBudget::new(1 << 20, Arc::default())));
     let push = |stream: &mut ForwardStream| {
         let publication = Publication { number: 1, retained: None };
         stream.push(publication, message(1), None, None, Instant::now());
@@ -317,7 +319,7 @@ fn what_is_too_old_leaves_the_buffer_of_a_peer_that_cannot_be_reached() {
     assert_eq!(world.stream.tidy(false, world.now, &mut done), 3);
     assert_eq!(
         world.stream.backlog(world.now),
-        Backlog { oldest: 9 * second, ..world.stream.backlog(world.now) }
+        BacklogSize { oldest: 9 * second, ..world.stream.backlog(world.now) }
     );
     let released: Vec<u64> = done.iter().map(|receipt| receipt.slot).collect();
     assert_eq!(released, [1, 2, 3]);
@@ -346,7 +348,8 @@ fn what_has_expired_is_not_sent_wherever_it_stands() {
     let before = world.stream.backlog(world.now).bytes;
     world.step(Step::Tidy { reachable: false });
     assert_eq!((world.trimmed, world.stream.backlog(world.now).bytes), (5, before / 2));
-    assert_eq!(*world.publisher.0.lock(), [1, 2, 3, 4, 5, 7, 8], "and nobody waits for it");
+    let confirmed: std::collections::BTreeSet<_> = world.publisher.0.lock().iter().copied().collect();
+    assert_eq!(confirmed, [1, 2, 3, 4, 5, 7, 8].into(), "and nobody waits for it");
     world.settle();
     assert_eq!(world.delivered, [2, 4, 6, 9]);
 }

@@ -23,6 +23,17 @@ pub struct ClaimValue {
     pub cancel_wills_below: Stamp,
     /// If the claim adopts, the claim with which the client has last connected. Link protocol 4 leaves it out.
     pub connected: Stamp,
+    /// Whether the session ends with its connection. Link protocol 4 leaves it out.
+    pub is_transient: bool,
+}
+
+/// The kind of session for which a client connects.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Wanted {
+    /// Whether the client's earlier sessions end.
+    pub discard: bool,
+    /// Whether the session ends with its connection.
+    pub is_transient: bool,
 }
 
 impl ClaimValue {
@@ -33,11 +44,13 @@ impl ClaimValue {
         };
         let (adopts, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
         let (cancel_wills_below, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
+        let (connected, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
         ClaimValue {
             discard_below,
             adopts,
             cancel_wills_below,
-            connected: postcard::from_bytes(rest).unwrap_or_default(),
+            connected,
+            is_transient: rest.first() == Some(&1),
         }
     }
 
@@ -79,7 +92,7 @@ pub struct Claim {
 }
 
 impl Claim {
-    pub(super) fn of(winner: &Winner) -> Claim {
+    pub(in crate::cluster) fn of(winner: &Winner) -> Claim {
         let value = ClaimValue::read(winner.entry.value().unwrap_or(winner.entry.remark()));
         Claim { owner: winner.replica.clone(), stamp: winner.entry.stamp(), value }
     }
@@ -102,15 +115,14 @@ impl Claim {
 }
 
 impl Cluster {
-    /// Makes this node the owner of a session that it has already, or that no other node needs to be asked for. With
-    /// `discard`, the client's sessions on other nodes end.
-    pub fn claim_session(&self, id: &str, discard: bool, now: Instant) -> Claimed {
-        let me = self.sets.me();
+    /// Makes this node the owner of a session that it has already, or that no other node needs to be asked for.
+    pub fn claim_session(&self, id: &str, wanted: Wanted, now: Instant) -> Claimed {
+        let (me, discard) = (self.sets.me(), wanted.discard);
         match self.handovers.arrivals.take_claim(id, discard) {
             // The claim does not count any more if the session that arrived belonged to another user.
             Some(claimed) if self.sets.session_owner(id).is_some() => claimed,
             _ => {
-                let Written { stamp, replaced, .. } = self.write_claim(id, discard, false, now);
+                let Written { stamp, replaced, .. } = self.write_claim(id, wanted, false, now);
                 let expects_stale_session = !discard && replaced.is_some_and(|winner| winner.replica != me);
                 Claimed { stamp, expects_stale_session }
             }
@@ -156,7 +168,13 @@ impl Cluster {
 
     /// Claims a session for a client that connects. With `discard`, stale sessions end, and `waits` tells whether the
     /// client waits until the session has ended on the node that is known to have it.
-    pub(super) fn write_claim(&self, id: &str, discard: bool, waits: bool, now: Instant) -> Written {
+    pub(super) fn write_claim(
+        &self,
+        id: &str,
+        Wanted { discard, is_transient }: Wanted,
+        waits: bool,
+        now: Instant,
+    ) -> Written {
         let at = wall_clock_stamp();
         self.with_replication(now, |replication| {
             let key = id.as_bytes();
@@ -172,7 +190,7 @@ impl Cluster {
                 (false, Some(former)) => ClaimValue { adopts: false, ..former.value },
                 (false, None) => ClaimValue::default(),
             };
-            replication.node.write(SESSIONS, key, &value.write(), at.ms(), now)
+            replication.node.write(SESSIONS, key, &ClaimValue { is_transient, ..value }.write(), at.ms(), now)
         })
     }
 

@@ -65,8 +65,7 @@ use tokio::task::JoinSet;
 
 use super::transport::SESSION_MAX;
 use arrivals::{Arrivals, Beginning};
-use claims::Claim;
-pub use claims::Claimed;
+pub use claims::{Claim, Claimed, Wanted};
 pub use drain::{DrainTarget, preferred_node};
 use fence::Fenced;
 use late_wills::LateWills;

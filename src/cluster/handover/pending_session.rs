@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use tokio::sync::watch;
 
+use super::Wanted;
 use crate::cluster::{Cluster, Peer};
 
 /// The error for a connection whose client has opened a newer one.
@@ -45,9 +46,10 @@ impl Cluster {
     pub fn ask_for_session(
         self: &Arc<Self>,
         id: &str,
-        discard: bool,
+        wanted: Wanted,
         now: Instant,
     ) -> Option<PendingSession> {
+        let discard = wanted.discard;
         if !discard {
             self.revive(id);
         }
@@ -67,7 +69,7 @@ impl Cluster {
         if !has_begun && is_own && self.context.host.session_claim(id).is_some() {
             return None;
         }
-        let claim = || self.write_claim(id, discard, true, now);
+        let claim = || self.write_claim(id, wanted, true, now);
         let finished = self.begin_arrival(id, Some(waiter), discard, None, claim, now);
         Some(PendingSession { cluster: self.clone(), id: id.into(), waiter, finished })
     }

@@ -146,7 +146,7 @@ impl Cluster {
             .filter(|_| may_publish)
             .filter_map(|it| SubscriptionFilter::parse(it).ok())
             .collect();
-        self.add_interest(&routes, &[], clock::now());
+        self.add_interest(&routes, &[], true, clock::now());
         let mut table = self.handovers.pins.0.lock();
         if table.pins.len() < MAX || table.pins.contains_key(client) {
             table.pins.entry(client.into()).or_default().extend(pins);

@@ -15,7 +15,8 @@
 //! reached, the owner asks its [heirs](crate::cluster::forward::HeirMessage).
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -23,7 +24,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::wire::{HandoverMessage, PinId};
 use crate::cluster::forward::wire::{Publication, ReplayAddress, Shares};
-use crate::cluster::forward::{self, HeirMessage, REPLY_BYTES, Replayed};
+use crate::cluster::forward::{self, HeirMessage, REPLY_BYTES, Replay, Replayed};
 use crate::cluster::host::confirm_all;
 use crate::cluster::origin_of;
 use crate::cluster::sets::ROUTES;
@@ -32,7 +33,7 @@ use crate::codec::packet::{PropertySet, QoS};
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message, PortableMessage};
 use crate::session::pending_replays::{NotNeeded, ReplayStream, Wanted};
-use crate::topic::{Topic, TopicFilter};
+use crate::topic::Topic;
 
 /// The time between two checks of the sessions if there are few of them.
 const CHECK_EVERY: Duration = Duration::from_millis(100);
@@ -61,6 +62,17 @@ struct Table {
     checked: Option<Instant>,
     /// The origins that this node knows or has known.
     known: HashSet<u64>,
+    /// The newest replay that this node reads for each client.
+    answers: HashMap<Box<str>, Weak<AtomicBool>>,
+}
+
+/// A replay that is being read. It ends early when the session's owner has asked again.
+struct Answer(Arc<AtomicBool>);
+
+impl Answer {
+    fn is_superseded(&self) -> bool {
+        self.0.load(Ordering::Relaxed)
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -88,6 +100,17 @@ impl Replays {
         let mut table = self.0.lock();
         table.sessions.remove(client);
         table.heirs.remove(client);
+    }
+
+    fn begin_answer(&self, client: &str) -> Answer {
+        let (answers, answer) = (&mut self.0.lock().answers, Arc::<AtomicBool>::default());
+        answers.retain(|_, answer| answer.strong_count() > 0);
+        if let Some(former) =
+            answers.insert(client.into(), Arc::downgrade(&answer)).and_then(|it| it.upgrade())
+        {
+            former.store(true, Ordering::Relaxed);
+        }
+        Answer(answer)
     }
 
     /// Calls `work` with the progress of an heir's replay.
@@ -171,26 +194,20 @@ impl Handovers {
 }
 
 impl Cluster {
-    /// Returns the publishes that these streams of an origin have for a session. Each publish is there once, in the
-    /// order of the numbers. The origin is this node, or one whose heir it is.
-    fn publishes_of(&self, origin: u64, streams: &[ReplayStream]) -> Vec<Replayed> {
-        let mut publishes = BTreeMap::new();
-        for ReplayStream { former, position, filters } in streams {
-            let filters: Vec<TopicFilter> =
-                filters.iter().filter_map(|filter| TopicFilter::parse(filter).ok()).collect();
-            let matches = |topic: Topic<'_>| filters.iter().any(|filter| filter.matches(topic));
+    /// Returns the publishes from the number `from` on that these streams of an origin have for a session. The origin is
+    /// this node, or one whose heir it is.
+    fn publishes_of(&self, origin: u64, streams: &[ReplayStream], from: u64) -> Replay {
+        let mut replay = Replay::default();
+        for stream in streams {
+            let (former, position) = (&stream.former, stream.position.sequence);
             let peer = NodeName::parse(former).ok().and_then(|name| self.context.peers.find(&name));
-            let own = peer.filter(|_| origin == self.streams.number());
-            let mut replayed =
-                own.map(|it| it.stream().replay(position.sequence, &matches)).unwrap_or_default();
-            self.streams.for_each_inherited(origin, former, position.sequence, |inherited| {
-                replayed
-                    .extend(Topic::new(inherited.message.topic()).is_ok_and(matches).then_some(inherited));
-            });
-            let replayed = replayed.into_iter().map(|replayed| (replayed.publication.number, replayed));
-            publishes.extend(replayed.filter(|(number, _)| *number >= position.from));
+            let own = peer
+                .filter(|_| origin == self.streams.number())
+                .map(|it| it.stream().forwards_after(position));
+            let all = own.into_iter().chain(self.streams.inherited_after(origin, former, position));
+            all.for_each(|forwards| replay.add(forwards, stream, from));
         }
-        publishes.into_values().collect()
+        replay
     }
 
     /// Tells the former owners of a session which of their publishes it no longer needs, once it has stored them.
@@ -229,21 +246,25 @@ impl Cluster {
         if !self.streams.has_delivered(origin, asker) {
             return;
         }
-        let (now, mut bytes, mut next, mut publishes) = (clock::now(), 0, None, Vec::new());
-        for Replayed { publication: Publication { number, .. }, message } in
-            self.publishes_of(origin, streams)
-        {
-            if bytes > 0 && bytes + message.size() > REPLY_BYTES {
-                next = Some(number);
-                break;
+        let Some(answer) = self.handovers.enter_answer() else { return };
+        let (cluster, asker, mut replay) =
+            (self.clone(), asker.clone(), self.publishes_of(origin, streams, from));
+        tokio::spawn(async move {
+            let (mut bytes, mut next, mut publishes) = (0, None, Vec::new());
+            'reply: while let Some(found) = replay.next(cluster.context.blocks()).await {
+                for Replayed { publication: Publication { number, .. }, message } in found {
+                    if bytes > 0 && bytes + message.size() > REPLY_BYTES {
+                        next = Some(number);
+                        break 'reply;
+                    }
+                    bytes += message.size();
+                    publishes.push((number, PortableMessage::of(&message, clock::now())));
+                }
             }
-            if number >= from {
-                bytes += message.size();
-                publishes.push((number, PortableMessage::of(&message, now)));
-            }
-        }
-        self.context.counters.late_replayed.inc_by(publishes.len() as u64);
-        self.tell_heir(asker, HeirMessage::Replayed { client, origin, from, next, publishes });
+            cluster.context.counters.late_replayed.inc_by(publishes.len() as u64);
+            cluster.tell_heir(&asker, HeirMessage::Replayed { client, origin, from, next, publishes });
+            drop(answer);
+        });
     }
 
     /// Handles an heir's answer to the request for the publishes from one number on. The other is that of the next.
@@ -306,11 +327,32 @@ impl Cluster {
             replay: Some(Box::new(ReplayAddress { client: client.clone(), request, is_end })),
             ..Shares::default()
         };
-        let replayed = self.publishes_of(self.streams.number(), &streams);
-        self.context.counters.late_replayed.inc_by(replayed.len() as u64);
-        for Replayed { publication, message } in replayed {
-            let publication = Publication { retained: None, ..publication };
-            peer.forward(publication, message, Some(Box::new(address(false))), None, now, &mut done);
+        let (mut replay, mut sent) = (self.publishes_of(self.streams.number(), &streams, 0), 0);
+        let turn = self.handovers.replays.begin_answer(&client);
+        while let Some(found) = replay.next(self.context.blocks()).await {
+            self.context.counters.late_replayed.inc_by(found.len() as u64);
+            for Replayed { publication, message } in found {
+                let publication = Publication { retained: None, ..publication };
+                peer.forward(
+                    publication,
+                    message,
+                    Some(Box::new(address(false))),
+                    None,
+                    clock::now(),
+                    &mut done,
+                );
+            }
+            // These forwards stay in memory, so further ones wait until the part before them has arrived.
+            let before = std::mem::replace(&mut sent, peer.last_forward());
+            while !replay.is_over() && !peer.stream().is_done(before) {
+                if !peer.has_way_to(&asker) {
+                    return;
+                }
+                tokio::time::sleep(Duration::from_millis(1)).await;
+            }
+            if turn.is_superseded() && !replay.is_over() {
+                return;
+            }
         }
         forward::wait().await;
         let publication = Publication { number: 0, retained: None };
@@ -346,7 +388,17 @@ async fn replay_here(cluster: Arc<Cluster>, client: Box<str>, streams: Vec<Repla
     let (origin, request) = (cluster.streams.number(), cluster.handovers.number());
     cluster.context.host.begin_replay(&client, origin, request);
     forward::wait().await;
-    cluster.context.host.replay(&client, request, cluster.publishes_of(origin, &streams));
+    let mut replay = cluster.publishes_of(origin, &streams, 0);
+    let turn = cluster.handovers.replays.begin_answer(&client);
+    while let Some(found) = replay.next(cluster.context.blocks()).await {
+        cluster.context.host.replay(&client, request, found);
+        while !replay.is_over() && cluster.context.blocks().is_congested() {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        if turn.is_superseded() && !replay.is_over() {
+            return;
+        }
+    }
     forward::wait().await;
     let not_needed = cluster.context.host.cover(&client, origin, Some(request));
     cluster.tell_not_needed(&client, not_needed);

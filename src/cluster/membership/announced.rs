@@ -16,6 +16,8 @@ pub const COPIED: &str = "copied";
 pub const PROCESS: &str = "process";
 /// The key that tells that the node has found its sessions on its disk.
 pub const RESTORED: &str = "restored";
+/// Not empty while the node has no room for backlogs, and wants publishes for it to be refused.
+pub const FULL: &str = "full";
 /// The key with the highest link protocol that the node speaks. Nodes with protocol 4 do not publish it.
 pub const PROTOCOL: &str = "protocol";
 /// The key that has a value while the node needs the routes and claims of its earlier starts.

@@ -54,6 +54,13 @@ impl KnownPeers {
         before.is_none_or(|before| before.address != address)
     }
 
+    /// Lets a member count as met now, if it is known.
+    pub fn renew(&mut self, name: &NodeName, now: Instant, now_ms: u64) {
+        if let Some(known) = self.peers.get_mut(name) {
+            (known.met, known.last_seen_ms) = (now, now_ms);
+        }
+    }
+
     /// Removes a member that has left for good. Returns `true` if it was known.
     pub fn remove(&mut self, name: &NodeName) -> bool {
         self.peers.remove(name).is_some()

@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
-use rumormq_gossip::{Head, Observation, ReplicaId, SetId, Status};
+use rumormq_gossip::{Head, NodeName, Observation, ReplicaId, SetId, Status};
 use tokio::sync::mpsc;
 
 use super::announced::{
-    AWAITED, COPIED, DRAINING, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER, ZONE,
-    head_key, read_origins,
+    AWAITED, COPIED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER,
+    ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -22,6 +23,8 @@ use crate::machine::clock;
 #[derive(Debug, Default)]
 pub struct Members {
     known: Mutex<BTreeMap<ReplicaId, Member>>,
+    /// Whether any of them may be [full](Member::is_full).
+    may_be_full: AtomicBool,
 }
 
 /// The published data of a member.
@@ -47,6 +50,8 @@ pub struct Member {
     pub process: Option<String>,
     /// Whether it has found its sessions on its disk.
     pub restored: bool,
+    /// Whether it is alive and says that it is [`FULL`].
+    pub is_full: bool,
     /// The highest link protocol that it speaks, if it says so.
     pub protocol: Option<u16>,
     /// The origins whose streams it has inherited.
@@ -68,6 +73,18 @@ impl Members {
     /// Returns what a member has published. All of it is empty if the member is not known.
     pub fn published_by(&self, replica: &ReplicaId) -> Member {
         self.known.lock().get(replica).cloned().unwrap_or_default()
+    }
+
+    /// Returns `false` if no member is [full](Member::is_full).
+    #[inline]
+    pub fn may_be_full(&self) -> bool {
+        self.may_be_full.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether the node with this name is [full](Member::is_full).
+    pub fn is_full(&self, name: &NodeName) -> bool {
+        self.may_be_full()
+            && self.known.lock().iter().any(|(replica, it)| it.is_full && replica.name == *name)
     }
 
     /// Notes the addresses and the clock from the HELLO of a link. It does not change whether heartbeats arrive.
@@ -125,13 +142,18 @@ impl Members {
             awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
             process: text(PROCESS),
+            is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),
             restored: text(RESTORED).is_some(),
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),
             zone: text(ZONE),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };
+        let may_change = member.is_full || self.may_be_full();
         known.insert(observation.replica.clone(), member);
+        if may_change {
+            self.may_be_full.store(known.values().any(|member| member.is_full), Ordering::Relaxed);
+        }
     }
 
     /// Notes that a member has a complete copy with this number, before gossip says so.

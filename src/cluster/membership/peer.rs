@@ -18,8 +18,10 @@ use std::time::{Duration, Instant};
 use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{NodeName, ReplicaId};
 
+use crate::backlog::{BacklogSize, LossReason, Run};
+use crate::cluster::forward::Forward;
 use crate::cluster::forward::wire::{self, ForwardAck, Publication, Shares};
-use crate::cluster::forward::{Backlog, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing};
+use crate::cluster::forward::{ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing};
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::link::{frame, kind};
 use crate::cluster::observe::ForwardCounters;
@@ -192,6 +194,10 @@ impl Peer {
         // If the peer is alive, its publishers are slowed down before messages are dropped.
         if let dropped @ 1.. = state.stream.trim(reachable, done) {
             self.counters.dropped_overflow.inc_by(dropped);
+            state.stream.losses().note(LossReason::Limit, self.name.as_str(), dropped);
+        }
+        if !reachable {
+            state.stream.tend(false, now);
         }
         self.fill(&mut state, now);
     }
@@ -346,11 +352,21 @@ impl Peer {
         let reachable = state.is_reachable();
         let aged = state.stream.tidy(reachable, now, &mut done);
         state.stream.review_accepted(reachable, now);
+        state.stream.tend(reachable, now);
+        state.stream.losses().note(LossReason::Abandoned, self.name.as_str(), aged);
         let expired = state.stream.take_expired();
         drop(state);
         self.counters.dropped_age.inc_by(aged);
         self.counters.dropped_expired.inc_by(expired);
         confirm_all(done, now);
+    }
+
+    /// Takes the forwards of a run of the stream, and sends the first. Returns `false` if it is not needed any more.
+    pub(in crate::cluster) fn handle_loaded(&self, run: &Run, forwards: Vec<Forward>, now: Instant) -> bool {
+        let mut state = self.state.lock();
+        let is_needed = state.stream.handle_loaded(run, forwards);
+        self.fill(&mut state, now);
+        is_needed
     }
 
     /// Sets whether the stream of forwards waits, because forwards of this node's earlier starts come first.
@@ -420,7 +436,7 @@ impl Peer {
     }
 
     /// Returns the forwards that the peer has not acknowledged.
-    pub fn backlog(&self, now: Instant) -> Backlog {
+    pub fn backlog(&self, now: Instant) -> BacklogSize {
         self.state.lock().stream.backlog(now)
     }
 
@@ -466,6 +482,7 @@ impl Peer {
         if queue.len() > before {
             state.wake();
         }
+        state.stream.ask_for_run();
     }
 }
 

@@ -9,6 +9,7 @@ use parking_lot::RwLock;
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::peer::{Link, Peer};
+use crate::backlog::Blocks;
 use crate::cluster::forward::Destinations;
 use crate::cluster::forward::{ForwardBudget, ForwardLimits};
 use crate::router::{PeerIndex, PeerSet};
@@ -33,8 +34,8 @@ struct Indexes {
 impl Peers {
     /// Creates an empty table. Each peer gets a forward buffer with these limits, and all buffers together may have
     /// `total_bytes`.
-    pub fn new(limits: ForwardLimits, total_bytes: usize) -> Peers {
-        let budget = Arc::new(ForwardBudget::new(total_bytes));
+    pub fn new(limits: ForwardLimits, total_bytes: usize, blocks: Arc<Blocks>) -> Peers {
+        let budget = Arc::new(ForwardBudget::new(total_bytes, blocks));
         Peers {
             limits,
             budget,

@@ -8,13 +8,13 @@ use std::time::Instant;
 
 use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
-use rumormq_gossip::{Node, Orphans, SetId, SetSpec};
+use rumormq_gossip::{Element, Node, Orphans, SetId, SetSpec};
 
 use crate::router::MemberCount;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The replicated set of routes. Its keys are filters as text, with the prefix `$share/NAME/` for shared subscriptions.
-/// Their values are [`MemberCount`]; other routes have none.
+/// Their values are [`MemberCount`]. Those of other routes say whether a session behind them outlives its connection.
 pub const ROUTES: SetId = SetId(0);
 
 /// The owners of sessions. Keys are client identifiers, and the claim with the highest stamp wins. If a node is gone,
@@ -43,6 +43,8 @@ pub const SETS: [SetSpec; 5] = [
 
 /// The value of a route that is not for a shared subscription: one member.
 const ONE_MEMBER: &[u8] = &[1];
+/// That value, if all subscribers since the route was added have sessions that end with their connection.
+const TRANSIENT: &[u8] = &[1, 0];
 
 /// Counts the local subscribers of each filter. It is under the same lock as the replicated sets, so that subscribers
 /// can come and go in any order.
@@ -60,18 +62,26 @@ struct Subscribers {
     hash: u64,
     filter: TopicFilter,
     count: u32,
+    lasts: bool,
 }
 
 impl Interest {
-    /// Adds a local subscriber.
-    pub fn add(&mut self, node: &mut Node, filter: &TopicFilter, now: Instant) {
+    /// Adds a local subscriber. `lasts` says whether its session outlives its connection.
+    pub fn add(&mut self, node: &mut Node, filter: &TopicFilter, lasts: bool, now: Instant) {
         let hash = self.hasher.hash_one(filter);
-        match self.subscribers.entry(hash, |other| other.filter == *filter, |other| other.hash) {
-            Entry::Occupied(mut entry) => entry.get_mut().count += 1,
-            Entry::Vacant(entry) => {
-                entry.insert(Subscribers { hash, filter: filter.clone(), count: 1 });
-                node.insert(ROUTES, filter.as_str().as_bytes(), ONE_MEMBER, now);
-            }
+        let is_changed =
+            match self.subscribers.entry(hash, |other| other.filter == *filter, |other| other.hash) {
+                Entry::Occupied(mut entry) => {
+                    entry.get_mut().count += 1;
+                    lasts && !std::mem::replace(&mut entry.get_mut().lasts, true)
+                }
+                Entry::Vacant(entry) => {
+                    entry.insert(Subscribers { hash, filter: filter.clone(), count: 1, lasts });
+                    true
+                }
+            };
+        if is_changed {
+            node.insert(ROUTES, filter.as_str().as_bytes(), if lasts { ONE_MEMBER } else { TRANSIENT }, now);
         }
     }
 
@@ -117,6 +127,11 @@ impl Interest {
             Some(_) => node.dot(ROUTES, filter.to_string().as_bytes()),
         }
     }
+}
+
+/// Returns whether a route is one for plain subscribers whose sessions all end with their connection.
+pub fn is_transient(route: &Element) -> bool {
+    route.value() == TRANSIENT && !route.key().starts_with(b"$share/")
 }
 
 /// Returns the filter that the key of a route stands for, or `None` if a peer of a later version has keys of another

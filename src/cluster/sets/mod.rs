@@ -4,6 +4,7 @@
 //! `rumormq_gossip` spreads the changes; this folder knows no sockets.
 
 mod access;
+mod awaited_members;
 mod exclusive;
 mod interest;
 mod presence;
@@ -60,6 +61,7 @@ pub struct Sets {
     ended: Mutex<EndedOrigins>,
     /// Only the locks of the peers and of the broker's routes are taken under this one.
     unknown: Mutex<Unknown>,
+    started: Instant,
 }
 
 impl Sets {
@@ -71,6 +73,7 @@ impl Sets {
             restarted: Notify::new(),
             ended: Mutex::new(EndedOrigins::new(clock::now())),
             unknown: Mutex::default(),
+            started: clock::now(),
             context,
         }
     }

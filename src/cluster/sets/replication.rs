@@ -12,6 +12,7 @@ use rumormq_gossip::{
 };
 use tokio::sync::watch;
 
+use super::awaited_members::AwaitedMembers;
 use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
 use super::retained_waiters::RetainedWaiters;
 use super::route_changes::apply_to_routes;
@@ -34,6 +35,7 @@ pub struct Replication {
     /// The sets, the membership and the link graph.
     pub node: Node,
     interest: Interest,
+    pub(super) awaited: AwaitedMembers,
     /// Publishers that wait until other nodes have their retained messages.
     pub(super) retained_waiters: RetainedWaiters,
     /// The callbacks that wait until other nodes have this node's changes.
@@ -42,8 +44,8 @@ pub struct Replication {
     missing_routes: BTreeMap<ReplicaId, MissingRoutes>,
     /// When the task for periodic work will run next.
     planned: Option<Instant>,
-    /// Whether this node has begun a new incarnation.
-    restarted: bool,
+    /// The former incarnation, if this node has just begun a new one.
+    restarted: Option<ReplicaId>,
     /// Since when all known changes have been applied. It is checked once a round.
     converged_since: Option<Instant>,
 }
@@ -73,7 +75,7 @@ pub struct Effects {
     left: Vec<NodeName>,
     /// Nodes of which no incarnation is known any more.
     abandoned: Vec<Arc<Peer>>,
-    restarted: bool,
+    restarted: Option<ReplicaId>,
     /// Whether a member is alive that was dead or unknown.
     has_met: bool,
     news: Vec<News>,
@@ -85,14 +87,16 @@ impl Replication {
         let mut node = Node::new(config.gossip.clone(), config.replica.clone(), &SETS, now);
         node.handle_wall_clock(wall_clock_ms());
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(HOLD_MAX));
+        node.leave_forgetting_to_caller();
         Replication {
             node,
+            awaited: AwaitedMembers::default(),
             interest: Interest::default(),
             retained_waiters: RetainedWaiters::default(),
             waiting: BTreeMap::new(),
             missing_routes: BTreeMap::new(),
             planned: None,
-            restarted: false,
+            restarted: None,
             converged_since: None,
         }
     }
@@ -167,8 +171,8 @@ impl Replication {
 
     /// Begins a new incarnation of this node, higher than `last`.
     pub fn begin_incarnation_after(&mut self, last: Incarnation, now: Instant) {
+        self.restarted.get_or_insert_with(|| self.node.me().clone());
         self.node.restart_lane(Incarnation(wall_clock_ms().max(last.0.saturating_add(1))), now);
-        self.restarted = true;
     }
 
     /// Returns when to do the next periodic work, at the latest at `latest`.
@@ -263,6 +267,9 @@ impl Replication {
                         effects.gone.push(replica);
                     }
                     Some(state) => {
+                        if state.is_live() {
+                            self.handle_return(&replica, context);
+                        }
                         effects.has_met |= state.is_live() && !from.is_some_and(MemberState::is_live);
                         if let Some(peer) = peers.find(&replica.name)
                             && peer.destination().is_none_or(|present| present == replica)
@@ -329,17 +336,18 @@ impl Replication {
 
 impl Cluster {
     /// Adds the routes for a subscriber of this node with the filters `granted`. Those in `new` it did not have before.
-    /// Returns the sequence number for [`Cluster::when_routed`].
+    /// `lasts` says whether its session outlives its connection. Returns the sequence number for [`Cluster::when_routed`].
     pub fn add_interest(
         &self,
         new: &[SubscriptionFilter],
         granted: &[SubscriptionFilter],
+        lasts: bool,
         now: Instant,
     ) -> u64 {
         self.with_replication(now, |replication| {
             for filter in new {
                 match filter.share {
-                    None => replication.interest.add(&mut replication.node, &filter.filter, now),
+                    None => replication.interest.add(&mut replication.node, &filter.filter, lasts, now),
                     Some(_) => replication.refresh_group(filter, &*self.context.host, now),
                 }
             }
@@ -347,6 +355,12 @@ impl Cluster {
                 granted.iter().filter_map(|filter| replication.interest.route(&replication.node, filter));
             routes.max().unwrap_or(0)
         })
+    }
+
+    /// Notes that the session of a subscriber with these filters outlives its connection from now on.
+    pub fn let_interest_last(&self, filters: &[SubscriptionFilter], now: Instant) {
+        self.add_interest(filters, &[], true, now);
+        self.remove_interest(filters, now);
     }
 
     /// Removes a subscriber of these filters.
@@ -432,7 +446,7 @@ impl Effects {
         for peer in self.abandoned {
             // A later start of the node may have left while this one was cut off.
             let has_left = self.left.contains(peer.name()) || cluster.sets.has_left(peer.name());
-            cluster.streams.abandon_buffer(&cluster.sets.me(), &peer, has_left, now);
+            cluster.abandon_buffer(&peer, has_left, now);
         }
         for replica in self.gone {
             cluster.context.members.forget(&replica);
@@ -441,8 +455,10 @@ impl Effects {
         for name in self.left {
             cluster.transport.forget_member(&name);
         }
-        if self.restarted {
+        if let Some(former) = self.restarted {
+            cluster.streams.inherit_own(&former, now);
             cluster.streams.begin_incarnation(&cluster.sets.me());
+            cluster.streams.keep_order(&cluster.sets.me(), now);
             for link in cluster.context.peers.links() {
                 link.closed.notify_one();
             }

@@ -4,7 +4,7 @@
 //! Keys are topics. Values belong to the broker and are not read here. If several nodes have written to a topic, the
 //! highest stamp wins. Messages stay in the set when their writers leave.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, Stamp, Winner};
 
@@ -87,16 +87,16 @@ impl Cluster {
         })
     }
 
-    /// Restores the retained messages that the node had before it was restarted, and shows them. If a peer has a later
+    /// Restores the retained messages and tombstones that the node had before it was restarted, and shows them. If a peer has a later
     /// message for a topic, that one wins. Call this before the node talks to any other.
     pub fn restore_retained<'a>(
         &self,
-        messages: impl Iterator<Item = (&'a [u8], &'a [u8], Stamp)>,
+        messages: impl Iterator<Item = (&'a [u8], Option<&'a [u8]>, Stamp)>,
         now: Instant,
     ) {
         self.with_replication(now, |replication| {
             for (topic, value, stamp) in messages {
-                if replication.node.restore(RETAINED, topic, Some(value), stamp, now).is_some() {
+                if replication.node.restore(RETAINED, topic, value, stamp, now).is_some() {
                     replication.show_retained(topic, RetainedSource::Learned, &*self.context.host, now);
                 }
             }
@@ -139,6 +139,17 @@ impl Sets {
     /// Returns the retained message of a topic as it is in the set, and its writer.
     pub fn retained(&self, topic: &str) -> Option<Winner> {
         self.node().winner(RETAINED, topic.as_bytes())
+    }
+
+    /// Calls `then` if the set has neither a message nor a tombstone for a topic. The set does not change meanwhile.
+    pub fn if_retained_is_unknown(&self, topic: &[u8], then: impl FnOnce()) {
+        let node = self.node();
+        node.latest(RETAINED, topic).is_none().then(then);
+    }
+
+    /// Returns for how long a node may be away without bringing cleared messages back.
+    pub fn longest_absence(&self) -> Duration {
+        self.context.config.gossip.tombstone_ttl.max(self.context.config.forward.age)
     }
 
     /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.

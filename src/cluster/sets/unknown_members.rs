@@ -125,7 +125,7 @@ impl Cluster {
         for member in members.iter().filter(|member| self.lacks_routes_of(&member.name, now)) {
             self.transport.note_member(member, now);
             if self.sets.route_all_to(&member.name) {
-                tracing::info!(member = %member.name, "the member's routes are not known, so all messages wait for it");
+                tracing::info!(member = %member.name, "the member's routes are not known, so all messages wait for it; `rumormq forget` ends that");
             }
         }
     }
@@ -161,7 +161,7 @@ impl Cluster {
             self.sets.unroute_all_to(name);
             let is_member = self.sets.node().replicas().any(|replica| replica.name == *name);
             if let Some(peer) = (!is_member).then(|| self.context.peers.remove(name)).flatten() {
-                self.streams.abandon_buffer(&self.sets.me(), &peer, has_left, now);
+                self.abandon_buffer(&peer, has_left, now);
             }
         }
     }

@@ -10,6 +10,7 @@ use rumormq_gossip::ReplicaId;
 use super::SharedMessage;
 use super::share_reports::ShareReport;
 use super::unacknowledged_shares::UnacknowledgedShares;
+use crate::backlog::LossReason;
 use crate::cluster::membership::{Peer, PeerOrigin};
 use crate::cluster::{Cluster, ClusterContext};
 use crate::message::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
@@ -55,7 +56,16 @@ impl SharedCopies {
     /// Keeps a copy of a message that `holder` gets for one of its members, or that waits for a node with a member.
     /// Returns the number of the copy, and how many older copies were dropped because there was no room.
     pub fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> (u64, u64) {
-        self.table.lock().keep(kept, holder)
+        let (mut table, blocks) = (self.table.lock(), self.context.blocks());
+        table.limit_to(blocks.budget().memory);
+        let waiting = table.waiting.count() + usize::from(holder.is_none());
+        let kept = table.keep(kept, holder);
+        blocks.losses.note(
+            LossReason::Limit,
+            "shared subscriptions",
+            waiting.saturating_sub(table.waiting.count()) as u64,
+        );
+        kept
     }
 
     /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.

@@ -34,6 +34,11 @@ impl UnacknowledgedShares {
         }
     }
 
+    /// Lowers the limit to this many bytes.
+    pub fn limit_to(&mut self, bytes: usize) {
+        self.max_bytes = self.max_bytes.min(bytes);
+    }
+
     /// Keeps a copy of a message that `holder` gets, or that no node gets yet. Returns the number of the copy, and
     /// how many copies were dropped.
     pub fn keep(&mut self, kept: SharedMessage, holder: Option<&ReplicaId>) -> (u64, u64) {

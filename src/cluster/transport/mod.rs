@@ -105,6 +105,11 @@ impl ClusterTransport {
         }
     }
 
+    /// Lets a member that is away count as met now.
+    pub(super) fn note_awaited(&self, name: &NodeName, now: Instant) {
+        self.known_peers.lock().renew(name, now, wall_clock_ms());
+    }
+
     /// Notes which members are present.
     pub(super) fn note_present(&self, now: Instant) {
         let present = self.context.members.present(|replica| self.context.has_way_to(replica));

@@ -48,6 +48,9 @@ impl<T: Transport> Connection<T> {
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
         let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
         let is_going = self.broker.intake.sends_elsewhere() || self.broker.context.is_stopping();
+        if self.permit.admits_consumer && self.broker.has_backlog(connect.client_id) {
+            self.permit.open();
+        }
         if !self.permit.is_open || is_going && !self.transport.is_internal() {
             return Err(refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)));
         }

@@ -1,6 +1,7 @@
 //! Metrics of the clients' data on this node.
 
 use super::page::Page;
+use crate::backlog::Blocks;
 use crate::broker::Census;
 use crate::observation::trace::Tracer;
 
@@ -37,6 +38,26 @@ impl Page {
         ] {
             self.gauge(name, help, value as f64);
         }
+    }
+
+    pub fn backlogs(&mut self, blocks: &Blocks) {
+        let (usage, budget) = (blocks.usage(), blocks.budget());
+        let by_place = |memory: usize, disk: usize| {
+            [(vec!["memory"], memory as f64)]
+                .into_iter()
+                .chain(budget.disk.map(|_| (vec!["disk"], disk as f64)))
+        };
+        let (used, allowed) =
+            (by_place(usage.memory, usage.disk), by_place(budget.memory, budget.disk.unwrap_or(0)));
+        self.gauges(
+            "backlog_bytes",
+            "Bytes of the messages that wait for clients and nodes.",
+            &["place"],
+            used,
+        );
+        self.gauges("backlog_budget_bytes", "Bytes that those messages may take.", &["place"], allowed);
+        let help = "Lost messages that no operator has said to have seen.";
+        self.gauge("unseen_losses", help, blocks.losses.unseen().messages as f64);
     }
 
     pub fn tracer(&mut self, tracer: &Tracer) {

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use super::page::Page;
-use crate::cluster::forward::Backlog;
+use crate::backlog::BacklogSize;
 use crate::cluster::{Cluster, Peer};
 
 impl Page {
@@ -82,7 +82,7 @@ impl Page {
         );
         let waiting: Vec<_> =
             peers.iter().map(|peer| (peer.name().as_str(), cluster.streams.backlog(peer, now))).collect();
-        let gauges = |value: fn(&Backlog) -> f64| -> Vec<(Vec<&str>, f64)> {
+        let gauges = |value: fn(&BacklogSize) -> f64| -> Vec<(Vec<&str>, f64)> {
             waiting.iter().map(|(name, waits)| (vec![*name], value(waits))).collect()
         };
         for (name, help, values) in [

@@ -34,6 +34,7 @@ pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFi
     page.clock_skews(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census());
+    page.backlogs(&broker.context.blocks);
     page.tracer(&broker.context.tracer);
     page.certificates(&tls_files.lock(), clock::wall());
     page.0.extend(process::collect());

@@ -25,7 +25,9 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
     let start = StoredIdentity { node, incarnation: Incarnation(1), peers: Vec::new() };
     let address = "127.0.0.1:7883".parse().expect("an address");
     let broker = Arc::new(Broker::new(Limits::default()));
-    let cluster = cluster_config(&config, &start, Addresses::default(), address).expect("valid");
+    let cluster =
+        cluster_config(&config, &start, Addresses::default(), address, broker.context.blocks.clone())
+            .expect("valid");
     let cluster = Arc::new(Cluster::new(cluster, broker.cluster_host()));
     broker.join(cluster.clone());
     for peer in 0..PEERS {

@@ -158,10 +158,10 @@ impl Script {
                     self.session.seen().into_iter().flat_map(|noted| noted.iter()).collect();
                 self.print_numbers(noted);
             }
-            "delivered" => self.print_numbers(self.session.image(self.now).delivered()),
+            "delivered" => self.print_numbers(self.session.image(self.now).delivered().iter()),
             "had" => {
                 let numbers = words[1..].iter().map(|word| word.parse().expect("a number"));
-                self.session.note_delivered(numbers.map(|number| PublishId { origin: 1, number }).collect());
+                self.session.note_delivered(&numbers.map(|number| PublishId { origin: 1, number }).collect());
             }
             "stall" => self.stalled = true,
             "drain" => self.stalled = false,

@@ -20,7 +20,14 @@ fn first(history: &mut History) -> &mut Message {
 #[test]
 fn the_checker_notices_each_broken_promise() {
     isolated(|seed| {
-        let (history, _) = Scenario { seed, nodes: 3, have_disks: false, steps: vec![(150_000, None)] }.run();
+        let (history, _) = Scenario {
+            seed,
+            nodes: 3,
+            have_disks: false,
+            room: Default::default(),
+            steps: vec![(150_000, None)],
+        }
+        .run();
         let broken = |spoil: &dyn Fn(&mut History)| {
             let mut history = history.clone();
             spoil(&mut history);
@@ -56,6 +63,7 @@ fn the_checker_notices_each_broken_promise() {
                 [Broken::Retained]
             );
         }
+        assert_eq!(broken(&|it| it.announcements.push((1, 1, 1))), [Broken::Announced]);
         assert_eq!(broken(&|it| it.copies.extend([(1, 1)])), [Broken::NoCopy]);
     });
 }

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use crate::history::{DeviceId, History, Incident};
 use crate::operator::Fault;
+use crate::scenario::Room;
 use crate::world::{HostId, Millis};
 
 /// The time after a fault until all nodes have noticed it or its end, and have links again.
@@ -34,7 +35,7 @@ fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
     let at = incident.time.start;
     match incident.fault {
         Fault::Kill | Fault::PowerOff if incident.has_disk => Some(at.saturating_sub(UNWRITTEN)..at + NOTICE),
-        Fault::Kill | Fault::PowerOff | Fault::LoseDisk | Fault::OldDisk | Fault::Forget => {
+        Fault::Kill | Fault::PowerOff | Fault::LoseDisk | Fault::OldDisk | Fault::Damage | Fault::Forget => {
             Some(0..at + NOTICE)
         }
         _ => None,
@@ -157,6 +158,22 @@ impl<'a> Excuses<'a> {
         self.destructions.iter().any(|(_, changes)| changes.contains(&changed))
     }
 
+    /// Returns whether a node has announced since this time that its budgets have cost messages.
+    pub fn is_overflown(&self, since: Millis) -> bool {
+        self.history.room == Room::Tight
+            && self.history.announcements.last().is_some_and(|(at, ..)| *at >= since)
+    }
+
+    /// Returns whether a node has started with a damaged disk in this time.
+    pub fn is_damaged(&self, time: &Range<Millis>) -> bool {
+        self.history.incidents.iter().any(|it| it.fault == Fault::Damage && overlap(&lasting(it), time))
+    }
+
+    /// Returns whether there is a reason to announce a loss at this time.
+    pub fn may_announce(&self, at: Millis) -> bool {
+        self.history.room == Room::Tight || self.may_forget(&(0..at)) || self.is_damaged(&(0..at))
+    }
+
     /// Returns whether the only place of a session may have been destroyed in this time.
     pub fn may_forget(&self, time: &Range<Millis>) -> bool {
         self.destructions.iter().any(|(at, _)| overlap(&(*at..at + NOTICE), time))
@@ -204,6 +221,8 @@ impl<'a> Excuses<'a> {
             let Range { start, end } = incident.time;
             let slows =
                 incident.node == node && incident.fault == Fault::Pause || incident.fault == Fault::PoorLines;
+            // Publishers wait for a disk that takes runs more slowly than they come.
+            let slows = slows || incident.fault == Fault::SlowDisk && self.history.room != Room::Default;
             let repeats = incident.node == node && incident.fault == Fault::Unplug;
             slows && overlap(&incident.time, time)
                 || repeats && overlap(&(start..end + REPEAT), time)

@@ -41,8 +41,11 @@ impl Judge<'_> {
                 }
                 continue;
             };
-            let is_uncertain =
-                |time| self.excuses.has_older_copy(device, &time) || self.excuses.may_forget(&time);
+            let is_uncertain = |time| {
+                self.excuses.has_older_copy(device, &time)
+                    || self.excuses.may_forget(&time)
+                    || self.excuses.is_damaged(&time)
+            };
             let is_repeated = message.sent.len() > 1;
             let is_doubled = message.qos == QoS::ExactlyOnce && arrivals.len() > 1;
             let is_doubled = is_doubled
@@ -99,6 +102,7 @@ impl Judge<'_> {
             message.sent[0].0 <= subscribed && self.excuses.may_forget(&(0..opened))
         });
         !is_forgotten
+            && !self.excuses.is_overflown(message.sent[0].0)
             && !self.excuses.is_destroyed(acknowledged)
             && !self.excuses.is_destroyed(message.sent[0].0)
     }

@@ -10,8 +10,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::ops::Range;
 
+use crate::history::Seconds;
 use crate::history::{DeviceId, History};
 use crate::operator::Fault;
+use crate::scenario::Room;
 use excuses::{Excuses, NOTICE};
 
 /// A promise that can be broken.
@@ -19,6 +21,8 @@ use excuses::{Excuses, NOTICE};
 pub enum Broken {
     /// An acknowledged message has not arrived.
     Lost,
+    /// A node has announced a loss although it had room, and its disk was whole.
+    Announced,
     /// A QoS 2 message has arrived more than once.
     Doubled,
     /// A message has overtaken an earlier one of its publisher's connection.
@@ -68,7 +72,8 @@ impl Judge<'_> {
         for restart in restarts {
             let Range { start, end } = restart.time;
             let is_calm = others.iter().all(|it| it.time.start > end || it.time.end + NOTICE < start);
-            if is_calm && end > restart.ended.unwrap_or(start) + NOTICE {
+            // A start waits for copies, which a keeper without room declines.
+            if is_calm && self.history.room != Room::Tight && end > restart.ended.unwrap_or(start) + NOTICE {
                 self.findings.push(Finding {
                     broken: Broken::SlowStart,
                     device: None,
@@ -91,6 +96,12 @@ pub fn findings(history: &History) -> Vec<Finding> {
     judge.acknowledgements();
     judge.starts();
     judge.wills();
+    for (at, node, lost) in &history.announcements {
+        if !judge.excuses.may_announce(*at) {
+            let text = format!("n{node} says at {} that {lost} messages are lost", Seconds(*at));
+            judge.findings.push(Finding { broken: Broken::Announced, device: None, text });
+        }
+    }
     for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
         let text = format!("n{node} says session_copies {copies}");
         judge.findings.push(Finding { broken: Broken::NoCopy, device: None, text });

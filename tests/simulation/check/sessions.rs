@@ -76,6 +76,7 @@ impl Judge<'_> {
                     || excuses.may_forget(&time)
                     || connection.ended.is_some_and(|(_, end)| end != End::Lost)
                         && excuses.is_split(&around(ended))
+                    || excuses.is_damaged(&time)
                     || excuses.is_in_split(ended)
                     || excuses.returns_in_split(connection.node, ended);
                 (!is_excused).then_some("is published twice")
@@ -89,7 +90,9 @@ impl Judge<'_> {
                 let mut later = self.history.connections.iter().filter(|it| it.device == connection.device);
                 let due = excuses.is_unattended_until(connection.node, ended) + WILL_MAX;
                 let is_back = later.any(|later| (ended..due).contains(&later.asked));
-                let is_excused = excuses.is_destroyed(ended) || excuses.may_forget(&(0..due));
+                let is_excused = excuses.is_overflown(ended)
+                    || excuses.is_destroyed(ended)
+                    || excuses.may_forget(&(0..due));
                 (!is_back && !is_excused).then_some("is not published")
             }
             _ => None,

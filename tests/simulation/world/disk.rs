@@ -92,6 +92,19 @@ impl Disk {
         self.durable.clone()
     }
 
+    /// Flips one bit in the segments of the state.
+    pub fn flip_bit(&mut self, random: &mut Random) {
+        let mut contents = self.files.clone();
+        let mut segments: Vec<_> =
+            contents.iter_mut().filter(|(name, it)| name.starts_with("state-") && !it.is_empty()).collect();
+        if !segments.is_empty() {
+            let (_, segment) = segments.swap_remove(random.below(segments.len()));
+            let at = random.below(segment.len());
+            segment[at] ^= 1 << random.below(8);
+        }
+        self.restore(contents);
+    }
+
     /// Replaces all files.
     pub fn restore(&mut self, contents: Contents) {
         (self.files, self.durable, self.steps) = (contents.clone(), contents, Vec::new());

@@ -12,7 +12,10 @@ use super::super::positions::POSITIONS;
 use super::super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
 use super::super::{Clocks, SavedMessage};
 use super::{ONLY_WILLS, place_of};
+use crate::backlog::{BlockRef, Blocks, Run};
 use crate::broker::handover::{SessionHead, SessionImage};
+use crate::broker::persistence::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
+use crate::broker::persistence::sessions::RUNS;
 use crate::broker::sessions::Ancestry;
 use crate::cluster::copies::{CopyHead, Outdated};
 use crate::message::Message;
@@ -27,6 +30,10 @@ pub struct Copy {
     pub head: CopyHead,
     /// The values by the index of their table, followed by their key.
     values: BTreeMap<Box<[u8]>, Box<[u8]>>,
+    /// The runs among the values, with references to their blocks.
+    runs: BTreeMap<Box<[u8]>, Run>,
+    /// The blocks of these that were missing at some time.
+    missing: Vec<u64>,
     /// The number of the session and its claim, by client identifier.
     clients: BTreeMap<Box<str>, (u64, Stamp)>,
     /// The number of the last batch, and of the last one that has changed each session.
@@ -46,6 +53,8 @@ impl Copy {
         Copy {
             head,
             values: BTreeMap::new(),
+            runs: BTreeMap::new(),
+            missing: Vec::new(),
             clients: BTreeMap::new(),
             batch: None,
             changed: HashMap::new(),
@@ -54,8 +63,11 @@ impl Copy {
     }
 
     /// Gives a key a value, or removes it. With `is_new`, the change belongs to the last batch.
-    pub fn set(&mut self, key: Box<[u8]>, value: Option<&[u8]>, is_new: bool) {
+    pub fn set(&mut self, key: Box<[u8]>, value: Option<&[u8]>, is_new: bool, blocks: &Blocks) {
         let Some((&place, within)) = key.split_first() else { return };
+        if [RUNS, BUFFERED_RUNS, INHERITED_RUNS].map(place_of).contains(&place) {
+            self.set_run(key.clone(), value, blocks);
+        }
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
         if place == place_of(BATCHES) && *within == write(&self.head.of) {
             let batch = value.and_then(|value| postcard::from_bytes(value).ok());
@@ -64,7 +76,8 @@ impl Copy {
                 self.last_removal = batch.unwrap_or(u64::MAX);
             }
             self.batch = batch;
-        } else if let Some(session) = session.filter(|_| place <= place_of(QUEUED)) {
+        } else if let Some(session) = session.filter(|_| place <= place_of(QUEUED) || place == place_of(RUNS))
+        {
             if let Some(batch) = self.batch.filter(|_| is_new) {
                 self.changed.insert(session, batch);
             }
@@ -79,6 +92,35 @@ impl Copy {
             Some(value) => drop(self.values.insert(key, value.into())),
             None => drop(self.values.remove(&key)),
         }
+    }
+
+    fn set_run(&mut self, key: Box<[u8]>, value: Option<&[u8]>, blocks: &Blocks) {
+        let Some(run) = value.and_then(|value| postcard::from_bytes::<Run>(value).ok()?.link(blocks)) else {
+            return drop(self.runs.remove(&key));
+        };
+        self.missing.extend(run.blocks().iter().map(BlockRef::name).filter(|name| blocks.is_missing(*name)));
+        self.runs.insert(key, run);
+    }
+
+    /// Returns whether a block of its runs has still to come.
+    pub fn lacks_blocks(&mut self, blocks: &Blocks) -> bool {
+        while self.missing.pop_if(|name| !blocks.is_missing(*name)).is_some() {}
+        !self.missing.is_empty()
+    }
+
+    /// Returns the blocks of the runs whose keys begin with `prefix`.
+    pub fn blocks(&self, prefix: &[u8]) -> impl Iterator<Item = &BlockRef> {
+        self.runs_with(prefix.into()).flat_map(|(_, run)| run.blocks())
+    }
+
+    /// Returns the keys and the runs of a table whose keys begin with `prefix`.
+    pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &Run)> + use<'_> {
+        self.runs_with(key_in(table, prefix))
+    }
+
+    fn runs_with(&self, prefix: Box<[u8]>) -> impl Iterator<Item = (&[u8], &Run)> {
+        let from = self.runs.range(prefix.clone()..);
+        from.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(key, run)| (&key[1..], run))
     }
 
     fn note_session(&mut self, number: u64, value: Option<&[u8]>) {
@@ -162,7 +204,7 @@ impl Copy {
             return Vec::new();
         };
         let keys = |table| self.values(table, &key).map(move |(key, _)| key_in(table, key));
-        [QUEUED, PROGRESS, SESSIONS].into_iter().flat_map(keys).collect()
+        [RUNS, QUEUED, PROGRESS, SESSIONS].into_iter().flat_map(keys).collect()
     }
 
     pub fn positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
@@ -194,10 +236,17 @@ impl Copy {
         let (progress, mut version): (_, Version) = read_both(self.value(PROGRESS, &key)?)?;
         // The session has had the messages that are left out.
         let last = self.values(QUEUED, &key).filter_map(|(key, _)| read_queued_key(key)).last();
-        version.advance(last.map_or(0, |(_, number)| number), || getrandom::u64().unwrap_or_default());
+        let runs: Vec<Run> = self.runs(RUNS, &key).map(|(_, run)| run.clone()).collect();
+        version.advance(last.map_or(0, |(_, number)| number).max(runs.last().map_or(0, Run::last)), || {
+            getrandom::u64().unwrap_or_default()
+        });
         let (head, notes) = read_both(self.value(SESSIONS, &key)?)?;
         let ancestry = Ancestry { version, notes, ..Ancestry::default() };
-        Some(SessionImage { head, body: MessageImage::new(progress, messages.collect()), ancestry })
+        Some(SessionImage {
+            head,
+            body: MessageImage::new(progress, messages.collect()).with_runs(runs),
+            ancestry,
+        })
     }
 
     /// Returns the values of a table whose keys are numbers.

@@ -4,14 +4,19 @@
 //! copy of its own on the keeper, with that one as its parent.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::ReplicaId;
 
 use super::super::entries::write;
 use super::super::wills::WILLS;
+use super::BLOCKS;
 use super::copy::{Copy, key_in};
 use super::{Change, KEPT, PUBLISHED, append, place_of};
+use crate::backlog::{BlockRef, Blocks};
+use crate::broker::persistence::entries::read_number;
 use crate::cluster::copies::{Copied, CopyHead, CopyId, CopyStage, KeptCopy};
 use crate::cluster::host::MalformedSession;
 use crate::cluster::origin_of;
@@ -23,11 +28,12 @@ const PASS_BYTES: usize = 4 << 20;
 const DEPTH_MAX: usize = 8;
 
 /// The copies on this node. No other lock is taken while this one is held.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(in crate::broker) struct CopiedStates(Mutex<Kept>);
 
 #[derive(Debug, Default)]
 pub struct Kept {
+    blocks: Arc<Blocks>,
     copies: BTreeMap<CopyId, Copy>,
     /// The copies that are passed on, each with the last key that was sent if there are more.
     passed: BTreeMap<CopyId, Option<Box<[u8]>>>,
@@ -38,6 +44,10 @@ pub struct Kept {
 }
 
 impl CopiedStates {
+    pub(in crate::broker) fn new(blocks: Arc<Blocks>) -> CopiedStates {
+        CopiedStates(Mutex::new(Kept { blocks, ..Kept::default() }))
+    }
+
     pub(super) fn lock(&self) -> MutexGuard<'_, Kept> {
         self.0.lock()
     }
@@ -48,14 +58,14 @@ impl CopiedStates {
         state: &StateFile,
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {
-        let mut kept = self.lock();
+        let kept = &mut *self.lock();
         state.for_each(KEPT, |key, value| {
             match key.split_first_chunk().map(|(id, key)| (u64::from_be_bytes(*id), key)) {
                 Some((id, [])) if let Ok(head) = postcard::from_bytes(value) => {
                     drop(kept.copies.insert(id, Copy::new(head)))
                 }
                 Some((id, key)) if let Some(copy) = kept.copies.get_mut(&id) => {
-                    copy.set(key.into(), Some(value), false)
+                    copy.set(key.into(), Some(value), false, &kept.blocks)
                 }
                 _ => *unreadable += 1,
             }
@@ -167,6 +177,12 @@ impl Kept {
             changes.push(change);
             bytes = rest;
         }
+        // The new blocks come first, so that their runs do not ask for them.
+        let new = changes.extract_if(.., |change| change.0 == place_of(BLOCKS));
+        let new = new.filter_map(|Change(_, name, bytes)| {
+            Some(self.blocks.insert(read_number(name)?, Bytes::copy_from_slice(bytes?)))
+        });
+        let _kept_meanwhile: Vec<BlockRef> = new.collect();
         for Change(place, key, value) in changes {
             match place == place_of(KEPT) {
                 true => self.apply_passed(id, key, value),
@@ -209,7 +225,7 @@ impl Kept {
     pub fn set(&mut self, id: CopyId, key: Box<[u8]>, value: Option<&[u8]>) {
         if self.copies.contains_key(&id) {
             self.note(id, &key, value);
-            self.copies.entry(id).and_modify(|copy| copy.set(key, value, true));
+            self.copies.entry(id).and_modify(|copy| copy.set(key, value, true, &self.blocks));
         }
     }
 
@@ -288,10 +304,26 @@ impl Kept {
 
     /// Removes all of a copy but these tables.
     pub fn clear(&mut self, id: CopyId, but: &[Table]) {
+        self.copies.get(&id).inspect(|copy| self.blocks.lend(copy.blocks(&[]).map(BlockRef::name)));
         let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&key_in(*table, &[])));
         let all = self.copies.get(&id).into_iter().flat_map(|copy| copy.after(&[]));
         let keys: Vec<Box<[u8]>> = all.map(|(key, _)| key).filter(|key| !stays(key)).map(Box::from).collect();
         keys.into_iter().for_each(|key| self.set(id, key, None));
+    }
+
+    /// Returns whether a block of a node's copy with this number, or of one that has come with it, has still to come.
+    pub fn lacks_blocks(&mut self, of: &ReplicaId, series: u64) -> bool {
+        let mut ids = vec![combine(origin_of(of), series)];
+        for _ in 0..=DEPTH_MAX {
+            if ids
+                .iter()
+                .any(|id| self.copies.get_mut(id).is_some_and(|copy| copy.lacks_blocks(&self.blocks)))
+            {
+                return true;
+            }
+            ids = ids.iter().flat_map(|id| self.children(*id)).collect();
+        }
+        false
     }
 
     /// Returns the copies that have come with this one.
@@ -303,6 +335,7 @@ impl Kept {
     pub fn forget(&mut self, id: CopyId) {
         self.pass_on(id, false);
         let Some(copy) = self.copies.remove(&id) else { return };
+        self.blocks.lend(copy.blocks(&[]).map(BlockRef::name));
         self.note(id, &[], None);
         copy.after(&[]).for_each(|(key, _)| self.note(id, key, None));
         self.children(id).into_iter().for_each(|child| self.forget(child));

@@ -1,19 +1,22 @@
 //! Copies of other nodes' states, for the case that such a node is lost.
 //!
 //! A node sends its keeper what it would write to a disk. The keeper has it unchanged in memory (`copy`) and on its own
-//! disk (`kept`), and does not use it while the node can be reached. `takeover` continues what it has.
+//! disk (`kept`), the blocks of its runs only on the disk, and does not use it while the node can be reached. `takeover` continues what it has.
 
 mod copy;
 mod kept;
 mod takeover;
 
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::DELAYED;
 use super::batches::BATCHES;
 use super::entries::write;
 use super::forwards::{BUFFERED, INHERITED};
+use super::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
 use super::positions::POSITIONS;
+use super::sessions::RUNS;
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS};
 use super::shares::SHARES;
 use super::wills::{SavedWill, WILLS};
@@ -27,14 +30,31 @@ pub(in crate::broker) use kept::CopiedStates;
 const KEPT: Table = Table("kept");
 /// Only in copies: the wills that the keeper has published, each with its client and its claim, by number.
 const PUBLISHED: Table = Table("published");
+/// Only on the way to the keeper: the bytes of new blocks, by their names.
+const BLOCKS: Table = Table("blocks");
 /// The key in [`BATCHES`] that marks a copy with [`CopyScope::Wills`].
 const ONLY_WILLS: &[u8] = &[];
 
 /// The tables that are copied to another node. A change names its table by the index here, and link protocol 4 knows
 /// the first seven. Retained messages are not copied, because every node has them.
-const TABLES: [Table; 13] = [
-    SESSIONS, PROGRESS, QUEUED, MESSAGES, POSITIONS, DELAYED, WILLS, BATCHES, BUFFERED, INHERITED, SHARES,
-    PUBLISHED, KEPT,
+const TABLES: [Table; 17] = [
+    SESSIONS,
+    PROGRESS,
+    QUEUED,
+    MESSAGES,
+    POSITIONS,
+    DELAYED,
+    WILLS,
+    BATCHES,
+    BUFFERED,
+    INHERITED,
+    SHARES,
+    PUBLISHED,
+    KEPT,
+    RUNS,
+    BUFFERED_RUNS,
+    INHERITED_RUNS,
+    BLOCKS,
 ];
 
 /// A change as it is sent: the index of its table in [`TABLES`], the key, and the value. Without a value, the key is
@@ -70,6 +90,11 @@ pub fn write_changes(changes: &Changes, scope: CopyScope) -> Vec<u8> {
         }
     }
     bytes
+}
+
+/// Appends new blocks to the encoded changes that have their runs.
+pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
+    blocks.iter().for_each(|(name, block)| append(bytes, BLOCKS, &name.to_be_bytes(), Some(block)));
 }
 
 fn append(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {

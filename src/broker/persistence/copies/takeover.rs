@@ -15,14 +15,17 @@ use super::super::{Clocks, DELAYED, SavedDelayed};
 use super::PUBLISHED;
 use super::copy::key_in;
 use super::kept::Kept;
+use crate::backlog::BlockRef;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::cluster_host::ClusterHost;
 use crate::broker::handover::{ImageSource, PortableRecord};
+use crate::broker::persistence::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
 use crate::broker::persistence::positions::POSITIONS;
 use crate::cluster::copies::{
     Copied, CopyHead, CopyHost, CopyId, CopyStage, KeptCopy, Outdated, PublishedWill,
 };
+use crate::cluster::forward::Forwards;
 use crate::cluster::forward::StreamName;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::origin_of;
@@ -51,6 +54,14 @@ impl CopyHost for ClusterHost {
         changes: &[u8],
     ) -> Result<bool, MalformedSession> {
         self.with_copies(|kept| Some(kept.apply(of, series, is_first, changes))).unwrap_or(Ok(false))
+    }
+
+    fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool {
+        self.with_copies(|kept| kept.lacks_blocks(of, series))
+    }
+
+    fn block_bytes(&self, copy: CopyId) -> usize {
+        self.with_copies(|kept| kept.get(copy).map_or(0, |copy| copy.blocks(&[]).map(BlockRef::share).sum()))
     }
 
     fn copies(&self) -> Vec<KeptCopy> {
@@ -263,11 +274,19 @@ impl Broker {
             let message = self.accept_message(copy.message(saved.message, clocks)?);
             Some((key, saved.into_forward(message, clocks)))
         });
-        let forwards: Vec<_> = forwards.collect();
+        let mut streams: BTreeMap<StreamName, Forwards> = BTreeMap::new();
+        forwards
+            .for_each(|((name, sequence), it)| streams.entry(name).or_default().loose.push((sequence, it)));
+        let own = copy.runs(BUFFERED_RUNS, &[]).filter_map(|(key, run)| {
+            Some((StreamName { origin: copy.head.of.clone(), to: read_buffered_key(key)?.0 }, run))
+        });
+        let inherited =
+            copy.runs(INHERITED_RUNS, &[]).filter_map(|(key, run)| Some((read_inherited_key(key)?.0, run)));
+        own.chain(inherited).for_each(|(name, run)| streams.entry(name).or_default().runs.push(run.clone()));
         drop(kept);
         let me = cluster.sets.me();
-        for ((name, sequence), forward) in forwards.into_iter().filter(|((name, _), _)| name.origin != me) {
-            cluster.streams.inherit(&name, sequence, Some(forward), false);
+        for (name, forwards) in streams.into_iter().filter(|(name, _)| name.origin != me) {
+            cluster.streams.inherit_all(&name, forwards);
         }
     }
 

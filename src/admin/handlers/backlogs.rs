@@ -1,0 +1,28 @@
+//! The backlogs of a node, and its losses.
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+
+use crate::admin::parameters::LimitParameter;
+use crate::admin::refusal::ApiError;
+use crate::admin::shared::ApiView;
+use crate::admin::view::{BacklogsView, SeenLossesView};
+use crate::admin::{DEFAULT_LIMIT, MAX_LIMIT};
+use crate::machine::spawn_blocking;
+
+pub(in crate::admin) async fn list(
+    State(shared): ApiView,
+    parameters: LimitParameter,
+) -> Result<Json<BacklogsView>, ApiError> {
+    let limit = parameters.limit.unwrap_or(DEFAULT_LIMIT);
+    if limit > MAX_LIMIT {
+        return Err(ApiError::bad_request(format!("limit is from 0 to {MAX_LIMIT}")));
+    }
+    let backlogs = spawn_blocking(move || shared.view.backlogs(limit)).await;
+    backlogs.map(Json).map_err(|error| ApiError(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()))
+}
+
+pub(in crate::admin) async fn see_losses(State(shared): ApiView) -> Json<SeenLossesView> {
+    Json(SeenLossesView { seen_losses: shared.view.note_losses_seen() })
+}

@@ -1,0 +1,66 @@
+//! Backlogs: the messages that wait on a node.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// `GET /api/v1/backlogs`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct BacklogsView {
+    /// The node that answers.
+    pub node: String,
+    /// Its budget `backlog_memory`.
+    pub memory: BudgetView,
+    /// Its budget `backlog_disk`; null without a data directory.
+    pub disk: Option<BudgetView>,
+    /// Acknowledged messages that are lost, as far as no operator has said to have seen that.
+    pub unseen_losses: u64,
+    /// The time of the last of these losses, in milliseconds since 1970; null if there is none.
+    pub last_loss_ms: Option<u64>,
+    /// The largest backlogs, at most as many as `limit` says. The largest is the first.
+    pub backlogs: Vec<BacklogView>,
+}
+
+/// A budget of a node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BudgetView {
+    /// The bytes that backlogs take.
+    pub used: u64,
+    /// The bytes that they may take.
+    pub budget: u64,
+}
+
+/// The messages that wait for one client or node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BacklogView {
+    /// What the receiver is.
+    pub kind: ReceiverKind,
+    /// The client identifier, or the name of the node.
+    pub receiver: String,
+    /// Whether the receiver is connected.
+    pub connected: bool,
+    /// The number of messages.
+    pub messages: u64,
+    /// The memory that they would take, in bytes. On disk they take less.
+    pub bytes: u64,
+    /// How long the oldest has waited, in milliseconds.
+    pub oldest_ms: u64,
+}
+
+/// The kind of a backlog's receiver.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ReceiverKind {
+    /// A client with a session on the node.
+    Client,
+    /// Another node.
+    Node,
+}
+
+/// `DELETE /api/v1/backlogs/losses`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SeenLossesView {
+    /// The lost messages that count as seen now.
+    pub seen_losses: u64,
+}

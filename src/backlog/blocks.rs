@@ -1,0 +1,417 @@
+//! All blocks of a node: where each is, and which are still to be written, fetched or deleted.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock, Weak};
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+
+use super::{Budget, Losses, Usage};
+use crate::message::BLOCK_NAME_BITS;
+use crate::store::{Changes, StateFile};
+
+/// A reference to a block. The node keeps the block, or fetches it, as long as there is one.
+#[derive(Clone, Debug)]
+pub struct BlockRef(Arc<(u64, usize)>);
+
+/// A block to which nothing refers here.
+#[derive(Clone, Copy, Debug)]
+pub struct UnusedBlock {
+    /// Its name.
+    pub name: u64,
+    /// Whether runs on other nodes may refer to it.
+    pub is_shared: bool,
+    /// Whether such a run may be one whose messages are not delivered yet.
+    pub is_lent: bool,
+}
+
+/// All blocks of a node, and its budgets. No other lock is taken under its own.
+#[derive(Debug, Default)]
+pub struct Blocks {
+    table: Mutex<Table>,
+    budget: OnceLock<Budget>,
+    pub(super) disk: OnceLock<Weak<StateFile>>,
+    pub(super) loose: AtomicUsize,
+    /// Whether a member may not know runs.
+    is_sealing_paused: AtomicBool,
+    /// Whether a budget was used up at the last check.
+    is_full: AtomicBool,
+    /// Wakes the readers when a missing block has arrived or is given up.
+    pub(super) settled: Notify,
+    /// Wakes the task that fetches missing blocks.
+    pub wanted: Notify,
+    /// The acknowledged messages that were lost.
+    pub losses: Losses,
+}
+
+#[derive(Debug, Default)]
+struct Table {
+    slots: BTreeMap<u64, Slot>,
+    last_name: u64,
+    unsaved: Vec<u64>,
+    removed: Vec<u64>,
+    /// Blocks to fetch, the most urgent first. Some may have arrived, or be unused.
+    missing: VecDeque<u64>,
+    /// The bytes of the blocks that are here, of those in memory, and of those that wait for the disk.
+    total: usize,
+    in_memory: usize,
+    unwritten: usize,
+    /// The parts of `total` and of `in_memory` that were unused at the last check.
+    unused: (usize, usize),
+}
+
+#[derive(Debug)]
+struct Slot {
+    block: BlockRef,
+    place: Place,
+    bytes: Option<Bytes>,
+    /// Whether the bytes stay in memory until they go to the keeper with the first run that refers to them.
+    awaits_keeper: bool,
+    is_shared: bool,
+    is_lent: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Place {
+    Missing,
+    /// No node has it.
+    Lost,
+    /// It is in memory, and the node has no disk.
+    Memory,
+    Unwritten,
+    Disk,
+}
+
+impl BlockRef {
+    /// Returns the block's name.
+    pub fn name(&self) -> u64 {
+        self.0.0
+    }
+
+    /// Returns the block's size, divided by the number of its runs.
+    pub fn share(&self) -> usize {
+        self.size() / (Arc::strong_count(&self.0) - 1).max(1)
+    }
+
+    /// Returns the block's size in bytes.
+    pub fn size(&self) -> usize {
+        self.0.1
+    }
+}
+
+impl Slot {
+    fn is_used(&self) -> bool {
+        Arc::strong_count(&self.block.0) > 1
+    }
+
+    fn is_here(&self) -> bool {
+        !matches!(self.place, Place::Missing | Place::Lost)
+    }
+
+    /// Returns what it adds to the three sums of the table.
+    fn sizes(&self) -> [usize; 3] {
+        let counts = [self.is_here(), self.bytes.is_some(), self.place == Place::Unwritten];
+        counts.map(|counts| if counts { self.block.size() } else { 0 })
+    }
+}
+
+impl Table {
+    /// Changes a slot, and keeps the sums right.
+    fn change<T>(&mut self, name: u64, change: impl FnOnce(&mut Slot) -> T) -> Option<T> {
+        let slot = self.slots.get_mut(&name)?;
+        let (before, result) = (slot.sizes(), change(slot));
+        if slot.place == Place::Disk && !slot.awaits_keeper {
+            slot.bytes = None;
+        }
+        let sums = [&mut self.total, &mut self.in_memory, &mut self.unwritten];
+        for ((sum, before), after) in sums.into_iter().zip(before).zip(slot.sizes()) {
+            *sum = *sum + after - before;
+        }
+        Some(result)
+    }
+
+    /// Returns the reference to a block, which is missing if it is new.
+    fn refer(&mut self, name: u64, size: usize) -> BlockRef {
+        let new = || Slot {
+            block: BlockRef(Arc::new((name, size))),
+            place: Place::Missing,
+            bytes: None,
+            awaits_keeper: false,
+            is_shared: true,
+            is_lent: false,
+        };
+        self.slots.entry(name).or_insert_with(new).block.clone()
+    }
+
+    fn fill(&mut self, name: u64, bytes: Bytes, has_disk: bool) {
+        let place = if has_disk { Place::Unwritten } else { Place::Memory };
+        if self.slots.get(&name).is_some_and(|slot| !slot.is_here() && slot.block.size() == bytes.len()) {
+            self.change(name, |slot| (slot.place, slot.bytes) = (place, Some(bytes)));
+            self.unsaved.extend(has_disk.then_some(name));
+        }
+    }
+
+    fn is_missing(&self, name: u64) -> bool {
+        self.slots.get(&name).is_some_and(|slot| slot.place == Place::Missing && slot.is_used())
+    }
+}
+
+impl Blocks {
+    // The node.
+
+    /// Sets the budgets. Until then there are none.
+    pub fn set_budget(&self, budget: Budget) {
+        let _ = self.budget.set(budget);
+    }
+
+    /// Returns the budgets.
+    #[inline]
+    pub fn budget(&self) -> Budget {
+        self.budget.get().copied().unwrap_or_default()
+    }
+
+    /// Keeps blocks in this file from now on, and takes over those that it has.
+    pub fn restore(&self, state: &Arc<StateFile>) {
+        let _ = self.disk.set(Arc::downgrade(state));
+        let mut table = self.table.lock();
+        for (name, size) in state.blocks() {
+            table.refer(name, size);
+            table.change(name, |slot| slot.place = Place::Disk);
+        }
+    }
+
+    /// Notes that all runs are restored. The blocks that are left over may have been lent before the start.
+    pub fn finish_restore(&self) {
+        self.table.lock().slots.values_mut().for_each(|slot| slot.is_lent = !slot.is_used());
+    }
+
+    /// Sets whether backlogs stay in memory as a whole, because a member may not know runs.
+    pub fn pause_sealing(&self, is_paused: bool) {
+        self.is_sealing_paused.store(is_paused, Ordering::Relaxed);
+    }
+
+    /// Returns whether entries may be sealed into runs.
+    pub fn may_seal(&self) -> bool {
+        !self.is_sealing_paused.load(Ordering::Relaxed)
+    }
+
+    /// Returns the bytes that backlogs take. Blocks count until [`Blocks::unused`] finds them.
+    pub fn usage(&self) -> Usage {
+        let (table, loose) = (self.table.lock(), self.loose.load(Ordering::Relaxed));
+        let disk = if self.has_disk() { table.total.saturating_sub(table.unused.0) } else { 0 };
+        Usage { loose, memory: loose + table.in_memory.saturating_sub(table.unused.1), disk }
+    }
+
+    /// Notes whether a budget is used up.
+    pub fn note_full(&self, is_full: bool) {
+        self.is_full.store(is_full, Ordering::Relaxed);
+    }
+
+    /// Returns whether a budget was used up at the last check.
+    #[inline]
+    pub fn is_full(&self) -> bool {
+        self.is_full.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether blocks come faster than the disk takes them.
+    pub fn is_congested(&self) -> bool {
+        self.table.lock().unwritten > self.budget().unwritten_max()
+    }
+
+    /// Returns whether the node has any block, or refers to one.
+    pub fn has_any(&self) -> bool {
+        !self.table.lock().slots.is_empty()
+    }
+
+    fn has_disk(&self) -> bool {
+        self.disk.get().is_some()
+    }
+
+    // Runs.
+
+    /// Adds a new block. With `is_shared`, it belongs to a backlog that other nodes may get.
+    pub(super) fn create(&self, bytes: Bytes, is_shared: bool) -> BlockRef {
+        let mut table = self.table.lock();
+        // Names follow each other from a random one, so that no two starts of any nodes give the same.
+        if table.last_name == 0 {
+            table.last_name = getrandom::u64().unwrap_or_default() >> (65 - BLOCK_NAME_BITS);
+        }
+        table.last_name += 1;
+        let name = table.last_name;
+        let block = table.refer(name, bytes.len());
+        table.fill(name, bytes, self.has_disk());
+        table.change(name, |slot| (slot.is_shared, slot.awaits_keeper) = (is_shared, is_shared));
+        drop(table);
+        // A burst may be over before the next periodic check.
+        if self.budget().refuses(self.usage()) {
+            self.note_full(true);
+        }
+        block
+    }
+
+    /// Returns a block that another backlog has sealed, if a run with this value of `is_shared` may refer to it.
+    pub(super) fn find(&self, name: u64, is_shared: bool) -> Option<BlockRef> {
+        let table = self.table.lock();
+        let slot = table.slots.get(&name)?;
+        (slot.is_here() && slot.is_used() && slot.is_shared >= is_shared).then(|| slot.block.clone())
+    }
+
+    /// Returns the reference to a block of a run from a disk or another node. If the block is not here, it is fetched.
+    pub(super) fn link(&self, name: u64, size: usize) -> BlockRef {
+        let mut table = self.table.lock();
+        let was_wanted = table.is_missing(name);
+        let block = table.refer(name, size);
+        if !was_wanted && table.is_missing(name) {
+            table.missing.push_back(name);
+            self.wanted.notify_one();
+        }
+        block
+    }
+
+    /// Returns where a block is, and its bytes if they are in memory.
+    pub(super) fn place(&self, name: u64) -> (Place, Option<Bytes>) {
+        self.table
+            .lock()
+            .slots
+            .get(&name)
+            .map_or((Place::Lost, None), |slot| (slot.place, slot.bytes.clone()))
+    }
+
+    // The disk and the keeper.
+
+    /// Adds the removals of deleted blocks to `changes`. Call this before the runs of the batch are collected.
+    pub fn take_removed(&self, changes: &mut Changes) {
+        std::mem::take(&mut self.table.lock().removed)
+            .into_iter()
+            .for_each(|name| changes.remove_block(name));
+    }
+
+    /// Adds the new blocks to `changes`. Call this after the runs of the batch are collected.
+    pub fn take_unsaved(&self, changes: &mut Changes) {
+        let table = &mut *self.table.lock();
+        for name in std::mem::take(&mut table.unsaved) {
+            if let Some(bytes) = table.slots.get(&name).and_then(|slot| slot.bytes.clone()) {
+                changes.put_block(name, bytes);
+            }
+        }
+    }
+
+    /// Notes that these blocks are on disk.
+    pub fn handle_written(&self, names: impl Iterator<Item = u64>) {
+        let mut table = self.table.lock();
+        for name in names {
+            table.change(name, |slot| {
+                slot.place = if slot.place == Place::Unwritten { Place::Disk } else { slot.place }
+            });
+        }
+    }
+
+    /// Returns the bytes of a new block once, for the batch with which the keeper gets its first run.
+    pub fn take_for_keeper(&self, block: &BlockRef) -> Option<Bytes> {
+        let take = |slot: &mut Slot| slot.bytes.clone().filter(|_| std::mem::take(&mut slot.awaits_keeper));
+        self.table.lock().change(block.name(), take)?
+    }
+
+    // Other nodes.
+
+    /// Adds a block that another node has sent.
+    pub fn insert(&self, name: u64, bytes: Bytes) -> BlockRef {
+        let mut table = self.table.lock();
+        let block = table.refer(name, bytes.len());
+        table.fill(name, bytes, self.has_disk());
+        self.settled.notify_waiters();
+        block
+    }
+
+    /// Notes that a block is not on the disk as it was written. It is fetched from another node.
+    pub(super) fn handle_damage(&self, name: u64) {
+        let mut table = self.table.lock();
+        table.change(name, |slot| (slot.place, slot.bytes) = (Place::Missing, None));
+        drop(table);
+        self.hurry(name);
+    }
+
+    /// Lets a missing block be fetched next, because a receiver waits for it.
+    pub(super) fn hurry(&self, name: u64) {
+        let mut table = self.table.lock();
+        if !table.missing.iter().take(64).any(|next| *next == name) {
+            table.missing.push_front(name);
+        }
+        self.wanted.notify_one();
+    }
+
+    /// Takes the next block to fetch. Unless it arrives, pass it to [`Blocks::put_off`] or [`Blocks::give_up`].
+    pub fn next_missing(&self) -> Option<u64> {
+        let mut table = self.table.lock();
+        while let Some(name) = table.missing.pop_front() {
+            if table.is_missing(name) {
+                return Some(name);
+            }
+        }
+        None
+    }
+
+    /// Lets a missing block be fetched after all others.
+    pub fn put_off(&self, name: u64) {
+        self.table.lock().missing.push_back(name);
+    }
+
+    /// Notes that no node has a block. Its messages are lost.
+    pub fn give_up(&self, name: u64) {
+        self.table
+            .lock()
+            .change(name, |slot| slot.place = if slot.is_here() { slot.place } else { Place::Lost });
+        self.settled.notify_waiters();
+    }
+
+    /// Returns whether a run here refers to a block that has still to come.
+    pub fn is_missing(&self, name: u64) -> bool {
+        self.table.lock().is_missing(name)
+    }
+
+    /// Returns whether a run here refers to a block that a crash would take, or that has still to come.
+    pub fn is_unsafe(&self, name: u64) -> bool {
+        let is_unsafe =
+            |slot: &Slot| slot.is_used() && matches!(slot.place, Place::Missing | Place::Unwritten);
+        self.table.lock().slots.get(&name).is_some_and(is_unsafe)
+    }
+
+    /// Notes that another node may need these blocks for messages that are not delivered yet.
+    pub fn lend(&self, names: impl Iterator<Item = u64>) {
+        let mut table = self.table.lock();
+        names.for_each(|name| _ = table.change(name, |slot| (slot.is_shared, slot.is_lent) = (true, true)));
+    }
+
+    /// Returns the blocks that are here and to which nothing refers. They count for no budget from now on.
+    pub fn unused(&self) -> Vec<UnusedBlock> {
+        let table = &mut *self.table.lock();
+        table.slots.retain(|_, slot| slot.is_used() || slot.is_here());
+        let unused = || table.slots.iter().filter(|(_, slot)| !slot.is_used());
+        table.unused =
+            unused().fold((0, 0), |sum, (_, slot)| (sum.0 + slot.sizes()[0], sum.1 + slot.sizes()[1]));
+        let describe = |(name, slot): (&u64, &Slot)| UnusedBlock {
+            name: *name,
+            is_shared: slot.is_shared,
+            is_lent: slot.is_lent,
+        };
+        unused().map(describe).collect()
+    }
+
+    /// Deletes these blocks, unless something refers to them again.
+    pub fn delete(&self, names: impl Iterator<Item = u64>) {
+        let mut table = self.table.lock();
+        for name in names {
+            if let Some([total, in_memory, _]) =
+                table.slots.get(&name).filter(|it| !it.is_used()).map(Slot::sizes)
+            {
+                table.unused =
+                    (table.unused.0.saturating_sub(total), table.unused.1.saturating_sub(in_memory));
+                table.change(name, |slot| (slot.place, slot.bytes) = (Place::Lost, None));
+                table.slots.remove(&name);
+                table.removed.extend(self.has_disk().then_some(name));
+            }
+        }
+    }
+}

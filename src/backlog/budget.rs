@@ -1,0 +1,120 @@
+//! The memory and the disk that all backlogs of a node may take.
+
+/// The highest value of a limit. It stands for no limit but the budgets.
+pub const UNLIMITED: usize = if usize::BITS > 40 { (1u64 << 40) as usize } else { usize::MAX / 4 };
+/// The bytes of entries after which a run ends, unless the budget is small.
+const RUN_BYTES: usize = 256 << 10;
+/// The most bytes of loose entries. A start reads all of them, and they take more memory than blocks.
+const LOOSE_MAX: usize = 48 << 20;
+/// The most bytes of blocks that wait for the disk before publishers do.
+const UNWRITTEN_MAX: usize = 16 << 20;
+
+/// The hundredths of a budget at which publishes are refused, if that is the policy.
+const REFUSE_AT: usize = 95;
+/// The bytes that other nodes may acknowledge until they learn that this one refuses publishes.
+const UNDER_WAY: usize = 256 << 20;
+
+/// The budgets of a node, in bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Budget {
+    /// Loose entries, and blocks that are in memory.
+    pub memory: usize,
+    /// Blocks in the data directory. `None` without one.
+    pub disk: Option<usize>,
+    /// What happens when a budget is used up.
+    pub overflow: BacklogOverflow,
+}
+
+/// What happens when a budget for backlogs is used up.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum BacklogOverflow {
+    /// The largest backlog loses its oldest messages: first of absent clients, then of slow ones, and last of nodes.
+    #[default]
+    DropOldest,
+    /// Publishes that would have to wait are refused, as far as their node can know.
+    Refuse,
+}
+
+/// The bytes that the backlogs of a node take.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Usage {
+    /// Loose entries. A message counts for each backlog that has it.
+    pub loose: usize,
+    /// Loose entries and blocks in memory.
+    pub memory: usize,
+    /// Blocks that are in the data directory or on their way there.
+    pub disk: usize,
+}
+
+/// The size of one backlog.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct BacklogSize {
+    /// The number of messages.
+    pub messages: usize,
+    /// The memory that they would take, in bytes.
+    pub bytes: usize,
+    /// How long the oldest has waited.
+    pub oldest: std::time::Duration,
+}
+
+impl Default for Budget {
+    fn default() -> Budget {
+        Budget { memory: usize::MAX, disk: None, overflow: BacklogOverflow::default() }
+    }
+}
+
+impl Budget {
+    /// Returns the bytes of entries after which a run ends.
+    pub fn run_bytes(&self) -> usize {
+        (self.memory.min(self.disk.unwrap_or(usize::MAX)) / 256).clamp(512, RUN_BYTES)
+    }
+
+    /// Returns the bytes of entries that are kept in memory for a receiver that takes messages now.
+    pub fn window_bytes(&self) -> usize {
+        2 * self.run_bytes()
+    }
+
+    /// Returns the bytes of loose entries beyond which short backlogs are sealed, too.
+    pub fn loose_max(&self) -> usize {
+        (self.memory / 4).min(LOOSE_MAX)
+    }
+
+    pub(super) fn unwritten_max(&self) -> usize {
+        (self.memory / 4).min(UNWRITTEN_MAX)
+    }
+
+    /// Returns whether publishes that would have to wait are refused.
+    pub fn refuses(&self, usage: Usage) -> bool {
+        self.overflow == BacklogOverflow::Refuse && self.excess(usage, REFUSE_AT) > 0
+    }
+
+    /// Returns how many bytes have to be dropped. A node that refuses publishes leaves room for those that other nodes
+    /// have acknowledged before they knew of that.
+    pub fn to_drop(&self, usage: Usage) -> usize {
+        let (memory, disk) =
+            (usage.memory.saturating_sub(UNDER_WAY / 4), usage.disk.saturating_sub(UNDER_WAY));
+        match self.overflow {
+            BacklogOverflow::DropOldest => self.excess(usage, 100),
+            BacklogOverflow::Refuse => self.excess(Usage { memory, disk, ..usage }, 150),
+        }
+    }
+
+    /// Returns by how many bytes `usage` exceeds this many hundredths of a budget.
+    pub fn excess(&self, usage: Usage, percent: usize) -> usize {
+        let beyond = |used: usize, budget: usize| used.saturating_sub((budget / 100).saturating_mul(percent));
+        beyond(usage.memory, self.memory).max(self.disk.map_or(0, |disk| beyond(usage.disk, disk)))
+    }
+}
+
+impl BacklogOverflow {
+    /// All values, in the order of the documentation.
+    pub const ALL: [BacklogOverflow; 2] = [BacklogOverflow::DropOldest, BacklogOverflow::Refuse];
+
+    /// Returns the value as operators write it.
+    pub fn name(self) -> &'static str {
+        match self {
+            BacklogOverflow::DropOldest => "drop_oldest",
+            BacklogOverflow::Refuse => "refuse",
+        }
+    }
+}

@@ -1,0 +1,538 @@
+//! One backlog: its loose entries and its runs, in the order of their numbers.
+
+use std::collections::{VecDeque, vec_deque};
+use std::iter::Peekable;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Instant;
+
+use super::{BlockRef, Blocks, How, Run, Stub};
+use crate::machine::clock::Clocks;
+use crate::message::{Message, PublishId};
+
+/// A message as one kind of backlog has it in memory.
+pub trait Entry: Sized {
+    /// An empty backlog with room for more entries than this releases its memory.
+    const IDLE_CAPACITY: usize;
+
+    /// Returns its number. Entries at the end of a backlog may have none yet, which is `u64::MAX`.
+    fn number(&self) -> u64;
+
+    /// Returns the memory that it takes, in bytes.
+    fn size(&self) -> usize;
+
+    /// Returns whether it was loaded from a run.
+    fn is_loaded(&self) -> bool;
+
+    /// Returns the message, unless the entry has to stay in memory.
+    fn sealable(&self) -> Option<&Arc<Message>>;
+
+    /// Returns all of the entry but its number and its message: the name of the publish, how the backlog has it, and
+    /// since when it waits.
+    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>);
+
+    /// Returns the entry for a message of a run. Returns `None` if the stub is malformed.
+    fn load(stub: &Stub, message: Message, clocks: Clocks) -> Option<Self>;
+}
+
+/// A message of a backlog, in memory or not.
+#[derive(Debug)]
+pub enum Item<T> {
+    /// A message that is in no run.
+    Loose(T),
+    /// A message of a run.
+    Stub(Stub),
+}
+
+/// Numbered messages that wait. A run that is loaded stays until all its entries are gone.
+#[derive(Debug)]
+pub struct Backlog<T> {
+    pub(super) loose: VecDeque<T>,
+    pub(super) loose_bytes: usize,
+    /// The bytes that were appended since entries were last sealed.
+    pub(super) fresh_bytes: usize,
+    slots: VecDeque<Slot>,
+    /// The number and the bytes of the messages in runs that are not loaded.
+    unloaded: (usize, usize),
+    /// Messages of loaded runs with lower numbers are gone.
+    floor: u64,
+    revision: u64,
+    charge: Option<Charge>,
+}
+
+#[derive(Debug)]
+struct Slot {
+    run: Run,
+    state: SlotState,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum SlotState {
+    Unloaded,
+    Requested,
+    Loaded,
+}
+
+/// The bytes of loose entries that the node's budget knows of.
+#[derive(Debug)]
+struct Charge(Arc<Blocks>, usize);
+
+impl Drop for Charge {
+    fn drop(&mut self) {
+        self.0.loose.fetch_sub(self.1, Ordering::Relaxed);
+    }
+}
+
+impl<T> Default for Backlog<T> {
+    fn default() -> Backlog<T> {
+        Backlog::new()
+    }
+}
+
+impl<T> Backlog<T> {
+    /// Creates an empty backlog.
+    pub const fn new() -> Backlog<T> {
+        Backlog {
+            loose: VecDeque::new(),
+            loose_bytes: 0,
+            fresh_bytes: 0,
+            slots: VecDeque::new(),
+            unloaded: (0, 0),
+            floor: 0,
+            revision: 0,
+            charge: None,
+        }
+    }
+}
+
+impl<T: Entry> Backlog<T> {
+    // Queries.
+
+    /// Returns the number of messages.
+    #[inline]
+    pub fn len(&self) -> usize {
+        self.loose.len() + self.unloaded.0
+    }
+
+    /// Returns whether there is no message.
+    #[inline]
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Returns the memory that all entries would take, in bytes.
+    #[inline]
+    pub fn bytes(&self) -> usize {
+        self.loose_bytes + self.unloaded.1
+    }
+
+    /// Returns the memory that the loose entries take, in bytes.
+    pub fn loose_bytes(&self) -> usize {
+        self.loose_bytes
+    }
+
+    /// Returns the entries that are in memory, oldest first.
+    #[inline]
+    pub fn loose(&self) -> &VecDeque<T> {
+        &self.loose
+    }
+
+    /// Returns the entries in memory from this index on. Their sizes and their order must not change.
+    #[inline]
+    pub fn loose_mut(&mut self, from: usize) -> vec_deque::IterMut<'_, T> {
+        self.loose.range_mut(from..)
+    }
+
+    /// Returns the index of the first entry in memory that has at least this number.
+    #[inline]
+    pub fn index_of(&self, number: u64) -> usize {
+        // Mostly the numbers have no gaps.
+        let guess = number.saturating_sub(self.loose.front().map_or(number, T::number)) as usize;
+        match self
+            .loose
+            .get(guess)
+            .map_or(self.loose.back().is_none_or(|it| it.number() < number), |it| it.number() == number)
+        {
+            true => guess.min(self.loose.len()),
+            false => self.loose.partition_point(|entry| entry.number() < number),
+        }
+    }
+
+    /// Returns the entries in memory from this number on, up to the first run that is not loaded.
+    #[inline]
+    pub fn loaded_from(&self, number: u64) -> impl Iterator<Item = &T> {
+        let end = if self.has_runs() {
+            self.unloaded_from(number).next().map_or(u64::MAX, Run::first)
+        } else {
+            u64::MAX
+        };
+        self.loose.range(self.index_of(number)..).take_while(move |entry| entry.number() < end)
+    }
+
+    /// Returns the lowest number from this one on that a message may have.
+    #[inline]
+    pub fn next_number(&self, number: u64) -> Option<u64> {
+        let loose = self.loose.get(self.index_of(number)).map(T::number);
+        let run = self.has_runs().then(|| self.unloaded_from(number).next()).flatten();
+        loose.into_iter().chain(run.map(|run| run.first().max(number))).min()
+    }
+
+    /// Returns the number and the bytes of the messages before this number. In a run around it, they are estimated.
+    pub fn size_before(&self, number: u64) -> (usize, usize) {
+        let loose = self.loose.range(..self.index_of(number)).map(|entry| (1, entry.size()));
+        let runs = self.slots.iter().take_while(|slot| slot.run.first() < number);
+        let runs = runs.filter(|slot| slot.state != SlotState::Loaded).map(|Slot { run, .. }| {
+            let count = if run.last() < number {
+                run.count()
+            } else {
+                run.count().min((number - run.first()) as usize)
+            };
+            (count, (run.bytes() as u64 * count as u64 / run.count() as u64) as usize)
+        });
+        loose.chain(runs).fold((0, 0), |sum, (count, bytes)| (sum.0 + count, sum.1 + bytes))
+    }
+
+    /// Returns whether there is a message with this number.
+    pub fn contains(&self, number: u64) -> bool {
+        let has_it =
+            |run: &Run| run.first() <= number && run.stubs().iter().any(|stub| stub.number == number);
+        self.loose.get(self.index_of(number)).is_some_and(|entry| entry.number() == number)
+            || self.unloaded_from(number).next().is_some_and(has_it)
+    }
+
+    /// Returns the runs, loaded or not.
+    pub fn runs(&self) -> impl DoubleEndedIterator<Item = &Run> {
+        self.slots.iter().map(|slot| &slot.run)
+    }
+
+    /// Returns the runs that have messages with at least this number, and are not loaded.
+    pub fn unloaded_from(&self, number: u64) -> impl Iterator<Item = &Run> {
+        let slots = self.slots.range(self.slots.partition_point(|slot| slot.run.last() < number)..);
+        slots.filter(|slot| slot.state != SlotState::Loaded).map(|slot| &slot.run)
+    }
+
+    /// Returns the first run that has messages with at least this number.
+    pub fn run_from(&self, number: u64) -> Option<&Run> {
+        self.slots.get(self.slots.partition_point(|slot| slot.run.last() < number)).map(|slot| &slot.run)
+    }
+
+    /// Returns whether there is any run.
+    #[inline]
+    pub fn has_runs(&self) -> bool {
+        !self.slots.is_empty()
+    }
+
+    /// Returns the number of the oldest message.
+    pub fn first_number(&self) -> Option<u64> {
+        self.next_number(0)
+    }
+
+    /// Returns about how much of the budgets is freed without the oldest entry, or the oldest run if that is not loaded.
+    /// A block or a message that others have, too, counts in part.
+    pub fn cost_of_oldest(&self) -> usize {
+        match self.loaded_from(0).next() {
+            Some(entry) => entry.size() / entry.sealable().map_or(1, Arc::strong_count),
+            None => self.runs().next().map_or(0, |run| run.blocks().iter().map(BlockRef::share).sum()),
+        }
+    }
+
+    /// Returns a number that changes with the runs.
+    pub(super) fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    // Changes.
+
+    /// Appends an entry.
+    #[inline]
+    pub fn push(&mut self, entry: T) {
+        let size = entry.size();
+        self.loose_bytes += size;
+        self.fresh_bytes += size;
+        self.loose.push_back(entry);
+    }
+
+    /// Adds messages of runs. Their numbers rise, and no run has numbers between them.
+    pub fn push_stubs(&mut self, stubs: impl IntoIterator<Item = Stub>) {
+        Run::of(stubs).into_iter().for_each(|run| self.insert_run(run));
+    }
+
+    /// Adds a run. No other one has numbers between its first and its last.
+    pub fn insert_run(&mut self, run: Run) {
+        let at = self.slots.partition_point(|slot| slot.run.first() < run.first());
+        self.insert_slot(at, Slot { run, state: SlotState::Unloaded });
+    }
+
+    /// Adds the messages of a run that the backlog does not have. Those within its other runs are left out.
+    pub fn merge_run(&mut self, run: Run) {
+        let is_free = |from: u64, to: u64| self.run_from(from).is_none_or(|other| other.first() > to);
+        if is_free(run.first(), run.last())
+            && self.next_number(run.first()).is_none_or(|next| next > run.last())
+        {
+            return self.insert_run(run);
+        }
+        let mut stubs = run.stubs();
+        stubs.retain(|stub| is_free(stub.number, stub.number) && !self.contains(stub.number));
+        let runs: Vec<_> =
+            stubs.chunk_by(|one, next| is_free(one.number, next.number)).map(<[_]>::to_vec).collect();
+        runs.into_iter().for_each(|stubs| self.push_stubs(stubs));
+    }
+
+    /// Removes the oldest message, unless that has to be loaded first.
+    #[inline]
+    pub fn pop(&mut self) -> Option<T> {
+        if self.has_runs() {
+            let number = self.loose.front()?.number();
+            if self.unloaded_from(0).next().is_some_and(|run| run.first() < number) {
+                return None;
+            }
+            self.floor = number.saturating_add(1);
+            if self.slots.front().is_some_and(|it| it.state == SlotState::Loaded && it.run.last() <= number) {
+                self.remove_slot(0);
+            }
+        }
+        let entry = self.loose.pop_front()?;
+        self.loose_bytes -= entry.size();
+        if self.loose.is_empty() {
+            self.fresh_bytes = 0;
+            if self.loose.capacity() > T::IDLE_CAPACITY {
+                self.loose = VecDeque::new();
+            }
+        }
+        Some(entry)
+    }
+
+    /// Removes all messages up to this number. Calls `removed` with those that were in memory.
+    #[inline]
+    pub fn remove_through(&mut self, number: u64, mut removed: impl FnMut(T)) {
+        loop {
+            while self.loose.front().is_some_and(|entry| entry.number() <= number)
+                && let Some(entry) = self.pop()
+            {
+                removed(entry);
+            }
+            let Some(slot) = self.slots.front().filter(|slot| slot.run.first() <= number) else { return };
+            match slot.state {
+                _ if slot.run.last() <= number => drop(self.remove_slot(0)),
+                SlotState::Loaded => return,
+                _ => drop(self.sift(0, &mut |stub| stub.number > number)),
+            }
+        }
+    }
+
+    /// Removes the entries in memory for which `take` returns `true`. Returns them in order.
+    pub fn take_if(&mut self, mut take: impl FnMut(&T) -> bool) -> Vec<T> {
+        let (taken, left): (Vec<_>, Vec<_>) =
+            std::mem::take(&mut self.loose).into_iter().partition(|it| take(it));
+        self.loose = left.into();
+        self.loose_bytes -= taken.iter().map(T::size).sum::<usize>();
+        let loaded: Vec<u64> = taken.iter().filter(|it| it.is_loaded()).map(T::number).collect();
+        if let Some((first, last)) = loaded.first().zip(loaded.last()) {
+            let is_hit = |run: &Run| run.first() <= *last && *first <= run.last();
+            self.retain_stubs(is_hit, |stub| loaded.binary_search(&stub.number).is_err());
+        }
+        taken
+    }
+
+    /// Removes the messages of runs that `stays` does not accept, loaded or not. It may change those that stay, but for
+    /// their numbers. Only the runs that `is_concerned` accepts are searched. Returns the number of removed messages.
+    pub fn retain_stubs(
+        &mut self,
+        mut is_concerned: impl FnMut(&Run) -> bool,
+        mut stays: impl FnMut(&mut Stub) -> bool,
+    ) -> usize {
+        let (before, mut at) = (self.len(), 0);
+        while let Some(slot) = self.slots.get(at) {
+            at += if is_concerned(&slot.run) { self.sift(at, &mut stays) } else { 1 };
+        }
+        before - self.len()
+    }
+
+    /// Removes the messages with at least this number, and returns them in order.
+    pub fn split_off(&mut self, number: u64) -> impl Iterator<Item = Item<T>> + use<T> {
+        let mut runs = Vec::new();
+        while self.slots.back().is_some_and(|slot| slot.run.first() >= number.max(self.floor)) {
+            runs.extend(self.remove_slot(self.slots.len() - 1).map(|slot| slot.run));
+        }
+        let mut split = Vec::new();
+        self.retain_stubs(
+            |run| run.last() >= number,
+            |stub| {
+                split.extend((stub.number >= number).then(|| stub.clone()));
+                stub.number < number
+            },
+        );
+        let loose = self.loose.split_off(self.index_of(number));
+        self.loose_bytes -= loose.iter().map(T::size).sum::<usize>();
+        let runs = Run::of(split).into_iter().chain(runs.into_iter().rev()).collect();
+        interleave(loose.into_iter().filter(|entry| !entry.is_loaded()), runs)
+    }
+
+    /// Replaces the run at this index by what `stays` leaves of it. Returns the number of runs that it has become.
+    fn sift(&mut self, at: usize, stays: &mut impl FnMut(&mut Stub) -> bool) -> usize {
+        let Slot { run, state } = &self.slots[at];
+        let (is_loaded, was_doubtful) = (*state == SlotState::Loaded, run.is_doubtful());
+        let (mut stubs, mut gone, floor) = (run.stubs(), Vec::new(), if is_loaded { self.floor } else { 0 });
+        stubs.retain_mut(|stub| {
+            let is_removed = stub.number >= floor && !stays(stub);
+            gone.extend(is_removed.then_some(stub.number));
+            stub.number >= floor && !is_removed
+        });
+        if gone.is_empty() && stubs.iter().all(|stub| stub.is_doubtful == was_doubtful) {
+            return 1;
+        }
+        self.remove_slot(at);
+        if is_loaded {
+            self.drop_loaded(|number| gone.binary_search(&number).is_ok());
+        }
+        let (runs, state) = (Run::of(stubs), if is_loaded { SlotState::Loaded } else { SlotState::Unloaded });
+        let count = runs.len();
+        (at..).zip(runs).for_each(|(at, run)| self.insert_slot(at, Slot { run, state }));
+        count
+    }
+
+    fn drop_loaded(&mut self, goes: impl Fn(u64) -> bool) {
+        self.loose.retain(|entry| {
+            let goes = entry.is_loaded() && goes(entry.number());
+            self.loose_bytes -= if goes { entry.size() } else { 0 };
+            !goes
+        });
+    }
+
+    fn insert_slot(&mut self, at: usize, slot: Slot) {
+        if slot.state != SlotState::Loaded {
+            self.unloaded = (self.unloaded.0 + slot.run.count(), self.unloaded.1 + slot.run.bytes());
+        }
+        self.slots.insert(at, slot);
+        self.revision += 1;
+    }
+
+    fn remove_slot(&mut self, at: usize) -> Option<Slot> {
+        let slot = self.slots.remove(at)?;
+        if slot.state != SlotState::Loaded {
+            self.unloaded = (self.unloaded.0 - slot.run.count(), self.unloaded.1 - slot.run.bytes());
+        }
+        if self.slots.is_empty() {
+            self.slots = VecDeque::new();
+        }
+        self.revision += 1;
+        Some(slot)
+    }
+
+    // Memory.
+
+    /// Returns the index of the run that a receiver at this number needs next, if fewer than `window` bytes are in memory
+    /// before it and it is not requested yet.
+    fn wanted(&self, from: u64, window: usize) -> Option<usize> {
+        let first = self.slots.partition_point(|slot| slot.run.last() < from);
+        let at = (first..self.slots.len()).find(|at| self.slots[*at].state != SlotState::Loaded)?;
+        let Slot { run, state } = &self.slots[at];
+        let before = self.index_of(run.first()).saturating_sub(self.index_of(from));
+        (*state == SlotState::Unloaded && before * (self.loose_bytes / self.loose.len().max(1)) < window)
+            .then_some(at)
+    }
+
+    /// Returns whether [`Backlog::poll_load`] would return a run.
+    pub fn wants_load(&self, from: u64, window: usize) -> bool {
+        self.wanted(from, window).is_some()
+    }
+
+    /// Returns the run to load for a receiver that goes on at this number. Each is returned once.
+    pub fn poll_load(&mut self, from: u64, window: usize) -> Option<Run> {
+        let at = self.wanted(from, window)?;
+        self.slots[at].state = SlotState::Requested;
+        Some(self.slots[at].run.clone())
+    }
+
+    /// Takes the entries of a run that was requested. Its other messages are removed. Returns `false` if the run has been
+    /// replaced or removed meanwhile.
+    pub fn handle_loaded(&mut self, run: &Run, entries: Vec<T>) -> bool {
+        let at = self.slots.partition_point(|slot| slot.run.first() < run.first());
+        let Some(slot) = self.slots.get_mut(at).filter(|it| it.run.is(run) && it.state != SlotState::Loaded)
+        else {
+            return false;
+        };
+        slot.state = SlotState::Loaded;
+        self.unloaded = (self.unloaded.0 - run.count(), self.unloaded.1 - run.bytes());
+        self.floor = self.floor.min(run.first());
+        let numbers: Vec<u64> = entries.iter().map(T::number).collect();
+        self.insert_loose(entries);
+        if numbers.len() < run.count() {
+            self.sift(at, &mut |stub| numbers.binary_search(&stub.number).is_ok());
+        }
+        true
+    }
+
+    /// Adds entries between the others. Their numbers rise.
+    pub fn insert_loose(&mut self, entries: Vec<T>) {
+        let Some(first) = entries.first().map(T::number) else { return };
+        let bytes: usize = entries.iter().map(T::size).sum();
+        self.loose_bytes += bytes;
+        self.fresh_bytes += if entries[0].is_loaded() { 0 } else { bytes };
+        let mut later = self.loose.split_off(self.index_of(first));
+        for entry in entries {
+            while let Some(before) = later.pop_front_if(|it| it.number() < entry.number()) {
+                self.loose.push_back(before);
+            }
+            self.loose.push_back(entry);
+        }
+        self.loose.append(&mut later);
+    }
+
+    /// Frees the memory of the loaded runs that `goes` accepts. They can be loaded again.
+    pub fn unload(&mut self, goes: impl Fn(&Run) -> bool) {
+        let is_meant = |slot: &Slot| slot.state == SlotState::Loaded && goes(&slot.run);
+        while let Some(at) = self.slots.iter().position(is_meant) {
+            let Slot { run, state } = &mut self.slots[at];
+            let (numbers, floor) = (run.first()..=run.last(), self.floor);
+            *state = SlotState::Unloaded;
+            self.unloaded = (self.unloaded.0 + run.count(), self.unloaded.1 + run.bytes());
+            self.drop_loaded(|number| numbers.contains(&number));
+            if *numbers.start() < floor {
+                self.sift(at, &mut |stub| stub.number >= floor);
+            }
+        }
+    }
+
+    /// Tells the node's budget how much memory the loose entries take.
+    #[inline]
+    pub fn charge(&mut self, blocks: &Arc<Blocks>) {
+        let Charge(blocks, charged) = self.charge.get_or_insert_with(|| Charge(blocks.clone(), 0));
+        if *charged != self.loose_bytes {
+            // The sum wraps around if the backlog has shrunk.
+            blocks.loose.fetch_add(self.loose_bytes.wrapping_sub(*charged), Ordering::Relaxed);
+            *charged = self.loose_bytes;
+        }
+    }
+
+    /// Returns whether the backlog has messages, or the budget has still to learn that it has none.
+    #[inline]
+    pub fn is_in_use(&self) -> bool {
+        !self.is_empty() || self.charge.as_ref().is_some_and(|charge| charge.1 > 0)
+    }
+}
+
+impl Stub {
+    /// Returns this stub and those that follow it directly, as many as make a run.
+    pub fn with_following<T>(self, items: &mut Peekable<impl Iterator<Item = Item<T>>>) -> Vec<Stub> {
+        let following = std::iter::from_fn(|| match items.next_if(|item| matches!(item, Item::Stub(_)))? {
+            Item::Stub(stub) => Some(stub),
+            Item::Loose(_) => None,
+        });
+        [self].into_iter().chain(following).take(1024).collect()
+    }
+}
+
+/// Returns entries and the messages of runs in the order of their numbers.
+pub fn interleave<T: Entry, I: Iterator<Item = T>>(
+    loose: I,
+    runs: Vec<Run>,
+) -> impl Iterator<Item = Item<T>> + use<T, I> {
+    let (mut loose, mut stubs) = (loose.peekable(), runs.into_iter().flat_map(|run| run.stubs()).peekable());
+    std::iter::from_fn(move || {
+        match loose.next_if(|entry| stubs.peek().is_none_or(|it| entry.number() < it.number)) {
+            Some(entry) => Some(Item::Loose(entry)),
+            None => stubs.next().map(Item::Stub),
+        }
+    })
+}

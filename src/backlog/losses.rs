@@ -1,0 +1,119 @@
+//! Acknowledged messages that will never arrive. Each such loss is announced.
+
+use std::collections::BTreeMap;
+
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+use crate::machine::clock::Clocks;
+
+/// The most receivers that are named at a time. The losses of others are counted without a name.
+const NAMED_MAX: usize = 16;
+
+/// The reason why acknowledged messages are lost.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum LossReason {
+    /// A budget of the node was used up.
+    Budget,
+    /// The limit that the operator has set for one queue or buffer was reached.
+    Limit,
+    /// They had waited for a node for too long, or that node was forgotten.
+    Abandoned,
+    /// Their block is damaged or gone, on all nodes.
+    Damage,
+}
+
+/// The messages that one receiver has lost for one reason.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Loss {
+    /// The reason.
+    pub reason: LossReason,
+    /// The client or the node. `None` stands for several.
+    pub receiver: Option<String>,
+    /// The number of messages.
+    pub messages: u64,
+}
+
+/// The losses that no operator has confirmed to have seen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnseenLosses {
+    /// The number of messages.
+    pub messages: u64,
+    /// The time of the last loss, in milliseconds since 1970.
+    pub last_ms: u64,
+}
+
+/// The losses of a node. No other lock is taken under its own.
+#[derive(Debug, Default)]
+pub struct Losses(Mutex<Ledger>);
+
+#[derive(Debug, Default)]
+struct Ledger {
+    new: BTreeMap<(LossReason, Option<String>), u64>,
+    unseen: UnseenLosses,
+    is_unsaved: bool,
+}
+
+impl LossReason {
+    /// All reasons.
+    pub const ALL: [LossReason; 4] =
+        [LossReason::Budget, LossReason::Limit, LossReason::Abandoned, LossReason::Damage];
+
+    /// Returns the value of the `reason` label in metrics.
+    pub fn label(self) -> &'static str {
+        match self {
+            LossReason::Budget => "budget",
+            LossReason::Limit => "limit",
+            LossReason::Abandoned => "abandoned",
+            LossReason::Damage => "damage",
+        }
+    }
+
+    /// Returns what an operator can do.
+    pub fn advice(self) -> &'static str {
+        match self {
+            LossReason::Budget => "see `rumormq backlogs`, and raise backlog_disk or backlog_memory",
+            LossReason::Limit => "raise or remove the limits max_queued_*, forward_* and shared_buffer_bytes",
+            LossReason::Abandoned => "bring nodes back sooner, or raise forward_buffer_age",
+            LossReason::Damage => "check the disk, and the data directory with `rumormq check --data-dir`",
+        }
+    }
+}
+
+impl Losses {
+    /// Notes that a client or a node does not get this many messages.
+    pub fn note(&self, reason: LossReason, receiver: &str, messages: u64) {
+        if messages > 0 {
+            // The batch that stores the loss also stores that it is unseen.
+            let Ledger { new, unseen, is_unsaved } = &mut *self.0.lock();
+            *unseen = UnseenLosses { messages: unseen.messages + messages, last_ms: Clocks::read().wall_ms };
+            *is_unsaved = true;
+            let named = (reason, Some(receiver.to_owned()));
+            let key = if new.len() < NAMED_MAX || new.contains_key(&named) { named } else { (reason, None) };
+            *new.entry(key).or_default() += messages;
+        }
+    }
+
+    /// Takes the losses that are still to be announced.
+    pub fn take_new(&self) -> Vec<Loss> {
+        let loss = |((reason, receiver), messages)| Loss { reason, receiver, messages };
+        std::mem::take(&mut self.0.lock().new).into_iter().map(loss).collect()
+    }
+
+    /// Returns the losses that no operator has seen.
+    pub fn unseen(&self) -> UnseenLosses {
+        self.0.lock().unseen
+    }
+
+    /// Replaces the losses that no operator has seen.
+    pub fn set_unseen(&self, unseen: UnseenLosses) {
+        let mut ledger = self.0.lock();
+        (ledger.unseen, ledger.is_unsaved) = (unseen, true);
+    }
+
+    /// Returns the unseen losses if they have changed since the last call.
+    pub fn take_unsaved(&self) -> Option<UnseenLosses> {
+        let mut ledger = self.0.lock();
+        std::mem::take(&mut ledger.is_unsaved).then_some(ledger.unseen)
+    }
+}

@@ -1,0 +1,33 @@
+//! Backlogs: numbered messages that wait, of which only a few are in memory.
+//!
+//! | type | what it is |
+//! |---|---|
+//! | [`Backlog`] | the messages for one session or one node, in the order of their numbers |
+//! | loose entry | a message of a backlog that is in memory: the next ones to be sent, and the newest |
+//! | [`Run`] | some hundred further messages. It says in which block each of them is, and has no bodies |
+//! | block | the bodies of messages, with a name that is the same on all nodes. It never changes |
+//! | [`Blocks`] | all blocks of a node, in its data directory or else in memory, and the node's budgets |
+//!
+//! Runs are small, so they are stored, copied and moved with their session. Blocks follow on their own: a node that has a
+//! run and lacks one of its blocks fetches that from any node that has it. This module knows nothing of sessions or nodes.
+
+mod blocks;
+mod budget;
+mod entries;
+mod losses;
+mod publish_set;
+mod reading;
+mod run;
+mod saved_runs;
+mod sealing;
+#[cfg(test)]
+mod tests;
+
+pub use blocks::{BlockRef, Blocks, UnusedBlock};
+pub use budget::{BacklogOverflow, BacklogSize, Budget, UNLIMITED, Usage};
+pub use entries::{Backlog, Entry, Item, interleave};
+pub use losses::{Loss, LossReason, Losses, UnseenLosses};
+pub use publish_set::PublishSet;
+pub use reading::LoadedRun;
+pub use run::{How, Run, Stub};
+pub use saved_runs::{RunChanges, SavedRuns};

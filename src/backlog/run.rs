@@ -1,0 +1,323 @@
+//! A run: a part of a backlog whose bodies are in blocks.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use smallvec::SmallVec;
+
+use super::{BlockRef, Blocks};
+use crate::message::{BLOCK_MESSAGES_MAX, PublishId};
+
+/// The most blocks that a run refers to, unless it is sealed at once. All of them are read when it is loaded.
+const BLOCKS_MAX: usize = 4;
+
+/// How a backlog has a message, encoded by its [entry](super::Entry).
+pub type How = SmallVec<[u8; 16]>;
+
+/// A part of a backlog. It never changes, and a clone is cheap. After it is deserialized, it has to be
+/// [linked](Run::link).
+#[derive(Clone, Debug)]
+pub struct Run {
+    head: Arc<Head>,
+    links: Arc<[BlockRef]>,
+}
+
+#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Head {
+    first: u64,
+    last: u64,
+    count: u32,
+    /// The memory that the entries would take.
+    bytes: u32,
+    times: Times,
+    is_doubtful: bool,
+    /// The name and the size of each block.
+    blocks: Vec<(u64, u32)>,
+    hows: Vec<Vec<u8>>,
+    origins: Vec<u64>,
+    /// [`Span`]s, one after the other.
+    #[serde(with = "serde_bytes")]
+    spans: Vec<u8>,
+}
+
+/// The times of a run's messages, in milliseconds since 1970.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Times {
+    /// When the oldest began to wait.
+    pub oldest_ms: u64,
+    /// When the newest began to wait.
+    pub newest_ms: u64,
+    /// When all have expired.
+    pub expired_ms: Option<u64>,
+}
+
+/// Messages that follow each other in the backlog, in their block, and among the publishes of their origin.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+struct Span {
+    /// The number of the first message, counted from that of the run.
+    offset: u64,
+    count: u32,
+    block: u32,
+    index: u32,
+    how: u32,
+    /// The index of the origin, and the number of the first publish.
+    publish: Option<(u32, u64)>,
+}
+
+/// A message of a run, without its body.
+#[derive(Clone, Debug)]
+pub struct Stub {
+    /// Its number in the backlog.
+    pub number: u64,
+    /// The name of the publish.
+    pub publish: Option<PublishId>,
+    /// How the backlog has it.
+    pub how: How,
+    /// Whether it has still to be checked against the receiver's subscriptions and rights.
+    pub is_doubtful: bool,
+    /// The times of its run.
+    pub times: Times,
+    pub(super) block: BlockRef,
+    pub(super) index: u32,
+    /// The average size in its run.
+    pub(super) size: u32,
+}
+
+impl Run {
+    /// Returns the runs with these stubs, whose numbers rise.
+    pub(super) fn of(stubs: impl IntoIterator<Item = Stub>) -> Vec<Run> {
+        let (mut runs, mut builder) = (Vec::new(), Builder::default());
+        for stub in stubs {
+            if !builder.has_room(&stub) {
+                runs.extend(std::mem::take(&mut builder).finish());
+            }
+            builder.push(stub);
+        }
+        runs.extend(builder.finish());
+        runs
+    }
+
+    /// Returns the run with references to its blocks, of which the missing ones are fetched. Returns `None` if no node
+    /// can have made such a run.
+    pub fn link(&self, blocks: &Blocks) -> Option<Run> {
+        let link = |(name, size): &(u64, u32)| blocks.link(*name, *size as usize);
+        self.head
+            .is_valid()
+            .then(|| Run { head: self.head.clone(), links: self.head.blocks.iter().map(link).collect() })
+    }
+
+    /// Returns whether it has been sealed on this node, or linked.
+    pub fn is_linked(&self) -> bool {
+        !self.links.is_empty()
+    }
+
+    /// Returns the number of the first message.
+    pub fn first(&self) -> u64 {
+        self.head.first
+    }
+
+    /// Returns the number of the last message.
+    pub fn last(&self) -> u64 {
+        self.head.last
+    }
+
+    /// Returns the number of messages.
+    pub fn count(&self) -> usize {
+        self.head.count as usize
+    }
+
+    /// Returns the memory that its entries would take, in bytes.
+    pub fn bytes(&self) -> usize {
+        self.head.bytes as usize
+    }
+
+    /// Returns the times of its messages.
+    pub fn times(&self) -> Times {
+        self.head.times
+    }
+
+    /// Returns whether its messages have still to be checked against the receiver's subscriptions and rights.
+    pub fn is_doubtful(&self) -> bool {
+        self.head.is_doubtful
+    }
+
+    /// Returns its blocks.
+    pub fn blocks(&self) -> &[BlockRef] {
+        &self.links
+    }
+
+    /// Returns whether one is a clone of the other.
+    pub fn is(&self, other: &Run) -> bool {
+        Arc::ptr_eq(&self.head, &other.head)
+    }
+
+    /// Returns the messages that have names, in sequences: the number of the first in the backlog, their origin, and
+    /// their numbers there.
+    pub fn publishes(&self) -> impl Iterator<Item = (u64, u64, RangeInclusive<u64>)> {
+        self.head.spans().filter_map(|span| {
+            let (origin, from) = span.publish?;
+            let origin = *self.head.origins.get(origin as usize)?;
+            Some((self.head.first + span.offset, origin, from..=from + u64::from(span.count) - 1))
+        })
+    }
+
+    /// Returns the messages.
+    pub fn stubs(&self) -> Vec<Stub> {
+        let head = &*self.head;
+        let stub = |span: Span, at: u32| {
+            let publish = |(origin, number): (u32, u64)| {
+                Some(PublishId {
+                    origin: *head.origins.get(origin as usize)?,
+                    number: number + u64::from(at),
+                })
+            };
+            Some(Stub {
+                number: head.first + span.offset + u64::from(at),
+                publish: span.publish.and_then(publish),
+                how: How::from_slice(head.hows.get(span.how as usize)?),
+                is_doubtful: head.is_doubtful,
+                times: head.times,
+                block: self.links.get(span.block as usize)?.clone(),
+                index: span.index + at,
+                size: head.bytes / head.count,
+            })
+        };
+        head.spans().flat_map(|span| (0..span.count).filter_map(move |at| stub(span, at))).collect()
+    }
+}
+
+impl Head {
+    fn spans(&self) -> impl Iterator<Item = Span> {
+        let mut rest = &self.spans[..];
+        std::iter::from_fn(move || {
+            let span;
+            (span, rest) = postcard::take_from_bytes(rest).ok()?;
+            Some(span)
+        })
+    }
+
+    fn is_valid(&self) -> bool {
+        let (max, mut next, mut count) = (BLOCK_MESSAGES_MAX as u32, 0, 0);
+        let is_valid = |span: Span| {
+            let fits = |(origin, number)| (origin as usize) < self.origins.len() && number < u64::MAX / 2;
+            let is_valid = (1..=max).contains(&span.count)
+                && span.index < max
+                && if count == 0 { span.offset == 0 } else { (next..u64::MAX / 2).contains(&span.offset) }
+                && (span.block as usize) < self.blocks.len()
+                && (span.how as usize) < self.hows.len()
+                && span.publish.is_none_or(fits);
+            (next, count) = (span.offset.saturating_add(span.count.into()), span.count.saturating_add(count));
+            is_valid
+        };
+        self.spans().all(is_valid)
+            && (1..=max).contains(&count)
+            && count == self.count
+            && self.blocks.len() <= count as usize
+            && (1..u64::MAX / 2).contains(&self.first)
+            && self.first + next - 1 == self.last
+    }
+}
+
+#[derive(Default)]
+struct Builder {
+    head: Head,
+    links: Vec<BlockRef>,
+    open: Option<Span>,
+}
+
+impl Builder {
+    fn has_room(&self, stub: &Stub) -> bool {
+        let has_block = || self.links.iter().any(|block| block.name() == stub.block.name());
+        (self.head.count as usize) < BLOCK_MESSAGES_MAX && (self.links.len() < BLOCKS_MAX || has_block())
+    }
+
+    fn push(&mut self, stub: Stub) {
+        let head = &mut self.head;
+        if head.count == 0 {
+            (head.first, head.times) = (stub.number, stub.times);
+        }
+        head.times = head.times.with(stub.times);
+        (head.last, head.count, head.bytes) =
+            (stub.number, head.count + 1, head.bytes.saturating_add(stub.size));
+        head.is_doubtful |= stub.is_doubtful;
+        let origin = |publish: PublishId| {
+            (index_in(&mut head.origins, |it| *it == publish.origin, || publish.origin), publish.number)
+        };
+        let next = Span {
+            offset: stub.number - head.first,
+            count: 1,
+            publish: stub.publish.map(origin),
+            block: index_in(&mut self.links, |it| it.name() == stub.block.name(), || stub.block.clone()),
+            index: stub.index,
+            how: index_in(&mut head.hows, |it| **it == *stub.how, || stub.how.to_vec()),
+        };
+        match &mut self.open {
+            Some(open) if open.goes_on_with(&next) => open.count += 1,
+            _ => self.begin(Some(next)),
+        }
+    }
+
+    fn begin(&mut self, next: Option<Span>) {
+        if let Some(span) = std::mem::replace(&mut self.open, next) {
+            // Writing to memory what serde can express does not fail.
+            self.head.spans =
+                postcard::to_extend(&span, std::mem::take(&mut self.head.spans)).unwrap_or_default();
+        }
+    }
+
+    fn finish(mut self) -> Option<Run> {
+        self.begin(None);
+        self.head.blocks = self.links.iter().map(|block| (block.name(), block.size() as u32)).collect();
+        self.head.spans.shrink_to_fit();
+        (self.head.count > 0).then(|| Run { head: Arc::new(self.head), links: self.links.into() })
+    }
+}
+
+/// Returns the index of an element, which is appended if it is not there.
+fn index_in<T>(all: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() -> T) -> u32 {
+    let at = all.iter().rposition(is_it).unwrap_or_else(|| {
+        all.push(new());
+        all.len() - 1
+    });
+    at as u32
+}
+
+impl Span {
+    fn goes_on_with(&self, next: &Span) -> bool {
+        let (count, publish) =
+            (self.count, self.publish.map(|(origin, from)| (origin, from + u64::from(self.count))));
+        (self.offset + u64::from(count), self.block, self.index + count, self.how, publish)
+            == (next.offset, next.block, next.index, next.how, next.publish)
+    }
+}
+
+impl Times {
+    fn with(self, other: Times) -> Times {
+        Times {
+            oldest_ms: self.oldest_ms.min(other.oldest_ms),
+            newest_ms: self.newest_ms.max(other.newest_ms),
+            expired_ms: self.expired_ms.zip(other.expired_ms).map(|(one, other)| one.max(other)),
+        }
+    }
+}
+
+impl PartialEq for Run {
+    fn eq(&self, other: &Run) -> bool {
+        self.head == other.head
+    }
+}
+
+impl Eq for Run {}
+
+impl Serialize for Run {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        Head::serialize(&self.head, to)
+    }
+}
+
+impl<'de> Deserialize<'de> for Run {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> {
+        Ok(Run { head: Arc::new(Head::deserialize(from)?), links: Arc::new([]) })
+    }
+}

@@ -1,0 +1,71 @@
+//! The runs of a backlog that are stored.
+
+use std::collections::BTreeMap;
+
+use super::{Backlog, Entry, Run};
+
+/// The stored runs of a backlog, by the numbers of their first messages. Their blocks stay until they are removed.
+#[derive(Debug, Default)]
+pub struct SavedRuns {
+    runs: BTreeMap<u64, Run>,
+    /// The revision of the backlog at the last comparison.
+    revision: Option<u64>,
+}
+
+/// The changes that bring the stored runs up to date. The removals come first.
+#[derive(Debug, Default)]
+pub struct RunChanges {
+    /// The runs to remove.
+    pub removed: Vec<Run>,
+    /// The runs to write.
+    pub added: Vec<Run>,
+}
+
+impl SavedRuns {
+    /// Describes runs that were read from the disk.
+    pub fn of(runs: &[Run]) -> SavedRuns {
+        SavedRuns { runs: runs.iter().map(|run| (run.first(), run.clone())).collect(), revision: None }
+    }
+
+    /// Returns the stored runs.
+    pub fn iter(&self) -> impl Iterator<Item = &Run> {
+        self.runs.values()
+    }
+
+    /// Notes a further run that is stored.
+    pub fn insert(&mut self, run: Run) {
+        self.runs.insert(run.first(), run);
+        self.begin_anew();
+    }
+
+    /// Notes that another backlog is compared from now on.
+    pub fn begin_anew(&mut self) {
+        self.revision = None;
+    }
+
+    /// Returns whether the runs of a backlog may differ from the stored ones.
+    pub fn is_behind<T: Entry>(&self, backlog: &Backlog<T>) -> bool {
+        self.revision.map_or(backlog.has_runs() || !self.runs.is_empty(), |it| it != backlog.revision())
+    }
+
+    /// Compares a backlog with the stored runs. Returns the difference, and treats it as written.
+    pub fn update<T: Entry>(&mut self, backlog: &Backlog<T>) -> RunChanges {
+        let mut changes = RunChanges::default();
+        if self.revision.replace(backlog.revision()) == Some(backlog.revision()) {
+            return changes;
+        }
+        let mut saved = self.runs.values().peekable();
+        for run in backlog.runs() {
+            while let Some(gone) = saved.next_if(|it| it.first() <= run.first() && !it.is(run)) {
+                changes.removed.push(gone.clone());
+            }
+            if saved.next_if(|it| it.is(run)).is_none() {
+                changes.added.push(run.clone());
+            }
+        }
+        changes.removed.extend(saved.cloned());
+        changes.removed.iter().for_each(|run| drop(self.runs.remove(&run.first())));
+        self.runs.extend(changes.added.iter().map(|run| (run.first(), run.clone())));
+        changes
+    }
+}

@@ -1,0 +1,97 @@
+//! Seals loose entries: their bodies go into a block, and a run takes their place.
+
+use std::collections::{BTreeMap, HashSet};
+
+use super::run::Times;
+use super::{Backlog, BlockRef, Blocks, Entry, Run, Stub};
+use crate::machine::clock::Clocks;
+use crate::message::{BLOCK_MESSAGES_MAX, Message, PortableMessage};
+
+/// A run refers to the block of another backlog if it has at least this part of it. Otherwise a few old messages would
+/// hold many blocks.
+const SHARED_PART: usize = 4;
+
+impl<T: Entry> Backlog<T> {
+    /// Returns whether there are entries for a whole run beyond `window` bytes.
+    #[inline]
+    pub fn has_run_to_seal(&self, window: usize, run_bytes: usize) -> bool {
+        self.fresh_bytes >= run_bytes && self.loose_bytes >= window + run_bytes
+    }
+
+    /// Seals the entries but the `window` bytes that a receiver at the number `from` takes next. All entries must have
+    /// numbers. `is_shared` says whether other nodes may get the runs. Returns the entries that are not loose any more.
+    pub fn seal(
+        &mut self,
+        (from, window): (u64, usize),
+        blocks: &Blocks,
+        is_shared: bool,
+        clocks: Clocks,
+    ) -> Vec<T> {
+        self.fresh_bytes = 0;
+        let (mut left, mut sealed) = (window, Vec::new());
+        for entry in std::mem::take(&mut self.loose) {
+            let is_next = entry.number() >= from && left > 0;
+            left = if is_next { left.saturating_sub(entry.size()) } else { left };
+            let number = entry.number();
+            let is_within_run = || self.run_from(number).is_some_and(|run| run.first() < number);
+            match is_next || entry.is_loaded() || entry.sealable().is_none() || is_within_run() {
+                true => self.loose.push_back(entry),
+                false => sealed.push(entry),
+            }
+        }
+        self.loose_bytes -= sealed.iter().map(T::size).sum::<usize>();
+        let (mut rest, run_bytes) = (&sealed[..], blocks.budget().run_bytes());
+        while let Some(first) = rest.first() {
+            let (end, mut bytes) = (self.run_from(first.number()).map_or(u64::MAX, Run::first), 0);
+            let fits = |entry: &&T| {
+                let fits = bytes < 2 * run_bytes && entry.number() < end;
+                bytes += entry.size();
+                fits
+            };
+            let chunk;
+            (chunk, rest) =
+                rest.split_at(rest.iter().take(BLOCK_MESSAGES_MAX).take_while(fits).count().max(1));
+            self.push_stubs(stubs_of(chunk, blocks, is_shared, clocks));
+        }
+        sealed
+    }
+}
+
+/// Returns the stubs of entries. The bodies that are in no suitable block yet go into a new one.
+fn stubs_of<T: Entry>(entries: &[T], blocks: &Blocks, is_shared: bool, clocks: Clocks) -> Vec<Stub> {
+    let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.sealable()?)));
+    let mut used: BTreeMap<u64, usize> = BTreeMap::new();
+    for (_, message) in messages() {
+        let size = message.size() - size_of::<Message>();
+        message.in_block.get().into_iter().for_each(|(name, _)| *used.entry(name).or_default() += size);
+    }
+    let is_worth_it = |(name, bytes): (u64, usize)| {
+        Some((name, blocks.find(name, is_shared).filter(|block| bytes * SHARED_PART >= block.size())?))
+    };
+    let known: BTreeMap<u64, BlockRef> = used.into_iter().filter_map(is_worth_it).collect();
+    let (mut bodies, mut taken) = (Vec::new(), HashSet::new());
+    let place = |(_, message): (&T, &Message)| {
+        // A message that is here twice gets a second body, because loading takes each once.
+        let found =
+            message.in_block.get().filter(|place| known.contains_key(&place.0) && taken.insert(*place));
+        found.map(|(name, index)| (known.get(&name), index)).unwrap_or_else(|| {
+            bodies.push(Some(PortableMessage::of(message, clocks.now)));
+            (None, bodies.len() as u32 - 1)
+        })
+    };
+    let places: Vec<_> = messages().map(place).collect();
+    // Writing to memory what serde can express does not fail.
+    let encode = || postcard::to_stdvec(&(clocks.wall_ms, &bodies)).unwrap_or_default().into_boxed_slice();
+    let new = (!bodies.is_empty()).then(|| blocks.create(encode().into(), is_shared));
+    let stub = |((entry, message), (block, index)): ((&T, &Message), (Option<&BlockRef>, u32))| {
+        let block = block.or(new.as_ref())?.clone();
+        message.in_block.set(block.name(), index);
+        let (publish, how, since) = entry.describe();
+        let since_ms = clocks.to_past_wall_ms(since.unwrap_or(clocks.now));
+        let expired_ms = message.expires_at.map(|at| clocks.to_wall_ms(at));
+        let times = Times { oldest_ms: since_ms, newest_ms: since_ms, expired_ms };
+        let size = u32::try_from(entry.size()).unwrap_or(u32::MAX);
+        Some(Stub { number: entry.number(), publish, how, is_doubtful: false, times, block, index, size })
+    };
+    messages().zip(places).filter_map(stub).collect()
+}

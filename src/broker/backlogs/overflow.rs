@@ -1,0 +1,174 @@
+//! Watches the budgets of the node's backlogs, makes room when one is used up, and announces losses.
+
+use std::collections::BinaryHeap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+use crate::backlog::{Loss, LossReason};
+use crate::broker::Broker;
+use crate::broker::client::{Client, ClientState};
+use crate::cluster::observe::{EventSubject, News};
+use crate::machine::clock::{self, Clocks};
+
+/// The hundredths of a budget at which the log warns.
+const WARN_AT: usize = 80;
+/// The time in which the blocks of dropped runs become unused: the next batch has removed these runs.
+const RELEASED_WITHIN: Duration = Duration::from_millis(700);
+/// The time between two searches for runs that have expired.
+const PURGE_EVERY: Duration = Duration::from_secs(30);
+/// The shortest time between two announcements of losses.
+const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
+
+/// When each kind of periodic work is due next.
+#[derive(Debug, Default)]
+pub(in crate::broker) struct BudgetWatch(Mutex<Due>);
+
+#[derive(Debug, Default)]
+struct Due {
+    sealing: Option<Instant>,
+    relief: Option<Instant>,
+    purge: Option<Instant>,
+    announcement: Option<Instant>,
+    has_warned: bool,
+}
+
+impl Broker {
+    /// Keeps the backlogs within the budgets. Called periodically.
+    pub(in crate::broker) fn review_backlogs(&self, now: Instant) {
+        let (blocks, mut due) = (&self.context.blocks, self.budget_watch.0.lock());
+        let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
+        if blocks.usage().loose > budget.loose_max() && blocks.may_seal() && is_due(due.sealing) {
+            self.seal_short_queues();
+            // The search may take a tenth of all time, and less if it does not help.
+            let pause =
+                if blocks.usage().loose > budget.loose_max() { RELEASED_WITHIN } else { Duration::ZERO };
+            due.sealing = Some(now + pause + 10 * clock::since(now));
+        }
+        if is_due(due.purge) && blocks.has_any() {
+            self.purge_runs();
+            due.purge = Some(now + PURGE_EVERY + 100 * clock::since(now));
+        }
+        if budget.excess(blocks.usage(), WARN_AT) > 0 {
+            blocks.unused();
+        }
+        let usage = blocks.usage();
+        let is_high = budget.excess(usage, if due.has_warned { WARN_AT - 10 } else { WARN_AT }) > 0;
+        if is_high && !due.has_warned {
+            let text =
+                "backlogs take more than 80 % of backlog_memory or backlog_disk: see `rumormq backlogs`";
+            tracing::warn!(memory = usage.memory, disk = usage.disk, "{text}");
+            self.note_event(text.to_owned());
+        }
+        due.has_warned = is_high;
+        blocks.note_full(budget.refuses(usage));
+        let excess = budget.to_drop(usage);
+        if excess > 0 && is_due(due.relief) {
+            self.relieve(excess, now);
+            due.relief = Some(clock::now() + RELEASED_WITHIN);
+        }
+        if is_due(due.announcement) && self.announce_losses() {
+            due.announcement = Some(now + ANNOUNCE_EVERY);
+        }
+    }
+
+    /// Returns whether messages wait here for the client with this identifier.
+    pub fn has_backlog(&self, id: &str) -> bool {
+        self.sessions.registry.find(id).is_some_and(|client| !client.lock().session.backlog().is_empty())
+    }
+
+    /// Seals the queues that have at least half the average of loose bytes, however short they are.
+    fn seal_short_queues(&self) {
+        let sizes: Vec<(usize, Arc<Client>)> = self.backlogs(|state| state.session.backlog().loose_bytes());
+        let average = sizes.iter().map(|(bytes, _)| bytes).sum::<usize>() / sizes.len().max(1);
+        let blocks = &self.context.blocks;
+        let window =
+            (blocks.budget().loose_max() / 2 / sizes.len().max(1)).clamp(1, blocks.budget().window_bytes());
+        for (_, client) in sizes.iter().filter(|(bytes, _)| 2 * bytes >= average) {
+            let mut state = client.lock();
+            state.seal(window, &self.context);
+            state.tend_backlog(client, &self.context);
+        }
+    }
+
+    fn purge_runs(&self) {
+        let clocks = Clocks::read();
+        for (_, client) in self.backlogs(|state| usize::from(state.session.backlog().has_runs())) {
+            let mut state = client.lock();
+            state.session.purge_runs(clocks);
+            if let expired @ 1.. = state.session.take_expired() {
+                self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired);
+                state.note_stored_form();
+                state.tend_backlog(&client, &self.context);
+            }
+        }
+        self.context.cluster.get().inspect(|cluster| cluster.streams.purge_runs(clocks));
+    }
+
+    /// Frees about this many bytes. Expired messages go first, then the copy of another node, which has its messages
+    /// itself. Then absent clients pay, then connected ones, and last other nodes.
+    fn relieve(&self, mut bytes: usize, now: Instant) {
+        let (blocks, cluster) = (&self.context.blocks, self.context.cluster.get());
+        let queued =
+            || self.backlogs(|state| state.session.backlog().bytes()).iter().map(|(it, _)| it).sum::<usize>();
+        let before = queued();
+        self.purge_runs();
+        if before.saturating_sub(queued()) >= bytes || cluster.is_some_and(|it| it.decline_copy(bytes, now)) {
+            return;
+        }
+        for is_connected in [false, true] {
+            let victims = self.backlogs(|it| {
+                if it.attachment.is_some() == is_connected { it.session.backlog().bytes() } else { 0 }
+            });
+            let mut largest: BinaryHeap<_> =
+                victims.iter().enumerate().map(|(at, (size, _))| (*size, at)).collect();
+            while let Some((_, at)) = largest.pop().filter(|_| bytes > 0) {
+                let (client, mut state) = (&victims[at].1, victims[at].1.lock());
+                bytes = bytes.saturating_sub(state.session.backlog().cost_of_oldest());
+                let dropped = state.session.drop_oldest(1) as u64;
+                state.note_stored_form();
+                state.tend_backlog(client, &self.context);
+                blocks.losses.note(LossReason::Budget, client.id(), dropped);
+                self.context.metrics.messages_dropped.with_label_values(&["queue_full"]).inc_by(dropped);
+                largest.extend(
+                    Some((state.session.backlog().bytes(), at)).filter(|(size, _)| *size > 0 && dropped > 0),
+                );
+            }
+        }
+        if let Some((node, dropped)) =
+            cluster.filter(|_| bytes > 0).and_then(|it| it.streams.drop_from_largest(bytes))
+        {
+            blocks.losses.note(LossReason::Budget, node.as_str(), dropped);
+        }
+    }
+
+    /// Returns the clients for which `size` is not zero, each with that size.
+    fn backlogs(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
+        let sized = self.sessions.registry.clients().filter_map(|client| {
+            let size = size(&client.lock());
+            (size > 0).then_some((size, client))
+        });
+        sized.collect()
+    }
+
+    /// Announces the losses since the last call. Returns whether there were any.
+    fn announce_losses(&self) -> bool {
+        let losses = self.context.blocks.losses.take_new();
+        for Loss { reason, receiver, messages } in &losses {
+            self.context.metrics.messages_lost.with_label_values(&[reason.label()]).inc_by(*messages);
+            let (receiver, cause) = (receiver.as_deref(), reason.label());
+            tracing::warn!(receiver, messages, cause, "acknowledged messages are lost: {}", reason.advice());
+        }
+        let messages: u64 = losses.iter().map(|loss| loss.messages).sum();
+        if let Some(first) = losses.first() {
+            self.note_event(format!("{messages} acknowledged messages are lost: {}", first.reason.advice()));
+        }
+        messages > 0
+    }
+
+    fn note_event(&self, text: String) {
+        let news = News { subject: EventSubject::Node, node: None, text };
+        self.context.cluster.get().inspect(|cluster| cluster.context.events.note(news));
+    }
+}

@@ -1,0 +1,143 @@
+//! Stored retained messages, and the tombstones of cleared ones. Only a disk gets them: all other nodes have their own.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{Entry, Stamp};
+
+use super::restore::{Restored, entries};
+use super::storage::Storage;
+use crate::broker::retained::summary;
+use crate::codec::packet::QoS;
+use crate::machine::clock;
+use crate::store::{Changes, StateFile, StoreError, Table};
+
+/// The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in the replicated set. A
+/// tombstone has only the stamp.
+const RETAINED: Table = Table("retained");
+/// The time between two searches for stored tombstones that the replicated set has no longer.
+const SWEEP_EVERY: Duration = Duration::from_secs(600);
+
+/// The changes that are not stored yet. No other lock is taken under this one.
+#[derive(Default)]
+pub(super) struct SavedRetained(Mutex<Pending>);
+
+#[derive(Default)]
+struct Pending {
+    /// The new value by topic. `None` stands for a topic of which nothing is to be stored.
+    changed: HashMap<Box<[u8]>, Option<Change>>,
+    /// When they are to be written.
+    due: Option<Instant>,
+    /// How long a message with QoS 0 may wait.
+    qos0_wait: Duration,
+    /// The topics with a tombstone on disk.
+    cleared: HashSet<Box<[u8]>>,
+    swept_at: Option<Instant>,
+}
+
+enum Change {
+    Message(Entry),
+    Cleared(Stamp),
+}
+
+impl SavedRetained {
+    /// Returns the number of changes.
+    pub fn len(&self) -> usize {
+        self.0.lock().changed.len()
+    }
+
+    fn note(&self, topic: &[u8], change: Option<Change>) {
+        let may_wait = matches!(&change, Some(Change::Message(it)) if summary(it).is_some_and(|it| it.qos == QoS::AtMostOnce));
+        let pending = &mut *self.0.lock();
+        match change {
+            Some(Change::Cleared(_)) => pending.cleared.insert(topic.into()),
+            _ => !pending.cleared.is_empty() && pending.cleared.remove(topic),
+        };
+        pending.changed.insert(topic.into(), change);
+        if !may_wait {
+            pending.due = Some(clock::beginning());
+        }
+        pending.due.get_or_insert_with(|| clock::now() + pending.qos0_wait);
+    }
+}
+
+impl Storage {
+    /// Sets how long retained messages with QoS 0 may wait for the disk. Those that wait now go with the next batch.
+    pub fn let_qos0_wait(&self, time: Duration) {
+        let mut pending = self.unsaved.retained.0.lock();
+        (pending.qos0_wait, pending.due) = (time, pending.due.map(|_| clock::beginning()));
+    }
+
+    /// Notes the entry that a topic has in the replicated set.
+    pub(in crate::broker) fn note_retained(&self, entry: &Entry) {
+        if self.unsaved.has_disk.load(Ordering::Relaxed) {
+            let change =
+                entry.value().map_or(Change::Cleared(entry.stamp()), |_| Change::Message(entry.clone()));
+            self.unsaved.retained.note(entry.key(), Some(change));
+        }
+    }
+
+    /// Notes that a topic has no retained message any more. `stamp` is that of its tombstone.
+    pub(in crate::broker) fn note_cleared(&self, topic: &[u8], stamp: Option<Stamp>) {
+        if self.unsaved.has_disk.load(Ordering::Relaxed) {
+            self.unsaved.retained.note(topic, stamp.map(Change::Cleared));
+        }
+    }
+
+    /// Adds the changes to `changes`, if they are due.
+    pub(super) fn take_retained(&self, changes: &mut Changes, now: Instant) {
+        let changed = {
+            let mut pending = self.unsaved.retained.0.lock();
+            let Some(_) = pending.due.take_if(|due| *due <= now) else { return };
+            self.unsaved.begin(pending.changed.len());
+            std::mem::take(&mut pending.changed)
+        };
+        let write = |change| match change {
+            Change::Message(entry) => {
+                [&entry.stamp().0.to_le_bytes(), entry.value().unwrap_or_default()].concat()
+            }
+            Change::Cleared(stamp) => stamp.0.to_le_bytes().to_vec(),
+        };
+        changed.into_iter().for_each(|(topic, change)| changes.set(RETAINED, &topic, change.map(write)));
+    }
+
+    /// Notes which stored tombstones the replicated set has no longer, if it is time for that.
+    pub(super) fn sweep_tombstones(&self, now: Instant) {
+        let mut pending = self.unsaved.retained.0.lock();
+        let is_due = now >= *pending.swept_at.get_or_insert(now) + SWEEP_EVERY;
+        let Some(cluster) = self.context.cluster.get().filter(|_| is_due) else { return };
+        pending.swept_at = Some(now);
+        let cleared: Vec<_> = pending.cleared.iter().cloned().collect();
+        drop(pending);
+        for topic in cleared {
+            cluster.sets.if_retained_is_unknown(&topic, || self.unsaved.retained.note(&topic, None));
+        }
+    }
+
+    pub(super) fn restore_retained(
+        &self,
+        state: &StateFile,
+        restored: &mut Restored,
+        now: Instant,
+    ) -> Result<(), StoreError> {
+        let stored = entries(state, RETAINED, &mut restored.unreadable)?;
+        let cleared = stored.iter().filter(|(_, value, _)| value.is_empty());
+        self.unsaved.retained.0.lock().cleared =
+            cleared.clone().map(|(topic, ..)| topic[..].into()).collect();
+        restored.retained = stored.len() - cleared.count();
+        let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
+        // Each start gives tombstones their whole time again, so those that are much older than the rest stay out.
+        let newest_ms = stored.iter().map(|(.., stamp)| stamp.ms()).max().unwrap_or_default();
+        let oldest_ms = newest_ms.saturating_sub(cluster.sets.longest_absence().as_millis() as u64);
+        let kept = stored.iter().filter(|(_, value, stamp)| !value.is_empty() || stamp.ms() >= oldest_ms);
+        cluster.restore_retained(
+            kept.map(|(topic, value, stamp)| {
+                (&topic[..], Some(&value[..]).filter(|it| !it.is_empty()), *stamp)
+            }),
+            now,
+        );
+        Ok(())
+    }
+}

@@ -1,0 +1,67 @@
+//! Stored runs, and the new blocks that go to the keeper with them.
+
+use std::sync::atomic::Ordering;
+
+use super::Storage;
+use super::entries::{for_each_raw, write};
+use crate::backlog::{Run, RunChanges, UnseenLosses};
+use crate::broker::batch::Batch;
+use crate::store::{Changes, StateFile, StoreError, Table};
+
+/// Has the [`UnseenLosses`] under an empty key.
+const LOSSES: Table = Table("losses");
+
+impl Storage {
+    /// Adds the changes of a backlog's runs to `changes`. A key is the backlog's name, followed by the number of the run's
+    /// first message.
+    pub(super) fn put_runs(&self, changes: &mut Changes, (table, name): (Table, &[u8]), runs: RunChanges) {
+        let key = |run: &Run| [name, &run.first().to_be_bytes()].concat();
+        runs.removed.iter().for_each(|run| changes.remove(table, &key(run)));
+        for run in &runs.added {
+            changes.put(table, &key(run), write(run));
+            let new = run
+                .blocks()
+                .iter()
+                .filter_map(|it| Some((it.name(), self.context.blocks.take_for_keeper(it)?)));
+            self.unsaved.for_keeper.lock().extend(new.collect::<Vec<_>>());
+        }
+    }
+
+    /// Returns a stored run with references to its blocks.
+    pub(super) fn read_run(&self, bytes: &[u8]) -> Option<Run> {
+        postcard::from_bytes::<Run>(bytes).ok()?.link(&self.context.blocks)
+    }
+
+    /// Sets whether publishers wait for the disk, because blocks come faster than it takes them.
+    pub fn note_congestion(&self, is_congested: bool) {
+        if self.gate.note_congestion(is_congested) && !self.is_disk_failing() {
+            self.gate.resume();
+            self.let_publishers_wait(true);
+        }
+    }
+
+    /// Lets the publisher of this turn wait for the next batch if the disk is congested.
+    #[cold]
+    pub(in crate::broker) fn wait_if_congested(&self, batch: &mut Batch) {
+        if self.context.blocks.is_congested() {
+            batch.note_change(&self.gate, true);
+        }
+    }
+
+    pub(super) fn take_losses(&self, changes: &mut Changes) {
+        let losses = self
+            .context
+            .blocks
+            .losses
+            .take_unsaved()
+            .filter(|_| self.unsaved.has_disk.load(Ordering::Relaxed));
+        losses.into_iter().for_each(|it| changes.set(LOSSES, &[], (it.messages > 0).then(|| write(&it))));
+    }
+
+    pub(super) fn restore_losses(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
+        for_each_raw(state, LOSSES, unreadable, |_, value| {
+            self.context.blocks.losses.set_unseen(postcard::from_bytes::<UnseenLosses>(value).ok()?);
+            Some(())
+        })
+    }
+}

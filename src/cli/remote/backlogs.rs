@@ -1,0 +1,125 @@
+//! `rumormq backlogs`: lists who has how many messages waiting on a node.
+
+use std::time::{Duration, Instant};
+
+use clap::Args;
+
+use super::ask::print;
+use super::slow::shown;
+use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ReceiverKind, SeenLossesView};
+use crate::cli::client::{ApiClient, parse};
+use crate::cli::failure::Failure;
+use crate::cli::table::TextTable;
+
+/// The path of a node's backlogs.
+pub(super) const BACKLOGS: &str = "/api/v1/backlogs";
+/// The time between the two requests by which the rates are measured.
+const MEASURED_FOR: Duration = Duration::from_secs(1);
+
+/// Arguments of `rumormq backlogs`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Backlogs {
+    /// Say that you have seen the node's losses, so that `status` and the status page no longer show them
+    #[arg(long)]
+    seen: bool,
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl Backlogs {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        if self.seen {
+            let body = self.client.target.delete(&format!("{BACKLOGS}/losses"), &[])?;
+            let SeenLossesView { seen_losses } = parse(&body)?;
+            return print(&if self.client.json {
+                body
+            } else {
+                format!("{seen_losses} lost messages are seen")
+            });
+        }
+        let (body, began) = (self.client.ask(BACKLOGS, &[])?, Instant::now());
+        if self.client.json {
+            return print(&body);
+        }
+        let before: BacklogsView = parse(&body)?;
+        if before.backlogs.is_empty() {
+            return print(&budgets(&before).to_string());
+        }
+        std::thread::sleep(MEASURED_FOR);
+        let after = parse(&self.client.ask(BACKLOGS, &[])?)?;
+        print(&format!("{}\n{}", budgets(&after), table(&before.backlogs, &after.backlogs, began.elapsed())))
+    }
+}
+
+fn budgets(view: &BacklogsView) -> TextTable {
+    let used = |BudgetView { used, budget }| format!("{} of {}", size(used), size(budget));
+    let mut table = TextTable::new(&["node", &view.node]);
+    table.push(vec!["memory".to_owned(), used(view.memory)]);
+    table.push(vec!["disk".to_owned(), view.disk.map_or_else(|| "no data directory".to_owned(), used)]);
+    losses(view).into_iter().for_each(|row| table.push(row));
+    table
+}
+
+/// Returns the row that tells of the losses which no operator has seen, if there are any.
+pub(super) fn losses(view: &BacklogsView) -> Option<Vec<String>> {
+    let text = format!(
+        "{} acknowledged messages: see the log, then say `rumormq backlogs --seen`",
+        view.unseen_losses
+    );
+    (view.unseen_losses > 0).then(|| vec!["LOST".to_owned(), text])
+}
+
+fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> TextTable {
+    let mut table =
+        TextTable::new(&["FOR", "KIND", "STATE", "MESSAGES", "SIZE", "OLDEST", "CHANGE", "EMPTY IN"]);
+    for it in after {
+        let former = before.iter().find(|former| (former.kind, &former.receiver) == (it.kind, &it.receiver));
+        let rate = former.map(|former| (it.messages as f64 - former.messages as f64) / between.as_secs_f64());
+        let left =
+            rate.filter(|rate| *rate < 0.0).map(|rate| shown((it.messages as f64 / -rate * 1000.0) as u64));
+        table.push(vec![
+            it.receiver.clone(),
+            if it.kind == ReceiverKind::Client { "client" } else { "node" }.to_owned(),
+            if it.connected { "connected" } else { "away" }.to_owned(),
+            it.messages.to_string(),
+            size(it.bytes),
+            shown(it.oldest_ms),
+            rate.map_or_else(|| "-".to_owned(), |rate| format!("{rate:+.0}/s")),
+            left.unwrap_or_else(|| "-".to_owned()),
+        ]);
+    }
+    table
+}
+
+/// Returns a size in a suitable unit.
+fn size(bytes: u64) -> String {
+    let unit = [("GiB", 30), ("MiB", 20), ("KiB", 10)].into_iter().find(|(_, bits)| bytes >> bits > 0);
+    unit.map_or_else(
+        || format!("{bytes} B"),
+        |(name, bits)| format!("{:.1} {name}", bytes as f64 / (1u64 << bits) as f64),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backlog_that_shrinks_has_a_time_until_it_is_empty() {
+        let backlog = |receiver: &str, messages| BacklogView {
+            kind: ReceiverKind::Client,
+            receiver: receiver.to_owned(),
+            connected: true,
+            messages,
+            bytes: 3 << 19,
+            oldest_ms: 7,
+        };
+        assert_eq!(
+            table(&[backlog("c", 1200)], &[backlog("c", 1000), backlog("d", 1)], Duration::from_secs(2))
+                .to_string(),
+            "FOR  KIND    STATE      MESSAGES  SIZE     OLDEST  CHANGE  EMPTY IN\n\
+             c    client  connected  1000      1.5 MiB  7 ms    -100/s  10.0 s\n\
+             d    client  connected  1         1.5 MiB  7 ms    -       -\n"
+        );
+    }
+}

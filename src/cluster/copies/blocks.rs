@@ -1,0 +1,228 @@
+//! Custody of [blocks](crate::backlog). Runs move and are copied at once, and their blocks follow.
+//!
+//! | message | from, to |
+//! |---|---|
+//! | `WantBlock`, `Block` | a node that has a run and lacks its block asks one node after the other |
+//! | the question `Blocks` | a node to which no run with these blocks is left asks all others, before it deletes them |
+//!
+//! So the former owner of a session and its keeper have the blocks until the new owner and its keeper have them. A damaged
+//! block is fetched in the same way.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::ReplicaId;
+use tokio::sync::oneshot;
+use tokio::time::{sleep, timeout};
+
+use super::wire::{CustodyMessage, CustodyQuestion};
+use super::{Copies, CopyStage};
+use crate::backlog::UnusedBlock;
+use crate::cluster::{Cluster, wakeups};
+use crate::machine::clock;
+
+/// The time between two checks whether the asked node still answers.
+const CHECK_EVERY: Duration = Duration::from_millis(200);
+/// The time after which a request is first repeated.
+const ASK_AGAIN: Duration = Duration::from_millis(500);
+/// The longest time for a block to arrive.
+const ARRIVES_WITHIN: Duration = Duration::from_secs(30);
+/// A block is lost if all members have said for this time that they do not have it.
+const LOST_AFTER: Duration = Duration::from_secs(5);
+/// The time between two searches for unused blocks.
+const COLLECT_EVERY: Duration = Duration::from_millis(500);
+/// The most blocks in one question.
+const QUESTION_MAX: usize = 32_768;
+/// A node that ends waits until no node has asked it for a block for this time.
+const SERVED_FOR: Duration = Duration::from_secs(1);
+/// The shortest time for which a keeper takes no copy of a node, after it has had no room for it.
+const DECLINED_FOR: Duration = Duration::from_secs(60);
+
+/// The blocks that are on their way. No other lock is taken under this one.
+#[derive(Debug, Default)]
+pub(super) struct BlockExchange(Mutex<Exchange>);
+
+#[derive(Debug, Default)]
+struct Exchange {
+    /// The block that is asked for, with the asked node.
+    asked: Option<(u64, ReplicaId, oneshot::Sender<()>)>,
+    /// When another node last got a block from this one.
+    served_at: Option<Instant>,
+    /// The nodes for whose copies there was no room, and until when that counts at least.
+    declined: BTreeMap<ReplicaId, Instant>,
+}
+
+/// Fetches the missing blocks, one at a time, until the node stops.
+pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
+    let (blocks, mut source) = (cluster.context.blocks(), None);
+    let mut denied_since: HashMap<u64, Instant> = HashMap::new();
+    loop {
+        let Some(name) = blocks.next_missing() else {
+            denied_since.clear();
+            blocks.wanted.notified().await;
+            continue;
+        };
+        while blocks.is_congested() {
+            sleep(CHECK_EVERY / 10).await;
+        }
+        let mut nodes = cluster.reachable();
+        nodes.retain(|node| cluster.context.protocol_of(node) != Some(4));
+        nodes.sort_by_key(|node| Some(node) != source.as_ref());
+        let mut have_all_answered = cluster.reaches_all_members();
+        for node in nodes {
+            have_all_answered &= cluster.ask_for_block(&node, name).await;
+            if !blocks.is_missing(name) {
+                source = Some(node);
+                break;
+            }
+        }
+        let is_repeated = denied_since.contains_key(&name);
+        if !blocks.is_missing(name) {
+            denied_since.remove(&name);
+            continue;
+        }
+        let since = denied_since.entry(name).or_insert(clock::now());
+        *since = if have_all_answered { *since } else { clock::now() };
+        if clock::since(*since) >= LOST_AFTER || have_all_answered && cluster.transport.is_cluster_of_one() {
+            blocks.give_up(name);
+            continue;
+        }
+        blocks.put_off(name);
+        if is_repeated {
+            // All missing blocks together are asked for again about every second.
+            sleep(5 * CHECK_EVERY / denied_since.len().max(5) as u32).await;
+        }
+    }
+}
+
+/// Deletes the blocks that no node needs any more, until the node stops.
+pub(in crate::cluster) async fn collect(cluster: Arc<Cluster>) {
+    let blocks = cluster.context.blocks();
+    loop {
+        wakeups::sleep(COLLECT_EVERY).await;
+        let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
+            blocks.unused().into_iter().partition(|it| it.is_shared);
+        blocks.delete(own.iter().map(|block| block.name));
+        // A member that is away may have a run, and lack its block.
+        let reaches_all = !shared.is_empty() && cluster.reaches_all_members();
+        shared.retain(|block| reaches_all || !block.is_lent);
+        for part in shared.chunks(QUESTION_MAX) {
+            let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
+            // A run that moves during one round of questions may be missed.
+            for _ in 0..2 {
+                let answers =
+                    cluster.ask_all(&CustodyQuestion::Blocks(names.iter().copied().collect())).await;
+                blocks.lend(answers.held.needs.iter().copied());
+                names.retain(|name| answers.has_all && !answers.held.needs.contains(name));
+            }
+            blocks.delete(names.into_iter());
+        }
+    }
+}
+
+impl Copies {
+    /// Handles a node's answer to the request for a block.
+    pub(super) fn handle_block(&self, from: &ReplicaId, name: u64, bytes: Option<Vec<u8>>) {
+        if let Some(bytes) = bytes.filter(|_| self.context.blocks().is_missing(name)) {
+            self.context.blocks().insert(name, bytes.into());
+        }
+        let asked = self.blocks.0.lock().asked.take_if(|(asked, node, _)| *asked == name && node == from);
+        asked.into_iter().for_each(|(.., answered)| _ = answered.send(()));
+    }
+
+    /// Returns whether this node has no room for a node's copy.
+    pub(super) fn declines(&self, of: &ReplicaId) -> bool {
+        let Some(until) = self.blocks.0.lock().declined.get(of).copied() else { return false };
+        let blocks = self.context.blocks();
+        let declines = clock::now() < until || blocks.budget().excess(blocks.usage(), 80) > 0;
+        self.blocks.0.lock().declined.retain(|node, _| declines || node != of);
+        declines
+    }
+}
+
+impl Cluster {
+    /// Returns whether the node is past its start, and every member answers.
+    fn reaches_all_members(&self) -> bool {
+        let (now, me) = (clock::now(), self.context.name_of_node());
+        let is_there =
+            |name| name == me || self.sets.has_left(name) || self.member_answers(name) != Some(false);
+        self.transport.is_ready() && !self.sets.has_returning() && self.member_names(now).iter().all(is_there)
+    }
+
+    /// Asks a node for a block. Returns whether it has answered.
+    async fn ask_for_block(&self, node: &ReplicaId, name: u64) -> bool {
+        let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
+        self.copies.blocks.0.lock().asked = Some((name, node.clone(), answered));
+        let mut due = Duration::ZERO;
+        while self.context.knows_custody(node)
+            && self.context.answers(node)
+            && clock::since(began) < ARRIVES_WITHIN
+        {
+            // A link that is replaced loses the request or its answer. A slow line must not carry the block many times.
+            if clock::since(began) >= due {
+                self.context.tell(node, &CustodyMessage::WantBlock(name));
+                due = (4 * due).max(ASK_AGAIN);
+            }
+            if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
+                return answer.is_ok();
+            }
+        }
+        false
+    }
+
+    /// Sends a block to a node that has asked for it.
+    pub(super) fn serve_block(self: &Arc<Self>, to: &ReplicaId, name: u64) {
+        let Some(answer) = self.handovers.enter_answer() else { return };
+        let (cluster, to) = (self.clone(), to.clone());
+        tokio::spawn(async move {
+            let blocks = cluster.context.blocks();
+            let bytes = blocks.read_here(name).await;
+            // Silence says that the block is here, and cannot be read just now.
+            if bytes.is_some() || !blocks.has(name) {
+                cluster.context.wait_for_room(&to).await;
+                bytes.iter().for_each(|_| cluster.copies.blocks.0.lock().served_at = Some(clock::now()));
+                cluster.context.tell(&to, &CustodyMessage::Block(name, bytes.map(|bytes| bytes.to_vec())));
+            }
+            drop(answer);
+        });
+    }
+
+    /// Returns those of these blocks that are not safe here yet.
+    pub(super) fn needed_blocks(&self, names: &[u64]) -> BTreeSet<u64> {
+        names.iter().copied().filter(|name| self.context.blocks().is_unsafe(*name)).collect()
+    }
+
+    /// Waits until no node fetches blocks from this one, which ends. With a `deadline`, it waits at most until then.
+    pub async fn await_fetches(&self, deadline: Option<Instant>) {
+        let is_serving =
+            || self.copies.blocks.0.lock().served_at.is_some_and(|at| clock::since(at) < SERVED_FOR);
+        while is_serving() && deadline.is_none_or(|deadline| clock::now() < deadline) {
+            sleep(CHECK_EVERY).await;
+        }
+    }
+
+    /// Drops the copy of a node that is there, if that frees at least this many bytes. The node then looks for another
+    /// keeper. Returns whether there was such a copy.
+    pub fn decline_copy(&self, bytes: usize, now: Instant) -> bool {
+        let mut copies = self.context.host.copies();
+        copies.retain(|it| {
+            it.head.parent.is_none()
+                && it.head.stage == CopyStage::Intact
+                && self.context.answers(&it.head.of)
+        });
+        let sized = copies.iter().map(|copy| (self.context.host.block_bytes(copy.id), copy));
+        let Some((_, copy)) = sized.max_by_key(|(size, _)| *size).filter(|(size, _)| *size >= bytes) else {
+            return false;
+        };
+        tracing::warn!(node = %copy.head.of, "there is no room for the copy of this node's backlogs, so it is dropped: raise backlog_disk or backlog_memory");
+        let mut exchange = self.copies.blocks.0.lock();
+        exchange.declined.retain(|node, _| node.name != copy.head.of.name);
+        exchange.declined.insert(copy.head.of.clone(), now + DECLINED_FOR);
+        drop(exchange);
+        self.context.tell(&copy.head.of, &CustodyMessage::Refused(copy.head.series));
+        self.context.host.forget_copy(copy.id);
+        true
+    }
+}

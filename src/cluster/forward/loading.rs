@@ -1,0 +1,80 @@
+//! Loads the runs that streams are about to send, and frees the node's budgets of forwards.
+
+use std::sync::Arc;
+
+use rumormq_gossip::{NodeName, ReplicaId};
+
+use super::inherited::StreamName;
+use super::log::Forward;
+use crate::backlog::{Blocks, LossReason, Run};
+use crate::cluster::host::confirm_all;
+use crate::cluster::{Cluster, Peer, Streams};
+use crate::machine::clock::{self, Clocks};
+
+/// Loads runs for this node's own streams, until the node stops.
+pub async fn run(cluster: Arc<Cluster>) {
+    loop {
+        cluster.context.peers.budget().load_wanted().await;
+        for peer in cluster.context.peers.all().into_iter().filter(|peer| peer.destination().is_some()) {
+            let run = peer.stream().poll_load();
+            run.into_iter().for_each(|run| {
+                drop(tokio::spawn(load_own(cluster.context.blocks().clone(), peer.clone(), run)))
+            });
+        }
+    }
+}
+
+async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
+    let (forwards, lost) = blocks.load(run.clone()).await.entries(Clocks::read());
+    if peer.handle_loaded(&run, forwards, clock::now()) {
+        blocks.losses.note(LossReason::Damage, peer.name().as_str(), lost.len() as u64);
+    }
+}
+
+impl Cluster {
+    /// Loads a run of an inherited stream, and goes on sending.
+    pub(super) async fn load_inherited(self: Arc<Self>, name: StreamName, to: ReplicaId, run: Run) {
+        let blocks = self.context.blocks();
+        let (forwards, lost) = blocks.load(run.clone()).await.entries::<Forward>(Clocks::read());
+        if let Some(stream) = self.streams.inherited.lock().streams.get_mut(&name)
+            && stream.log.backlog.handle_loaded(&run, forwards)
+        {
+            blocks.losses.note(LossReason::Damage, name.to.as_str(), lost.len() as u64);
+        }
+        self.send_inherited(&name, &to, clock::now());
+    }
+}
+
+impl Streams {
+    /// Drops the runs whose messages have all expired.
+    pub fn purge_runs(&self, clocks: Clocks) {
+        self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks));
+    }
+
+    /// Drops at least this many bytes of the oldest forwards in the largest stream. Returns its destination and the
+    /// number of forwards, or `None` if all streams are empty.
+    pub fn drop_from_largest(&self, bytes: usize) -> Option<(NodeName, u64)> {
+        let sized = self.context.peers.all().into_iter().map(|peer| {
+            let kept = peer.stream().kept_bytes();
+            (kept, peer)
+        });
+        let own = sized.max_by_key(|(kept, _)| *kept).filter(|(kept, _)| *kept > 0);
+        let mut inherited = self.inherited.lock();
+        let largest = inherited.streams.iter_mut().max_by_key(|(_, stream)| stream.log.bytes());
+        if let Some((name, stream)) =
+            largest.filter(|(_, it)| it.log.bytes() > own.as_ref().map_or(0, |own| own.0))
+        {
+            let before = stream.log.len();
+            stream.remove_through(stream.log.last_within(0, bytes)?);
+            stream.tend(self.context.blocks());
+            return Some((name.to.clone(), (before - stream.log.len()) as u64));
+        }
+        drop(inherited);
+        let ((_, peer), mut done, now) = (own?, Vec::new(), clock::now());
+        let dropped = peer.stream().free(bytes, &mut done);
+        peer.stream().tend(peer.is_reached(), now);
+        peer.counters.dropped_total_overflow.inc_by(dropped);
+        confirm_all(done, now);
+        Some((peer.name().clone(), dropped))
+    }
+}

@@ -1,0 +1,120 @@
+//! Members that have been away for `forget_after`. Such a member is forgotten, unless it still owns a session that
+//! outlives its connection, or its sessions are not known. Then it is *awaited*, for `forward_buffer_age` in all: messages
+//! for those sessions go on waiting, and tombstones stay. Its other routes count again only when it is back.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+
+use super::interest::{ROUTES, SESSIONS, filter_of, is_transient};
+use super::replication::Replication;
+use crate::backlog::LossReason;
+use crate::cluster::Cluster;
+use crate::cluster::context::ClusterContext;
+use crate::cluster::handover::Claim;
+use crate::cluster::membership::Peer;
+use crate::topic::TopicFilter;
+
+/// The time between two searches for the sessions of an awaited member.
+const SEARCH_EVERY: Duration = Duration::from_secs(10);
+/// The time in which a member that is back gets the tombstones.
+const CAUGHT_UP_WITHIN: Duration = Duration::from_secs(600);
+
+/// The members that are awaited.
+#[derive(Debug, Default)]
+pub(super) struct AwaitedMembers {
+    /// The replicas whose transient routes are not in the trie, each with the time of the next search.
+    replicas: BTreeMap<ReplicaId, Instant>,
+    /// The nodes whose buffers have messages for sessions that are nowhere else, as far as this node knows.
+    pub names: BTreeSet<NodeName>,
+}
+
+impl Replication {
+    /// Forgets the replicas that are overdue and not awaited.
+    fn forget_overdue(&mut self, context: &ClusterContext, now: Instant) {
+        let overdue: Vec<_> = self.node.overdue(now).map(|(replica, time)| (replica.clone(), time)).collect();
+        self.awaited.replicas.retain(|replica, _| self.node.is_member(replica));
+        for (replica, time) in overdue {
+            let is_in_time = time < context.config.forward.age;
+            if is_in_time && self.awaited.replicas.get(&replica).is_some_and(|next| now < *next) {
+                continue;
+            }
+            let has_sessions = self.has_lasting_sessions(&replica.name);
+            match has_sessions {
+                true => self.awaited.names.insert(replica.name.clone()),
+                false => self.awaited.names.remove(&replica.name),
+            };
+            if !(has_sessions && is_in_time) {
+                self.node.forget(&replica, now);
+            } else if self.awaited.replicas.insert(replica.clone(), now + SEARCH_EVERY).is_none() {
+                tracing::warn!(
+                    member = %replica,
+                    "the member has been away for long, and messages go on waiting for its sessions: start it, or run `rumormq forget`"
+                );
+                if let Some(index) = context.peers.index_of(&replica) {
+                    self.transient_routes(&replica)
+                        .iter()
+                        .for_each(|it| context.host.remove_route(it, index));
+                }
+            }
+        }
+    }
+
+    /// Returns whether a node that is away owns a session that outlives its connection, and has a route for one.
+    fn has_lasting_sessions(&self, name: &NodeName) -> bool {
+        let starts = || self.node.replicas().filter(|replica| replica.name == *name);
+        let lasts = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
+        name != &self.node.me().name
+            && !starts().any(|it| self.node.member_state(it).is_some_and(MemberState::is_live))
+            && starts().flat_map(|it| self.node.elements_of(ROUTES, it)).any(|route| !is_transient(route))
+            && self
+                .node
+                .winners(SESSIONS)
+                .any(|winner| winner.replica.name == *name && lasts(Claim::of(&winner)))
+    }
+
+    fn transient_routes(&self, replica: &ReplicaId) -> Vec<TopicFilter> {
+        let routes = self.node.elements_of(ROUTES, replica).filter(|route| is_transient(route));
+        routes.filter_map(|route| Some(filter_of(route.key())?.filter)).collect()
+    }
+
+    /// Handles a replica that is live. If it was awaited, all its routes count again.
+    pub(super) fn handle_return(&mut self, replica: &ReplicaId, context: &ClusterContext) {
+        self.awaited.names.remove(&replica.name);
+        if self.awaited.replicas.remove(replica).is_some()
+            && let Some(index) = context.peers.index_of(replica)
+        {
+            context.host.insert_routes(&self.transient_routes(replica), index);
+        }
+    }
+}
+
+impl Cluster {
+    /// Forgets or awaits the members that have been away for long. Called periodically.
+    pub(in crate::cluster) fn review_awaited_members(&self, now: Instant) {
+        let unheard = self.sets.unheard_members();
+        let is_in_time = now < self.sets.started + self.context.config.forward.age;
+        let awaited = self.with_replication(now, |replication| {
+            replication.forget_overdue(&self.context, now);
+            replication.awaited.names.extend(unheard.iter().cloned());
+            let known = replication.awaited.replicas.keys().map(|replica| replica.name.clone());
+            let awaited: Vec<NodeName> = known.chain(unheard.into_iter().filter(|_| is_in_time)).collect();
+            if !awaited.is_empty() {
+                replication.node.hold_tombstones(now + CAUGHT_UP_WITHIN);
+            }
+            awaited
+        });
+        // They count as members after a restart of this node, too.
+        awaited.iter().for_each(|name| self.transport.note_awaited(name, now));
+    }
+
+    /// Drops the buffer for a node that has left or is forgotten. That is a loss if the node was awaited.
+    pub(super) fn abandon_buffer(&self, peer: &Arc<Peer>, has_left: bool, now: Instant) {
+        let dropped = self.streams.abandon_buffer(&self.sets.me(), peer, has_left, now);
+        if self.sets.replication.lock().awaited.names.remove(peer.name()) && !has_left {
+            self.context.blocks().losses.note(LossReason::Abandoned, peer.name().as_str(), dropped);
+        }
+    }
+}

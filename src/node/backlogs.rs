@@ -1,0 +1,63 @@
+//! The backlogs of a node, as the HTTP API shows them.
+
+use std::cmp::Reverse;
+
+use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ReceiverKind};
+use crate::backlog::BacklogSize;
+use crate::broker::Broker;
+use crate::cluster::Cluster;
+use crate::machine::clock::Clocks;
+
+/// Returns the budgets, the losses and the `limit` largest backlogs. Unless that is 0, it reads each session briefly.
+pub(super) fn list(broker: &Broker, cluster: &Cluster, limit: usize) -> BacklogsView {
+    let (blocks, clocks, mut backlogs) = (&broker.context.blocks, Clocks::read(), Vec::new());
+    let mut add = |kind, receiver: &str, connected, BacklogSize { messages, bytes, oldest }| {
+        if messages > 0 {
+            let (messages, bytes, oldest_ms) = (messages as u64, bytes as u64, oldest.as_millis() as u64);
+            backlogs.push(BacklogView {
+                kind,
+                receiver: receiver.to_owned(),
+                connected,
+                messages,
+                bytes,
+                oldest_ms,
+            });
+        }
+        if backlogs.len() > 2 * limit {
+            keep_largest(&mut backlogs, limit);
+        }
+    };
+    for peer in cluster.context.peers() {
+        add(
+            ReceiverKind::Node,
+            peer.name().as_str(),
+            peer.is_reached(),
+            cluster.streams.backlog(&peer, clocks.now),
+        );
+    }
+    for client in (limit > 0).then(|| broker.sessions.clients()).into_iter().flatten() {
+        let state = client.lock();
+        add(
+            ReceiverKind::Client,
+            client.id(),
+            state.attachment.is_some(),
+            state.session.backlog_size(clocks),
+        );
+    }
+    keep_largest(&mut backlogs, limit);
+    let (usage, budget, unseen) = (blocks.usage(), blocks.budget(), blocks.losses.unseen());
+    let view = |used: usize, budget: usize| BudgetView { used: used as u64, budget: budget as u64 };
+    BacklogsView {
+        node: cluster.context.name_of_node().to_string(),
+        memory: view(usage.memory, budget.memory),
+        disk: budget.disk.map(|disk| view(usage.disk, disk)),
+        unseen_losses: unseen.messages,
+        last_loss_ms: (unseen.messages > 0).then_some(unseen.last_ms),
+        backlogs,
+    }
+}
+
+fn keep_largest(backlogs: &mut Vec<BacklogView>, limit: usize) {
+    backlogs.sort_by_key(|backlog| Reverse(backlog.bytes));
+    backlogs.truncate(limit);
+}

@@ -1,0 +1,151 @@
+//! The part of a session's queue that is not in memory. The broker reads the blocks, and says when to seal.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::Session;
+use crate::backlog::{Backlog, BacklogSize, Blocks, Item, Run, Stub, UNLIMITED};
+use crate::machine::clock::Clocks;
+use crate::message::QueuedMessage;
+
+impl Session {
+    /// Returns the queued messages.
+    #[inline]
+    pub fn backlog(&self) -> &Backlog<QueuedMessage> {
+        &self.queue
+    }
+
+    /// Returns the size of the queue.
+    pub fn backlog_size(&self, clocks: Clocks) -> BacklogSize {
+        let of_run = || Some(clocks.to_past_instant(self.queue.runs().next()?.times().oldest_ms));
+        let since =
+            self.queue.loaded_from(0).next().and_then(|oldest| oldest.message.taken_at).or_else(of_run);
+        let since = since.or_else(|| self.queue.iter().next()?.message.taken_at).unwrap_or(clocks.now);
+        BacklogSize {
+            messages: self.queue.len(),
+            bytes: self.queue.bytes(),
+            oldest: clocks.now.saturating_duration_since(since),
+        }
+    }
+
+    /// Returns whether the operator has limited the queue.
+    pub fn has_queue_limit(&self) -> bool {
+        self.limits.max_queued_messages.min(self.limits.max_queued_bytes) < UNLIMITED
+    }
+
+    /// Returns whether the queue has a whole run in memory that the client does not need soon.
+    #[inline]
+    pub fn has_run_to_seal(&self, blocks: &Blocks) -> bool {
+        let budget = blocks.budget();
+        let window = if self.negotiated.is_some() { budget.window_bytes() } else { 0 };
+        self.queue.has_run_to_seal(window, budget.run_bytes())
+    }
+
+    /// Seals the queued messages, but for the next `window` bytes if the client is connected. `is_shared` says whether
+    /// other nodes may get the session.
+    pub fn seal(&mut self, window: usize, blocks: &Blocks, is_shared: bool, clocks: Clocks) {
+        self.number_messages();
+        let Some(queue) = self.queue.if_allocated() else { return };
+        if self.negotiated.is_none() {
+            queue.backlog.unload(|_| true);
+        }
+        let window = if self.negotiated.is_some() { window } else { 0 };
+        let sealed = queue.backlog.seal((0, window), blocks, is_shared, clocks);
+        queue.note_removed(&sealed);
+    }
+
+    /// Tells the node's budget how much memory the queue takes.
+    #[inline]
+    pub fn charge(&mut self, blocks: &Arc<Blocks>) {
+        if let Some(queue) = self.queue.if_allocated() {
+            queue.backlog.charge(blocks);
+        }
+    }
+
+    /// Returns the run that has to be loaded next, if the client is connected and has fewer than `window` bytes before it.
+    pub fn poll_load(&mut self, window: usize) -> Option<Run> {
+        self.negotiated?;
+        self.queue.if_allocated()?.backlog.poll_load(0, window)
+    }
+
+    /// Takes the messages of a run that the client is to get, and sends the first. Returns `false` if the run is not
+    /// needed any more.
+    pub fn handle_loaded(&mut self, run: &Run, messages: Vec<QueuedMessage>, now: Instant) -> bool {
+        let is_needed = self.queue.allocate().backlog.handle_loaded(run, messages);
+        self.pump(now);
+        is_needed
+    }
+
+    /// Notes that the messages in runs have to be checked against subscriptions and rights when they are loaded.
+    pub fn doubt_runs(&mut self) {
+        if let Some(queue) = self.queue.if_allocated() {
+            queue.backlog.unload(|_| true);
+            let doubt = |stub: &mut Stub| {
+                stub.is_doubtful = true;
+                true
+            };
+            queue.backlog.retain_stubs(|run| !run.is_doubtful(), doubt);
+        }
+    }
+
+    /// Drops the runs whose messages have all expired.
+    pub fn purge_runs(&mut self, clocks: Clocks) {
+        if let Some(queue) = self.queue.if_allocated() {
+            let is_expired = |run: &Run| run.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms);
+            self.expired +=
+                queue.backlog.retain_stubs(is_expired, |_| false) as u64 + queue.purge_expired(clocks.now);
+        }
+    }
+
+    /// Drops the oldest queued messages, until at least this many bytes are gone. Returns their number.
+    pub fn drop_oldest(&mut self, bytes: usize) -> usize {
+        self.number_messages();
+        let Some(queue) = self.queue.if_allocated() else { return 0 };
+        let (before, rest) = (queue.len(), queue.bytes().saturating_sub(bytes));
+        while let Some(first) = queue.first_number().filter(|_| queue.bytes() > rest) {
+            let run = queue.unloaded_from(first).next().filter(|run| run.first() == first);
+            queue.backlog.remove_through(run.map_or(first, Run::last), |queued| queued.consume());
+        }
+        before - queue.len()
+    }
+
+    /// Appends messages from a backup, whatever the limits say, and sends the first.
+    pub fn append_imported(&mut self, messages: impl Iterator<Item = QueuedMessage>, now: Instant) {
+        self.push_items(messages.map(Item::Loose));
+        self.pump(now);
+    }
+
+    /// Appends messages under new numbers.
+    pub(super) fn push_items(&mut self, items: impl Iterator<Item = Item<QueuedMessage>>) {
+        let mut items = items.peekable();
+        while let Some(item) = items.next() {
+            let first = match item {
+                Item::Stub(first) => first,
+                Item::Loose(queued) => {
+                    self.queue.allocate().push(queued.saved_as(0));
+                    continue;
+                }
+            };
+            let mut stubs = first.with_following(&mut items);
+            (self.number_messages() + 1..).zip(&mut stubs).for_each(|(number, stub)| stub.number = number);
+            self.numbered += stubs.len() as u64;
+            self.queue.allocate().backlog.push_stubs(stubs);
+        }
+    }
+
+    /// Appends messages from the runs of a stale session, unless this one has had them.
+    pub fn absorb_stubs(&mut self, mut stubs: Vec<Stub>) {
+        stubs.retain_mut(|stub| {
+            let is_new = stub.publish.is_none_or(|publish| !self.has_had(publish));
+            self.note(stub.publish);
+            stub.is_doubtful = true;
+            is_new
+        });
+        self.push_items(stubs.into_iter().map(Item::Stub));
+    }
+
+    /// Returns the number of the oldest queued message, if it has one.
+    pub(super) fn queue_from(&self) -> Option<u64> {
+        self.queue.first_number().filter(|number| *number < u64::MAX)
+    }
+}
