@@ -131,7 +131,8 @@ impl Writer {
 
     async fn write_last(mut self) {
         self.write().await;
-        if self.failing.is_some() {
+        let Writer { state, changes, failing: Some(_), .. } = self else { return };
+        if blocking(move || state.write_into_reserve(&changes)).await.is_err() {
             tracing::error!(
                 "the node stops without its last changes, which may be acknowledged messages: check its disk, and whether a keeper had them"
             );

@@ -85,6 +85,13 @@ impl Engine {
         written
     }
 
+    /// See [`StateFile::write_into_reserve`](super::StateFile::write_into_reserve).
+    pub fn write_into_reserve(&mut self, changes: &Changes) -> Result<(), StoreError> {
+        // The next start writes a few small files.
+        let spare = self.disk.dir.reserve.size().saturating_sub(256 << 10);
+        self.with_reserve(spare, |it| it.commit(changes))
+    }
+
     /// Returns whether [`Engine::tidy`] has work.
     pub fn wants_tidy(&self) -> bool {
         self.has_dead_space(Room::Plenty)

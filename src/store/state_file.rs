@@ -106,6 +106,14 @@ impl StateFile {
         self.with_engine(|engine| engine.write(changes))
     }
 
+    /// Like [`StateFile::write`], with the space that is held for freeing space. This is for a node's last changes.
+    ///
+    /// # Errors
+    /// The disk fails, or they do not fit.
+    pub fn write_into_reserve(&self, changes: &Changes) -> Result<(), StoreError> {
+        self.with_engine(|engine| engine.write_into_reserve(changes))
+    }
+
     /// Returns whether [`StateFile::tidy`] has work. After an error it returns `false` until a write succeeds.
     pub fn wants_tidy(&self) -> bool {
         self.wants_tidy.load(Ordering::Relaxed)

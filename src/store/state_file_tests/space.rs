@@ -91,3 +91,14 @@ fn keys_are_removed_from_a_full_volume_and_their_space_comes_back() {
     (1000..1030).for_each(|key| model.write(&state, &changes(|it| put(it, key))));
     assert!(Model::on(&disk) == model);
 }
+
+#[test]
+fn the_last_changes_of_a_node_may_take_the_reserve() {
+    let (disk, mut model) = (FakeDisk::with_capacity(8 << 20), Model::default());
+    let state = disk.start().unwrap();
+    let refused = fill(&disk, &state, &mut model, |it, id| it.put_block(id, vec![1; BLOCK].into()));
+    state.write_into_reserve(&refused).unwrap();
+    model.apply(&refused);
+    drop(state);
+    assert!(Model::on(&disk) == model);
+}
