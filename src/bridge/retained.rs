@@ -232,7 +232,9 @@ impl CatchUp {
         };
         let was_known = value != NONE && (value == *awaited || value == entry.far);
         if value == here {
-            return was_known && (qos == QoS::AtMostOnce || source == RetainedOrigin::Current);
+            // The bridge has sent this value on this connection. One that has crossed it may not be stored here yet.
+            let is_own = value == entry.far && value != *awaited && self.goes_back(topic);
+            return was_known && (is_own || qos == QoS::AtMostOnce || source == RetainedOrigin::Current);
         }
         // The value may be one of several that this side has sent without a confirmation.
         let may_be_own = qos == QoS::AtMostOnce && matches!(entry.state, State::Sending | State::Owed);
