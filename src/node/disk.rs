@@ -171,7 +171,10 @@ impl Writer {
         let is_short =
             free.is_some_and(|free| free < FREE_MIN.min(free.saturating_add(self.state.size()) / 4));
         self.broker.storage.note_short_of_space(is_short);
-        if !std::mem::replace(&mut self.is_short, is_short) && is_short && written.is_ok() {
+        let was_short = std::mem::replace(&mut self.is_short, is_short);
+        if was_short && !is_short {
+            tracing::info!("the volume of the data directory has room again");
+        } else if !was_short && is_short && written.is_ok() {
             tracing::warn!(
                 free,
                 "the volume of the data directory is nearly full, so QoS 1 and 2 publishes for stored sessions are refused: make room"

@@ -40,7 +40,9 @@ fn publishes_that_need_the_disk_are_refused_while_it_is_full() {
         };
         let is_refused = |answer| answer == Some(ReasonCode::QuotaExceeded);
         awaits("publishes are refused", PATIENCE, || is_refused(publish_next()));
-        awaits("the log says so", PATIENCE, || node.has_logged(&["No space left on device", "refuses"]));
+        // The last page of a segment may take the first write.
+        let warnings = [["No space left on device", "refuses"], ["nearly full", "refused"]];
+        awaits("the log says so", PATIENCE, || warnings.iter().any(|words| node.has_logged(words)));
         assert!(node.metric("messages_dropped_total", &["reason=\"disk_full\""]) >= 1.0);
 
         // Publishes that do not need the disk still work.
@@ -57,7 +59,7 @@ fn publishes_that_need_the_disk_are_refused_while_it_is_full() {
         fs::remove_file(&filler).expect("it is there");
         let is_accepted = |answer| answer == Some(ReasonCode::Success);
         awaits("publishes are accepted again", PATIENCE, || is_accepted(publish_next()));
-        awaits("the log says so", PATIENCE, || node.has_logged(&["the node's state is written again"]));
+        awaits("the log says so", PATIENCE, || node.has_logged(&["has room again"]));
         awaits("everything is on disk", PATIENCE, || node.metric("unsaved_changes", &[]) == 0.0);
 
         // The mounted directory disappears with the process.
