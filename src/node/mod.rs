@@ -452,7 +452,7 @@ impl Node {
         }
         if self.cluster.copies.awaits_keeper() {
             tracing::warn!(
-                "the node stops and stays a member, so that messages wait for the sessions that only its keeper has: have it forgotten when that is back"
+                "the node stops and stays a member, so that messages wait for the sessions that only its keeper has: bring that back, then have this node forgotten"
             );
             return self.stop().await;
         }
