@@ -45,8 +45,17 @@ impl Client {
         done.is_multiple_of(1024) && self.deadline.is_some_and(|deadline| Instant::now() > deadline)
     }
 
-    pub fn subscribe(mut self) -> Client {
-        self.send(0x82, &[&[0, 1], TOPIC, &[1]]);
+    pub fn subscribe(self) -> Client {
+        self.subscribe_to(TOPIC)
+    }
+
+    /// Subscribes as a member of a group.
+    pub fn join(self) -> Client {
+        self.subscribe_to(b"\x00\x0d$share/g/data")
+    }
+
+    fn subscribe_to(mut self, filter: &[u8]) -> Client {
+        self.send(0x82, &[&[0, 1], filter, &[1]]);
         assert_eq!(self.receive(), Some(0x90), "SUBACK");
         self
     }

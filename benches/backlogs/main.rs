@@ -1,7 +1,7 @@
 //! Fills and empties backlogs on real nodes with default settings, and beside other brokers.
 //!
 //! ```text
-//! cargo bench --profile dist --bench backlogs -- [slow] [cut] [split] [away] [large] [rates]
+//! cargo bench --profile dist --bench backlogs -- [slow] [cut] [split] [away] [group] [large] [rates]
 //! ```
 //!
 //! Without a name, it runs the first four. `large` needs 20 GB in the temporary directory. It fails if a message is missing.
@@ -34,6 +34,7 @@ fn main() {
             "cut" => split(20_000, SMALL),
             "split" => split(400_000, LARGE),
             "away" => away(400_000),
+            "group" => group(400_000),
             "large" => away(4_000_000),
             "rates" => rates(2_000_000),
             _ => panic!("there is no such case"),
@@ -76,6 +77,16 @@ fn away(count: u64) {
     crash(&mut nodes[0]);
     let emptiest = nodes[1..].iter().min_by_key(|node| node.disk_mib()).expect("a node");
     let consumer = timed("CONNACK on another node", || Client::connect(emptiest.port, "consumer", true));
+    finish(&nodes, count, timed("delivered", || consumer.consume(count, Duration::ZERO)));
+}
+
+/// The only member of a shared subscription is away, and comes back on the third node.
+fn group(count: u64) {
+    let mut nodes = cluster(3);
+    drop(Client::connect(nodes[0].port, "consumer", true).join());
+    timed("published", || Client::connect(nodes[1].port, "publisher", false).publish(count, LARGE));
+    crash(&mut nodes[1]);
+    let consumer = timed("CONNACK on another node", || Client::connect(nodes[2].port, "consumer", true));
     finish(&nodes, count, timed("delivered", || consumer.consume(count, Duration::ZERO)));
 }
 

@@ -204,6 +204,11 @@ impl Blocks {
         Usage { loose, memory: loose + table.in_memory.saturating_sub(table.unused.1), disk }
     }
 
+    /// Returns the bytes of loose entries.
+    pub fn loose_bytes(&self) -> usize {
+        self.loose.load(Ordering::Relaxed)
+    }
+
     /// Notes whether a budget is used up.
     pub fn note_full(&self, is_full: bool) {
         self.is_full.store(is_full, Ordering::Relaxed);

@@ -1,5 +1,8 @@
 //! The memory and the disk that all backlogs of a node may take.
 
+use super::{Backlog, Entry};
+use crate::machine::clock::Clocks;
+
 /// The highest value of a limit. It stands for no limit but the budgets.
 pub const UNLIMITED: usize = if usize::BITS > 40 { (1u64 << 40) as usize } else { usize::MAX / 4 };
 /// The bytes of entries after which a run ends, unless the budget is small.
@@ -55,6 +58,20 @@ pub struct BacklogSize {
     pub bytes: usize,
     /// How long the oldest has waited.
     pub oldest: std::time::Duration,
+}
+
+impl<T: Entry> Backlog<T> {
+    /// Returns the size of the backlog.
+    pub fn size(&self, clocks: Clocks) -> BacklogSize {
+        let of_run = || Some(clocks.to_past_instant(self.runs().next()?.times().oldest_ms));
+        let since = self.loaded_from(0).next().and_then(|oldest| oldest.describe().2).or_else(of_run);
+        let since = since.or_else(|| self.loose().front()?.describe().2).unwrap_or(clocks.now);
+        BacklogSize {
+            messages: self.len(),
+            bytes: self.bytes(),
+            oldest: clocks.now.saturating_duration_since(since),
+        }
+    }
 }
 
 impl Default for Budget {

@@ -2,7 +2,7 @@
 //!
 //! | type | what it is |
 //! |---|---|
-//! | [`Backlog`] | the messages for one session or one node, in the order of their numbers |
+//! | [`Backlog`] | the messages for one session, shared subscription or node, in the order of their numbers |
 //! | loose entry | a message of a backlog that is in memory: the next ones to be sent, and the newest |
 //! | [`Run`] | some hundred further messages. It says in which block each of them is, and has no bodies |
 //! | block | the bodies of messages, with a name that is the same on all nodes. It never changes |

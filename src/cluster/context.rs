@@ -53,6 +53,11 @@ impl ClusterContext {
         &self.config.blocks
     }
 
+    /// Returns the time after which the routes of a silent member end, unless their sessions outlive their connections.
+    pub fn forget_after(&self) -> std::time::Duration {
+        self.config.gossip.forget_after
+    }
+
     /// Returns the name of the cluster.
     pub fn name(&self) -> &str {
         &self.config.cluster

@@ -41,8 +41,17 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, limit: usize) -> Backlogs
             ReceiverKind::Client,
             client.id(),
             state.attachment.is_some(),
-            state.session.backlog_size(clocks),
+            state.session.backlog().size(clocks),
         );
+    }
+    let groups: Vec<_> = cluster.shared.with_backlogs(|it| {
+        it.backlogs()
+            .filter(|_| limit > 0)
+            .map(|(share, backlog)| (share.clone(), backlog.size(clocks)))
+            .collect()
+    });
+    for (share, size) in groups {
+        add(ReceiverKind::Group, &share.to_string(), broker.shares.has_connected(&share), size);
     }
     keep_largest(&mut backlogs, limit);
     let (usage, budget, unseen) = (blocks.usage(), blocks.budget(), blocks.losses.unseen());

@@ -8,9 +8,10 @@ use std::time::Duration;
 use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
-use crate::broker::client::Client;
 use crate::broker::{Broker, NotRestored, RestoredMessages, SessionsBackup};
+use crate::cluster::Cluster;
 use crate::machine::clock;
+use crate::topic::SubscriptionFilter;
 
 /// Bytes after which a page ends. It has more if the last session is large.
 const PAGE: usize = 4 << 20;
@@ -22,14 +23,27 @@ const STORED_WITHIN: Duration = Duration::from_secs(25);
 const ENTRIES_MAX: usize = 50_000;
 
 /// Returns the sessions of the clients that follow `after`. If that has a NUL, which no client identifier has, and a
-/// number after it, the page has the part of that client's backlog that begins there.
-pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Option<String>) -> BackupPage {
+/// number after it, the page has the part of that client's backlog that begins there. The backlogs of shared
+/// subscriptions come last: a NUL at the beginning is followed by a place, a NUL and the subscription.
+pub(super) fn sessions(
+    broker: &Broker,
+    cluster: &Cluster,
+    client_pages: &ClientPages,
+    after: Option<String>,
+) -> BackupPage {
     let mut backup = SessionsBackup::default();
-    let mut next = None;
+    let (mut next, blocks) = (None, &broker.context.blocks);
     let part_of = |id: &str, from: Option<u64>| from.map(|from| next_page(&format!("{id}\0{from}")));
-    if let Some((id, from)) = after.as_deref().and_then(|after| after.split_once('\0')) {
+    let groups_from = after.as_deref().and_then(|after| after.strip_prefix('\0')).map(|rest| {
+        let (from, share) = rest.split_once('\0')?;
+        Some((SubscriptionFilter::parse(share).ok()?, from.parse().ok()?))
+    });
+    if groups_from.is_some() {
+        // All sessions are on earlier pages.
+    } else if let Some((id, from)) = after.as_deref().and_then(|after| after.split_once('\0')) {
         let client = broker.sessions.find(id).zip(from.parse().ok());
-        let rest = client.and_then(|(client, from)| add_when_here(&mut backup, &client, Some(from), broker));
+        let rest =
+            client.and_then(|(client, from)| when_here(id, || backup.add(&client, Some(from), blocks)));
         next = part_of(id, rest).or_else(|| Some(next_page(id)));
     } else {
         client_pages.walk(
@@ -41,12 +55,17 @@ pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Optio
                 if next.is_some() {
                     return ControlFlow::Break(());
                 }
-                let rest = add_when_here(&mut backup, client, None, broker);
+                let rest = when_here(client.id(), || backup.add(client, None, blocks));
                 next = part_of(client.id(), rest)
                     .or_else(|| (backup.bytes() >= PAGE).then(|| next_page(client.id())));
                 ControlFlow::Continue(())
             },
         );
+    }
+    if next.is_none() {
+        let from = groups_from.flatten();
+        let rest = when_here("shared subscriptions", || backup.add_groups(cluster, from.as_ref()));
+        next = rest.map(|(share, from)| next_page(&format!("\0{from}\0{share}")));
     }
     let sessions = backup.sessions.into_iter();
     BackupPage {
@@ -59,23 +78,18 @@ pub(super) fn sessions(broker: &Broker, client_pages: &ClientPages, after: Optio
     }
 }
 
-/// Like [`SessionsBackup::add`]. If the session has just moved here, this waits for its messages.
-fn add_when_here(
-    backup: &mut SessionsBackup,
-    client: &Client,
-    from: Option<u64>,
-    broker: &Broker,
-) -> Option<u64> {
+/// Returns the result of `add`. If the backlog of `receiver` has just moved here, this waits for its messages.
+fn when_here<T, E>(receiver: &str, mut add: impl FnMut() -> Result<Option<T>, E>) -> Option<T> {
     let began = clock::now();
     while clock::since(began) < ARRIVES_WITHIN {
-        match backup.add(client, from, &broker.context.blocks) {
+        match add() {
             Ok(next) => return next,
             Err(_) => std::thread::sleep(Duration::from_millis(200)),
         }
     }
     tracing::error!(
-        client = client.id(),
-        "the session is not in the backup, for its messages are on a node that is away: bring that back, and export again"
+        receiver,
+        "a backlog is not in the backup, for its messages are on a node that is away: bring that back, and export again"
     );
     None
 }

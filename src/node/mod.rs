@@ -14,6 +14,7 @@ mod key_fetcher;
 mod listeners;
 mod members;
 mod metrics;
+mod paging;
 mod pause;
 mod preflight;
 mod reload;
@@ -33,7 +34,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
 use rumormq_gossip::{LaneLimits, NodeName, ReplicaId};
-use tokio::task::{JoinHandle, JoinSet};
+use tokio::task::JoinHandle;
 
 use crate::access::Access;
 use crate::admin::{Guard, HttpServer, NodeView, RunningServer};
@@ -284,7 +285,8 @@ impl Node {
         let http_server = http.spawn(view.clone(), guard.clone());
         let tasks = vec![
             tokio::spawn(tick(broker.clone())),
-            tokio::spawn(load_runs(broker.clone())),
+            tokio::spawn(paging::load_runs(broker.clone())),
+            tokio::spawn(paging::serve_groups(broker.clone(), cluster.clone())),
             tokio::spawn({
                 let broker = broker.clone();
                 async move { broker.routing.remove_leftovers().await }
@@ -554,21 +556,6 @@ async fn tick(broker: Arc<Broker>) {
             // The next tick need not wait for this.
             drop(spawn_blocking(move || broker.enforce_bans()));
         }
-    }
-}
-
-/// Reads the runs that clients wait for.
-async fn load_runs(broker: Arc<Broker>) {
-    let mut loads = JoinSet::new();
-    loop {
-        for (client, run) in broker.context.loads.next().await {
-            let broker = broker.clone();
-            loads.spawn(async move {
-                let loaded = broker.context.blocks.load(run).await;
-                client.upgrade().inspect(|client| broker.handle_loaded(client, &loaded));
-            });
-        }
-        while loads.try_join_next().is_some() {}
     }
 }
 

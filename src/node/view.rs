@@ -153,7 +153,7 @@ impl NodeView for View {
         match list {
             BackupList::Retained => backup::retained(&self.broker, after),
             BackupList::Access => backup::access(&self.broker, after),
-            BackupList::Sessions => backup::sessions(&self.broker, &self.client_pages, after),
+            BackupList::Sessions => backup::sessions(&self.broker, &self.cluster, &self.client_pages, after),
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Session;
-use crate::backlog::{Backlog, BacklogSize, Blocks, Item, Run, Stub, UNLIMITED};
+use crate::backlog::{Backlog, Blocks, Item, Run, Stub, UNLIMITED};
 use crate::machine::clock::Clocks;
 use crate::message::QueuedMessage;
 
@@ -13,19 +13,6 @@ impl Session {
     #[inline]
     pub fn backlog(&self) -> &Backlog<QueuedMessage> {
         &self.queue
-    }
-
-    /// Returns the size of the queue.
-    pub fn backlog_size(&self, clocks: Clocks) -> BacklogSize {
-        let of_run = || Some(clocks.to_past_instant(self.queue.runs().next()?.times().oldest_ms));
-        let since =
-            self.queue.loaded_from(0).next().and_then(|oldest| oldest.message.taken_at).or_else(of_run);
-        let since = since.or_else(|| self.queue.iter().next()?.message.taken_at).unwrap_or(clocks.now);
-        BacklogSize {
-            messages: self.queue.len(),
-            bytes: self.queue.bytes(),
-            oldest: clocks.now.saturating_duration_since(since),
-        }
     }
 
     /// Returns whether the operator has limited the queue.

@@ -25,6 +25,12 @@ impl Session {
         tokens.map(|token| (**token.share()).clone()).collect()
     }
 
+    /// Returns the shared subscription of the newest message that waits, or else of one that is in flight.
+    pub fn newest_share(&self) -> Option<&SubscriptionFilter> {
+        let sent = || self.window.iter().find_map(|(_, entry)| entry.published());
+        Some(self.queue.loose().back().or_else(sent)?.token.as_deref()?.share())
+    }
+
     /// Returns whether the session has messages of this shared subscription that another member may still get.
     pub fn has_shared(&self, of: &SubscriptionFilter) -> bool {
         let is_of =

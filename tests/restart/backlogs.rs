@@ -14,8 +14,12 @@ use super::{DataDir, restart};
 const COUNT: usize = 1200;
 
 fn fill(node: &Process) {
+    fill_through(node, "a");
+}
+
+fn fill_through(node: &Process, filter: &str) {
     let mut consumer = Client::connect(node.mqtt_addr(), lasting("c", 3600));
-    consumer.subscribes(&[("a", options(Q1))], "0x01");
+    consumer.subscribes(&[(filter, options(Q1))], "0x01");
     consumer.disconnects();
     let mut publisher = Client::connect(node.mqtt_addr(), connect("p"));
     (0..COUNT).for_each(|number| publisher.publishes(publish(1, Q1, "a", &format!("{number:>10000}"))));
@@ -50,9 +54,18 @@ fn a_backlog_is_on_disk_and_follows_its_client() {
 
 #[test]
 fn a_backlog_is_exported_and_imported_in_parts() {
-    let dir = DataDir::new("backlog-backup");
+    exports_and_imports("backlog-backup", "a");
+}
+
+#[test]
+fn the_backlog_of_a_group_is_exported_and_imported() {
+    exports_and_imports("group-backup", "$share/g/a");
+}
+
+fn exports_and_imports(name: &str, filter: &str) {
+    let dir = DataDir::new(name);
     let (first, second) = (dir.launch("n1").start(), dir.launch("n2").start());
-    fill(&first);
+    fill_through(&first, filter);
     let file = dir.0.join("backup").to_str().expect("a path").to_owned();
     succeeds(&rumormq(&first, &["export", &file]), &["1 session"]);
     assert!(std::fs::read_to_string(&file).expect("a backup").lines().all(|page| page.len() < 8 << 20));

@@ -1,5 +1,6 @@
 //! Messages that wait: for how long, within which budgets, and through damage and restarts.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -210,5 +211,75 @@ fn damage_is_mended_from_the_keeper_or_announced() {
                 );
             }
         }
+    });
+}
+
+/// Starts three nodes with little memory. A member of a group on the first is away, and 1,000 messages wait for it.
+fn with_group_backlog(seed: u64, origin: HostId) -> Script {
+    let mut script = Script::new(seed, 3, |config| config.backlog_memory = 1 << 18);
+    let member = script.connect(1, lasting("c"));
+    script.subscribe(&member, "$share/g/a");
+    script.nodes.world.kill(member.host);
+    script.nodes.world.run(SOON);
+    publish(&mut script, origin, "a", 0..1000);
+    script.nodes.world.run(1000);
+    script
+}
+
+/// Returns what the member gets on this node, each message once.
+fn member_gets(script: &mut Script, node: HostId) -> Vec<String> {
+    let member = script.connect(node, lasting("c"));
+    script.nodes.world.run(10_000);
+    let mut seen = BTreeSet::new();
+    script.payloads(&member).into_iter().filter(|payload| seen.insert(payload.clone())).collect()
+}
+
+#[test]
+fn the_backlog_of_a_group_is_larger_than_memory_and_outlives_a_crash() {
+    isolated(|seed| {
+        for origin in [1, 2] {
+            let script = &mut with_group_backlog(seed, origin);
+            script.nodes.world.kill(origin);
+            script.start(origin);
+            let member = script.connect(3, lasting("c"));
+            script.nodes.world.run(10_000);
+            assert_eq!(script.payloads(&member), payloads(0..1000));
+            assert_eq!([1, 2, 3].map(|node| unseen_losses(script, node)), [0; 3]);
+        }
+    });
+}
+
+#[test]
+fn the_keeper_delivers_the_backlog_of_a_group_for_a_lost_node() {
+    isolated(|seed| {
+        let script = &mut with_group_backlog(seed, 2);
+        script.nodes.world.kill(2);
+        script.nodes.world.run(70_000);
+        assert_eq!(member_gets(script, 3), payloads(0..1000));
+    });
+}
+
+#[test]
+fn the_backlog_of_a_group_outlives_a_stop_of_all_nodes() {
+    isolated(|seed| {
+        let script = &mut with_group_backlog(seed, 3);
+        (1..=3).for_each(|node| stop(script, node));
+        (1..=3).for_each(|node| script.start(node));
+        assert_eq!(member_gets(script, 2), payloads(0..1000));
+    });
+}
+
+#[test]
+fn a_member_that_is_stuck_holds_up_no_other() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |config| {
+            config.backlog_memory = 1 << 18;
+            std::sync::Arc::make_mut(&mut config.limits.session).max_inflight = 4.try_into().expect("not 0");
+        });
+        let (stuck, quick) =
+            (script.subscriber(1, "s", "$share/g/a"), script.subscriber(1, "q", "$share/g/a"));
+        script.nodes.world.pause(stuck.host);
+        publish(script, 2, "a", 0..200);
+        assert!(script.payloads(&quick).len() >= 180);
     });
 }

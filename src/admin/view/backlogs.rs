@@ -30,12 +30,12 @@ pub struct BudgetView {
     pub budget: u64,
 }
 
-/// The messages that wait for one client or node.
+/// The messages that wait for one client, shared subscription or node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BacklogView {
     /// What the receiver is.
     pub kind: ReceiverKind,
-    /// The client identifier, or the name of the node.
+    /// The client identifier, the shared subscription, or the name of the node.
     pub receiver: String,
     /// Whether the receiver is connected.
     pub connected: bool,
@@ -56,6 +56,8 @@ pub enum ReceiverKind {
     Client,
     /// Another node.
     Node,
+    /// A shared subscription, with the messages that were published on the node.
+    Group,
 }
 
 /// `DELETE /api/v1/backlogs/losses`.

@@ -6,11 +6,14 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
+use crate::backlog::{Backlog, Run};
 use crate::backlog::{Loss, LossReason};
 use crate::broker::Broker;
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::shared::{GroupEntry, WaitingShares};
 use crate::machine::clock::{self, Clocks};
+use crate::topic::SubscriptionFilter;
 
 /// The hundredths of a budget at which the log warns.
 const WARN_AT: usize = 80;
@@ -32,6 +35,14 @@ struct Due {
     purge: Option<Instant>,
     announcement: Option<Instant>,
     has_warned: bool,
+}
+
+/// What a backlog has paid: the number of messages, about the bytes that this frees, and the bytes that it has left.
+#[derive(Default)]
+struct Paid {
+    messages: u64,
+    freed: usize,
+    left: usize,
 }
 
 impl Broker {
@@ -81,10 +92,15 @@ impl Broker {
     /// Seals the queues that have at least half the average of loose bytes, however short they are.
     fn seal_short_queues(&self) {
         let sizes: Vec<(usize, Arc<Client>)> = self.backlogs(|state| state.session.backlog().loose_bytes());
-        let average = sizes.iter().map(|(bytes, _)| bytes).sum::<usize>() / sizes.len().max(1);
+        let groups = self.group_backlogs(Backlog::loose_bytes);
+        let count = (sizes.len() + groups.len()).max(1);
+        let average =
+            (sizes.iter().map(|it| it.0).chain(groups.iter().map(|it| it.0))).sum::<usize>() / count;
         let blocks = &self.context.blocks;
-        let window =
-            (blocks.budget().loose_max() / 2 / sizes.len().max(1)).clamp(1, blocks.budget().window_bytes());
+        let window = (blocks.budget().loose_max() / 2 / count).clamp(1, blocks.budget().window_bytes());
+        for (_, share) in groups.iter().filter(|(bytes, _)| 2 * bytes >= average) {
+            self.with_groups(|it| it.seal(share, window));
+        }
         for (_, client) in sizes.iter().filter(|(bytes, _)| 2 * bytes >= average) {
             let mut state = client.lock();
             state.seal(window, &self.context);
@@ -103,37 +119,49 @@ impl Broker {
                 state.tend_backlog(&client, &self.context);
             }
         }
+        for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.has_runs())) {
+            let is_expired = |run: &Run| run.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms);
+            let expired =
+                self.with_groups(|it| it.change(&share, |it| it.retain_stubs(is_expired, |_| false)));
+            self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired as u64);
+        }
         self.context.cluster.get().inspect(|cluster| cluster.streams.purge_runs(clocks));
     }
 
     /// Frees about this many bytes. Expired messages go first, then the copy of another node, which has its messages
-    /// itself. Then absent clients pay, then connected ones, and last other nodes.
+    /// itself. Then absent clients and groups pay, then connected ones, and last other nodes.
     fn relieve(&self, mut bytes: usize, now: Instant) {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster.get());
-        let queued =
-            || self.backlogs(|state| state.session.backlog().bytes()).iter().map(|(it, _)| it).sum::<usize>();
+        let queued = || {
+            let of_clients =
+                self.backlogs(|state| state.session.backlog().bytes()).into_iter().map(|it| it.0);
+            of_clients.sum::<usize>() + self.with_groups(|it| it.bytes())
+        };
         let before = queued();
         self.purge_runs();
         if before.saturating_sub(queued()) >= bytes || cluster.is_some_and(|it| it.decline_copy(bytes, now)) {
             return;
         }
         for is_connected in [false, true] {
-            let victims = self.backlogs(|it| {
+            let clients = self.backlogs(|it| {
                 if it.attachment.is_some() == is_connected { it.session.backlog().bytes() } else { 0 }
             });
-            let mut largest: BinaryHeap<_> =
-                victims.iter().enumerate().map(|(at, (size, _))| (*size, at)).collect();
+            let mut groups = self.group_backlogs(Backlog::bytes);
+            groups.retain(|(_, share)| self.shares.has_connected(share) == is_connected);
+            let sizes = clients.iter().map(|it| it.0).chain(groups.iter().map(|it| it.0));
+            let mut largest: BinaryHeap<(usize, usize)> = sizes.zip(0..).collect();
             while let Some((_, at)) = largest.pop().filter(|_| bytes > 0) {
-                let (client, mut state) = (&victims[at].1, victims[at].1.lock());
-                bytes = bytes.saturating_sub(state.session.backlog().cost_of_oldest());
-                let dropped = state.session.drop_oldest(1) as u64;
-                state.note_stored_form();
-                state.tend_backlog(client, &self.context);
-                blocks.losses.note(LossReason::Budget, client.id(), dropped);
-                self.context.metrics.messages_dropped.with_label_values(&["queue_full"]).inc_by(dropped);
-                largest.extend(
-                    Some((state.session.backlog().bytes(), at)).filter(|(size, _)| *size > 0 && dropped > 0),
-                );
+                let paid = match clients.get(at) {
+                    Some((_, client)) => self.drop_oldest_of(client),
+                    None => self.drop_oldest_of_group(&groups[at - clients.len()].1),
+                };
+                bytes = bytes.saturating_sub(paid.freed);
+                self.context
+                    .metrics
+                    .messages_dropped
+                    .with_label_values(&["queue_full"])
+                    .inc_by(paid.messages);
+                largest.extend((paid.left > 0 && paid.messages > 0).then_some((paid.left, at)));
             }
         }
         if let Some((node, dropped)) =
@@ -141,6 +169,46 @@ impl Broker {
         {
             blocks.losses.note(LossReason::Budget, node.as_str(), dropped);
         }
+    }
+
+    fn drop_oldest_of(&self, client: &Arc<Client>) -> Paid {
+        let mut state = client.lock();
+        let (freed, messages) =
+            (state.session.backlog().cost_of_oldest(), state.session.drop_oldest(1) as u64);
+        state.note_stored_form();
+        state.tend_backlog(client, &self.context);
+        self.context.blocks.losses.note(LossReason::Budget, client.id(), messages);
+        Paid { messages, freed, left: state.session.backlog().bytes() }
+    }
+
+    fn drop_oldest_of_group(&self, share: &Arc<SubscriptionFilter>) -> Paid {
+        let paid = self.with_groups(|it| {
+            let freed = it.backlog(share).map_or(0, Backlog::cost_of_oldest);
+            Paid {
+                freed,
+                messages: it.drop_oldest(share) as u64,
+                left: it.backlog(share).map_or(0, Backlog::bytes),
+            }
+        });
+        self.context.blocks.losses.note(LossReason::Budget, &share.to_string(), paid.messages);
+        paid
+    }
+
+    fn with_groups<T: Default>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
+        self.context.cluster.get().map(|cluster| cluster.shared.with_backlogs(work)).unwrap_or_default()
+    }
+
+    /// Returns the shared subscriptions for whose backlogs `size` is not zero, each with that size.
+    fn group_backlogs(
+        &self,
+        size: fn(&Backlog<GroupEntry>) -> usize,
+    ) -> Vec<(usize, Arc<SubscriptionFilter>)> {
+        self.with_groups(|it| {
+            it.backlogs()
+                .map(|(share, backlog)| (size(backlog), share.clone()))
+                .filter(|it| it.0 > 0)
+                .collect()
+        })
     }
 
     /// Returns the clients for which `size` is not zero, each with that size.

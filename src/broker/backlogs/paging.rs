@@ -36,6 +36,11 @@ impl ClientState {
         let seals =
             self.session.has_run_to_seal(blocks) && self.seal(blocks.budget().window_bytes(), context);
         self.session.charge(blocks);
+        if let Some(cluster) =
+            context.cluster.get().filter(|it| it.shared.has_backlogs() && self.attachment.is_some())
+        {
+            self.session.newest_share().inspect(|share| cluster.shared.note_room(share));
+        }
         if self.session.backlog().has_runs()
             && let Some(run) = self.session.poll_load(blocks.budget().window_bytes())
         {

@@ -2,7 +2,8 @@
 //!
 //! Sessions are written as to the disk, but without their wills: these would be published when the backup is taken
 //! back. Messages that several sessions have are written once for each [`SessionsBackup`]. A long backlog goes on in
-//! further ones, as entries without a client identifier.
+//! further ones, as entries without a client identifier. The backlogs of shared subscriptions follow the last session,
+//! also as such entries.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,6 +13,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Entry, Stamp};
 
 use super::entries::read_both;
+use super::group_backup::ImportedGroups;
 use super::{Clocks, SavedMessage, write};
 use crate::backlog::Blocks;
 use crate::backlog::Run;
@@ -32,16 +34,16 @@ use crate::topic::discouraged_character;
 /// A session's record, its progress, and its messages. If its backlog goes on, the number of the next message follows.
 type SavedSession = (Vec<u8>, MessageProgress, SavedMessages);
 /// A further part of a backlog: the client, the number of its first message, its messages, and that of the next part.
-type SavedPart = (String, u64, SavedMessages, Option<u64>);
+pub(super) type SavedPart = (String, u64, SavedMessages, Option<u64>);
 /// Messages, each with its number in the session, its index in the backup, and how the session has it.
-type SavedMessages = Vec<(u64, usize, SavedQueued)>;
+pub(super) type SavedMessages = Vec<(u64, usize, SavedQueued)>;
 
 /// The bytes of runs after which a part of a backlog ends.
-const PART_BYTES: usize = 4 << 20;
+pub(super) const PART_BYTES: usize = 4 << 20;
 
 /// The sessions that were taken from a backup and whose backlogs go on, each with the number of its next message there.
 #[derive(Debug, Default)]
-pub(in crate::broker) struct Imports(Mutex<HashMap<String, u64>>);
+pub(in crate::broker) struct Imports(Mutex<HashMap<String, u64>>, pub(super) Mutex<ImportedGroups>);
 
 /// Some sessions, with the messages that they have.
 #[derive(Default)]
@@ -109,7 +111,7 @@ impl SessionsBackup {
         self.bytes
     }
 
-    fn place(&mut self, message: Arc<Message>, clocks: Clocks) -> usize {
+    pub(super) fn place(&mut self, message: Arc<Message>, clocks: Clocks) -> usize {
         let (messages, bytes) = (&mut self.messages, &mut self.bytes);
         let (place, _) = self.places.entry(Arc::as_ptr(&message)).or_insert_with(|| {
             let saved = write(&SavedMessage::of(&message, clocks));
@@ -126,7 +128,7 @@ pub struct RestoredMessages(Vec<Option<Arc<Message>>>);
 
 impl RestoredMessages {
     /// Returns those of a session's messages that have not expired, with their numbers in the backup.
-    fn queued(&self, saved: SavedMessages) -> impl Iterator<Item = (u64, QueuedMessage)> {
+    pub(super) fn queued(&self, saved: SavedMessages) -> impl Iterator<Item = (u64, QueuedMessage)> {
         saved.into_iter().filter_map(|(number, place, how)| {
             Some((number, how.into_queued(0, self.0.get(place)?.clone()?)?))
         })
@@ -201,11 +203,12 @@ impl Broker {
         let body = MessageImage::new(progress, messages.queued(queued).collect());
         let cluster = self.context.cluster.get().ok_or(NotRestored::Malformed)?;
         // The record is checked before the claim, because other nodes learn of the claim.
-        PortableRecord::read(&record)?.into_record()?;
+        let filters = PortableRecord::read(&record)?.into_record()?.subscriptions.into_keys();
         let claim = cluster.claim_missing(id, clock::now()).ok_or(NotRestored::Exists)?;
         let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
         let image = SessionImage { head, body, ancestry: Default::default() };
         self.create_from_image(image, claim, ImageSource::Backup)?;
+        self.imports.1.lock().groups.extend(filters.filter(|it| it.share.is_some()));
         self.imports.0.lock().extend(next.map(|next| (id.to_owned(), next)));
         Ok(())
     }
@@ -217,6 +220,10 @@ impl Broker {
     pub fn restore_backup_part(&self, part: &[u8], messages: &RestoredMessages) -> Result<(), NotRestored> {
         let (id, from, queued, next): SavedPart =
             postcard::from_bytes(part).map_err(|_| NotRestored::Malformed)?;
+        if id.starts_with('\0') {
+            self.restore_group_part((id, from), messages.queued(queued));
+            return Ok(());
+        }
         let mut imports = self.imports.0.lock();
         if imports.get(&id) != Some(&from) {
             return Ok(());

@@ -12,6 +12,7 @@ mod durability_gate;
 mod entries;
 mod forwards;
 mod full_sync;
+mod group_backup;
 mod groups;
 mod positions;
 mod restore;
@@ -205,7 +206,7 @@ impl Broker {
         self.delayed.note_unsaved();
         if let Some(cluster) = self.context.cluster.get() {
             cluster.streams.begin_saving();
-            cluster.shared.begin_saving();
+            cluster.shared.with_backlogs(|it| it.begin_saving());
         }
     }
 
@@ -215,7 +216,9 @@ impl Broker {
         let entries = unsaved.retained.len() + unsaved.access.lock().len();
         let of_cluster = self.context.cluster.get().map_or(0, |cluster| {
             let streams = &cluster.streams;
-            cluster.handovers.unsaved_pins() + streams.unsaved_forwards() + cluster.shared.unsaved_shares()
+            cluster.handovers.unsaved_pins()
+                + streams.unsaved_forwards()
+                + cluster.shared.with_backlogs(|it| it.unsaved())
         });
         let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
         // This is read last, because changes are counted here before they are taken from the lists above.
@@ -251,7 +254,7 @@ impl Broker {
                 self.storage.unsaved.begin(1);
                 changes.set(SLOTS, client.as_bytes(), slot);
             });
-            self.storage.unsaved.take_shares(cluster, changes, clocks);
+            self.storage.take_shares(cluster, changes, clocks);
             let mut put = |stream: StreamKey<'_>, change| {
                 self.storage.put_stream_change(changes, stream, change, clocks)
             };
@@ -385,6 +388,7 @@ impl Storage {
         let is_stored = |subscriber: &Subscriber| subscriber.lock().is_stored();
         let members = |group: &Arc<ShareGroup<Subscriber>>| {
             group.connected.iter().chain(&group.offline).any(|member| is_stored(&member.subscriber))
+                || self.context.cluster.get().is_some_and(|cluster| cluster.shared.has_backlog(&group.share))
         };
         self.lacks_disk()
             && (retain

@@ -1,26 +1,30 @@
-//! Messages of shared subscriptions that wait until a member can be reached.
+//! The backlogs of shared subscriptions.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::entries::{for_each, read_number, write};
-use super::{Clocks, Unsaved};
+use super::Clocks;
+use super::entries::{for_each_raw, read_both, read_number, write};
+use crate::backlog::Run;
 use crate::broker::{Broker, Storage};
 use crate::cluster::Cluster;
-use crate::cluster::shared::SharedMessage;
+use crate::cluster::shared::{GroupEntry, ShareChange, SharedMessage, StoredGroup, WaitingShares};
 use crate::message::Message;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
-/// A [`SavedShare`] by number.
+/// A [`SavedShare`] and its place in its backlog, by number.
 pub(super) const SHARES: Table = Table("shares");
+/// The runs of the backlogs, by the shared subscription and the place of the run's first message.
+pub(super) const SHARED_RUNS: Table = Table("shared_runs");
 
 #[derive(Serialize, Deserialize)]
-pub(super) struct SavedShare {
+struct SavedShare {
     /// The number of the message in [`MESSAGES`](super::sessions::MESSAGES).
-    pub message: u64,
+    message: u64,
     share: String,
     /// The key for the strategies that choose a member by hash.
     key: u64,
@@ -33,9 +37,47 @@ pub(super) struct RestoredShare {
     pub messages: Vec<(u64, u64)>,
 }
 
-impl SavedShare {
-    pub fn to_shared(&self, message: Arc<Message>) -> Option<SharedMessage> {
-        Some(SharedMessage::new(message, Arc::new(SubscriptionFilter::parse(&self.share).ok()?), self.key))
+/// The stored backlogs of all shared subscriptions.
+#[derive(Default)]
+pub(super) struct StoredGroups(BTreeMap<SubscriptionFilter, StoredGroup>);
+
+impl StoredGroups {
+    /// Adds an entry of [`SHARES`]. Returns `None` if it cannot be read, and otherwise the number that is not needed.
+    pub fn add_message(
+        &mut self,
+        key: &[u8],
+        value: &[u8],
+        message: impl FnOnce(u64) -> Option<Arc<Message>>,
+    ) -> Option<Option<u64>> {
+        let (number, (saved, place)): (_, (SavedShare, u64)) = (read_number(key)?, read_both(value)?);
+        // A message is deleted before the entry, so it may be missing.
+        let Some(message) = message(saved.message) else { return Some(Some(number)) };
+        let entry = GroupEntry::new(message, saved.key, if place > 0 { place } else { number });
+        let group = self.0.entry(SubscriptionFilter::parse(&saved.share).ok()?).or_default();
+        Some(group.loose.insert(entry.place, (number, entry)).map(|(twin, _)| twin))
+    }
+
+    /// Adds an entry of [`SHARED_RUNS`]. Returns `None` if it cannot be read.
+    pub fn add_run(&mut self, key: &[u8], run: Run) -> Option<()> {
+        self.0.entry(postcard::from_bytes(key).ok()?).or_default().runs.push(run);
+        Some(())
+    }
+
+    /// Gives each backlog to `add`. Until the other nodes have forgotten members that are away, a group that this node
+    /// does not know may still have members there.
+    pub fn install(
+        self,
+        cluster: &Cluster,
+        add: fn(&mut WaitingShares, &Arc<SubscriptionFilter>, StoredGroup),
+        now: Instant,
+    ) {
+        for (share, group) in self.0 {
+            let share = Arc::new(share);
+            cluster.shared.with_backlogs(|waiting| {
+                add(waiting, &share, group);
+                waiting.await_member(&share, now + cluster.context.forget_after());
+            });
+        }
     }
 }
 
@@ -59,20 +101,27 @@ impl Broker {
     }
 }
 
-impl Unsaved {
-    pub(super) fn take_shares(&self, cluster: &Cluster, changes: &mut Changes, clocks: Clocks) {
-        cluster.shared.save_waiting_shares(|number, waiting| {
-            self.begin(1);
-            let saved = waiting.map(|SharedMessage { message, share, key, .. }| {
-                let message = self.sessions.put_message(changes, message, clocks);
-                write(&SavedShare { message, share: share.to_string(), key: *key })
-            });
-            changes.set(SHARES, &number.to_be_bytes(), saved);
-        });
-    }
-}
-
 impl Storage {
+    pub(super) fn take_shares(&self, cluster: &Cluster, changes: &mut Changes, clocks: Clocks) {
+        let save = |change: ShareChange<'_>| {
+            self.unsaved.begin(1);
+            match change {
+                ShareChange::Message(number, kept) => {
+                    let saved = kept.map(|SharedMessage { share, entry }| {
+                        let message = self.unsaved.sessions.put_message(changes, &entry.message, clocks);
+                        write(&(
+                            SavedShare { message, share: share.to_string(), key: entry.key },
+                            entry.place,
+                        ))
+                    });
+                    changes.set(SHARES, &number.to_be_bytes(), saved);
+                }
+                ShareChange::Runs(share, runs) => self.put_runs(changes, (SHARED_RUNS, &write(share)), runs),
+            }
+        };
+        cluster.shared.with_backlogs(|waiting| waiting.save(save));
+    }
+
     /// Restores the messages that wait for members of shared subscriptions.
     pub(super) fn restore_shares(
         &self,
@@ -82,14 +131,16 @@ impl Storage {
         clocks: Clocks,
     ) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
-        let mut waiting = Vec::new();
-        for_each(state, SHARES, unreadable, |number, saved: SavedShare| {
-            // A message is deleted before the entry, so it may be missing.
-            let message = messages.get(&saved.message).and_then(|message| saved.to_shared(message.clone()));
-            waiting.push((read_number(number)?, message));
+        let mut groups = StoredGroups::default();
+        for_each_raw(state, SHARES, unreadable, |key, value| {
+            let unneeded = groups.add_message(key, value, |number| messages.get(&number).cloned())?;
+            unneeded.inspect(|number| cluster.shared.with_backlogs(|it| it.discard(*number)));
             Some(())
         })?;
-        cluster.shared.restore_waiting_shares(waiting, clocks.now);
+        for_each_raw(state, SHARED_RUNS, unreadable, |key, value| {
+            groups.add_run(key, self.read_run(value)?)
+        })?;
+        groups.install(cluster, WaitingShares::restore, clocks.now);
         Ok(())
     }
 }

@@ -186,6 +186,7 @@ impl Broker {
         let peers = self.context.cluster.get().map(|cluster| cluster.context.destinations(&matches.peers));
         matches.locals.iter().any(|local| local.qos > QoS::AtMostOnce && is_behind(&local.subscriber))
             || matches.groups.iter().any(|group| group.connected.is_empty() && !group.offline.is_empty())
+            || matches.groups.iter().any(|group| self.shares.has_backlog(&group.share))
             || peers.iter().flatten().any(|peer| !peer.is_reached())
     }
 

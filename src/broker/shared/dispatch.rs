@@ -10,30 +10,21 @@ use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 
+use super::offer::Offer;
+use super::room::Room;
+use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
-use crate::broker::publish::{Occasion, Skipped, Subscriber, deliver_copy};
-use crate::broker::{Broker, Permissions};
+use crate::broker::publish::Subscriber;
 use crate::cluster::Peer;
 use crate::cluster::forward::wire::{ForwardedShare, Share};
-use crate::cluster::shared::{SharedMessage, UntilConfirmed};
+use crate::cluster::shared::SharedMessage;
 use crate::codec::packet::QoS;
 use crate::message::{ApplicationMessage, DeliveryToken, Message, QueuedMessage, ShareOutcome, TokenOrigin};
-use crate::router::{Choice, Match, MemberCount, ShareGroup, ShareMember, ShareTarget, Strategy};
+use crate::router::{Choice, Match, MemberCount, PeerMembers, ShareGroup, ShareTarget, Strategy};
 use crate::session::frames::Frames;
-use crate::session::{Delivered, DropReason, Session};
+use crate::session::{Delivered, DropReason};
 use crate::topic::SubscriptionFilter;
-
-/// A message for one group.
-struct Offer<'a, 'f> {
-    permissions: &'a Permissions,
-    frames: &'a mut Frames<'f>,
-    choice: Choice,
-    token: &'a Arc<DeliveryToken>,
-    batch: &'a mut Batch,
-    /// Whether a member was skipped because it may not read the message.
-    is_denied: bool,
-}
 
 /// The result of an offer.
 enum Outcome {
@@ -41,11 +32,11 @@ enum Outcome {
     Delivered,
     /// This other node is to choose a member.
     Forward(ReplicaId, Arc<Peer>),
-    /// There are members, but none of them can be reached now.
+    /// There are members, but none of them can be reached and has room now.
     Waits,
     /// No member may read the message.
     Denied,
-    /// There is no member to which the message is owed, or none has room for it.
+    /// There is no member to which the message is owed, or their limits do not allow it.
     Dropped(DropReason),
 }
 
@@ -70,7 +61,7 @@ impl Broker {
             };
             let key = self.shares.choice_key(queued.message.topic(), None);
             let delivered = with_frames(&queued.message, batch.now, |frames| {
-                Offer::new(self, frames, key, token, batch).give_connected(&group)
+                Offer::new(self, frames, key, token, Room::unlimited(), batch).give_connected(&group)
             });
             if delivered != Some(Ok(())) {
                 // The node where it was published may have ended, so this one answers for it from now on.
@@ -95,8 +86,12 @@ impl Broker {
         let key = self.shares.choice_key(application.topic.as_str(), from);
         let mut shares = Vec::new();
         for group in &matches.groups {
-            let outcome =
-                self.offer(group, &mut Offer::new(self, &mut frames, key, &group.token, batch), None);
+            let outcome = if application.qos != QoS::AtMostOnce && self.shares.has_backlog(&group.share) {
+                Outcome::Waits
+            } else {
+                let room = self.shares.room(group, application.qos);
+                self.offer(group, &mut Offer::new(self, &mut frames, key, &group.token, room, batch), None)
+            };
             let mut keep = |holder: Option<&ReplicaId>| {
                 self.shares
                     .keep(SharedMessage::new(frames.message().clone(), group.share.clone(), key), holder)
@@ -107,11 +102,13 @@ impl Broker {
                     batch.count_delivered(Delivered::Dropped(reason), application.qos);
                 }
                 Outcome::Forward(replica, peer) => {
-                    let copy = if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&replica)) };
+                    let copy = if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&replica)).copy };
                     shares.push((peer, Share { share: group.share.clone(), key, copy }));
                 }
                 Outcome::Waits => {
-                    keep(None);
+                    if keep(None).has_sealed {
+                        self.storage.wait_if_congested(batch);
+                    }
                     batch.note_change(&self.storage.gate, true);
                 }
             }
@@ -120,38 +117,50 @@ impl Broker {
     }
 
     /// Chooses a member again for a message that was published on this node. `except` was tried just now.
-    pub(crate) fn share(&self, mut kept: SharedMessage, except: Option<&ReplicaId>, batch: &mut Batch) {
-        if kept.message.is_expired(batch.now) {
-            return self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
-        }
-        let Some(group) = self.shares.group(&kept.share) else {
+    pub(crate) fn share(&self, kept: SharedMessage, except: Option<&ReplicaId>, batch: &mut Batch) {
+        let left = match self.shares.group(&kept.share) {
+            // The message has had room with a member, so there are not many of its kind.
+            Some(group) => self.give_kept(&group, kept, Room::unlimited(), except, batch),
             // As with plain subscriptions, a message is owed to nobody if there are no subscribers.
-            if kept.group_unknown_until.is_some_and(|until| batch.now < until) {
-                self.shares.keep(kept, None);
-            }
-            return;
+            None => self.shares.has_backlog(&kept.share).then_some(kept),
         };
-        kept.group_unknown_until = None;
-        let outcome = with_frames(&kept.message, batch.now, |frames| {
-            self.offer(&group, &mut Offer::new(self, frames, kept.key, &group.token, batch), except)
+        if let Some(kept) = left {
+            self.shares.keep(kept, None);
+        }
+    }
+
+    /// Gives a message that this node keeps to a member with room. Returns the message if it has to wait.
+    pub(super) fn give_kept(
+        &self,
+        group: &ShareGroup<Subscriber>,
+        mut kept: SharedMessage,
+        room: Room,
+        except: Option<&ReplicaId>,
+        batch: &mut Batch,
+    ) -> Option<SharedMessage> {
+        let (message, key) = (kept.entry.message.clone(), kept.entry.key);
+        if message.is_expired(batch.now) {
+            self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
+            return None;
+        }
+        let outcome = with_frames(&message, batch.now, |frames| {
+            self.offer(group, &mut Offer::new(self, frames, key, &group.token, room, batch), except)
         });
-        let Some(cluster) = self.context.cluster.get() else { return };
-        match outcome.unwrap_or(Outcome::Dropped(DropReason::Offline)) {
+        match outcome? {
+            // A member's session may be on its way to another node.
+            Outcome::Waits | Outcome::Dropped(DropReason::Offline) => return Some(kept),
             Outcome::Delivered | Outcome::Denied => {}
-            Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), kept.message.qos),
+            Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
             Outcome::Forward(replica, peer) => {
-                let (message, share, key) = (kept.message.clone(), kept.share.clone(), kept.key);
-                let receipt = UntilConfirmed::receipt(&mut kept.on_disk);
-                let copy = self.shares.keep(kept, Some(&replica));
-                let shares = vec![(peer, Share { share, key, copy })];
-                let destinations = cluster.streams.destinations_of(&Default::default(), shares);
-                let publication = cluster.streams.next_publication(None);
-                cluster.streams.forward(destinations, publication, message, receipt, batch.now);
-            }
-            Outcome::Waits => {
-                self.shares.keep(kept, None);
+                let (streams, share) = (&self.context.cluster.get()?.streams, kept.share.clone());
+                let receipt = kept.entry.take_receipts();
+                let copy = self.shares.keep(kept, Some(&replica)).copy;
+                let destinations =
+                    streams.destinations_of(&Default::default(), vec![(peer, Share { share, key, copy })]);
+                streams.forward(destinations, streams.next_publication(None), message, receipt, batch.now);
             }
         }
+        None
     }
 
     /// Chooses a member of this node, as requested by another node.
@@ -178,8 +187,13 @@ impl Broker {
             copy => Arc::new(DeliveryToken::of_copy(group.share.clone(), origin.clone(), copy)),
         };
         let mut frames = Frames::new(application, batch.now);
-        let mut offer = Offer::new(self, &mut frames, share.key, &token, batch);
+        let mut offer = Offer::new(self, &mut frames, share.key, &token, self.shares.room_here(group), batch);
         let mut result = offer.give_connected(group);
+        // The origin limits what it sends.
+        offer.room = Room::unlimited();
+        if result.is_err() && offer.is_full {
+            result = offer.give_connected(group);
+        }
         // Connected members on other nodes may have been skipped because they may not read the message.
         if result.is_err() && (group.is_restricted() || !self.shares.is_connected_elsewhere(group)) {
             result = offer.give_offline(group);
@@ -199,7 +213,7 @@ impl Broker {
     }
 
     /// Looks for a member: first for a connected one anywhere in the cluster, then for one without a connection. If no
-    /// member is connected, all messages go to the same node and member while it has room, so that the first member to
+    /// member is connected, all messages go to the same node and member, so that the first member to
     /// connect gets them in order.
     fn offer(
         &self,
@@ -232,20 +246,28 @@ impl Broker {
                 }
                 _ => offer.choice,
             };
-            let mut chosen = group.choose_node(choice, count, admits);
+            // A message for a certain member waits for that one.
+            let may_get = |room: &Room, target| admits(target) && (choice.is_firm() || !room.is_full(target));
+            let mut chosen = group.choose_node(choice, count, |target| may_get(&offer.room, target));
             if chosen == Some(ShareTarget::Here) {
                 let delivered = if durable { offer.give_offline(group) } else { offer.give_connected(group) };
                 match delivered {
                     Ok(()) => return Outcome::Delivered,
+                    Err(_) if offer.is_full && choice.is_firm() => return Outcome::Waits,
                     Err(why) => reason = why,
                 }
-                let elsewhere = |target| target != ShareTarget::Here && admits(target);
+                let elsewhere = |target| target != ShareTarget::Here && may_get(&offer.room, target);
                 chosen = group.choose_node(choice, count, elsewhere);
             }
-            if let Some(ShareTarget::Peer(index)) = chosen
+            if let Some(ShareTarget::Peer(index)) = chosen.filter(|target| !offer.room.is_full(*target))
                 && let Some((replica, peer)) = reached(index)
             {
                 return Outcome::Forward(replica, peer);
+            }
+            let is_full =
+                |it: &PeerMembers| count(&it.members) > 0 && offer.room.is_full(ShareTarget::Peer(it.peer));
+            if offer.is_full || group.peers().iter().any(is_full) {
+                return Outcome::Waits;
             }
         }
         match at_most_once || group.peers().is_empty() {
@@ -273,81 +295,6 @@ impl Broker {
         state.note_unsaved();
         drop(state);
         self.pass_on(taken, batch);
-    }
-}
-
-impl<'a, 'f> Offer<'a, 'f> {
-    fn new(
-        broker: &'a Broker,
-        frames: &'a mut Frames<'f>,
-        key: u64,
-        token: &'a Arc<DeliveryToken>,
-        batch: &'a mut Batch,
-    ) -> Self {
-        Offer {
-            permissions: &broker.permissions,
-            frames,
-            choice: broker.shares.choice(key),
-            token,
-            batch,
-            is_denied: false,
-        }
-    }
-
-    /// Gives the message to the member whose turn it is, or to the next one that can take it now. If none can, it waits
-    /// with one of them. If the strategy names a certain member, it waits there at once.
-    fn give_connected(&mut self, group: &ShareGroup<Subscriber>) -> Result<(), DropReason> {
-        let members = &group.connected;
-        if members.is_empty() {
-            return Err(DropReason::Offline);
-        }
-        let first = group.choose_member(self.choice, members);
-        let in_turn = || members[first..].iter().chain(&members[..first]);
-        let mut result = Err(DropReason::Offline);
-        if !self.choice.is_firm() {
-            result = self.give(in_turn(), Session::is_ready_for, DropReason::Offline);
-        }
-        result.or_else(|reason| self.give(in_turn(), |session, _| session.negotiated().is_some(), reason))
-    }
-
-    /// Queues the message in a session without a connection. This is the session that was disconnected last, which may
-    /// have older messages, unless the strategy names another.
-    fn give_offline(&mut self, group: &ShareGroup<Subscriber>) -> Result<(), DropReason> {
-        let members = &group.offline;
-        if members.is_empty() {
-            return Err(DropReason::Offline);
-        }
-        let first =
-            if self.choice.is_firm() { group.choose_member(self.choice, members) } else { members.len() - 1 };
-        let in_turn = members[..=first].iter().rev().chain(members[first + 1..].iter().rev());
-        self.give(in_turn, |_, qos| qos > QoS::AtMostOnce, DropReason::Offline)
-    }
-
-    /// Gives the message to the first of these members that `is_fit` accepts and that has room for it. The error is the
-    /// reason of the last member that dropped it, or else `reason`.
-    fn give<'m>(
-        &mut self,
-        members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
-        is_fit: fn(&Session, QoS) -> bool,
-        mut reason: DropReason,
-    ) -> Result<(), DropReason> {
-        let (permissions, occasion) = (self.permissions, Occasion::Shared(self.token, is_fit));
-        for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
-            match deliver_copy(
-                permissions,
-                client,
-                client.lock(),
-                subscription,
-                occasion,
-                self.frames,
-                self.batch,
-            ) {
-                Ok(Delivered::Dropped(why)) => reason = why,
-                Ok(_) => return Ok(()),
-                Err(skipped) => self.is_denied |= skipped == Skipped::Denied,
-            }
-        }
-        Err(reason)
     }
 }
 

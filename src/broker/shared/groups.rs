@@ -10,7 +10,7 @@ use super::held_shares::HeldShares;
 use crate::broker::BrokerContext;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::Subscriber;
-use crate::cluster::shared::SharedMessage;
+use crate::cluster::shared::{KeptShare, SharedMessage};
 use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
@@ -19,7 +19,7 @@ use crate::topic::SubscriptionFilter;
 
 /// The groups of shared subscriptions.
 pub struct ShareGroups {
-    context: Arc<BrokerContext>,
+    pub(super) context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
     strategy: Strategy,
     pub(super) held: HeldShares,
@@ -81,18 +81,27 @@ impl ShareGroups {
         taken
     }
 
-    /// Keeps a copy of a message that goes to the node `holder`, or waits for one. Returns the number of the copy.
-    pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> u64 {
-        let Some(cluster) = self.context.cluster.get() else { return 0 };
-        let (copy, let_go) = cluster.shared.keep(kept, holder);
-        if let_go > 0 {
-            self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(let_go);
+    /// Keeps a copy of a message that goes to the node `holder`, or adds it to its group's backlog.
+    pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> KeptShare {
+        let kept =
+            self.context.cluster.get().map(|cluster| cluster.shared.keep(kept, holder)).unwrap_or_default();
+        if kept.dropped > 0 {
+            self.context
+                .metrics
+                .messages_dropped
+                .with_label_values(&["shared_buffer_full"])
+                .inc_by(kept.dropped);
         }
-        copy
+        kept
+    }
+
+    /// Returns whether messages wait on this node for the group.
+    pub(crate) fn has_backlog(&self, share: &SubscriptionFilter) -> bool {
+        self.context.cluster.get().is_some_and(|cluster| cluster.shared.has_backlog(share))
     }
 
     /// Returns whether the group has a connected member on any node.
-    pub(super) fn has_connected(&self, share: &SubscriptionFilter) -> bool {
+    pub(crate) fn has_connected(&self, share: &SubscriptionFilter) -> bool {
         self.group(share)
             .is_some_and(|group| !group.connected.is_empty() || self.is_connected_elsewhere(&group))
     }

@@ -71,6 +71,7 @@ impl Broker {
     pub(crate) fn give_held(&self, shares: &[SubscriptionFilter], batch: &mut Batch) {
         for share in shares {
             self.search_held(share.clone(), batch.now, batch);
+            self.context.cluster.get().inspect(|cluster| cluster.shared.note_room(share));
         }
     }
 

@@ -79,7 +79,12 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
             rate.filter(|rate| *rate < 0.0).map(|rate| shown((it.messages as f64 / -rate * 1000.0) as u64));
         table.push(vec![
             it.receiver.clone(),
-            if it.kind == ReceiverKind::Client { "client" } else { "node" }.to_owned(),
+            match it.kind {
+                ReceiverKind::Client => "client",
+                ReceiverKind::Group => "group",
+                ReceiverKind::Node => "node",
+            }
+            .to_owned(),
             if it.connected { "connected" } else { "away" }.to_owned(),
             it.messages.to_string(),
             size(it.bytes),

@@ -1,17 +1,21 @@
 //! Messages of shared subscriptions between nodes.
 //!
 //! The publisher's node keeps a copy of each QoS 1 or 2 message until a member has acknowledged it, and gives it to another
-//! member if that one is lost. The broker chooses the members; this folder knows only nodes.
+//! member if that one is lost. Messages for which no member has room wait there in the group's [backlog](crate::backlog).
+//! The broker chooses the members; this folder knows only nodes.
 
 mod message;
 mod share_reports;
 mod shares;
+#[cfg(test)]
+mod tests;
 mod unacknowledged_shares;
 mod waiting_shares;
 
-pub use message::SharedMessage;
+pub use message::{GroupEntry, SharedMessage};
 pub use share_reports::ShareReport;
 pub(super) use share_reports::{ShareReportAck, ShareReports};
-pub use shares::SharedCopies;
 pub(super) use shares::identity_of;
-pub use waiting_shares::UntilConfirmed;
+pub use shares::{KeptShare, SharedCopies};
+pub use unacknowledged_shares::GroupLoad;
+pub use waiting_shares::{ShareChange, StoredGroup, WaitingShares};

@@ -1,24 +1,24 @@
 //! Messages of shared subscriptions between nodes: to which node each was sent, which nodes have them, and which have
 //! to go to another member.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
+use tokio::sync::Notify;
 
-use super::SharedMessage;
 use super::share_reports::ShareReport;
-use super::unacknowledged_shares::UnacknowledgedShares;
-use crate::backlog::LossReason;
+use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
+use super::{SharedMessage, WaitingShares};
+use crate::backlog::{LossReason, UNLIMITED};
 use crate::cluster::membership::{Peer, PeerOrigin};
 use crate::cluster::{Cluster, ClusterContext};
 use crate::message::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
 use crate::router::{Choice, PeerIndex};
 use crate::topic::SubscriptionFilter;
-
-/// Most messages of one shared subscription that stop waiting in one round.
-const RETRIES: usize = 1000;
 
 impl ClusterContext {
     /// Returns the number that stands for this node's name, as
@@ -40,49 +40,164 @@ impl ClusterContext {
 
 /// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
 pub struct SharedCopies {
-    pub(super) context: Arc<ClusterContext>,
-    /// No other lock is taken while this is held.
-    pub(super) table: Mutex<UnacknowledgedShares>,
+    context: Arc<ClusterContext>,
+    /// Only the locks of blocks and of the store's changes are taken while this is held.
+    table: Mutex<Table>,
+    /// The bytes of the copies and the number of waiting messages, for a publish that need not take the lock.
+    held_bytes: AtomicUsize,
+    waiting: AtomicUsize,
+    /// Wakes the task that gives out waiting messages.
+    wake: Notify,
+}
+
+struct Table {
+    held: UnacknowledgedShares,
+    waiting: WaitingShares,
+    /// The groups with a backlog whose members may have room now.
+    due: BTreeSet<Arc<SubscriptionFilter>>,
+}
+
+/// The result of [`SharedCopies::keep`].
+#[derive(Clone, Copy, Debug, Default)]
+pub struct KeptShare {
+    /// The number of the copy, or 0 for a message that waits.
+    pub copy: u64,
+    /// How many older messages were dropped because there was no room.
+    pub dropped: u64,
+    /// Whether a run was sealed.
+    pub has_sealed: bool,
 }
 
 impl SharedCopies {
     pub(crate) fn new(context: Arc<ClusterContext>) -> SharedCopies {
-        SharedCopies {
-            table: Mutex::new(UnacknowledgedShares::new(context.config.max_shared_bytes)),
-            context,
-        }
+        let waiting = WaitingShares::new(context.blocks().clone());
+        let table =
+            Mutex::new(Table { held: UnacknowledgedShares::default(), waiting, due: BTreeSet::new() });
+        SharedCopies { context, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
     }
 
-    /// Keeps a copy of a message that `holder` gets for one of its members, or that waits for a node with a member.
-    /// Returns the number of the copy, and how many older copies were dropped because there was no room.
-    pub fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> (u64, u64) {
-        let (mut table, blocks) = (self.table.lock(), self.context.blocks());
-        table.limit_to(blocks.budget().memory);
-        let waiting = table.waiting.count() + usize::from(holder.is_none());
-        let kept = table.keep(kept, holder);
-        blocks.losses.note(
-            LossReason::Limit,
-            "shared subscriptions",
-            waiting.saturating_sub(table.waiting.count()) as u64,
-        );
-        kept
+    /// Keeps a copy of a message that `holder` gets for one of its members, or adds it to its group's backlog.
+    pub fn keep(&self, mut kept: SharedMessage, holder: Option<&ReplicaId>) -> KeptShare {
+        self.change(|Table { held, waiting, .. }| {
+            let mut result = KeptShare::default();
+            waiting.place(&mut kept);
+            match holder {
+                Some(holder) => result.copy = held.keep(kept, holder),
+                None => result.has_sealed = waiting.insert(kept),
+            }
+            while held.bytes() > self.context.blocks().budget().memory && held.drop_oldest() {
+                result.dropped += 1;
+            }
+            while self.is_limited() && held.bytes() + waiting.bytes() > self.context.config.max_shared_bytes {
+                if held.drop_oldest() {
+                    result.dropped += 1;
+                    continue;
+                }
+                let largest = waiting.backlogs().max_by_key(|(_, backlog)| backlog.bytes());
+                let Some(share) = largest.filter(|_| waiting.count() > 1).map(|(share, _)| share.clone())
+                else {
+                    break;
+                };
+                let lost = waiting.drop_oldest(&share) as u64;
+                self.context.blocks().losses.note(LossReason::Limit, &share.to_string(), lost);
+                result.dropped += lost;
+            }
+            result
+        })
+    }
+
+    /// Returns whether the operator has limited the messages that this node keeps.
+    pub fn is_limited(&self) -> bool {
+        self.context.config.max_shared_bytes < UNLIMITED
     }
 
     /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.
     pub fn unacknowledged_shares(&self) -> usize {
-        self.table.lock().count()
+        self.change(|table| table.held.count() + table.waiting.count())
+    }
+
+    /// Returns the memory of the copies, in bytes.
+    pub fn held_bytes(&self) -> usize {
+        self.held_bytes.load(Ordering::Relaxed)
+    }
+
+    /// Returns the replicas that have at least this many bytes of a group's messages.
+    pub fn loads(&self, share: &SubscriptionFilter, bytes: usize) -> Vec<(ReplicaId, GroupLoad)> {
+        if self.held_bytes() < bytes {
+            return Vec::new();
+        }
+        let table = self.table.lock();
+        let loads = table.held.loads(share).filter(|(_, load)| load.bytes >= bytes);
+        loads.map(|(holder, load)| (holder.clone(), load)).collect()
+    }
+
+    /// Returns whether any group has a backlog.
+    #[inline]
+    pub fn has_backlogs(&self) -> bool {
+        self.waiting.load(Ordering::Relaxed) > 0
+    }
+
+    /// Returns whether this group has a backlog.
+    pub fn has_backlog(&self, share: &SubscriptionFilter) -> bool {
+        self.has_backlogs() && self.table.lock().waiting.backlog(share).is_some()
+    }
+
+    /// Calls `work` with the backlogs of the groups.
+    pub fn with_backlogs<T>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
+        self.change(|table| work(&mut table.waiting))
+    }
+
+    /// Notes that members of a group may have room for its backlog.
+    pub fn note_room(&self, share: &SubscriptionFilter) {
+        if self.has_backlogs() {
+            self.change(|table| table.note_room(share));
+        }
+    }
+
+    /// Waits until a group may be due, or the first backlog has begun.
+    pub async fn changed(&self) {
+        self.wake.notified().await;
+    }
+
+    /// Takes the groups whose members may have room for their backlogs.
+    pub fn take_due(&self) -> BTreeSet<Arc<SubscriptionFilter>> {
+        std::mem::take(&mut self.table.lock().due)
     }
 
     /// Handles a report of another node on the messages that it got for its members.
     pub(crate) fn handle_share_report(&self, from: &ReplicaId, report: &ShareReport, now: Instant) {
         let mut returned = Vec::new();
-        let mut table = self.table.lock();
-        for &(copy, outcome) in &report.outcomes {
-            returned.extend(table.handle_report(from, copy, outcome));
-        }
-        drop(table);
+        self.change(|table| {
+            for &(copy, outcome) in &report.outcomes {
+                let Some(kept) = table.held.handle_report(from, copy, outcome) else { continue };
+                table.note_room(&kept.share);
+                returned.extend((outcome == ShareOutcome::Returned).then_some(kept));
+            }
+        });
         if !returned.is_empty() {
             self.context.host.share_again(returned, Some(from), now);
+        }
+    }
+
+    fn change<T>(&self, change: impl FnOnce(&mut Table) -> T) -> T {
+        let mut table = self.table.lock();
+        let was_due = !table.due.is_empty();
+        let result = change(&mut table);
+        self.held_bytes.store(table.held.bytes(), Ordering::Relaxed);
+        let count = table.waiting.count();
+        if (self.waiting.swap(count, Ordering::Relaxed) == 0 && count > 0)
+            || (!was_due && !table.due.is_empty())
+        {
+            self.wake.notify_one();
+        }
+        result
+    }
+}
+
+impl Table {
+    fn note_room(&mut self, share: &SubscriptionFilter) {
+        if self.waiting.count() > 0 && !self.due.contains(share) && self.waiting.backlog(share).is_some() {
+            self.due.insert(Arc::new(share.clone()));
         }
     }
 }
@@ -95,7 +210,7 @@ impl Cluster {
         let Some((replica, copy)) = portable.copy else { return DeliveryToken::local(share) };
         if replica == self.sets.me() {
             // The message came from this node, and the session that has arrived contains it. No copy is needed.
-            self.shared.table.lock().forget(copy);
+            self.shared.change(|table| table.held.take(copy));
             return DeliveryToken::local(share);
         }
         match self.context.peers.find(&replica.name) {
@@ -108,40 +223,31 @@ impl Cluster {
         }
     }
 
-    /// Chooses other members for messages whose node is gone, and tries again to find members for those that wait.
+    /// Chooses other members for messages whose node is gone.
     pub(crate) fn share_again(&self, now: Instant) {
-        let (holders, waiting): (Vec<ReplicaId>, Vec<Arc<SubscriptionFilter>>) = {
-            let table = self.shared.table.lock();
-            let waiting = table.waiting.shares().cloned().collect();
-            (table.holders().cloned().collect(), waiting)
-        };
+        let holders: Vec<ReplicaId> = self.shared.change(|Table { held, waiting, .. }| {
+            waiting.forget_idle(|share| held.loads(share).next().is_some());
+            held.holders().cloned().collect()
+        });
         for holder in holders {
             let kept = match self.sets.is_gone(&holder) {
                 true => {
-                    let held = self.shared.table.lock().take_held(&holder);
+                    let held = self.shared.change(|table| table.held.take_held(&holder));
                     if let Some(peer) = self.context.peers.find(&holder.name) {
                         peer.stream().revoke(|copy| held.contains_key(&copy));
                     }
                     held.into_values().collect()
                 }
                 false => match self.context.peers.find(&holder.name).map(|peer| peer.stream().take_lost()) {
-                    Some(lost) if !lost.is_empty() => self.shared.table.lock().take_copies(&holder, &lost),
+                    Some(lost) if !lost.is_empty() => {
+                        self.shared.change(|table| table.held.take_copies(&holder, &lost))
+                    }
                     _ => continue,
                 },
             };
             if !kept.is_empty() {
                 tracing::info!(%holder, messages = kept.len(), "shared messages go to other members");
                 self.context.host.share_again(kept, Some(&holder), now);
-            }
-        }
-        for share in waiting {
-            // As long as the oldest message finds no member, the others need not try.
-            let take = |count| self.shared.table.lock().take_waiting(&share, count);
-            let oldest = take(1);
-            let place = oldest.first().and_then(|message| message.waits_as);
-            self.context.host.share_again(oldest, None, now);
-            if self.shared.table.lock().waiting.first_for(&share) != place {
-                self.context.host.share_again(take(RETRIES - 1), None, now);
             }
         }
     }

@@ -1,170 +1,354 @@
-//! Messages of shared subscriptions that wait until a member can be reached. They are stored on the disk and on the
-//! keeper, so that they outlive the node.
+//! The backlogs of shared subscriptions: messages that wait until a member can be reached and has room. They are stored
+//! on the disk and on the keeper, so that they outlive the node.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::{SharedCopies, SharedMessage};
-use crate::cluster::host::{Confirm, Receipt};
+use super::message::{DiskPlace, GroupEntry, SharedMessage};
+use crate::backlog::{Backlog, Blocks, Item, Run, RunChanges, SavedRuns, interleave};
+use crate::machine::clock::Clocks;
 use crate::message::{OnDisk, Unneeded};
 use crate::topic::SubscriptionFilter;
 
-/// The waiting messages by their place in the order of publishing.
-#[derive(Debug, Default)]
-pub struct WaitingShares {
-    messages: BTreeMap<u64, SharedMessage>,
-    places: HashMap<Arc<SubscriptionFilter>, BTreeSet<u64>>,
-    /// The places of messages that are not on disk. `None` if the node stores nothing.
-    unsaved: Option<BTreeSet<u64>>,
-    /// The highest number of a message on disk.
-    last_saved: u64,
-    /// Messages on disk that wait no longer.
-    unneeded: Unneeded,
-}
+/// A group takes this many places at a time. Its numbers have few gaps then, which keeps its runs small.
+const PLACES: u64 = 1 << 16;
 
-/// The place on disk of a message that is on its way to another node. It is given up when that node has the message.
+/// The backlogs of all shared subscriptions.
 #[derive(Debug)]
-pub struct UntilConfirmed(#[expect(dead_code, reason = "it is only dropped")] OnDisk);
-
-impl UntilConfirmed {
-    /// Takes the place, if there is one. Returns the receipts that keep it.
-    pub fn receipt(on_disk: &mut OnDisk) -> impl Fn() -> Option<Receipt> + use<> {
-        let place = std::mem::take(on_disk);
-        let place = place.number().map(|_| Arc::new(UntilConfirmed(place)));
-        move || Some(Receipt { to: place.clone()?, slot: 0 })
-    }
+pub struct WaitingShares {
+    blocks: Arc<Blocks>,
+    groups: BTreeMap<Arc<SubscriptionFilter>, Group>,
+    /// No message has a higher place.
+    last_place: u64,
+    /// The number and the bytes of the messages in all backlogs.
+    size: (usize, usize),
+    /// `None` if the node stores nothing.
+    unsaved: Option<Unsaved>,
 }
 
-impl Confirm for UntilConfirmed {
-    fn confirm(&self, _receipts: &[Receipt], _now: Instant) {}
+#[derive(Debug, Default)]
+struct Group {
+    backlog: Backlog<GroupEntry>,
+    saved: SavedRuns,
+    free_places: Range<u64>,
+    /// When the backlog is dropped, unless the group has a member by then.
+    ends_at: Option<Instant>,
+}
+
+/// The changes since the last batch.
+#[derive(Debug, Default)]
+struct Unsaved {
+    /// Messages to write, by their numbers on disk. They may be on their way to another node by now.
+    added: BTreeMap<u64, SharedMessage>,
+    /// The numbers of messages that need not be on disk any more.
+    unneeded: Unneeded,
+    /// The last number that was given, and the last that may have been written.
+    last: u64,
+    last_written: u64,
+    /// The groups whose runs have changed.
+    groups: BTreeSet<Arc<SubscriptionFilter>>,
+    /// Entries that were sealed. They stay on disk until the batch with their run.
+    sealed: Vec<GroupEntry>,
+    /// Whether a new keeper needs all runs.
+    resends_runs: bool,
+}
+
+/// A change of the stored backlogs.
+pub enum ShareChange<'a> {
+    /// The message with this number is written, or removed.
+    Message(u64, Option<&'a SharedMessage>),
+    /// The runs of a shared subscription change.
+    Runs(&'a SubscriptionFilter, RunChanges),
+}
+
+/// The stored messages of one shared subscription.
+#[derive(Debug, Default)]
+pub struct StoredGroup {
+    /// The messages that are in no run, by their places, each with its number on disk.
+    pub loose: BTreeMap<u64, (u64, GroupEntry)>,
+    /// The runs, in order.
+    pub runs: Vec<Run>,
 }
 
 impl WaitingShares {
-    /// Adds a message. `place` must be free.
-    pub fn insert(&mut self, place: u64, message: SharedMessage) {
-        if let Some(unsaved) = &mut self.unsaved
-            && message.on_disk.number().is_none()
-        {
-            unsaved.insert(place);
-        }
-        self.places.entry(message.share.clone()).or_default().insert(place);
-        self.messages.insert(place, SharedMessage { waits_as: Some(place), ..message });
-    }
-
-    /// Removes the message at this place.
-    pub fn remove(&mut self, place: u64) -> Option<SharedMessage> {
-        let message = self.messages.remove(&place)?;
-        if let Some(places) = self.places.get_mut(&message.share) {
-            places.remove(&place);
-            if places.is_empty() {
-                self.places.remove(&message.share);
-            }
-        }
-        Some(message)
-    }
-
-    /// Returns the place of the oldest message.
-    pub fn first(&self) -> Option<u64> {
-        self.messages.first_key_value().map(|(place, _)| *place)
-    }
-
-    /// Returns the place of the oldest message for this shared subscription.
-    pub fn first_for(&self, share: &SubscriptionFilter) -> Option<u64> {
-        self.places.get(share)?.first().copied()
-    }
-
-    /// Returns the shared subscriptions for which messages wait.
-    pub fn shares(&self) -> impl Iterator<Item = &Arc<SubscriptionFilter>> {
-        self.places.keys()
+    pub fn new(blocks: Arc<Blocks>) -> WaitingShares {
+        WaitingShares { blocks, groups: BTreeMap::new(), last_place: 0, size: (0, 0), unsaved: None }
     }
 
     /// Returns the number of messages.
     pub fn count(&self) -> usize {
-        self.messages.len()
+        self.size.0
     }
 
-    /// Calls `save` with the number on disk of each message that has to be written, and of each that can be deleted.
-    pub fn save(&mut self, mut save: impl FnMut(u64, Option<&SharedMessage>)) {
-        for number in std::mem::take(&mut *self.unneeded.lock()) {
-            save(number, None);
+    /// Returns the memory that all messages would take, in bytes.
+    pub fn bytes(&self) -> usize {
+        self.size.1
+    }
+
+    /// Returns the backlog of a shared subscription, unless it is empty.
+    pub fn backlog(&self, share: &SubscriptionFilter) -> Option<&Backlog<GroupEntry>> {
+        self.groups.get(share).map(|group| &group.backlog).filter(|backlog| !backlog.is_empty())
+    }
+
+    /// Returns all backlogs that are not empty.
+    pub fn backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
+        self.groups
+            .iter()
+            .map(|(share, group)| (share, &group.backlog))
+            .filter(|(_, backlog)| !backlog.is_empty())
+    }
+
+    /// Gives a message the last place in its group, unless it has one.
+    pub fn place(&mut self, kept: &mut SharedMessage) {
+        if kept.entry.place == 0 {
+            kept.entry.place = self.next_place(&kept.share);
         }
-        for place in self.unsaved.as_mut().map(std::mem::take).unwrap_or_default() {
-            if let Some(message) = self.messages.get(&place) {
-                let number = message.on_disk.number().unwrap_or_else(|| {
-                    self.last_saved += 1;
-                    message.on_disk.set(self.last_saved, &self.unneeded);
-                    self.last_saved
-                });
-                save(number, Some(message));
+    }
+
+    fn next_place(&mut self, share: &Arc<SubscriptionFilter>) -> u64 {
+        let places = &mut self.groups.entry(share.clone()).or_default().free_places;
+        places.next().unwrap_or_else(|| {
+            let first = self.last_place + 1;
+            self.last_place += PLACES;
+            *places = first + 1..self.last_place + 1;
+            first
+        })
+    }
+
+    /// Changes the backlog of a group, and keeps the sums and the node's budget right.
+    pub fn change<T>(
+        &mut self,
+        share: &Arc<SubscriptionFilter>,
+        change: impl FnOnce(&mut Backlog<GroupEntry>) -> T,
+    ) -> T {
+        let Group { backlog, saved, .. } = self.groups.entry(share.clone()).or_default();
+        let rest = (self.size.0 - backlog.len(), self.size.1 - backlog.bytes());
+        let result = change(backlog);
+        self.size = (rest.0 + backlog.len(), rest.1 + backlog.bytes());
+        backlog.charge(&self.blocks);
+        if let Some(unsaved) = self.unsaved.as_mut().filter(|_| saved.is_behind(backlog)) {
+            unsaved.groups.insert(share.clone());
+        }
+        result
+    }
+
+    /// Adds a message at its place. Returns whether a run was sealed.
+    pub fn insert(&mut self, mut kept: SharedMessage) -> bool {
+        self.place(&mut kept);
+        let SharedMessage { share, mut entry } = kept;
+        if let Some(unsaved) = self.unsaved.as_mut().filter(|_| entry.on_disk.is_none()) {
+            unsaved.add(&share, &mut entry);
+        }
+        let run_bytes = self.blocks.budget().run_bytes();
+        // A run that was just loaded is within this window.
+        let window = 4 * run_bytes;
+        let is_long = self.change(&share, |backlog| {
+            backlog.insert_loose(vec![entry]);
+            backlog.has_run_to_seal(window, run_bytes)
+        });
+        is_long && self.seal(&share, window)
+    }
+
+    /// Seals a backlog but for its first `window` bytes. Returns `false` if it has to stay in memory for now.
+    pub fn seal(&mut self, share: &Arc<SubscriptionFilter>, window: usize) -> bool {
+        let blocks = self.blocks.clone();
+        if blocks.may_seal() {
+            let sealed =
+                self.change(share, |backlog| backlog.seal((0, window), &blocks, true, Clocks::read()));
+            if let Some(unsaved) = &mut self.unsaved {
+                unsaved.sealed.extend(sealed);
+            }
+        }
+        blocks.may_seal()
+    }
+
+    /// Removes the message at this place, because a member or another node has it now.
+    pub fn remove(&mut self, share: &Arc<SubscriptionFilter>, place: u64) {
+        self.change(share, |backlog| {
+            let is_first = backlog.loaded_from(0).next().is_some_and(|first| first.place == place);
+            if is_first {
+                return drop(backlog.pop());
+            }
+            // An older message has come back meanwhile. So may this one have, and then the backlog has it twice.
+            let mut is_found = false;
+            backlog.take_if(|entry| entry.place == place && !std::mem::replace(&mut is_found, true));
+            if !is_found {
+                backlog.retain_stubs(
+                    |run| (run.first()..=run.last()).contains(&place),
+                    |stub| stub.number != place,
+                );
+            }
+        });
+    }
+
+    /// Drops the oldest message of a group, or its oldest run. Returns the number of messages.
+    pub fn drop_oldest(&mut self, share: &Arc<SubscriptionFilter>) -> usize {
+        self.change(share, |backlog| {
+            let (before, first) = (backlog.len(), backlog.first_number().unwrap_or_default());
+            let run = backlog.unloaded_from(first).next().filter(|run| run.first() == first);
+            backlog.remove_through(run.map_or(first, Run::last), drop);
+            before - backlog.len()
+        })
+    }
+
+    /// Replaces a run by its messages. Returns `false` if the backlog does not have the run any more.
+    pub fn handle_loaded(
+        &mut self,
+        share: &Arc<SubscriptionFilter>,
+        run: &Run,
+        mut entries: Vec<GroupEntry>,
+    ) -> bool {
+        let is_needed =
+            self.backlog(share).and_then(|it| it.run_from(run.first())).is_some_and(|it| it.is(run));
+        if is_needed {
+            if let Some(unsaved) = &mut self.unsaved {
+                entries.iter_mut().for_each(|entry| unsaved.add(share, entry));
+            }
+            self.change(share, |backlog| {
+                backlog.retain_stubs(|it| it.is(run), |_| false);
+                backlog.insert_loose(entries);
+            });
+        }
+        is_needed
+    }
+
+    /// Notes that a group has a member.
+    pub fn note_member(&mut self, share: &SubscriptionFilter) {
+        self.groups.get_mut(share).into_iter().for_each(|group| group.ends_at = None);
+    }
+
+    /// Notes that a group has no member. Its backlog is dropped at `ends_at`, unless an earlier call has said when.
+    pub fn note_no_member(&mut self, share: &Arc<SubscriptionFilter>, ends_at: Instant, now: Instant) {
+        if self.groups.get_mut(share).is_some_and(|group| *group.ends_at.get_or_insert(ends_at) <= now) {
+            self.change(share, |backlog| backlog.remove_through(u64::MAX - 1, drop));
+            self.note_member(share);
+        }
+    }
+
+    /// Keeps a group's backlog at least until then, because this node may not know its members yet.
+    pub fn await_member(&mut self, share: &SubscriptionFilter, until: Instant) {
+        self.groups
+            .get_mut(share)
+            .into_iter()
+            .for_each(|group| group.ends_at = group.ends_at.max(Some(until)));
+    }
+
+    /// Forgets the groups that have nothing here, and for which `is_in_use` returns `false`.
+    pub fn forget_idle(&mut self, is_in_use: impl Fn(&SubscriptionFilter) -> bool) {
+        self.groups.retain(|share, it| {
+            !it.backlog.is_empty() || it.saved.iter().next().is_some() || is_in_use(share)
+        });
+    }
+
+    /// Appends the messages that another node has had for a group.
+    pub fn adopt(&mut self, share: &Arc<SubscriptionFilter>, stored: StoredGroup) {
+        let mut items =
+            interleave(stored.loose.into_values().map(|(_, entry)| entry), stored.runs).peekable();
+        while let Some(item) = items.next() {
+            match item {
+                Item::Loose(entry) => {
+                    _ = self.insert(SharedMessage::new(entry.message, share.clone(), entry.key))
+                }
+                Item::Stub(first) => {
+                    let mut stubs = first.with_following(&mut items);
+                    stubs.iter_mut().for_each(|stub| stub.number = self.next_place(share));
+                    self.change(share, |backlog| backlog.push_stubs(stubs));
+                }
             }
         }
     }
 
-    /// Returns how many messages [`WaitingShares::save`] would report, or a few more.
-    pub fn unsaved(&self) -> usize {
-        self.unneeded.lock().len() + self.unsaved.as_ref().map_or(0, BTreeSet::len)
+    /// Restores a group's messages from before a restart. Call this before any message gets a place.
+    pub fn restore(&mut self, share: &Arc<SubscriptionFilter>, StoredGroup { loose, runs }: StoredGroup) {
+        let last = loose.keys().copied().chain(runs.iter().map(Run::last)).max();
+        self.last_place = self.last_place.max(last.unwrap_or_default());
+        let unsaved = self.unsaved.get_or_insert_default();
+        let entries = loose
+            .into_values()
+            .map(|(number, entry)| GroupEntry { on_disk: Some(unsaved.restore(number)), ..entry });
+        let entries = entries.collect();
+        self.groups.entry(share.clone()).or_default().saved = SavedRuns::of(&runs);
+        self.change(share, |backlog| {
+            runs.into_iter().for_each(|run| backlog.insert_run(run));
+            backlog.insert_loose(entries);
+        });
     }
 
-    /// Notes from now on which messages are not on disk.
+    /// Removes this number from the disk with the next batch.
+    pub fn discard(&mut self, number: u64) {
+        drop(self.unsaved.get_or_insert_default().restore(number));
+    }
+
+    /// Notes from now on what is not on disk.
     pub fn begin_saving(&mut self) {
         self.unsaved.get_or_insert_default();
     }
 
     /// Notes that all messages are to be written again.
-    fn begin_resend(&mut self) {
-        self.unsaved = Some(self.messages.keys().copied().collect());
+    pub fn begin_resend(&mut self) {
+        let unsaved = self.unsaved.get_or_insert_default();
+        for (share, group) in &mut self.groups {
+            group.backlog.loose_mut(0).for_each(|entry| unsaved.add(share, entry));
+        }
+        unsaved.groups.extend(self.groups.keys().cloned());
+        unsaved.resends_runs = true;
     }
 
-    /// Returns the place on disk of a message from before a restart.
-    fn restore_place(&mut self, number: u64) -> OnDisk {
-        self.last_saved = self.last_saved.max(number);
-        let on_disk = OnDisk::default();
-        on_disk.set(number, &self.unneeded);
-        on_disk
+    /// Returns about how many changes [`WaitingShares::save`] would report.
+    pub fn unsaved(&self) -> usize {
+        self.unsaved.as_ref().map_or(0, |it| it.unneeded.lock().len() + it.added.len() + it.groups.len())
+    }
+
+    /// Reports the changes since the last call.
+    pub fn save(&mut self, mut save: impl FnMut(ShareChange<'_>)) {
+        let Some(unsaved) = &mut self.unsaved else { return };
+        unsaved.sealed = Vec::new();
+        for number in std::mem::take(&mut *unsaved.unneeded.lock()) {
+            unsaved.added.remove(&number);
+            if number <= unsaved.last_written {
+                save(ShareChange::Message(number, None));
+            }
+        }
+        unsaved.last_written = unsaved.last;
+        for (number, kept) in std::mem::take(&mut unsaved.added) {
+            save(ShareChange::Message(number, Some(&kept)));
+        }
+        let resends_runs = std::mem::take(&mut unsaved.resends_runs);
+        for share in std::mem::take(&mut unsaved.groups) {
+            let Some(Group { backlog, saved, .. }) = self.groups.get_mut(&share) else { continue };
+            let mut changes = saved.update(backlog);
+            if resends_runs {
+                changes.added = saved.iter().cloned().collect();
+            }
+            save(ShareChange::Runs(&share, changes));
+        }
     }
 }
 
-impl SharedCopies {
-    /// See [`WaitingShares::save`].
-    pub fn save_waiting_shares(&self, save: impl FnMut(u64, Option<&SharedMessage>)) {
-        self.table.lock().waiting.save(save);
+impl Unsaved {
+    /// Notes that a message is to be written, and gives it a number on disk unless it has one.
+    fn add(&mut self, share: &Arc<SubscriptionFilter>, entry: &mut GroupEntry) {
+        let number = entry.on_disk.as_ref().and_then(|place| place.0.number()).unwrap_or_else(|| {
+            self.last += 1;
+            entry.on_disk = Some(self.place_with(self.last));
+            self.last
+        });
+        let entry = GroupEntry::new(entry.message.clone(), entry.key, entry.place);
+        self.added.insert(number, SharedMessage { share: share.clone(), entry });
     }
 
-    /// See [`WaitingShares::unsaved`].
-    pub fn unsaved_shares(&self) -> usize {
-        self.table.lock().waiting.unsaved()
+    /// Returns the place of a message that an earlier start has written.
+    fn restore(&mut self, number: u64) -> Arc<DiskPlace> {
+        self.last = self.last.max(number);
+        self.last_written = self.last;
+        self.place_with(number)
     }
 
-    /// Saves waiting messages from now on.
-    pub fn begin_saving(&self) {
-        self.table.lock().waiting.begin_saving();
-    }
-
-    /// Notes that a new keeper has none of the waiting messages.
-    pub fn begin_resend(&self) {
-        self.table.lock().waiting.begin_resend();
-    }
-
-    /// Takes over the waiting messages of a lost node.
-    pub fn adopt_waiting_shares(&self, waiting: Vec<SharedMessage>, now: Instant) {
-        let group_unknown_until = Some(now + self.context.config.gossip.forget_after);
-        for message in waiting {
-            self.table.lock().keep(SharedMessage { group_unknown_until, ..message }, None);
-        }
-    }
-
-    /// Restores the messages from before a restart, with their numbers on disk.
-    pub fn restore_waiting_shares(&self, waiting: Vec<(u64, Option<SharedMessage>)>, now: Instant) {
-        // The other nodes have forgotten the members by then, if those are still away.
-        let group_unknown_until = Some(now + self.context.config.gossip.forget_after);
-        let mut table = self.table.lock();
-        for (number, message) in waiting {
-            // Without a message, this deletes the number.
-            let on_disk = table.waiting.restore_place(number);
-            if let Some(message) = message {
-                table.keep(SharedMessage { on_disk, group_unknown_until, ..message }, None);
-            }
-        }
+    fn place_with(&self, number: u64) -> Arc<DiskPlace> {
+        let on_disk = OnDisk::default();
+        on_disk.set(number, &self.unneeded);
+        Arc::new(DiskPlace(on_disk))
     }
 }

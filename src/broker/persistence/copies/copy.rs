@@ -16,6 +16,7 @@ use crate::backlog::{BlockRef, Blocks, Run};
 use crate::broker::handover::{SessionHead, SessionImage};
 use crate::broker::persistence::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
 use crate::broker::persistence::sessions::RUNS;
+use crate::broker::persistence::shares::SHARED_RUNS;
 use crate::broker::sessions::Ancestry;
 use crate::cluster::copies::{CopyHead, Outdated};
 use crate::message::Message;
@@ -65,7 +66,7 @@ impl Copy {
     /// Gives a key a value, or removes it. With `is_new`, the change belongs to the last batch.
     pub fn set(&mut self, key: Box<[u8]>, value: Option<&[u8]>, is_new: bool, blocks: &Blocks) {
         let Some((&place, within)) = key.split_first() else { return };
-        if [RUNS, BUFFERED_RUNS, INHERITED_RUNS].map(place_of).contains(&place) {
+        if [RUNS, BUFFERED_RUNS, INHERITED_RUNS, SHARED_RUNS].map(place_of).contains(&place) {
             self.set_run(key.clone(), value, blocks);
         }
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));

@@ -18,7 +18,7 @@ use super::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
 use super::positions::POSITIONS;
 use super::sessions::RUNS;
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS};
-use super::shares::SHARES;
+use super::shares::{SHARED_RUNS, SHARES};
 use super::wills::{SavedWill, WILLS};
 use crate::broker::handover::SessionHead;
 use crate::cluster::copies::CopyScope;
@@ -37,7 +37,7 @@ const ONLY_WILLS: &[u8] = &[];
 
 /// The tables that are copied to another node. A change names its table by the index here, and link protocol 4 knows
 /// the first seven. Retained messages are not copied, because every node has them.
-const TABLES: [Table; 17] = [
+const TABLES: [Table; 18] = [
     SESSIONS,
     PROGRESS,
     QUEUED,
@@ -55,6 +55,7 @@ const TABLES: [Table; 17] = [
     BUFFERED_RUNS,
     INHERITED_RUNS,
     BLOCKS,
+    SHARED_RUNS,
 ];
 
 /// A change as it is sent: the index of its table in [`TABLES`], the key, and the value. Without a value, the key is

@@ -9,7 +9,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 use super::super::batches::BATCHES;
 use super::super::entries::write;
 use super::super::forwards::{BUFFERED, INHERITED, SavedBuffered, read_buffered_key, read_inherited_key};
-use super::super::shares::{SHARES, SavedShare};
+use super::super::shares::{SHARED_RUNS, SHARES, StoredGroups};
 use super::super::wills::{SavedWill, WILLS};
 use super::super::{Clocks, DELAYED, SavedDelayed};
 use super::PUBLISHED;
@@ -29,6 +29,7 @@ use crate::cluster::forward::Forwards;
 use crate::cluster::forward::StreamName;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::origin_of;
+use crate::cluster::shared::WaitingShares;
 use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::session::image::Accept;
@@ -297,10 +298,12 @@ impl Broker {
         let (delayed, shares) = {
             let kept = self.storage.copies.lock();
             let Some(copy) = kept.get(id) else { return };
-            let shares = copy.numbered(SHARES).filter_map(|(_, saved): (_, SavedShare)| {
-                saved.to_shared(Arc::new(copy.message(saved.message, clocks)?))
-            });
-            (copy.numbered::<SavedDelayed>(DELAYED).collect::<Vec<_>>(), shares.collect::<Vec<_>>())
+            let mut shares = StoredGroups::default();
+            for (key, value) in copy.values(SHARES, &[]) {
+                shares.add_message(key, value, |number| copy.message(number, clocks).map(Arc::new));
+            }
+            copy.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run.clone()));
+            (copy.numbered::<SavedDelayed>(DELAYED).collect::<Vec<_>>(), shares)
         };
         let delayed_through = delayed.last().map_or(0, |(number, _)| *number);
         for (_, SavedDelayed { due_ms, message }) in delayed {
@@ -309,7 +312,9 @@ impl Broker {
                 self.delayed.adopt(left, PortableMessage::of(&message, clocks.now), clocks.now);
             }
         }
-        self.context.cluster.get().inspect(|cluster| cluster.shared.adopt_waiting_shares(shares, clocks.now));
+        if let Some(cluster) = self.context.cluster.get() {
+            shares.install(cluster, WaitingShares::adopt, clocks.now);
+        }
         let mut kept = self.storage.copies.lock();
         for child in kept.children(id) {
             match kept.get(child).is_some_and(|child| child.head.is_arriving) {

@@ -1,0 +1,122 @@
+//! The choice among the members that a group has on this node.
+
+use std::sync::Arc;
+
+use super::room::Room;
+use crate::broker::batch::Batch;
+use crate::broker::publish::{Occasion, Skipped, Subscriber, deliver_copy};
+use crate::broker::{Broker, Permissions};
+use crate::codec::packet::QoS;
+use crate::message::DeliveryToken;
+use crate::router::{Choice, ShareGroup, ShareMember};
+use crate::session::frames::Frames;
+use crate::session::{Delivered, DropReason, Session};
+
+/// A message for one group.
+pub(super) struct Offer<'a, 'f> {
+    permissions: &'a Permissions,
+    pub frames: &'a mut Frames<'f>,
+    pub choice: Choice,
+    token: &'a Arc<DeliveryToken>,
+    batch: &'a mut Batch,
+    /// Only members with room get the message.
+    pub room: Room,
+    /// Whether a member was skipped because it may not read the message.
+    pub is_denied: bool,
+    /// Whether a member was skipped because it has no room.
+    pub is_full: bool,
+}
+
+impl<'a, 'f> Offer<'a, 'f> {
+    pub fn new(
+        broker: &'a Broker,
+        frames: &'a mut Frames<'f>,
+        key: u64,
+        token: &'a Arc<DeliveryToken>,
+        room: Room,
+        batch: &'a mut Batch,
+    ) -> Self {
+        let (permissions, choice) = (&broker.permissions, broker.shares.choice(key));
+        Offer { permissions, frames, choice, token, batch, room, is_denied: false, is_full: false }
+    }
+
+    /// Gives the message to the member whose turn it is, or to the next one that can take it now. If none can, it waits
+    /// with one that has room. If the strategy names a certain member, it waits there at once.
+    pub fn give_connected(&mut self, group: &ShareGroup<Subscriber>) -> Result<(), DropReason> {
+        let members = &group.connected;
+        if members.is_empty() {
+            return Err(DropReason::Offline);
+        }
+        let first = group.choose_member(self.choice, members);
+        let in_turn = || members[first..].iter().chain(&members[..first]);
+        let is_firm = self.choice.is_firm();
+        if !is_firm && self.give(in_turn(), Session::is_ready_for, DropReason::Offline).is_ok() {
+            return Ok(());
+        }
+        self.queue(in_turn(), |session, _| session.negotiated().is_some(), is_firm)
+    }
+
+    /// Queues the message in a session without a connection. This is the session that was disconnected last, which may
+    /// have older messages, unless the strategy names another.
+    pub fn give_offline(&mut self, group: &ShareGroup<Subscriber>) -> Result<(), DropReason> {
+        let members = &group.offline;
+        if members.is_empty() {
+            return Err(DropReason::Offline);
+        }
+        let first =
+            if self.choice.is_firm() { group.choose_member(self.choice, members) } else { members.len() - 1 };
+        let in_turn = members[..=first].iter().rev().chain(members[first + 1..].iter().rev());
+        self.queue(in_turn, |_, qos| qos > QoS::AtMostOnce, true)
+    }
+
+    /// Like [`Offer::give`], for members with room. With `is_firm`, no member comes after one that has none.
+    fn queue<'m>(
+        &mut self,
+        members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
+        is_fit: fn(&Session, QoS) -> bool,
+        is_firm: bool,
+    ) -> Result<(), DropReason> {
+        let mut reason = DropReason::Offline;
+        for member in members {
+            if !self.room.is_in(&member.subscriber.lock().session) {
+                self.is_full = true;
+                if is_firm {
+                    break;
+                }
+                continue;
+            }
+            match self.give(std::iter::once(member), is_fit, reason) {
+                Ok(()) => return Ok(()),
+                Err(why) => reason = why,
+            }
+        }
+        Err(reason)
+    }
+
+    /// Gives the message to the first of these members that `is_fit` accepts and whose limits allow it. The error is the
+    /// reason of the last member that dropped it, or else `reason`.
+    fn give<'m>(
+        &mut self,
+        members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
+        is_fit: fn(&Session, QoS) -> bool,
+        mut reason: DropReason,
+    ) -> Result<(), DropReason> {
+        let (permissions, occasion) = (self.permissions, Occasion::Shared(self.token, is_fit));
+        for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
+            match deliver_copy(
+                permissions,
+                client,
+                client.lock(),
+                subscription,
+                occasion,
+                self.frames,
+                self.batch,
+            ) {
+                Ok(Delivered::Dropped(why)) => reason = why,
+                Ok(_) => return Ok(()),
+                Err(skipped) => self.is_denied |= skipped == Skipped::Denied,
+            }
+        }
+        Err(reason)
+    }
+}

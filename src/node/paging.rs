@@ -1,0 +1,58 @@
+//! The tasks that bring backlogs from the disk to their receivers.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::task::JoinSet;
+
+use crate::broker::Broker;
+use crate::cluster::Cluster;
+use crate::machine::clock;
+
+/// The time between two offers of all backlogs of groups, which finds members that have come within reach.
+const REVIEW_EVERY: Duration = Duration::from_millis(100);
+
+/// Reads the runs that clients wait for.
+pub(super) async fn load_runs(broker: Arc<Broker>) {
+    let mut loads = JoinSet::new();
+    loop {
+        for (client, run) in broker.context.loads.next().await {
+            let broker = broker.clone();
+            loads.spawn(async move {
+                let loaded = broker.context.blocks.load(run).await;
+                client.upgrade().inspect(|client| broker.handle_loaded(client, &loaded));
+            });
+        }
+        while loads.try_join_next().is_some() {}
+    }
+}
+
+/// Gives the backlogs of shared subscriptions to their members.
+pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
+    let (shared, mut loads, mut next_review) = (&cluster.shared, JoinSet::new(), clock::now());
+    loop {
+        match shared.has_backlogs() {
+            true => _ = tokio::time::timeout_at(next_review.into(), shared.changed()).await,
+            false => shared.changed().await,
+        }
+        let (mut due, began) = (shared.take_due(), clock::now());
+        if began >= next_review {
+            shared.with_backlogs(|it| due.extend(it.backlogs().map(|(share, _)| share.clone())));
+        }
+        for share in due {
+            if let Some(run) = broker.give_backlog(&share, clock::now()) {
+                let broker = broker.clone();
+                loads.spawn(async move {
+                    broker.handle_group_loaded(&share, &broker.context.blocks.load(run).await)
+                });
+            }
+            tokio::task::consume_budget().await;
+        }
+        if began >= next_review {
+            // With many groups, the review may take a tenth of all time.
+            next_review = clock::now() + REVIEW_EVERY.max(10 * clock::since(began));
+        }
+        while loads.try_join_next().is_some() {}
+        tokio::task::yield_now().await;
+    }
+}
