@@ -1,8 +1,11 @@
 //! Changes that are written to a state file in one batch.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use bytes::Bytes;
+
+use super::Key;
 
 /// A named group of keys in a state file. The name has at most 255 bytes, and does not begin with `#`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,7 +20,7 @@ pub struct Changes {
     blocks: BTreeMap<u64, Option<Bytes>>,
 }
 
-type Values = BTreeMap<Box<[u8]>, Option<Vec<u8>>>;
+type Values = BTreeMap<Key, Option<Vec<u8>>>;
 
 impl Changes {
     /// Gives the key a value.
@@ -64,7 +67,10 @@ impl Changes {
     /// Adds later changes.
     pub fn append(&mut self, later: Changes) {
         for (table, values) in later.tables {
-            self.tables.entry(table).or_default().extend(values);
+            match self.tables.entry(table) {
+                Entry::Vacant(free) => _ = free.insert(values),
+                Entry::Occupied(earlier) => earlier.into_mut().extend(values),
+            }
         }
         self.blocks.extend(later.blocks);
     }

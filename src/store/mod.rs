@@ -17,6 +17,7 @@ mod engine;
 mod format;
 mod fsync;
 mod identity;
+mod key;
 mod log;
 mod names;
 mod overlay;
@@ -38,6 +39,7 @@ pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::Sync;
 pub use fsync::Fsync;
 pub use identity::{KnownPeer, StoredIdentity};
+pub use key::Key;
 pub use state_file::StateFile;
 
 /// The reason why a data directory cannot be used.

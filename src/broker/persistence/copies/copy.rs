@@ -23,6 +23,7 @@ use crate::message::Message;
 use crate::session::image::{Accept, MessageImage, MessageProgress};
 use crate::session::pending_replays::StreamPosition;
 use crate::session::version::Version;
+use crate::store::Key;
 use crate::store::Table;
 
 /// The copied state of one node.
@@ -30,9 +31,12 @@ use crate::store::Table;
 pub struct Copy {
     pub head: CopyHead,
     /// The values by the index of their table, followed by their key.
-    values: BTreeMap<Box<[u8]>, Box<[u8]>>,
+    values: BTreeMap<Key, Value>,
+    /// The keys that have got a value, and those that the disk has to remove, since the last batch for it. Most messages
+    /// come and go between two of these batches, and are never written. `None` without a disk.
+    unwritten: Option<(Vec<Key>, Vec<Key>)>,
     /// The runs among the values, with references to their blocks.
-    runs: BTreeMap<Box<[u8]>, Run>,
+    runs: BTreeMap<Key, Run>,
     /// The blocks of these that were missing at some time.
     missing: Vec<u64>,
     /// The number of the session and its claim, by client identifier.
@@ -44,16 +48,25 @@ pub struct Copy {
     last_removal: u64,
 }
 
+#[derive(Debug)]
+struct Value {
+    bytes: Box<[u8]>,
+    /// Whether the disk has the key, and whether it has this value.
+    is_on_disk: bool,
+    is_written: bool,
+}
+
 /// Returns the key under which a copy has a key of a table.
-pub fn key_in(table: Table, key: &[u8]) -> Box<[u8]> {
-    [&[place_of(table)], key].concat().into()
+pub fn key_in(table: Table, key: &[u8]) -> Key {
+    Key::joined(&[place_of(table)], key)
 }
 
 impl Copy {
-    pub fn new(head: CopyHead) -> Copy {
+    pub fn new(head: CopyHead, has_disk: bool) -> Copy {
         Copy {
             head,
             values: BTreeMap::new(),
+            unwritten: has_disk.then(Default::default),
             runs: BTreeMap::new(),
             missing: Vec::new(),
             clients: BTreeMap::new(),
@@ -64,38 +77,63 @@ impl Copy {
     }
 
     /// Gives a key a value, or removes it. With `is_new`, the change belongs to the last batch.
-    pub fn set(&mut self, key: Box<[u8]>, value: Option<&[u8]>, is_new: bool, blocks: &Blocks) {
+    pub fn set(&mut self, key: Key, value: Option<&[u8]>, is_new: bool, blocks: &Blocks) {
         let Some((&place, within)) = key.split_first() else { return };
-        if [RUNS, BUFFERED_RUNS, INHERITED_RUNS, SHARED_RUNS].map(place_of).contains(&place) {
+        if const { [place_of(RUNS), place_of(BUFFERED_RUNS), place_of(INHERITED_RUNS), place_of(SHARED_RUNS)] }.contains(&place) {
             self.set_run(key.clone(), value, blocks);
         }
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
-        if place == place_of(BATCHES) && *within == write(&self.head.of) {
+        if place == const { place_of(BATCHES) } && *within == write(&self.head.of) {
             let batch = value.and_then(|value| postcard::from_bytes(value).ok());
             // Earlier batches are not known here.
             if self.batch.is_none() {
                 self.last_removal = batch.unwrap_or(u64::MAX);
             }
             self.batch = batch;
-        } else if let Some(session) = session.filter(|_| place <= place_of(QUEUED) || place == place_of(RUNS))
+        } else if let Some(session) =
+            session.filter(|_| place <= const { place_of(QUEUED) } || place == const { place_of(RUNS) })
         {
             if let Some(batch) = self.batch.filter(|_| is_new) {
                 self.changed.insert(session, batch);
             }
-            if place == place_of(SESSIONS) {
+            if place == const { place_of(SESSIONS) } {
                 self.note_session(session, value);
             } else if value.is_none() && !self.values.contains_key(&key_in(SESSIONS, &session.to_be_bytes()))
             {
                 self.changed.remove(&session);
             }
         }
-        match value {
-            Some(value) => drop(self.values.insert(key, value.into())),
-            None => drop(self.values.remove(&key)),
+        let Some(bytes) = value else {
+            if self.values.remove(&key).is_some_and(|former| former.is_on_disk) {
+                self.unwritten.iter_mut().for_each(|(_, removed)| removed.push(key.clone()));
+            }
+            return;
+        };
+        let new = Value { bytes: Box::default(), is_on_disk: !is_new, is_written: true };
+        let value = self.values.entry(key.clone()).or_insert(new);
+        value.bytes = bytes.into();
+        if is_new && std::mem::take(&mut value.is_written) {
+            self.unwritten.iter_mut().for_each(|(added, _)| added.push(key.clone()));
         }
     }
 
-    fn set_run(&mut self, key: Box<[u8]>, value: Option<&[u8]>, blocks: &Blocks) {
+    /// Calls `write` with the changes since the last call.
+    pub fn take_unwritten(&mut self, mut write: impl FnMut(&[u8], Option<&[u8]>)) {
+        let Some((added, removed)) = self.unwritten.as_mut().map(std::mem::take) else { return };
+        removed.iter().for_each(|key| write(key, None));
+        let mut take = |key: &Key, value: &mut Value| {
+            if !std::mem::replace(&mut value.is_written, true) {
+                value.is_on_disk = true;
+                write(key, Some(&value.bytes));
+            }
+        };
+        if added.len() > self.values.len() {
+            return self.values.iter_mut().for_each(|(key, value)| take(key, value));
+        }
+        added.iter().for_each(|key| self.values.get_mut(key).into_iter().for_each(|value| take(key, value)));
+    }
+
+    fn set_run(&mut self, key: Key, value: Option<&[u8]>, blocks: &Blocks) {
         let Some(run) = value.and_then(|value| postcard::from_bytes::<Run>(value).ok()?.link(blocks)) else {
             return drop(self.runs.remove(&key));
         };
@@ -119,7 +157,7 @@ impl Copy {
         self.runs_with(key_in(table, prefix))
     }
 
-    fn runs_with(&self, prefix: Box<[u8]>) -> impl Iterator<Item = (&[u8], &Run)> {
+    fn runs_with(&self, prefix: Key) -> impl Iterator<Item = (&[u8], &Run)> {
         let from = self.runs.range(prefix.clone()..);
         from.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(key, run)| (&key[1..], run))
     }
@@ -142,7 +180,7 @@ impl Copy {
     }
 
     fn value(&self, table: Table, key: &[u8]) -> Option<&[u8]> {
-        self.values.get(&key_in(table, key)).map(|value| &**value)
+        self.values.get(&key_in(table, key)).map(|value| &*value.bytes)
     }
 
     fn read<T: DeserializeOwned>(&self, table: Table, key: &[u8]) -> Option<T> {
@@ -153,14 +191,15 @@ impl Copy {
     pub fn values(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
         let prefix = key_in(table, prefix);
         let from = self.values.range(prefix.clone()..);
-        from.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(key, value)| (&key[1..], &**value))
+        from.take_while(move |(key, _)| key.starts_with(&prefix))
+            .map(|(key, value)| (&key[1..], &*value.bytes))
     }
 
     /// Returns all keys and values after this key, each with the index of its table.
     pub fn after(&self, key: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
         self.values
             .range::<[u8], _>((Bound::Excluded(key), Bound::Unbounded))
-            .map(|(key, value)| (&**key, &**value))
+            .map(|(key, value)| (&**key, &*value.bytes))
     }
 
     pub fn has(&self, table: Table) -> bool {
@@ -200,7 +239,7 @@ impl Copy {
     }
 
     /// Returns the keys of a client's session.
-    pub fn keys_of(&self, client: &str) -> Vec<Box<[u8]>> {
+    pub fn keys_of(&self, client: &str) -> Vec<Key> {
         let Some(key) = self.clients.get(client).map(|(number, _)| number.to_be_bytes()) else {
             return Vec::new();
         };

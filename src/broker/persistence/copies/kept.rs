@@ -20,6 +20,7 @@ use crate::broker::persistence::entries::read_number;
 use crate::cluster::copies::{Copied, CopyHead, CopyId, CopyStage, KeptCopy};
 use crate::cluster::host::MalformedSession;
 use crate::cluster::origin_of;
+use crate::store::Key;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
 /// The bytes of copies that are passed on with one batch.
@@ -37,7 +38,7 @@ pub struct Kept {
     copies: BTreeMap<CopyId, Copy>,
     /// The copies that are passed on, each with the last key that was sent if there are more.
     passed: BTreeMap<CopyId, Option<Box<[u8]>>>,
-    /// The changes for the disk, if there is one.
+    /// The changes for the disk, if there is one, without those that each copy notes itself.
     for_disk: Option<Changes>,
     /// The changes for the keeper, encoded.
     for_keeper: Vec<u8>,
@@ -62,7 +63,7 @@ impl CopiedStates {
         state.for_each(KEPT, |key, value| {
             match key.split_first_chunk().map(|(id, key)| (u64::from_be_bytes(*id), key)) {
                 Some((id, [])) if let Ok(head) = postcard::from_bytes(value) => {
-                    drop(kept.copies.insert(id, Copy::new(head)))
+                    drop(kept.copies.insert(id, Copy::new(head, true)))
                 }
                 Some((id, key)) if let Some(copy) = kept.copies.get_mut(&id) => {
                     copy.set(key.into(), Some(value), false, &kept.blocks)
@@ -93,7 +94,8 @@ impl CopiedStates {
         if fills && is_filling {
             kept.fill();
         }
-        let for_disk = kept.for_disk.as_mut().map(std::mem::take).unwrap_or_default();
+        let mut for_disk = kept.for_disk.as_mut().map(std::mem::take).unwrap_or_default();
+        kept.copies.iter_mut().for_each(|(id, copy)| take_unwritten(*id, copy, &mut for_disk));
         (for_disk, std::mem::take(&mut kept.for_keeper), is_filling)
     }
 }
@@ -178,15 +180,15 @@ impl Kept {
             bytes = rest;
         }
         // The new blocks come first, so that their runs do not ask for them.
-        let new = changes.extract_if(.., |change| change.0 == place_of(BLOCKS));
+        let new = changes.extract_if(.., |change| change.0 == const { place_of(BLOCKS) });
         let new = new.filter_map(|Change(_, name, bytes)| {
             Some(self.blocks.insert(read_number(name)?, Bytes::copy_from_slice(bytes?)))
         });
         let _kept_meanwhile: Vec<BlockRef> = new.collect();
         for Change(place, key, value) in changes {
-            match place == place_of(KEPT) {
+            match place == const { place_of(KEPT) } {
                 true => self.apply_passed(id, key, value),
-                false => self.set(id, [&[place], key].concat().into(), value),
+                false => self.set(id, Key::joined(&[place], key), value),
             }
         }
         Ok(true)
@@ -209,29 +211,19 @@ impl Kept {
         }
     }
 
-    /// Notes a change of a copy for the disk, and for the keeper if the copy is passed on.
-    fn note(&mut self, id: CopyId, key: &[u8], value: Option<&[u8]>) {
-        let is_passed = self.passed.contains_key(&id);
-        if is_passed || self.for_disk.is_some() {
-            let key = [&id.to_be_bytes(), key].concat();
-            self.for_disk.iter_mut().for_each(|changes| changes.set(KEPT, &key, value.map(<[u8]>::to_vec)));
-            if is_passed {
-                append(&mut self.for_keeper, KEPT, &key, value);
-            }
-        }
-    }
-
     /// Gives a key of a copy a value, or removes it.
-    pub fn set(&mut self, id: CopyId, key: Box<[u8]>, value: Option<&[u8]>) {
-        if self.copies.contains_key(&id) {
-            self.note(id, &key, value);
-            self.copies.entry(id).and_modify(|copy| copy.set(key, value, true, &self.blocks));
+    pub fn set(&mut self, id: CopyId, key: Key, value: Option<&[u8]>) {
+        if let Some(copy) = self.copies.get_mut(&id) {
+            if self.passed.contains_key(&id) {
+                append(&mut self.for_keeper, KEPT, &Key::joined(&id.to_be_bytes(), &key), value);
+            }
+            copy.set(key, value, true, &self.blocks);
         }
     }
 
     fn set_head(&mut self, id: CopyId, head: CopyHead) {
         self.for_disk.iter_mut().for_each(|changes| changes.put(KEPT, &id.to_be_bytes(), write(&head)));
-        let copy = self.copies.entry(id).or_insert_with(|| Copy::new(head.clone()));
+        let copy = self.copies.entry(id).or_insert_with(|| Copy::new(head.clone(), self.for_disk.is_some()));
         copy.head = head;
         self.pass_head(id);
     }
@@ -307,7 +299,7 @@ impl Kept {
         self.copies.get(&id).inspect(|copy| self.blocks.lend(copy.blocks(&[]).map(BlockRef::name)));
         let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&key_in(*table, &[])));
         let all = self.copies.get(&id).into_iter().flat_map(|copy| copy.after(&[]));
-        let keys: Vec<Box<[u8]>> = all.map(|(key, _)| key).filter(|key| !stays(key)).map(Box::from).collect();
+        let keys: Vec<Key> = all.map(|(key, _)| key).filter(|key| !stays(key)).map(Key::from).collect();
         keys.into_iter().for_each(|key| self.set(id, key, None));
     }
 
@@ -334,12 +326,21 @@ impl Kept {
     /// Drops a copy, and those that have come with it.
     pub fn forget(&mut self, id: CopyId) {
         self.pass_on(id, false);
-        let Some(copy) = self.copies.remove(&id) else { return };
+        let Some(mut copy) = self.copies.remove(&id) else { return };
         self.blocks.lend(copy.blocks(&[]).map(BlockRef::name));
-        self.note(id, &[], None);
-        copy.after(&[]).for_each(|(key, _)| self.note(id, key, None));
+        if let Some(changes) = &mut self.for_disk {
+            take_unwritten(id, &mut copy, changes);
+            let keys = copy.after(&[]).map(|(key, _)| key).chain([&[][..]]);
+            keys.for_each(|key| changes.remove(KEPT, &Key::joined(&id.to_be_bytes(), key)));
+        }
         self.children(id).into_iter().for_each(|child| self.forget(child));
     }
+}
+
+fn take_unwritten(id: CopyId, copy: &mut Copy, changes: &mut Changes) {
+    copy.take_unwritten(|key, value| {
+        changes.set(KEPT, &Key::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
+    });
 }
 
 /// Returns a number that stands for two others.

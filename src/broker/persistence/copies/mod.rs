@@ -99,10 +99,10 @@ pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
 }
 
 fn append(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {
-    if TABLES.contains(&table) {
+    let place = place_of(table);
+    if place < u8::MAX {
         // Writing to memory what serde can express does not fail.
-        *bytes = postcard::to_extend(&Change(place_of(table), key, value), std::mem::take(bytes))
-            .unwrap_or_default();
+        *bytes = postcard::to_extend(&Change(place, key, value), std::mem::take(bytes)).unwrap_or_default();
     }
 }
 
@@ -112,6 +112,14 @@ fn will_of(session: &[u8]) -> Option<Vec<u8>> {
     Some(write(&SavedWill { client, claim, will: will? }))
 }
 
-fn place_of(table: Table) -> u8 {
-    TABLES.iter().position(|other| *other == table).map_or(u8::MAX, |place| place as u8)
+/// Returns the index of a table in [`TABLES`], or `u8::MAX`.
+const fn place_of(table: Table) -> u8 {
+    let mut place = 0;
+    while place < TABLES.len() {
+        if TABLES[place].0.eq_ignore_ascii_case(table.0) {
+            return place as u8;
+        }
+        place += 1;
+    }
+    u8::MAX
 }
