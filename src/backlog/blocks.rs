@@ -230,6 +230,11 @@ impl Blocks {
         !self.table.lock().slots.is_empty()
     }
 
+    /// Returns the names of the blocks that are here.
+    pub fn names(&self) -> Vec<u64> {
+        self.table.lock().slots.iter().filter(|(_, slot)| slot.is_here()).map(|(name, _)| *name).collect()
+    }
+
     fn has_disk(&self) -> bool {
         self.disk.get().is_some()
     }

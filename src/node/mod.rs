@@ -427,6 +427,7 @@ impl Node {
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
         self.finish_moves(clock::now() + GOODBYE_MAX).await;
+        self.cluster.await_fetches(self.identity_writer.as_ref().map(|_| clock::now() + GOODBYE_MAX)).await;
         self.cluster.transport.abort();
         if let Some(saver) = self.saver.take() {
             saver.stop().await;
@@ -465,6 +466,7 @@ impl Node {
             saver.end_copy().await;
         }
         self.cluster.hand_over().await;
+        self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
         self.cluster.await_fetches(None).await;
         self.cluster.leave(clock::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {

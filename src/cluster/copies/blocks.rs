@@ -35,8 +35,6 @@ const LOST_AFTER: Duration = Duration::from_secs(5);
 const COLLECT_EVERY: Duration = Duration::from_millis(500);
 /// The most blocks in one question.
 const QUESTION_MAX: usize = 32_768;
-/// A node that ends waits until no node has asked it for a block for this time.
-const SERVED_FOR: Duration = Duration::from_secs(1);
 /// The shortest time for which a keeper takes no copy of a node, after it has had no room for it.
 const DECLINED_FOR: Duration = Duration::from_secs(60);
 
@@ -67,8 +65,10 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
         while blocks.is_congested() {
             sleep(CHECK_EVERY / 10).await;
         }
-        let mut nodes = cluster.reachable();
-        nodes.retain(|node| cluster.context.protocol_of(node) != Some(4));
+        // A node that has announced its end still serves its blocks.
+        let mut nodes: Vec<_> =
+            cluster.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
+        nodes.retain(|node| cluster.context.answers(node) && cluster.context.protocol_of(node) != Some(4));
         nodes.sort_by_key(|node| Some(node) != source.as_ref());
         let mut have_all_answered = cluster.reaches_all_members();
         for node in nodes {
@@ -194,12 +194,20 @@ impl Cluster {
         names.iter().copied().filter(|name| self.context.blocks().is_unsafe(*name)).collect()
     }
 
-    /// Waits until no node fetches blocks from this one, which ends. With a `deadline`, it waits at most until then.
+    /// Waits until no node needs a block of this one, which ends, or none has fetched one for long. With a `deadline`, it
+    /// waits at most until then.
     pub async fn await_fetches(&self, deadline: Option<Instant>) {
-        let is_serving =
-            || self.copies.blocks.0.lock().served_at.is_some_and(|at| clock::since(at) < SERVED_FOR);
-        while is_serving() && deadline.is_none_or(|deadline| clock::now() < deadline) {
-            sleep(CHECK_EVERY).await;
+        let began = clock::now();
+        for part in self.context.blocks().names().chunks(QUESTION_MAX) {
+            let question = CustodyQuestion::Blocks(part.to_vec());
+            loop {
+                let is_needed = !self.ask_all(&question).await.held.needs.is_empty();
+                let served_at = self.copies.blocks.0.lock().served_at.unwrap_or(began).max(began);
+                if !is_needed || clock::now() >= deadline.unwrap_or(served_at + ARRIVES_WITHIN) {
+                    break;
+                }
+                sleep(CHECK_EVERY).await;
+            }
         }
     }
 

@@ -110,7 +110,8 @@ impl Cluster {
                 return held;
             }
             CustodyQuestion::Blocks(names) => {
-                held.needs = self.needed_blocks(names);
+                held.needs =
+                    if *asker == self.sets.me() { BTreeSet::new() } else { self.needed_blocks(names) };
                 return held;
             }
             CustodyQuestion::Forget(name) => {
