@@ -260,6 +260,19 @@ fn the_keeper_delivers_the_backlog_of_a_group_for_a_lost_node() {
 }
 
 #[test]
+fn a_node_that_returns_leaves_the_backlog_of_a_group_to_its_keeper() {
+    isolated(|seed| {
+        let script = &mut with_group_backlog(seed, 2);
+        script.nodes.world.kill(2);
+        script.nodes.world.run(70_000);
+        script.start(2);
+        let member = script.connect(3, lasting("c"));
+        script.nodes.world.run(10_000);
+        assert_eq!(script.payloads(&member), payloads(0..1000));
+    });
+}
+
+#[test]
 fn the_backlog_of_a_group_outlives_a_stop_of_all_nodes() {
     isolated(|seed| {
         let script = &mut with_group_backlog(seed, 3);

@@ -1,6 +1,7 @@
 //! The backlogs of shared subscriptions.
 
 use std::collections::{BTreeMap, HashMap};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -61,6 +62,23 @@ impl StoredGroups {
     pub fn add_run(&mut self, key: &[u8], run: Run) -> Option<()> {
         self.0.entry(postcard::from_bytes(key).ok()?).or_default().runs.push(run);
         Some(())
+    }
+
+    /// Returns the places of all messages, in order.
+    pub fn places(&self) -> Vec<RangeInclusive<u64>> {
+        let of_run = |run: &Run| match run.last() - run.first() < run.count() as u64 {
+            true => vec![run.first()..=run.last()],
+            false => run.stubs().iter().map(|stub| stub.number..=stub.number).collect(),
+        };
+        let mut places: Vec<_> = self.0.values().flat_map(|group| &group.runs).flat_map(of_run).collect();
+        places.extend(self.0.values().flat_map(|group| group.loose.keys()).map(|place| *place..=*place));
+        places.sort_by_key(|range| *range.start());
+        places.dedup_by(|next, last| {
+            let follows = *next.start() <= last.end().saturating_add(1);
+            *last = *last.start()..=if follows { *next.end().max(last.end()) } else { *last.end() };
+            follows
+        });
+        places
     }
 
     /// Gives each backlog to `add`. Until the other nodes have forgotten members that are away, a group that this node

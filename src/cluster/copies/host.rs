@@ -1,6 +1,7 @@
 //! The interface to the broker, which has the contents of the copies on this node.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use rumormq_gossip::{ReplicaId, Stamp};
@@ -29,6 +30,8 @@ pub struct CopyHead {
     pub stage: CopyStage,
     /// The number of the last delayed message that was taken from it.
     pub delayed_through: u64,
+    /// The places of the messages for shared subscriptions that were taken over.
+    pub taken_shares: Vec<RangeInclusive<u64>>,
     /// Whether its node has still to learn that it was taken over.
     pub is_untold: bool,
     /// Whether sessions were left out because its node's disk has them.

@@ -130,6 +130,7 @@ impl Cluster {
             wills: self.context.host.published_wills(copy.id, WILLS_MAX),
             whole: copy.head.is_untold.then_some((copy.head.delayed_through, outdates)),
             positions: self.context.host.copied_positions(copy.id),
+            shares: copy.head.taken_shares.clone(),
         };
         if self.context.knows_custody(to) {
             self.context.tell(to, &CustodyMessage::Taken(notice));
@@ -151,10 +152,11 @@ impl Cluster {
     /// Drops what a keeper has taken from its copy of this node. Returns the answer.
     pub(super) fn handle_taken(
         &self,
-        TakenNotice { copy, of, wills, whole, positions }: TakenNotice,
+        TakenNotice { copy, of, wills, whole, positions, shares }: TakenNotice,
     ) -> CustodyMessage {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
+        self.shared.with_backlogs(|it| it.remove_places(&shares));
         // An old disk may still have the streams of an origin that has ended. They must not count a second time.
         for (origin, position) in positions.iter().filter(|(origin, _)| !self.context.is_reachable(origin)) {
             self.streams.inbound().stream(origin).lock().skip(position.sequence.min(u64::MAX / 2));

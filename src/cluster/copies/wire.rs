@@ -138,6 +138,8 @@ pub struct TakenNotice {
     pub whole: Option<(u64, super::Outdated)>,
     /// How far the copy's sessions were in the streams of other nodes.
     pub positions: BTreeMap<ReplicaId, StreamPosition>,
+    /// The places of the messages for shared subscriptions that the sender delivers now, in order.
+    pub shares: Vec<std::ops::RangeInclusive<u64>>,
 }
 
 impl CustodyMessage {

@@ -70,7 +70,7 @@ pub struct KeptShare {
 
 impl SharedCopies {
     pub(crate) fn new(context: Arc<ClusterContext>) -> SharedCopies {
-        let waiting = WaitingShares::new(context.blocks().clone());
+        let waiting = WaitingShares::new(context.blocks().clone(), context.config.replica.incarnation.0);
         let table =
             Mutex::new(Table { held: UnacknowledgedShares::default(), waiting, due: BTreeSet::new() });
         SharedCopies { context, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }

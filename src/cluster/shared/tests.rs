@@ -69,7 +69,7 @@ impl Stored {
     fn with(count: u32) -> Stored {
         let blocks = Arc::new(Blocks::default());
         blocks.set_budget(Budget { memory: 1 << 20, ..Budget::default() });
-        let mut waiting = WaitingShares::new(blocks.clone());
+        let mut waiting = WaitingShares::new(blocks.clone(), 0);
         waiting.begin_saving();
         (0..count).for_each(|number| _ = waiting.insert(kept(number)));
         Stored { blocks, waiting, messages: BTreeMap::new(), runs: BTreeMap::new() }
@@ -94,7 +94,7 @@ impl Stored {
 
     fn restart(&mut self) {
         let stored = self.save();
-        self.waiting = WaitingShares::new(self.blocks.clone());
+        self.waiting = WaitingShares::new(self.blocks.clone(), 0);
         self.waiting.restore(&share(), stored);
     }
 

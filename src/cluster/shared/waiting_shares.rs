@@ -2,7 +2,7 @@
 //! on the disk and on the keeper, so that they outlive the node.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -73,8 +73,11 @@ pub struct StoredGroup {
 }
 
 impl WaitingShares {
-    pub fn new(blocks: Arc<Blocks>) -> WaitingShares {
-        WaitingShares { blocks, groups: BTreeMap::new(), last_place: 0, size: (0, 0), unsaved: None }
+    /// Creates the backlogs of a node that has started at this time, in milliseconds since 1970. Places begin with it, so
+    /// that two starts do not give the same one.
+    pub fn new(blocks: Arc<Blocks>, started_ms: u64) -> WaitingShares {
+        let last_place = started_ms.min(1 << 42) << 20;
+        WaitingShares { blocks, groups: BTreeMap::new(), last_place, size: (0, 0), unsaved: None }
     }
 
     /// Returns the number of messages.
@@ -181,6 +184,24 @@ impl WaitingShares {
                 );
             }
         });
+    }
+
+    /// Removes the messages at these places, which are in order, because a keeper has taken them over.
+    pub fn remove_places(&mut self, places: &[RangeInclusive<u64>]) {
+        let range_from = |place: u64| places.get(places.partition_point(|range| *range.end() < place));
+        let is_taken = |place: u64| range_from(place).is_some_and(|range| range.contains(&place));
+        let shares: Vec<_> = self.groups.keys().filter(|_| !places.is_empty()).cloned().collect();
+        for share in shares {
+            self.change(&share, |backlog| {
+                // Mostly it is all of the backlog, and its runs need not be read.
+                let oldest = backlog.first_number().filter(|first| is_taken(*first)).and_then(range_from);
+                oldest.into_iter().for_each(|range| backlog.remove_through(*range.end(), drop));
+                backlog.take_if(|entry| is_taken(entry.place));
+                let is_concerned =
+                    |run: &Run| range_from(run.first()).is_some_and(|it| *it.start() <= run.last());
+                backlog.retain_stubs(is_concerned, |stub| !is_taken(stub.number));
+            });
+        }
     }
 
     /// Drops the oldest message of a group, or its oldest run. Returns the number of messages.

@@ -163,6 +163,7 @@ impl Kept {
                 is_complete: false,
                 stage: CopyStage::Intact,
                 delayed_through: 0,
+                taken_shares: Vec::new(),
                 is_untold: false,
                 is_partial: false,
             };

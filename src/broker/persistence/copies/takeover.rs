@@ -305,6 +305,7 @@ impl Broker {
             copy.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run.clone()));
             (copy.numbered::<SavedDelayed>(DELAYED).collect::<Vec<_>>(), shares)
         };
+        let taken_shares = shares.places();
         let delayed_through = delayed.last().map_or(0, |(number, _)| *number);
         for (_, SavedDelayed { due_ms, message }) in delayed {
             if let Some(message) = message.into_message(clocks) {
@@ -324,7 +325,8 @@ impl Broker {
         }
         kept.clear(id, &[BATCHES, POSITIONS, WILLS, PUBLISHED]);
         kept.change_head(id, |head| {
-            (head.stage, head.delayed_through, head.is_untold) = (CopyStage::Taken, delayed_through, true)
+            (head.stage, head.delayed_through, head.is_untold) = (CopyStage::Taken, delayed_through, true);
+            head.taken_shares = taken_shares;
         });
     }
 }
