@@ -49,7 +49,7 @@ impl Engine {
         self.blocks.remove_empty();
         // The node can start without the rest. Later writes and compactions catch up.
         if let Err(error) = self.mend() {
-            tracing::warn!(%error, "the node's state cannot be tidied at the start");
+            tracing::warn!(%error, "the node's state cannot be tidied at the start: check its volume");
         }
         self.refill_reserve();
         Ok(())

@@ -67,10 +67,10 @@ impl Broker {
         let usage = blocks.usage();
         let is_high = budget.excess(usage, if due.has_warned { WARN_AT - 10 } else { WARN_AT }) > 0;
         if is_high && !due.has_warned {
-            let text =
-                "backlogs take more than 80 % of backlog_memory or backlog_disk: see `rumormq backlogs`";
-            tracing::warn!(memory = usage.memory, disk = usage.disk, "{text}");
-            self.note_event(text.to_owned());
+            let advice =
+                "backlogs take more than 80 % of backlog_memory or backlog_disk: look at `rumormq backlogs`";
+            tracing::warn!(memory = usage.memory, disk = usage.disk, "{advice}");
+            self.note_event(advice.to_owned());
         }
         due.has_warned = is_high;
         blocks.note_full(budget.refuses(usage));

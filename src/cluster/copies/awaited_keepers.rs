@@ -39,7 +39,7 @@ impl Cluster {
         if std::mem::replace(&mut self.copies.awaited.lock().names, names).is_empty() {
             tracing::warn!(
                 keeper = text,
-                "the sessions of this node's last start may be only on a node that is away: start that, or forget it"
+                "the sessions of this node's last start may be only on a node that is away: bring that back, or forget it"
             );
         }
         self.transport.announce(AWAITED, text);

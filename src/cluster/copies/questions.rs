@@ -204,7 +204,7 @@ impl Cluster {
     /// first. Any member that is away may be that keeper, so this waits until each is back or is to be forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
         if self.awaits_member(name) {
-            tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: say it again if this node restarts before");
+            tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and say it again if this node restarts before");
         }
         while self.member_answers(name) == Some(false) {
             if self.awaits_member(name) {
