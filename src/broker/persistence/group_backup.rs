@@ -36,7 +36,7 @@ impl SessionsBackup {
         cluster: &Cluster,
         from: Option<&(SubscriptionFilter, u64)>,
     ) -> Result<Option<(SubscriptionFilter, u64)>, IncompleteBacklog> {
-        let (clocks, mut parts, mut bytes) = (Clocks::read(), Vec::new(), 0);
+        let (clocks, mut parts, mut bytes) = (Clocks::read(), Vec::new(), self.bytes());
         let next = cluster.shared.with_backlogs(|waiting| {
             for (share, backlog) in waiting.backlogs().filter(|it| from.is_none_or(|from| **it.0 >= from.0)) {
                 let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
