@@ -66,7 +66,8 @@ impl Version {
         Version {
             rank: Rank { changes: 0, ..self.rank },
             merged: Vec::new(),
-            damaged_through: self.last(),
+            // Messages after the last one of a stored version count, too, until the holding forks.
+            damaged_through: u64::MAX,
             ..self
         }
     }
@@ -111,6 +112,7 @@ impl Version {
     /// Ends the last line, because another holding may continue it.
     pub fn fork(&mut self) {
         self.is_open = false;
+        self.damaged_through = self.damaged_through.min(self.last());
     }
 
     /// Returns the name of the message with this number.
@@ -183,5 +185,17 @@ mod tests {
         let last = (2..=LINES_MAX as u64).fold(first.clone(), |last, line| continued(&last, line, line));
         assert!(last.includes(&first, 1));
         assert!(!continued(&last, 99, 99).includes(&first, 1));
+    }
+
+    #[test]
+    fn a_damaged_holding_has_not_had_what_was_stored_after_its_version() {
+        let (mut copy, mut stored) = (Version::NONE, Version::NONE);
+        copy.advance(9, || 1);
+        stored.advance(2, || 1);
+        let mut damaged = stored.damaged();
+        damaged.advance(9, || 2);
+        damaged.fork();
+        damaged.advance(10, || 3);
+        assert!(!damaged.has_had(copy.dot(5).unwrap()) && damaged.has_had(damaged.dot(10).unwrap()));
     }
 }
