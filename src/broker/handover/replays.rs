@@ -80,7 +80,10 @@ impl ReplayHost for ClusterHost {
     fn needs(&self, id: &str, former: &str, claim: u64, origin: u64) -> Option<bool> {
         let client = self.0.upgrade()?.sessions.client(id)?;
         let state = client.lock();
-        state.record.is_here().then(|| state.session.needs(former, claim, origin))
+        // A stale session that is not merged yet may need it.
+        let is_undecided = state.session.expects_stale_session()
+            && !state.record.lineage.ancestry.version.has_moved_from(claim);
+        state.record.is_here().then(|| is_undecided || state.session.needs(former, claim, origin))
     }
 }
 

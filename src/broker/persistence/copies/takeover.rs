@@ -225,12 +225,22 @@ impl Broker {
             filters: PortableRecord::read(&image.head.record)?.into_record()?.unshared_filters(),
             after: cluster.origins_after(&positions, &of),
         };
+        // Origins of which the lost node had not heard may have sent to the owners before it.
+        let unheard: Vec<u64> = part
+            .after
+            .iter()
+            .filter(|(_, position)| position.sequence == 0)
+            .map(|(origin, _)| *origin)
+            .collect();
         let continued = match self.sessions.registry.find(id) {
             Some(client) => self.merge_copy(&client, image, part),
             None => self.create_from_image(image, claim, ImageSource::Copy(part)),
         };
         if continued.is_err() && self.sessions.registry.contains(id) {
             return Ok(false);
+        }
+        if let Some(client) = self.sessions.registry.find(id) {
+            unheard.iter().for_each(|origin| client.lock().session.await_origin(*origin));
         }
         cluster.handovers.await_replays(id);
         tracing::debug!(client = id, %of, "the session goes on from its copy");
