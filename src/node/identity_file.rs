@@ -146,6 +146,7 @@ impl Book {
     /// Runs the task. If its [`IdentityWriter`] is dropped, it ends without writing, like a crash.
     async fn keep(mut self, mut stopping: oneshot::Receiver<Last>) {
         let mut ticks = tokio::time::interval(CHECK_EVERY);
+        ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 _ = ticks.tick() => {
