@@ -58,6 +58,13 @@
 //! turn. While links change, it can happen that no peer or two peers consider themselves chosen. That amounts to a lost
 //! or a repeated message.
 //!
+//! # Sites
+//!
+//! Links and digests stay within a site. Between two sites there is one *line* ([`Node::handle_line_up`]), which loses
+//! nothing while it is up. Its ends say once what they have, and then only what changes. The node that gets a change from
+//! a line pushes it to all its peers. Which lanes a line carries, and whether members of other sites are alive, the
+//! application says.
+//!
 //! # Keys that several nodes write
 //!
 //! In a *stamped* set ([`SetKind::Stamped`]) a key is a register: its last write wins, whichever replica wrote it. Each
@@ -144,7 +151,7 @@ pub use lane::{Change, Lane, LaneLimits, Outcome};
 pub use link_graph::LinkGraph;
 pub use membership::{MemberState, Observation, Status};
 pub use message::{Ack, Ask, Beat, Digest, Hello, LinkReport, Message, MessageError, Pull, ReportHash};
-pub use node::{LaneStatus, LinkState, MemberStatus, Node, SetKind, SetSpec, Written};
+pub use node::{FarMessage, LaneStatus, LineSets, LinkState, MemberStatus, Node, SetKind, SetSpec, Written};
 pub use registers::{Orphans, Winner};
 pub use replica::{Incarnation, InvalidNodeName, NodeName, ReplicaId};
 pub use set::{Diverged, Gap, ReplicatedSet};

@@ -15,11 +15,13 @@
 //!
 //! The other files: `members`, `departed` and `status` know the replicas; `settlement` and `pending_acks` follow a
 //! change until it has reached all members; `neighbours` decides which links are needed; `registers` has the stamped
-//! sets; `slot` gives numbers to replicas, so that data of every link and lane fits into tables.
+//! sets; `lines` and `far` reach other sites; `slot` gives numbers to replicas, so that data of every link and lane fits into tables.
 
 mod beat;
 mod departed;
 mod digest;
+mod far;
+mod lines;
 mod members;
 mod merge;
 mod neighbours;
@@ -50,6 +52,8 @@ use crate::set::ReplicatedSet;
 use crate::stamp::HybridClock;
 use beat::BeatState;
 use departed::{Departed, Revoked};
+pub use far::FarMessage;
+pub use lines::LineSets;
 use members::Member;
 use push::Pushes;
 pub use registers::Written;
@@ -87,6 +91,14 @@ pub struct Node {
     /// Whether the application was asked to restart the lane, so that it is asked once.
     restart_asked: bool,
     links: BTreeMap<ReplicaId, Link>,
+    lines: BTreeMap<ReplicaId, lines::Line>,
+    line_sets: LineSets,
+    /// See [`Node::set_line_holders`].
+    line_holders: BTreeSet<crate::NodeName>,
+    /// See [`Node::wait_for_far_members`].
+    waits_for_far: bool,
+    far_outbox: VecDeque<(ReplicaId, FarMessage)>,
+    far_asked: Instant,
     graph: LinkGraph,
     mesh: Mesh,
     /// Whether the live members have changed since the mesh was told.
@@ -198,6 +210,12 @@ impl Node {
             revoked: Revoked::default(),
             restart_asked: false,
             links: BTreeMap::new(),
+            lines: BTreeMap::new(),
+            line_sets: LineSets::default(),
+            line_holders: BTreeSet::new(),
+            waits_for_far: false,
+            far_outbox: VecDeque::new(),
+            far_asked: now,
             graph: Node::new_graph(&config, &me),
             mesh: Mesh::new(config.full_mesh_up_to),
             mesh_stale: false,
@@ -262,6 +280,9 @@ impl Node {
     /// # Panics
     /// If there is no such set.
     pub fn await_settled(&mut self, set: SetId, seq: u64, now: Instant) {
+        if self.waits_afar(set) {
+            self.ask_far(set, seq, false);
+        }
         if self.settlement[usize::from(set.0)].await_settled(seq, now) {
             self.settle(set, now);
         }
@@ -281,6 +302,9 @@ impl Node {
         }
         for peer in self.links.keys().cloned().collect::<Vec<_>>() {
             self.handle_link_down(&peer, now);
+        }
+        for peer in self.lines.keys().cloned().collect::<Vec<_>>() {
+            self.handle_line_down(&peer, now);
         }
         let new = ReplicaId { name: self.me.name.clone(), incarnation };
         let old = std::mem::replace(&mut self.me, new);
@@ -307,7 +331,7 @@ impl Node {
     /// that this node writes afterwards is lost, so call this last.
     pub fn announce_left(&mut self) {
         let digest = Arc::new(Digest { left: vec![self.me.clone()], ..Digest::default() });
-        for peer in self.links.keys() {
+        for peer in self.links.keys().chain(self.lines.keys()) {
             self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest.clone()))));
         }
     }
@@ -422,6 +446,8 @@ impl Node {
             self.next_review = now + self.config.digest_interval / 2;
             self.review(now);
             self.review_links(now);
+            self.review_lines();
+            self.review_far(now);
         }
         if self.next_digest <= now {
             self.next_digest = now + self.config.digest_interval;
@@ -454,7 +480,7 @@ impl Node {
     /// Like [`poll_timeout`](Node::poll_timeout), for a caller that ticks about once a second anyway. While the node knows
     /// no other one, its periodic work waits for those ticks.
     pub fn poll_urgent_timeout(&self) -> Option<Instant> {
-        if self.members.is_empty() && self.links.is_empty() {
+        if self.members.is_empty() && self.links.is_empty() && self.lines.is_empty() {
             self.next_deadline()
         } else {
             self.poll_timeout()

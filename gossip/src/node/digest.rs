@@ -10,7 +10,7 @@ use crate::message::{Digest, Hello, LinkReport, Message, MessageError};
 use crate::replica::ReplicaId;
 
 /// Most departed replicas in one digest. Repeating more of them in every round is not worth its cost.
-const MAX_LEFT: usize = 256;
+pub(super) const MAX_LEFT: usize = 256;
 
 impl Node {
     /// Returns the greeting for a new link.
@@ -35,6 +35,8 @@ impl Node {
         let heads = |replica: &ReplicaId| {
             let mut heads = Vec::with_capacity(self.sets.len());
             heads.extend(self.set_ids().filter_map(|set| Some((set, self.lane(set, replica)?.head()))));
+            // Only a full digest names lanes to which nothing was ever written.
+            heads.retain(|(_, head)| since == 0 || head.seq > 0);
             heads
         };
         let others = self.members.iter().filter(|(_, member)| member.changed_round() >= since);
@@ -131,7 +133,7 @@ impl Node {
 
     /// Handles the news that another node has forgotten a node up to this incarnation, and that it has returned with
     /// this one or an earlier one.
-    fn handle_revoked(&mut self, replica: &ReplicaId) {
+    pub(super) fn handle_revoked(&mut self, replica: &ReplicaId) {
         if !self.is_credible(replica) {
             return;
         }

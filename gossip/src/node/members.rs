@@ -51,6 +51,8 @@ pub(super) struct Member {
     has_settled: bool,
     /// Whether it is held for a later start, and other nodes take over its entries already.
     is_orphaned: bool,
+    /// Set if it is in another site.
+    pub far: Option<super::far::Far>,
 }
 
 /// News of a lane beyond the applied state.
@@ -84,6 +86,7 @@ impl Member {
             returned: false,
             has_settled: false,
             is_orphaned: false,
+            far: None,
         }
     }
 
@@ -253,14 +256,13 @@ impl Node {
         if *replica == self.me || self.members.contains_key(replica) {
             return true;
         }
-        let linked = self.links.contains_key(replica) && replica.incarnation <= Incarnation::MAX;
+        let is_connected = self.links.contains_key(replica) || self.lines.contains_key(replica);
+        let linked = is_connected && replica.incarnation <= Incarnation::MAX;
         if !linked && !self.is_credible(replica) {
             return false;
         }
         if self.departed.contains(replica) {
-            if self.links.contains_key(replica)
-                && let Some(forgotten) = self.departed.forgotten(replica)
-            {
+            if is_connected && let Some(forgotten) = self.departed.forgotten(replica) {
                 self.revoked.insert(&forgotten);
             }
             return false;
@@ -441,8 +443,8 @@ impl Node {
         let mut revoked = std::mem::take(&mut self.revoked);
         revoked.retain(|forgotten, beats| {
             let is_meant = |replica: &ReplicaId| replica.name == forgotten.name && replica <= forgotten;
-            let returned =
-                self.departed.is_forgotten(forgotten) && (beats || self.links.keys().any(is_meant));
+            let returned = self.departed.is_forgotten(forgotten)
+                && (beats || self.links.keys().chain(self.lines.keys()).any(is_meant));
             let is_known = || self.incarnations(&forgotten.name).any(|(replica, _)| is_meant(replica));
             self.newer_than(forgotten).is_none() && (returned || is_known())
         });
@@ -630,6 +632,7 @@ impl Node {
         for link in self.links.values_mut() {
             link.forget_lane(member.slot);
         }
+        self.lines.values_mut().for_each(|line| line.has.forget(member.slot));
         self.slots.give_back(member.slot);
         self.settle_all(now);
     }

@@ -92,6 +92,7 @@ impl Node {
         if let Some(member) = self.members.get_mut(replica) {
             member.applied(set, seq, self.digest_round, now);
         }
+        self.answer_far(set, replica);
         self.count_pending_acks(replica, set, seq, now);
         self.supersede(&replica.name.clone(), now);
     }
@@ -151,7 +152,8 @@ impl Node {
     pub(super) fn make_ack(&mut self, peer: &ReplicaId, set: SetId, replica: ReplicaId) -> Option<Message> {
         self.links.get_mut(peer)?.acks.remove(&(set, replica.clone()));
         let seq = self.lane(set, &replica)?.head().seq;
-        let heads = self.heads().into_iter().map(|(set, head)| (set, head.seq)).collect();
+        let heads =
+            self.heads().into_iter().map(|(set, head)| (set, head.seq)).filter(|it| it.1 > 0).collect();
         Some(Message::Ack(Ack { set, replica, seq, by: self.me.clone(), heads }))
     }
 
@@ -198,7 +200,7 @@ impl Node {
 
     /// Notes that a member, linked or not, has applied this node's lane up to `seq`, at a time when its own lanes were
     /// at `heads`. The acknowledgement counts once this node has the lanes up to there.
-    fn member_applied(
+    pub(super) fn member_applied(
         &mut self,
         replica: &ReplicaId,
         set: SetId,

@@ -33,7 +33,7 @@ impl Need {
 impl Node {
     /// Returns whether the replicated sets need a link to the node of this name.
     pub fn wants_link(&self, name: &NodeName) -> bool {
-        self.mesh.wants(name)
+        self.mesh.wants(name) || self.line_holders.contains(name) || self.line_holders.contains(&self.me.name)
     }
 
     /// Returns the live members to which a link is needed and missing.
@@ -42,9 +42,9 @@ impl Node {
             None => self.members.iter().collect(),
             Some(neighbours) => neighbours.iter().flat_map(|name| self.incarnations(name)).collect(),
         };
-        let missing = wanted
-            .into_iter()
-            .filter(|(replica, member)| member.is_live() && !self.links.contains_key(*replica));
+        let missing = wanted.into_iter().filter(|(replica, member)| {
+            member.is_live() && member.far.is_none() && !self.links.contains_key(*replica)
+        });
         missing.map(|(replica, _)| replica.clone()).collect()
     }
 
@@ -73,11 +73,13 @@ impl Node {
     /// Updates which links are needed. The node does this periodically; call it before dialling or closing links.
     pub fn review_links(&mut self, now: Instant) {
         if std::mem::take(&mut self.mesh_stale) {
-            let live = self.members.iter().filter(|(_, member)| member.is_live());
+            let live = self.members.iter().filter(|(_, member)| member.is_live() && member.far.is_none());
             self.mesh.handle_members(&self.me.name, live.map(|(replica, _)| &replica.name));
         }
         for (peer, link) in &mut self.links {
-            if link.need.in_use || self.mesh.wants(&peer.name) {
+            let holds_line =
+                [&peer.name, &self.me.name].into_iter().any(|name| self.line_holders.contains(name));
+            if link.need.in_use || self.mesh.wants(&peer.name) || holds_line {
                 link.need.idle_since = None;
             } else {
                 link.need.idle_since.get_or_insert(now);

@@ -101,6 +101,7 @@ impl Node {
     pub(super) fn offer_own(&mut self, set: SetId, now: Instant) {
         let me = self.me.clone();
         let seq = self.sets[usize::from(set.0)].head().seq;
+        self.offer_on_lines(set, &me, &me, now);
         for (peer, link) in &mut self.links {
             let Some(push) = link.push_or_begin(set, &me, Slot::OWN) else { continue };
             if push.is_ready(seq, now, &self.config, &mut self.next_flush) {
@@ -114,8 +115,14 @@ impl Node {
     /// If this node has no link to the owner either, it mostly does not pass the change on: in a large cluster every
     /// such node would send it to all others. A node that is more than two links from the owner must request it.
     pub(super) fn offer_copy(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
+        self.offer_on_lines(set, replica, from, now);
         let others = self.links.keys().filter(|peer| *peer != from && *peer != replica);
-        let peers: Vec<ReplicaId> = if self.links.contains_key(replica) {
+        let is_from_line = self.lines.contains_key(from);
+        let peers: Vec<ReplicaId> = if is_from_line {
+            others.cloned().collect()
+        } else if self.is_far(replica) && self.line_holders.contains(&from.name) {
+            return;
+        } else if self.links.contains_key(replica) {
             let change_relay = self.graph.change_relay(replica, now);
             others.filter(|peer| change_relay.passes_on_to(peer)).cloned().collect()
         } else if self.links.len() <= FEW_LINKS {
@@ -125,8 +132,10 @@ impl Node {
         };
         let Some(lane) = self.slot(replica) else { return };
         for peer in peers {
-            if let Some(link) = self.links.get_mut(&peer) {
-                link.push_or_begin(set, replica, lane);
+            let push = self.links.get_mut(&peer).and_then(|link| link.push_or_begin(set, replica, lane));
+            // The line has collected the changes already, and data that follows them there must not overtake them.
+            if let Some(push) = push.filter(|_| is_from_line) {
+                push.in_flight = 0;
             }
             self.push_if_ready(&peer, set, replica, now);
         }

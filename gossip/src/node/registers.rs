@@ -310,10 +310,19 @@ impl Node {
             if due.is_none_or(|due| due > now) && !too_many {
                 continue;
             }
-            let acknowledged =
-                self.members.values().map(|member| member.acked(set)).min().unwrap_or(u64::MAX);
-            let others: Vec<NodeName> =
-                self.live_members().map(|(replica, _)| replica.name.clone()).collect();
+            let has_set = |member: &super::Member| member.far.is_none() || self.line_sets.contains(set);
+            let acknowledged = self
+                .members
+                .values()
+                .filter(|it| has_set(it))
+                .map(|it| it.acked(set))
+                .min()
+                .unwrap_or(u64::MAX);
+            let others: Vec<NodeName> = self
+                .live_members()
+                .filter(|(_, it)| has_set(it))
+                .map(|(replica, _)| replica.name.clone())
+                .collect();
             let config = &self.config;
             let (lanes, Some(registers)) = (&mut self.sets[index], &mut self.registers[index]) else {
                 continue;

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use super::lines::PULL_TIMEOUT;
 use super::{Node, Outgoing};
 use crate::delta::{Delta, Frontier, Interval, SetId};
 use crate::message::{Message, Pull};
@@ -167,7 +168,8 @@ impl Node {
             Some(peer) => {
                 repair.asked = Some(peer.clone());
                 repair.attempts += 1;
-                repair.due = now + self.config.pull_timeout;
+                repair.due = now
+                    + if self.lines.contains_key(&peer) { PULL_TIMEOUT } else { self.config.pull_timeout };
                 self.counters.pulls_sent += 1;
                 let pull = Pull { set, replica: replica.clone(), from, held };
                 self.outbox.push_back((peer, Outgoing::Message(Message::Pull(pull))));
@@ -188,7 +190,15 @@ impl Node {
         if owner_has && (attempts.is_multiple_of(2) || others.is_empty()) {
             return Some(replica.clone());
         }
-        others.get((attempts / 2) % others.len().max(1)).map(|peer| (*peer).clone())
+        let mut lines =
+            self.lines.iter().filter(|(_, line)| line.has.get(set, slot) >= wanted).map(|(peer, _)| peer);
+        // A peer that has not answered twice may be gone.
+        let near = others.get((attempts / 2) % others.len().max(1)).copied();
+        match attempts % 4 {
+            3 => lines.next().or(near),
+            _ => near.or_else(|| lines.next()),
+        }
+        .cloned()
     }
 
     /// Notes whether a delta answers a request, and of which kind the answer is.
@@ -226,7 +236,8 @@ impl Node {
         let (at, held) = self.lane(set, replica).map_or((Frontier::START, 0), |lane| lane.wanted_from());
         if let Some(repair) = self.repairs.get_mut(&(set, replica.clone())) {
             repair.asked = Some(from.clone());
-            repair.due = now + self.config.pull_timeout;
+            repair.due =
+                now + if self.lines.contains_key(from) { PULL_TIMEOUT } else { self.config.pull_timeout };
         }
         self.counters.pulls_sent += 1;
         let pull = Pull { set, replica: replica.clone(), from: at, held };
@@ -257,7 +268,7 @@ impl Node {
     /// Returns when to request a lane that is found to be behind. A linked owner pushes by itself, and in a large
     /// cluster a peer passes changes on, so these get some time.
     pub(super) fn expected_at(&self, replica: &ReplicaId, now: Instant) -> Instant {
-        let is_pushed = self.links.contains_key(replica) || !self.mesh.is_full();
+        let is_pushed = self.links.contains_key(replica) || !self.mesh.is_full() || self.is_far(replica);
         if is_pushed { now + self.config.push_grace } else { now }
     }
 

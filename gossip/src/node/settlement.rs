@@ -96,7 +96,7 @@ impl Node {
         let mut waited_for: Vec<(ReplicaId, u64)> = Vec::new();
         let mut lagging: Vec<(ReplicaId, u64)> = Vec::new();
         for (replica, member) in self.live_members() {
-            if member.acked(set) >= last {
+            if member.acked(set) >= last || member.far.is_some() && !self.waits_afar(set) {
                 continue;
             } else if member.is_lagging(set) {
                 lagging.push((replica.clone(), member.acked(set)));
@@ -139,6 +139,7 @@ impl Node {
             member.is_live()
                 && !member.is_lagging(set)
                 && member.acked(set) < first
+                && (member.far.is_none() || self.waits_afar(set))
                 && self.can_reach(replica, member, now)
         };
         let known = settlement.holdout.as_ref().and_then(|replica| self.members.get_key_value(replica));
@@ -157,6 +158,7 @@ impl Node {
     fn can_reach(&self, replica: &ReplicaId, member: &Member, now: Instant) -> bool {
         let lost = member.unlinked_at.map(|at| now.saturating_duration_since(at));
         self.links.contains_key(replica)
+            || member.far.is_some()
             || self.graph.next_hop(replica, now).is_some()
             || lost.is_some_and(|time| time <= self.config.evidence_window)
     }
@@ -164,7 +166,7 @@ impl Node {
     /// Returns whether a member has used up its time for a change that has been awaited since `since`.
     fn has_missed(&self, replica: &ReplicaId, since: Instant, now: Instant) -> bool {
         let waited = now.saturating_duration_since(since);
-        let answers = self.vouches_for(replica, now);
+        let answers = self.vouches_for(replica, now) || self.is_far(replica);
         waited >= self.config.settle_timeout || (!answers && waited >= self.config.settle_timeout_silent)
     }
 

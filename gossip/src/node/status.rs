@@ -143,7 +143,10 @@ impl Node {
     pub fn converged(&self) -> bool {
         // If no linked peer has a state of a replica that may be dead, that state may never arrive.
         let expected = |member: &super::Member, set| match member.state {
-            None => self.links.values().map(|link| link.has(set, member.slot)).max().unwrap_or(0),
+            None => {
+                let lines = self.lines.values().map(|line| line.has.get(set, member.slot));
+                self.links.values().map(|link| link.has(set, member.slot)).chain(lines).max().unwrap_or(0)
+            }
             Some(_) => member.known_seq(set),
         };
         let up_to_date = |replica: &ReplicaId, member: &super::Member| {

@@ -1,0 +1,303 @@
+//! Lines: reliable, ordered connections to nodes of other sites, which carry only what has changed.
+//!
+//! A line has no periodic messages and no acknowledgements. Its writer asks for the next message when it has room, so
+//! changes of one key that wait for a slow line cross it once. A lane that reaches the other end on another way is not
+//! pushed. Its head is announced some seconds after a change, and the other end requests what it still lacks.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::Node;
+use super::slot::Versions;
+use crate::delta::{Delta, Frontier, SetId};
+use crate::head::Head;
+use crate::message::{Digest, Message, MessageError};
+use crate::replica::ReplicaId;
+
+/// Size of one delta on a line, in bytes.
+const DELTA_BYTES: usize = 64 << 10;
+/// The time after a change at which a lane that is not pushed is announced.
+const ANNOUNCE_AFTER: Duration = Duration::from_secs(5);
+/// The time in which an announced change arrives on its usual way.
+const ARRIVES_WITHIN: Duration = Duration::from_secs(5);
+/// How long a request on a line may stay unanswered. A line loses nothing, so it is only slow.
+pub(super) const PULL_TIMEOUT: Duration = Duration::from_secs(60);
+
+type LaneId = (SetId, ReplicaId);
+
+/// The sets that cross lines. All others stay within their site.
+#[derive(Clone, Debug, Default)]
+pub struct LineSets {
+    /// The sets whose changes overtake others, in the order in which they are sent.
+    pub urgent: Vec<SetId>,
+    /// The sets that share a line with the application's data.
+    pub bulk: Vec<SetId>,
+}
+
+/// The state of one line.
+pub(super) struct Line {
+    /// What the other end has, or has once all that was sent has arrived.
+    pub has: Versions,
+    /// Whether this end has sent its first digest, and whether that of the other end has arrived.
+    has_greeted: bool,
+    is_greeted: bool,
+    asked: BTreeMap<LaneId, (Frontier, u64)>,
+    /// The lanes to push, and those whose further pieces the other end requests.
+    due: BTreeSet<LaneId>,
+    suspended: BTreeSet<LaneId>,
+    unpushed: BTreeSet<ReplicaId>,
+    unannounced: BTreeSet<LaneId>,
+    announce_at: Option<Instant>,
+    /// The replicas that have left, and those that are forgotten and back, as last sent.
+    told: (Vec<ReplicaId>, Vec<ReplicaId>),
+    has_departures: bool,
+}
+
+impl LineSets {
+    pub(super) fn contains(&self, set: SetId) -> bool {
+        self.urgent.contains(&set) || self.bulk.contains(&set)
+    }
+}
+
+impl Line {
+    fn offer(&mut self, lane: LaneId, now: Instant) {
+        if self.unpushed.contains(&lane.1) || self.suspended.contains(&lane) {
+            self.unannounced.insert(lane);
+            self.announce_at.get_or_insert(now + ANNOUNCE_AFTER);
+        } else {
+            self.due.insert(lane);
+        }
+    }
+}
+
+impl Node {
+    /// Says which sets cross lines. Call this before the first line opens.
+    pub fn set_line_sets(&mut self, sets: LineSets) {
+        self.line_sets = sets;
+    }
+
+    /// Handles a new line to `peer`, which replaces any other to it. Returns `false` if there is no room for the peer.
+    pub fn handle_line_up(&mut self, peer: ReplicaId, now: Instant) -> bool {
+        self.handle_line_down(&peer, now);
+        let line = Line {
+            has: Versions::new(self.sets.len(), &self.slots),
+            has_greeted: false,
+            is_greeted: false,
+            asked: BTreeMap::new(),
+            due: BTreeSet::new(),
+            suspended: BTreeSet::new(),
+            unpushed: BTreeSet::new(),
+            unannounced: BTreeSet::new(),
+            announce_at: None,
+            told: Default::default(),
+            has_departures: true,
+        };
+        self.lines.insert(peer.clone(), line);
+        // A peer that has left or was forgotten keeps its line: it must be told so.
+        if !self.admit(&peer, now) && !self.departed.contains(&peer) {
+            self.lines.remove(&peer);
+            return false;
+        }
+        self.set_far(&peer);
+        true
+    }
+
+    /// Handles the end of the line to `peer`.
+    pub fn handle_line_down(&mut self, peer: &ReplicaId, now: Instant) {
+        if self.lines.remove(peer).is_some() {
+            self.outbox.retain(|(to, _)| to != peer);
+            self.repairs.values_mut().for_each(|repair| repair.forget_asked(peer, now));
+        }
+    }
+
+    /// Says which replicas' lanes reach `peer` on another way than its line.
+    pub fn set_unpushed(&mut self, peer: &ReplicaId, replicas: BTreeSet<ReplicaId>, now: Instant) {
+        let sets: Vec<SetId> = self.crossing_sets().collect();
+        let Some(line) = self.lines.get_mut(peer) else { return };
+        let former = std::mem::replace(&mut line.unpushed, replicas);
+        for replica in former.difference(&line.unpushed.clone()) {
+            sets.iter().for_each(|set| line.offer((*set, replica.clone()), now));
+        }
+    }
+
+    /// Handles a message from the line to `from`. An error means that the peer broke the protocol: close the line.
+    pub fn handle_line_message(
+        &mut self,
+        from: &ReplicaId,
+        message: Message,
+        now: Instant,
+    ) -> Result<(), MessageError> {
+        let Some(line) = self.lines.get_mut(from) else { return Err(MessageError::NotLinked(from.clone())) };
+        match message {
+            Message::Delta(delta) if self.line_sets.contains(delta.set) => {
+                let (set, replica, version) = (delta.set, delta.replica.clone(), delta.interval.to.version);
+                self.admit(&replica, now);
+                self.note_line_has(from, set, &replica, version);
+                self.handle_delta(from, delta, now)
+            }
+            Message::Pull(pull) if pull.from.covered > pull.from.version => {
+                Err(MessageError::MalformedPull(from.clone()))
+            }
+            Message::Pull(pull) => {
+                if self.line_sets.contains(pull.set)
+                    && (pull.replica == self.me || self.members.contains_key(&pull.replica))
+                {
+                    line.asked.insert((pull.set, pull.replica), (pull.from, pull.held));
+                }
+                Ok(())
+            }
+            Message::Digest(digest) => {
+                self.check_digest(&digest)?;
+                self.merge_line_digest(from, &digest, now);
+                Ok(())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the other ends of the lines for which [`Node::poll_line`] may have a message.
+    pub fn lines_with_work(&self, now: Instant) -> impl Iterator<Item = &ReplicaId> {
+        let has_work = move |line: &Line| {
+            let is_due = line.announce_at.is_some_and(|at| at <= now) || line.has_departures;
+            !line.has_greeted || line.is_greeted && (is_due || !line.asked.is_empty() || !line.due.is_empty())
+        };
+        self.lines.iter().filter(move |(_, line)| has_work(line)).map(|(peer, _)| peer)
+    }
+
+    /// Returns whether the other end of any line has still to say what it has.
+    pub fn awaits_line_greeting(&self) -> bool {
+        self.lines.values().any(|line| !line.is_greeted)
+    }
+
+    /// Returns the next urgent message for the line to `peer`, or the next other one. Requests of this node come from
+    /// [`Node::poll_transmit`].
+    pub fn poll_line(&mut self, peer: &ReplicaId, is_urgent: bool, now: Instant) -> Option<Message> {
+        let line = self.lines.get_mut(peer)?;
+        if is_urgent && !std::mem::replace(&mut line.has_greeted, true) {
+            return Some(Message::Digest(Arc::new(self.line_digest(self.crossing_lanes()))));
+        }
+        if !line.is_greeted {
+            return None;
+        }
+        let sets = if is_urgent { &self.line_sets.urgent } else { &self.line_sets.bulk };
+        let delta = sets.clone().into_iter().find_map(|set| self.next_line_delta(peer, set));
+        // The news that a replica has left follows the routes of the nodes that have its sessions now.
+        delta.map(Message::Delta).or_else(|| is_urgent.then(|| self.next_line_digest(peer, now)).flatten())
+    }
+
+    /// Notes that a lane has changed here.
+    pub(super) fn offer_on_lines(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
+        if !self.lines.is_empty() && self.line_sets.contains(set) {
+            let others = self.lines.iter_mut().filter(|(peer, _)| *peer != from);
+            others.for_each(|(_, line)| line.offer((set, replica.clone()), now));
+        }
+    }
+
+    /// Checks whether lines have to tell of replicas that have left or must begin a new lane. Called periodically.
+    pub(super) fn review_lines(&mut self) {
+        if !self.lines.is_empty() {
+            let departures = self.departures();
+            self.lines.values_mut().for_each(|line| line.has_departures = line.told != departures);
+        }
+    }
+
+    fn departures(&self) -> (Vec<ReplicaId>, Vec<ReplicaId>) {
+        (self.departed.left().take(super::digest::MAX_LEFT).collect(), self.revoked.iter().cloned().collect())
+    }
+
+    fn crossing_sets(&self) -> impl Iterator<Item = SetId> {
+        self.set_ids().filter(|set| self.line_sets.contains(*set))
+    }
+
+    fn crossing_lanes(&self) -> BTreeSet<LaneId> {
+        let replicas = self.members.keys().chain([&self.me]);
+        replicas.flat_map(|replica| self.crossing_sets().map(move |set| (set, replica.clone()))).collect()
+    }
+
+    fn note_line_has(&mut self, peer: &ReplicaId, set: SetId, replica: &ReplicaId, seq: u64) {
+        if let Some((slot, line)) = self.slot(replica).zip(self.lines.get_mut(peer)) {
+            line.has.raise(set, slot, seq);
+        }
+    }
+
+    fn merge_line_digest(&mut self, from: &ReplicaId, digest: &Digest, now: Instant) {
+        digest.left.iter().for_each(|replica| self.handle_left(replica, now));
+        digest.forgotten.iter().for_each(|replica| self.handle_revoked(replica));
+        for (replica, heads) in &digest.applied {
+            self.admit(replica, now);
+            for (set, Head { seq, .. }) in heads.iter().copied() {
+                if !self.line_sets.contains(set) {
+                    continue;
+                }
+                self.note_line_has(from, set, replica, seq);
+                let applied = self.lane(set, replica).map_or(0, |lane| lane.head().seq);
+                if let Some(member) = self.members.get_mut(replica).filter(|_| seq > applied) {
+                    member.heard(set, seq, applied, now);
+                    self.want(set, replica, now + ARRIVES_WITHIN);
+                }
+            }
+        }
+        if self.lines.get(from).is_some_and(|line| !line.is_greeted) {
+            let lanes = self.crossing_lanes();
+            if let Some(line) = self.lines.get_mut(from) {
+                line.is_greeted = true;
+                lanes.into_iter().for_each(|lane| line.offer(lane, now));
+            }
+        }
+    }
+
+    /// Returns the next answer or push of a set.
+    fn next_line_delta(&mut self, peer: &ReplicaId, set: SetId) -> Option<Delta> {
+        loop {
+            let line = self.lines.get_mut(peer)?;
+            let asked = line.asked.keys().find(|lane| lane.0 == set);
+            let lane = asked.or_else(|| line.due.iter().find(|lane| lane.0 == set))?.clone();
+            let asked = line.asked.remove(&lane);
+            line.due.remove(&lane);
+            let Some(slot) = self.slot(&lane.1) else { continue };
+            let (line, copy) = (self.lines.get_mut(peer)?, self.sets.get(usize::from(set.0))?.lane(&lane.1));
+            let has = line.has.get(set, slot);
+            let Some(copy) = copy.filter(|copy| asked.is_some() || copy.head().seq > has) else { continue };
+            let (from, held) = asked.unwrap_or((Frontier::complete(has), has));
+            let Some(interval) = copy.interval(from, held, DELTA_BYTES) else { continue };
+            if interval.to.is_complete() {
+                line.has.raise(set, slot, interval.to.version);
+                line.suspended.remove(&lane);
+                line.unannounced.remove(&lane);
+                line.due.extend((copy.head().seq > interval.to.version).then(|| lane.clone()));
+            } else {
+                line.suspended.insert(lane.clone());
+            }
+            self.counters.delta_sent += 1;
+            return Some(Delta { set, replica: lane.1, interval });
+        }
+    }
+
+    fn next_line_digest(&mut self, peer: &ReplicaId, now: Instant) -> Option<Message> {
+        let line = self.lines.get_mut(peer)?;
+        let lanes = line.announce_at.take_if(|at| *at <= now).map(|_| std::mem::take(&mut line.unannounced));
+        let has_departures = std::mem::take(&mut line.has_departures);
+        let mut digest = self.line_digest(lanes.unwrap_or_default());
+        if has_departures {
+            let departures = self.departures();
+            let (left, forgotten) =
+                std::mem::replace(&mut self.lines.get_mut(peer)?.told, departures.clone());
+            digest.left = departures.0.into_iter().filter(|replica| !left.contains(replica)).collect();
+            digest.forgotten =
+                departures.1.into_iter().filter(|replica| !forgotten.contains(replica)).collect();
+        }
+        (digest != Digest::default()).then(|| Message::Digest(Arc::new(digest)))
+    }
+
+    /// Returns a digest with the sequence numbers of these lanes. Hashes would not compress, and deltas have them.
+    fn line_digest(&self, lanes: BTreeSet<LaneId>) -> Digest {
+        let mut applied: BTreeMap<ReplicaId, Vec<(SetId, Head)>> = BTreeMap::new();
+        for (set, replica) in lanes {
+            if let Some(seq @ 1..) = self.lane(set, &replica).map(|lane| lane.head().seq) {
+                applied.entry(replica).or_default().push((set, Head { seq, ..Head::default() }));
+            }
+        }
+        Digest { applied: applied.into_iter().collect(), ..Digest::default() }
+    }
+}
