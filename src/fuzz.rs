@@ -34,6 +34,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("configuration", crate::config::fuzz),
     ("http_parameters", crate::admin::parameters::fuzz),
     ("import", crate::cli::import::fuzz),
+    ("line", crate::cluster::fuzz_line),
     ("link", link),
     ("packet", packet),
     ("password_file", password_file),
@@ -68,7 +69,7 @@ fn link(mut data: &[u8]) {
         let _ = Hello::decode(body);
         let _ = wire::read(body, Instant::now(), |_, _, _| ());
         let _ = ForwardAck::read(body);
-        let _ = crate::cluster::relay::wire::read(body);
+        let _ = crate::cluster::relay::wire::read::<crate::cluster::relay::wire::RelayHead>(body);
         let _ = from_bytes::<ForwardSkip>(body);
         let _ = from_bytes::<HandoverMessage>(body);
         let _ = crate::cluster::copies::wire::CopyMessage::read(body);

@@ -190,3 +190,31 @@ tests:
               description: >-
                 Replace its file, and send SIGHUP; a bridge needs a restart. Once a certificate has ended, new connections
                 that depend on it fail.
+
+  - name: a site is away, which is no split, and then its line is too thin
+    interval: 1m
+    input_series:
+      - {series: 'rumormq_site_up{cluster="c", node="n1@h", site="plant"}', values: "1x1 0x9 1x20"}
+      - {series: 'rumormq_site_backlog_oldest_seconds{cluster="c", node="n1@h", site="plant"}', values: "0+60x32"}
+      - {series: 'rumormq_site_catch_up_seconds{cluster="c", node="n1@h", site="plant"}', values: "0x32"}
+      - {series: 'rumormq_site_members{cluster="c", node="n1@h", site="cloud"}', values: "1x32"}
+      - {series: 'rumormq_members{cluster="c", node="n1@h", state="alive"}', values: "4x1 1x9 4x20"}
+      - {series: 'rumormq_incarnation{cluster="c", node="n1@h"}', values: "1x32"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RumorMQSiteAway}
+      - {eval_time: 10m, alertname: RumorMQLineTooThin}
+      - {eval_time: 20m, alertname: RumorMQMembersDisagree}
+      - eval_time: 10m
+        alertname: RumorMQSiteAway
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, site: plant}
+            exp_annotations:
+              summary: "The site plant is away"
+              description: It serves its own clients, and messages wait on both sides. Check its line.
+      - eval_time: 30m
+        alertname: RumorMQLineTooThin
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, site: plant}
+            exp_annotations:
+              summary: "More is published for the site plant than its line carries"
+              description: Raise line_rate, or keep topics within their site with local_topics.

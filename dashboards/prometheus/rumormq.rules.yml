@@ -28,6 +28,11 @@ groups:
           sum by (cluster, node) (rumormq_members{state=~"alive|suspect"})
           != on (cluster) group_left ()
           count by (cluster) (rumormq_incarnation)
+          unless on (cluster) rumormq_site_up
+          or sum by (cluster, node, site) (rumormq_site_members)
+          != on (cluster, site) group_left ()
+          count by (cluster, site) (rumormq_site_members)
+          and on (cluster) rumormq_site_up
         for: 60s
         labels:
           severity: critical
@@ -36,6 +41,24 @@ groups:
           description: >-
             The network is split, or Prometheus cannot reach a node that the others reach. Both sides of a split serve
             their clients. Messages for the other side wait in the forward buffers, for forward_buffer_age.
+
+      - alert: RumorMQSiteAway
+        expr: max by (cluster, site) (rumormq_site_backlog_oldest_seconds and rumormq_site_up == 0)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The site {{ $labels.site }} is away"
+          description: It serves its own clients, and messages wait on both sides. Check its line.
+
+      - alert: RumorMQLineTooThin
+        expr: max by (cluster, site) (rumormq_site_backlog_oldest_seconds > 300 and rumormq_site_up == 1 and rumormq_site_catch_up_seconds == 0)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "More is published for the site {{ $labels.site }} than its line carries"
+          description: Raise line_rate, or keep topics within their site with local_topics.
 
       - alert: RumorMQForwardBufferOld
         expr: max by (cluster, node, peer) (rumormq_forward_oldest_seconds) > 300

@@ -19,7 +19,7 @@ use super::parameters::{
 };
 use super::refusal::ApiError;
 use super::shared::{ApiView, Shared, Watchers};
-use super::view::{BacklogsView, SeenLossesView};
+use super::view::{BacklogsView, SeenLossesView, SitesView};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
     ClusterView, Confirmed, EventsView, HealthView, KickedView, LeavingView, MatchView, PublishRequest,
@@ -189,6 +189,8 @@ fn endpoints() -> Vec<ApiEndpoint> {
         .body::<BackupPage>()
         .answers::<RestoredView>(OK, "What was taken back.")
         .refuses(StatusCode::CONFLICT, "It cannot be read, or there is no room for more. What came before is there."),
+        ApiEndpoint::get("/api/v1/sites", "sites", "The other sites, the lines to them, and what waits for them.", sites)
+            .answers::<SitesView>(OK, "The sites."),
         ApiEndpoint::get("/api/v1/backlogs", "backlogs", "The node's largest backlogs, its budgets for them, and its losses.", backlogs::list)
             .query::<LimitParameter>()
             .answers::<BacklogsView>(OK, "The backlogs."),
@@ -237,6 +239,10 @@ async fn readyz(State(shared): ApiView) -> (StatusCode, Json<HealthView>) {
         Readiness::NotReady(reason) => (StatusCode::SERVICE_UNAVAILABLE, "not ready", Some(reason)),
     };
     (status, Json(HealthView { status: text.to_owned(), reason }))
+}
+
+async fn sites(State(shared): ApiView) -> Json<SitesView> {
+    Json(shared.view.sites().await)
 }
 
 async fn cluster(State(shared): ApiView) -> Json<ClusterView> {

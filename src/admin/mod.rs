@@ -154,6 +154,11 @@ pub trait NodeView: Send + Sync + 'static {
         view::BacklogsView::default()
     }
 
+    /// Returns the other sites, and the lines to them.
+    fn sites(&self) -> Later<view::SitesView> {
+        Box::pin(async { view::SitesView::default() })
+    }
+
     /// Notes that an operator has seen the node's losses. Returns their number.
     fn note_losses_seen(&self) -> u64 {
         0

@@ -13,6 +13,7 @@ mod confirmed;
 mod events;
 mod leaving;
 mod publish;
+mod sites;
 mod slow;
 mod stats;
 mod targets;
@@ -32,6 +33,7 @@ pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
+pub use sites::{LineView, SiteView, SitesView};
 pub use slow::{SlowSubscriberView, SlowSubscribersPage};
 pub use stats::{NodeStats, PeerStats, StatsView};
 pub use targets::TargetGroup;

@@ -48,6 +48,7 @@ fn execute() -> ExitCode {
         Command::Match(matches) => matches.execute(),
         Command::Clients(clients) => clients.execute(),
         Command::Subscriptions(subscriptions) => subscriptions.execute(),
+        Command::Sites(sites) => sites.execute(),
         Command::Backlogs(backlogs) => backlogs.execute(),
         Command::Slow(slow) => slow.execute(),
         Command::Topics(topics) => topics.execute(),
@@ -109,6 +110,8 @@ enum Command {
     Clients(remote::lists::ClientsArgs),
     /// List the clients' subscriptions
     Subscriptions(remote::lists::SubscriptionsArgs),
+    /// List the other sites, and the lines to them
+    Sites(remote::sites::Sites),
     /// List who has how many messages waiting on a node
     Backlogs(remote::backlogs::Backlogs),
     /// List the clients that are slow to acknowledge messages

@@ -9,7 +9,9 @@ use rumormq_gossip::seal::ClusterKeys;
 
 use super::forward::ForwardLimits;
 use super::link::{Addresses, LinkTls, SPOKEN};
+use super::membership::STATUS;
 use super::membership::{PROTOCOL, ZONE};
+use super::sites::SiteConfig;
 use crate::backlog::Blocks;
 use crate::store::KnownPeer;
 
@@ -44,6 +46,8 @@ pub struct ClusterConfig {
     pub puback_timeout: Duration,
     /// Longest time that a connect waits for a silent node that may have the session.
     pub takeover_timeout: Duration,
+    /// The site of this node.
+    pub site: SiteConfig,
     /// The zone of this node.
     pub zone: Option<String>,
     /// How long a node that sees fewer than half of the members leaves their sessions and wills alone.
@@ -70,7 +74,7 @@ impl ClusterConfig {
         ]
         .into_iter()
         .flatten()
-        .chain([("status".to_owned(), "running".to_owned()), (PROTOCOL.to_owned(), SPOKEN.max.to_string())])
+        .chain([(STATUS.to_owned(), "running".to_owned()), (PROTOCOL.to_owned(), SPOKEN.max.to_string())])
         .collect()
     }
 }

@@ -11,6 +11,7 @@ use super::link::SPOKEN;
 use super::membership::{Members, Peers};
 use super::observe::{ClusterCounters, Events};
 use super::shared::identity_of;
+use super::sites::{SiteConfig, SiteName, SiteRoutes};
 use super::{Peer, origin_of};
 use crate::backlog::Blocks;
 use crate::machine::clock;
@@ -22,6 +23,8 @@ pub struct ClusterContext {
     pub(super) host: Arc<dyn Host>,
     pub(super) members: Members,
     pub(super) peers: Peers,
+    /// The lines, and the routes to other sites.
+    pub sites: SiteRoutes,
     /// The number of this node's name, for groups that choose a member by it.
     pub(super) identity: u64,
     /// The counters for the metrics.
@@ -34,7 +37,8 @@ impl ClusterContext {
     pub(super) fn new(config: ClusterConfig, host: Arc<dyn Host>) -> ClusterContext {
         ClusterContext {
             members: Members::default(),
-            peers: Peers::new(config.forward, config.forward_total_bytes, config.blocks.clone()),
+            peers: Peers::new(&config),
+            sites: SiteRoutes::default(),
             identity: identity_of(config.replica.name.as_str()),
             counters: ClusterCounters::default(),
             events: Events::default(),
@@ -68,9 +72,41 @@ impl ClusterContext {
         self.members.clock_skews()
     }
 
-    /// Returns whether any link is up.
+    /// Returns the settings of this node's site.
+    #[inline]
+    pub fn site(&self) -> &SiteConfig {
+        &self.config.site
+    }
+
+    /// Returns whether this node has a site, or knows of a node that has one.
+    #[inline]
+    pub fn has_sites(&self) -> bool {
+        self.peers.has_sites()
+    }
+
+    /// Returns the site of a node, as far as it is known.
+    pub fn site_of(&self, name: &NodeName) -> SiteName {
+        self.peers.site_of(name).unwrap_or_else(|| self.site().name().clone())
+    }
+
+    /// Returns whether a node is known to be in another site.
+    pub fn is_far(&self, name: &NodeName) -> bool {
+        self.has_sites() && self.peers.site_of(name).is_some()
+    }
+
+    /// Returns whether clients wait for a node while it can be reached.
+    pub(super) fn is_awaited(&self, name: &NodeName) -> bool {
+        self.site().wait_for == super::sites::WaitFor::Cluster || !self.is_far(name)
+    }
+
+    /// Returns the links and the lines that are up.
+    pub(super) fn connections(&self) -> impl Iterator<Item = Arc<super::membership::Link>> {
+        self.peers.links().chain(self.sites.lines().into_iter().map(|line| line.link.clone()))
+    }
+
+    /// Returns whether any link or line is up.
     pub(super) fn has_links(&self) -> bool {
-        self.peers.links().next().is_some()
+        self.connections().next().is_some()
     }
 
     /// Returns the name of this node.

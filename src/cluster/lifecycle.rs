@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::chitchat::StartError;
 
 use super::membership::Peer;
+use super::membership::STATUS;
+use super::sets::LOCAL_RETAINED;
 use super::sets::{ACCESS, RETAINED};
 use super::transport::Endpoint;
 use super::wakeups::wait_while;
@@ -42,10 +44,21 @@ impl Cluster {
     /// Takes over the retained messages, users and bans of nodes that have ended, at most until `deadline`, and gives
     /// them to the linked peers. No other node may have them.
     pub async fn hand_on_orphans(&self, deadline: Instant) {
-        let has_orphans = || [RETAINED, ACCESS].iter().any(|set| self.sets.node().orphan_count(*set) > 0);
+        let has_orphans =
+            || [RETAINED, ACCESS, LOCAL_RETAINED].iter().any(|set| self.sets.node().orphan_count(*set) > 0);
         self.with_replication(clock::now(), |replication| replication.node.adopt_at_once());
         wait_while(deadline, || has_orphans() && self.context.has_links()).await;
         wait_while(clock::now() + FOLLOW_MAX, || !self.sets.is_followed()).await;
+    }
+
+    /// Gives the lines of this node the time to carry what it has written last.
+    pub async fn flush_lines(self: &Arc<Self>) {
+        self.review_sites(clock::now());
+        if !self.context.sites.lines().is_empty() {
+            let has_work = || self.sets.node().lines_with_work(clock::now()).next().is_some();
+            wait_while(clock::now() + FOLLOW_MAX, has_work).await;
+            tokio::time::sleep(self.context.sites.round_trip().min(FOLLOW_MAX)).await;
+        }
     }
 
     /// Has the keeper take over what this node still has, because it leaves. Call this when the keeper has got its
@@ -56,14 +69,17 @@ impl Cluster {
 
     /// Waits until the linked peers have everything that this node has written and forwarded, at most until `deadline`.
     /// Then tells them that it will not come back, and ends.
-    pub async fn leave(&self, deadline: Instant) {
-        let is_waiting = |peer: &Arc<Peer>| peer.link().is_some() && !peer.is_drained();
+    pub async fn leave(self: &Arc<Self>, deadline: Instant) {
+        let is_waiting = |peer: &Arc<Peer>| {
+            (peer.link().is_some() || peer.is_far() && peer.is_reachable()) && !peer.is_drained()
+        };
         wait_while(deadline, || self.context.peers.all().iter().any(is_waiting) || !self.sets.is_followed())
             .await;
         // Peers close their links when they hear of it. These must not be dialled again.
         self.transport.refuse_links();
         self.with_replication(clock::now(), |replication| replication.node.announce_left());
-        self.transport.announce("status", "left".to_owned());
+        self.transport.announce(STATUS, "left".to_owned());
+        self.flush_lines().await;
         self.transport.end().await;
     }
 }

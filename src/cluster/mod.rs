@@ -6,6 +6,8 @@
 //! | [`transport`] | [`ClusterTransport`] | finds the other nodes, and keeps links to them |
 //! | [`link`] | | is one connection between two nodes |
 //! | [`relay`] | | carries frames through a third node |
+//! | [`sites`] | in [`ClusterContext`] | knows the other sites, and the ways to their members |
+//! | `line` | | is the one connection between two sites |
 //! | [`sets`] | [`Sets`] | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | [`forward`] | [`Streams`] | sends publishes to other nodes, and keeps them until these have them |
 //! | [`shared`] | [`SharedCopies`] | keeps messages of shared subscriptions until a member has them |
@@ -20,12 +22,14 @@ pub mod forward;
 pub mod handover;
 pub mod host;
 mod lifecycle;
+mod line;
 pub mod link;
 pub mod membership;
 pub mod observe;
 pub mod relay;
 pub mod sets;
 pub mod shared;
+pub mod sites;
 mod tick;
 pub mod transport;
 pub mod wakeups;
@@ -41,6 +45,8 @@ use copies::Copies;
 pub use forward::{SavedStreams, Streams, origin_of};
 use handover::Handovers;
 use host::Host;
+#[cfg(any(test, fuzzing))]
+pub(crate) use line::fuzz as fuzz_line;
 pub use membership::Peer;
 use observe::AdminRpc;
 pub use observe::{Answered, Answerer, Unanswered};
@@ -69,6 +75,8 @@ pub struct Cluster {
     pub copies: Copies,
     /// Questions of operators.
     pub admin_rpc: AdminRpc,
+    /// The sites as last reviewed. The lock of the replicated sets is taken under this one.
+    site_review: parking_lot::Mutex<sites::Review>,
 }
 
 impl Cluster {
@@ -84,6 +92,7 @@ impl Cluster {
             handovers: Handovers::new(context.clone()),
             copies: Copies::new(context.clone()),
             admin_rpc: AdminRpc::default(),
+            site_review: Default::default(),
             context,
         }
     }

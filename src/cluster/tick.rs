@@ -39,6 +39,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         });
         if now >= next_round {
             next_round = wakeups::next(now, cluster.round());
+            cluster.review_sites(now);
             cluster.handle_round(now);
             copies::tick(&cluster, now);
             forward::tick(&cluster, now);
@@ -94,7 +95,7 @@ impl Cluster {
         self.sets.release_retained_waiters(now);
         self.share_again(now);
         for (key, head) in self.sets.handle_round(now) {
-            self.transport.announce(&key, head);
+            self.transport.announce_within_site(&key, head);
         }
         self.transport.serve_if_synced(&self.sets.node(), now);
     }

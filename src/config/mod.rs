@@ -66,12 +66,15 @@ pub use crate::broker::{
 };
 pub use crate::cluster::forward::ForwardOverflow;
 use crate::cluster::link::LinkTlsFiles;
+use crate::cluster::sites::DEFAULT_SITE;
+pub use crate::cluster::sites::WaitFor;
 pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::ClientCertificates;
 pub use crate::router::Strategy;
 pub use crate::session::SessionLimits;
 pub use crate::store::Fsync;
+pub use crate::topic::TopicFilter;
 
 /// All settings of a node. Start from [`Config::default`] and change what you need.
 #[derive(Clone, Debug)]
@@ -260,6 +263,24 @@ pub struct Config {
     pub session_copies: usize,
     /// The rack or availability zone of this node. Its copy is kept in another zone, if there is a node in one.
     pub zone: Option<String>,
+    /// The site of this node: a place whose nodes share a fast network, such as a plant, a ship or a region. Between two
+    /// sites there is one line, which carries only what has changed. The name has up to 63 small letters, digits, `-`, `_`
+    /// and `.`. Nodes that name no site are in the site `default`.
+    pub site: String,
+    /// The nodes that SUBACK and PUBACK wait for: those of the own `site`, or all of the `cluster` that can be reached.
+    /// With `site`, a new subscription gets the messages of other sites only when it is known there. With `cluster`, each
+    /// acknowledgement takes a round trip of the line.
+    pub wait_for: WaitFor,
+    /// Topic filters whose messages, retained values and routes never leave the site. Give all nodes of a site the same.
+    pub local_topics: Vec<TopicFilter>,
+    /// The most bytes a second in each direction of a line, or 0 for no limit. Of its two ends, the lower limit counts.
+    pub line_rate: usize,
+    /// Whether lines are compressed, if their other end agrees. Turn it off if payloads are compressed or encrypted
+    /// already, or if somebody who can publish and can watch the line must not learn of other messages from its sizes.
+    pub line_compression: bool,
+    /// Whether a node that is alone in its site has its copy kept in another site. No acknowledgement waits for that copy,
+    /// so it lacks the last moments. It costs the bytes of all that the node stores.
+    pub copy_across_line: bool,
     /// How long a node that sees fewer than half of the members assumes that it is the one cut off. It publishes no
     /// wills of their clients and adopts none of their sessions meanwhile. A shorter time brings false wills in a split;
     /// a longer one delays true wills after the loss of most machines.
@@ -392,6 +413,12 @@ impl Default for Config {
             takeover_timeout: Duration::from_secs(2),
             session_copies: 2,
             zone: None,
+            site: DEFAULT_SITE.to_owned(),
+            wait_for: WaitFor::Site,
+            local_topics: Vec::new(),
+            line_rate: 0,
+            line_compression: true,
+            copy_across_line: false,
             minority_wait: Duration::from_secs(300),
             forget_after: Duration::from_secs(3600),
             tombstone_ttl: Duration::from_secs(24 * 3600),

@@ -62,7 +62,7 @@ impl Setting {
 
     /// Returns whether it has several values, separated by commas.
     pub fn is_list(&self) -> bool {
-        matches!(self.name, "join" | "trusted_proxies" | "ws_origins" | "authenticators")
+        matches!(self.name, "join" | "trusted_proxies" | "ws_origins" | "authenticators" | "local_topics")
     }
 
     /// Sets the field to the value of `text`. The error says what is wrong with the text.

@@ -345,6 +345,33 @@ pub const SETTINGS: &[Setting] = &[
     text(Cluster, "zone", "NAME", "The node's rack or zone; its copy is kept in another one", |c| {
         &mut c.zone
     }),
+    text(Cluster, "site", "NAME", "The node's site; between two sites there is one thrifty line", |c| {
+        &mut c.site
+    }),
+    text(Cluster, "wait_for", "SCOPE", "The nodes that SUBACK and PUBACK wait for: site or cluster", |c| {
+        &mut c.wait_for
+    }),
+    text(Cluster, "local_topics", "FILTERS", "Topic filters whose messages never leave the site", |c| {
+        &mut c.local_topics
+    }),
+    number(
+        Cluster,
+        "line_rate",
+        Bytes,
+        0..=MANY,
+        "Most bytes a second on a line to another site, or 0",
+        |c| &mut c.line_rate,
+    ),
+    text(Cluster, "line_compression", "", "Whether lines to other sites are compressed", |c| {
+        &mut c.line_compression
+    }),
+    text(
+        Cluster,
+        "copy_across_line",
+        "BOOL",
+        "Whether the only node of a site has its copy in another site",
+        |c| &mut c.copy_across_line,
+    ),
     number(
         Cluster,
         "minority_wait",

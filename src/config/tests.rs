@@ -77,7 +77,12 @@ fn three_values(setting: &Setting) -> [String; 3] {
         }
         "jwt_issuer" | "jwt_audience" | "jwt_username_claim" => ["a", "https://b.org", "c d"],
         "authenticators" => ["password,scram", "certificate", "password"],
-        "cluster_name" | "zone" => ["a", "b", "c"],
+        "cluster_name" | "zone" | "site" => ["a", "b", "c"],
+        "wait_for" => ["cluster", "cluster", "cluster"],
+        "local_topics" => ["a/#,b", "+/c", "d"],
+        "line_rate" => ["1000", "2000", "3000"],
+        "line_compression" => ["false", "false", "false"],
+        "copy_across_line" => ["true", "true", "true"],
         "allow_anonymous" | "certificate_as_username" | "exclusive_subscriptions" => ["true", "true", "true"],
         "refuse_wide_subscriptions" | "deny_ignored_actions" => ["true", "true", "true"],
         "tls_client_certificates" => ["optional", "optional", "optional"],

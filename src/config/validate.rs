@@ -27,6 +27,18 @@ impl Config {
                 format!("{:?} is not 1 to 255 printable ASCII characters without spaces", self.cluster_name);
             found.push(field("cluster_name", reason));
         }
+        if !crate::cluster::sites::SiteGreeting::is_name(&self.site) {
+            found.push(field(
+                "site",
+                format!("{:?} is not 1 to 63 small letters, digits, '-', '_' and '.'", self.site),
+            ));
+        }
+        if (1..1000).contains(&self.line_rate) {
+            found.push(field(
+                "line_rate",
+                format!("{} bytes a second are too few: give at least 1000, or 0", self.line_rate),
+            ));
+        }
         if self.tombstone_ttl <= self.forget_after {
             let reason = "tombstone_ttl must be longer than forget_after: a node that is away for so long must not bring back \
                           what was cleared meanwhile";

@@ -12,6 +12,7 @@ use std::time::Duration;
 use super::{
     AdminToken, ClientCertificates, Cookie, ForwardOverflow, Fsync, HostPort, LogFilter, LogFormat, NodeName,
 };
+use super::{TopicFilter, WaitFor};
 use crate::access::Authenticator;
 use crate::access::acl::Acl;
 use crate::access::jwt::JwtKeys;
@@ -86,6 +87,7 @@ texts! {
     LogFormat: |text| parse_word(text, "text or json"), ToString::to_string;
     Strategy: |text| one_of(text, Strategy::ALL, Strategy::name), |it| it.name().to_owned();
     ForwardOverflow: |text| one_of(text, ForwardOverflow::ALL, ForwardOverflow::name), |it| it.name().to_owned();
+    WaitFor: |text| one_of(text, WaitFor::ALL, WaitFor::name), |it| it.name().to_owned();
     BacklogOverflow: |text| one_of(text, BacklogOverflow::ALL, BacklogOverflow::name), |it| it.name().to_owned();
     Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
 
@@ -101,6 +103,7 @@ texts! {
     Vec<HostPort>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
     Vec<PageOrigin>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
     Vec<IpNet>: |text| items(text).map(network).collect(), |it| show_all(it);
+    Vec<TopicFilter>: |text| items(text).map(local_filter).collect(), |it| show_all(it);
     Vec<Authenticator>: authenticators, |it| show_all(it);
 
     // The text is the path of a file. The content may be secret, and is never shown.
@@ -114,6 +117,15 @@ texts! {
 
 fn parse<T: FromStr>(text: &str, expected: &str) -> Result<T, String> {
     text.parse().map_err(|_| format!("{text:?} is not {expected}"))
+}
+
+fn local_filter(text: &str) -> Result<TopicFilter, String> {
+    let filter =
+        TopicFilter::parse(text).map_err(|error| format!("{text:?} is not a topic filter: {error}"))?;
+    match text.starts_with("$share/") || text.starts_with("$queue/") {
+        true => Err(format!("{text:?} is a shared subscription: name only its filter")),
+        false => Ok(filter),
+    }
 }
 
 /// Like [`parse`], for a type whose error says what is wrong.

@@ -47,6 +47,7 @@ use crate::cluster::copies::CopyScope;
 use crate::cluster::forward::ForwardLimits;
 use crate::cluster::link::{Addresses, LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::sites::{SiteConfig, SiteGreeting};
 use crate::cluster::{Answerer, Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS, advertised};
 use crate::machine::{clock, socket, spawn_blocking};
@@ -428,6 +429,7 @@ impl Node {
         // That has taken a moment, in which further sessions may have begun to move.
         self.finish_moves(clock::now() + GOODBYE_MAX).await;
         self.cluster.await_fetches(self.identity_writer.as_ref().map(|_| clock::now() + GOODBYE_MAX)).await;
+        self.cluster.flush_lines().await;
         self.cluster.transport.abort();
         if let Some(saver) = self.saver.take() {
             saver.stop().await;
@@ -615,6 +617,16 @@ fn cluster_config(
         join_grace: config.join_grace,
         puback_timeout: config.puback_timeout,
         takeover_timeout: config.takeover_timeout,
+        site: SiteConfig {
+            greeting: SiteGreeting {
+                name: config.site.as_str().into(),
+                line_rate: config.line_rate as u64,
+                compresses: config.line_compression,
+            },
+            wait_for: config.wait_for,
+            local_topics: config.local_topics.clone(),
+            copies_across: config.copy_across_line,
+        },
         zone: config.zone.clone(),
         minority_wait: config.minority_wait,
         forward: ForwardLimits {

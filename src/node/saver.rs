@@ -261,6 +261,7 @@ impl Collector {
         if let Some(copying) = &mut self.copying
             && self.scope == CopyScope::Sessions
             && !copying.is_awaited
+            && !self.cluster.copies.is_keeper_far()
             && !copying.is_silent
             && copying.full_sync.is_complete()
         {
@@ -474,9 +475,9 @@ impl Collector {
     fn handle_copied(&mut self) {
         let Some(copying) = &mut self.copying else { return };
         copying.is_silent = false;
-        // No client waits for the copy of a will.
-        let is_complete =
-            copying.full_sync.is_complete() && (copying.is_awaited || self.scope == CopyScope::Wills);
+        // No client waits for the copy of a will, nor for one in another site.
+        let is_complete = copying.full_sync.is_complete()
+            && (copying.is_awaited || self.scope == CopyScope::Wills || self.cluster.copies.is_keeper_far());
         if is_complete
             && !self.cluster.copies.keeper_lacks_blocks()
             && !std::mem::replace(&mut copying.is_named, true)

@@ -11,12 +11,13 @@ use tokio::sync::watch;
 
 use super::clients::{self, ClientPages};
 use super::departure::NodeExit;
-use super::members::{link_of, state_of};
+use super::members::{link_of, sites, state_of};
 use super::stats::Stats;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
 use crate::access::bans::{Ban, BanTarget};
 use crate::admin::view::BacklogsView;
+use crate::admin::view::SitesView;
 use crate::admin::view::{
     BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind, EventView,
     HeadView, LeavingView, LinkKind, MatchView, MemberState, MemberView, NodeStats, RestoredView,
@@ -30,6 +31,7 @@ use crate::admin::{
 use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, Occurrence};
 use crate::cluster::sets::SETS;
+use crate::cluster::sets::is_shown;
 use crate::cluster::{AccessWatermark, Answerer, Cluster, ClusterStatus};
 use crate::machine::clock;
 use crate::message::Message;
@@ -81,7 +83,10 @@ impl View {
 
 impl Answerer for View {
     fn answer(&self, question: &[u8], max: usize) -> Vec<u8> {
-        answer(self, question, max)
+        match question {
+            sites::QUESTION => serde_json::to_vec(&sites::of_node(&self.cluster)).unwrap_or_default(),
+            _ => answer(self, question, max),
+        }
     }
 }
 
@@ -262,6 +267,11 @@ impl NodeView for View {
         super::backlogs::list(&self.broker, &self.cluster, limit)
     }
 
+    fn sites(&self) -> Later<SitesView> {
+        let cluster = self.cluster.clone();
+        Box::pin(async move { sites::of_site(&cluster).await })
+    }
+
     fn note_losses_seen(&self) -> u64 {
         let losses = &self.broker.context.blocks.losses;
         let seen = losses.unseen().messages;
@@ -365,7 +375,10 @@ impl NodeView for View {
             );
         }
         let snapshot = self.cluster.sets.status(clock::now());
-        let live = snapshot.members.iter().filter(|member| member.state.is_some_and(State::is_live));
+        // A line may be slow for hours, and the node serves its own site meanwhile.
+        let near =
+            snapshot.members.iter().filter(|member| !self.cluster.context.is_far(&member.replica.name));
+        let live = near.filter(|member| member.state.is_some_and(State::is_live));
         let lag = live.flat_map(|member| &member.lanes).filter_map(|lane| lane.lag).max();
         match lag.filter(|lag| *lag > BEHIND_MAX) {
             Some(lag) => Readiness::NotReady(format!("{} s behind a live member", lag.as_secs())),
@@ -447,8 +460,12 @@ fn route(filter: String, nodes: Nodes) -> RouteView {
 
 fn member(status: &MemberStatus) -> MemberView {
     let (link, via) = link_of(status);
-    let sets: BTreeMap<String, SetView> =
-        status.lanes.iter().map(|lane| (SETS[usize::from(lane.set.0)].name.to_owned(), set(lane))).collect();
+    let sets: BTreeMap<String, SetView> = status
+        .lanes
+        .iter()
+        .filter(|lane| is_shown(lane.set, lane.known.seq))
+        .map(|lane| (SETS[usize::from(lane.set.0)].name.to_owned(), set(lane)))
+        .collect();
     MemberView {
         name: status.replica.name.to_string(),
         incarnation: status.replica.incarnation.0,
@@ -470,7 +487,7 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
         lag_ops: 0,
         lag_seconds: 0.0,
     };
-    let named = SETS.iter().zip(&snapshot.heads);
+    let named = SETS.iter().zip(&snapshot.heads).filter(|(_, (set, head))| is_shown(*set, head.seq));
     let sets: BTreeMap<String, SetView> =
         named.map(|(set, (_, head))| (set.name.to_owned(), view(head))).collect();
     MemberView {
@@ -498,7 +515,11 @@ fn unheard(name: &NodeName) -> MemberView {
         rtt_ms: None,
         routes: 0,
         routes_set: SetView::default(),
-        sets: SETS.iter().map(|set| (set.name.to_owned(), SetView::default())).collect(),
+        sets: (0..)
+            .zip(SETS)
+            .filter(|(at, _)| is_shown(rumormq_gossip::SetId(*at), 0))
+            .map(|(_, set)| (set.name.to_owned(), SetView::default()))
+            .collect(),
         copy: None,
     }
 }

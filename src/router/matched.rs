@@ -96,7 +96,9 @@ impl<S> Match<S> {
     pub(super) fn bytes(&self) -> usize {
         let spilled =
             |local: &Local<S>| if local.identifiers.spilled() { local.identifiers.len() * 4 } else { 0 };
-        let lists = size_of_val(&*self.locals) + size_of_val(&*self.groups);
+        let lists = size_of_val(&*self.locals)
+            + size_of_val(&*self.groups)
+            + self.peers.len() * size_of::<super::PeerIndex>();
         size_of::<Self>() + lists + self.locals.iter().map(spilled).sum::<usize>()
     }
 }
@@ -119,7 +121,12 @@ pub struct CombinedOptions {
 
 impl<'a, S: SubscriberKey> Collector<'a, S> {
     pub(super) fn new(publisher: Option<&'a S>) -> Self {
-        Collector { publisher, locals: SubscriberMap::default(), peers: PeerSet::EMPTY, groups: Vec::new() }
+        Collector {
+            publisher,
+            locals: SubscriberMap::default(),
+            peers: PeerSet::default(),
+            groups: Vec::new(),
+        }
     }
 
     pub(super) fn add(&mut self, entry: &Entry<S>) {

@@ -1,6 +1,6 @@
-//! Remote replicas as small numbers, and sets of them as bits.
+//! Remote replicas as small numbers, and sets of them.
 
-use std::ops::BitOrAssign;
+use smallvec::SmallVec;
 
 /// The number of a remote replica. The cluster assigns it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -8,7 +8,7 @@ pub struct PeerIndex(u16);
 
 impl PeerIndex {
     /// All indices are below this.
-    pub const LIMIT: usize = 512;
+    pub const LIMIT: usize = 4608;
 
     /// Creates an index. Returns `None` if it is not below [`PeerIndex::LIMIT`].
     pub fn new(index: usize) -> Option<Self> {
@@ -21,83 +21,40 @@ impl PeerIndex {
     }
 }
 
-/// A set of peers.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct PeerSet {
-    words: [u64; PeerIndex::LIMIT / 64],
-}
+/// A set of peers, in ascending order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PeerSet(SmallVec<[PeerIndex; 16]>);
 
 impl PeerSet {
-    /// The empty set.
-    pub const EMPTY: Self = PeerSet { words: [0; PeerIndex::LIMIT / 64] };
-
-    /// Adds a peer. Returns whether it is new to the set.
-    pub fn insert(&mut self, peer: PeerIndex) -> bool {
-        let (word, bit) = Self::word_and_bit(peer);
-        let new = self.words[word] & bit == 0;
-        self.words[word] |= bit;
-        new
-    }
-
-    /// Removes a peer. Returns whether it was in the set.
-    pub fn remove(&mut self, peer: PeerIndex) -> bool {
-        let (word, bit) = Self::word_and_bit(peer);
-        let was = self.words[word] & bit != 0;
-        self.words[word] &= !bit;
-        was
-    }
-
-    /// Returns whether the peer is in the set.
-    pub fn contains(&self, peer: PeerIndex) -> bool {
-        let (word, bit) = Self::word_and_bit(peer);
-        self.words[word] & bit != 0
-    }
-
     /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
-        *self == Self::EMPTY
+        self.0.is_empty()
     }
 
     /// Returns the number of peers in the set.
     pub fn len(&self) -> usize {
-        self.words.iter().map(|word| word.count_ones() as usize).sum()
+        self.0.len()
     }
 
     /// Returns the peers in ascending order.
-    pub fn iter(&self) -> impl Iterator<Item = PeerIndex> + use<> {
-        (0u16..).zip(self.words).flat_map(|(word, mut bits)| {
-            std::iter::from_fn(move || {
-                let bit = bits.trailing_zeros() as u16;
-                bits &= bits.wrapping_sub(1);
-                (bit < 64).then_some(PeerIndex(word * 64 + bit))
-            })
-        })
-    }
-
-    fn word_and_bit(peer: PeerIndex) -> (usize, u64) {
-        (peer.index() / 64, 1 << (peer.index() % 64))
-    }
-}
-
-impl BitOrAssign for PeerSet {
-    fn bitor_assign(&mut self, other: Self) {
-        for (mine, theirs) in self.words.iter_mut().zip(other.words) {
-            *mine |= theirs;
-        }
+    pub fn iter(&self) -> impl Iterator<Item = PeerIndex> {
+        self.0.iter().copied()
     }
 }
 
 impl Extend<PeerIndex> for PeerSet {
     fn extend<I: IntoIterator<Item = PeerIndex>>(&mut self, peers: I) {
         for peer in peers {
-            self.insert(peer);
+            if let Err(at) = self.0.binary_search(&peer) {
+                self.0.insert(at, peer);
+            }
         }
     }
 }
 
 impl FromIterator<PeerIndex> for PeerSet {
     fn from_iter<I: IntoIterator<Item = PeerIndex>>(peers: I) -> Self {
-        let mut set = PeerSet::EMPTY;
+        let mut set = PeerSet::default();
         set.extend(peers);
         set
     }
@@ -108,22 +65,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn set_holds_what_was_inserted_in_order() {
-        let peers: Vec<_> = [0, 63, 64, 300, 511].map(|i| PeerIndex::new(i).unwrap()).to_vec();
-        let mut set: PeerSet = peers.iter().rev().copied().collect();
-        assert_eq!(set.iter().collect::<Vec<_>>(), peers);
-        assert_eq!(set.len(), 5);
-        assert!(!set.insert(peers[1]) && set.remove(peers[1]) && !set.remove(peers[1]));
-        assert!(!set.contains(peers[1]) && set.contains(peers[2]));
-        assert_eq!(PeerIndex::new(512), None);
-    }
-
-    #[test]
-    fn union_has_both() {
-        let one = |i| PeerIndex::new(i).unwrap();
-        let mut set: PeerSet = [one(1), one(200)].into_iter().collect();
-        set |= [one(200), one(400)].into_iter().collect();
-        assert_eq!(set.iter().collect::<Vec<_>>(), [one(1), one(200), one(400)]);
-        assert!(PeerSet::EMPTY.is_empty() && !set.is_empty());
+    fn a_set_has_each_peer_once_and_in_order() {
+        let set: PeerSet = [700, 1, PeerIndex::LIMIT - 1, 1, PeerIndex::LIMIT]
+            .into_iter()
+            .filter_map(PeerIndex::new)
+            .collect();
+        assert_eq!(set.iter().map(PeerIndex::index).collect::<Vec<_>>(), [1, 700, PeerIndex::LIMIT - 1]);
     }
 }

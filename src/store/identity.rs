@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 pub(super) const FORMAT: u32 = 1;
 
 /// The maximum number of peers that are kept: as many as a cluster has members.
-const MAX_PEERS: usize = 500;
+const MAX_PEERS: usize = 4000;
 
 /// The identity of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,7 +18,7 @@ pub struct StoredIdentity {
     pub node: NodeName,
     /// The highest incarnation that it has had.
     pub incarnation: Incarnation,
-    /// Other members that it has met, at most 500.
+    /// Other members that it has met, at most 4,000.
     pub peers: Vec<KnownPeer>,
 }
 
@@ -31,6 +31,9 @@ pub struct KnownPeer {
     pub address: String,
     /// When it was last heard of, in milliseconds since 1970.
     pub last_seen_ms: u64,
+    /// Its site, if it has one.
+    #[serde(default)]
+    pub site: Option<String>,
 }
 
 /// The reason why the file's content cannot be read.

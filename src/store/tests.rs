@@ -38,6 +38,7 @@ fn name(text: &str) -> NodeName {
 
 fn identity(incarnation: u64) -> StoredIdentity {
     let peer = |number: u64| KnownPeer {
+        site: None,
         name: name(&format!("peer{number}@h")),
         address: format!("h:{number}"),
         last_seen_ms: number,

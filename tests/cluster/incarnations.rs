@@ -21,6 +21,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) ->
         ..Digest::default()
     };
     let hello = Hello {
+        site: Default::default(),
         cluster: "rumormq".to_owned(),
         protocol: SPOKEN,
         replica: replica("peer@127.0.0.1", 1),

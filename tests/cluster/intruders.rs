@@ -64,6 +64,7 @@ fn keys(cluster: &str, cookie: &str) -> ClusterKeys {
 
 fn hello(name: &str, cluster: &str) -> Hello {
     Hello {
+        site: Default::default(),
         cluster: cluster.to_owned(),
         protocol: SPOKEN,
         replica: ReplicaId {

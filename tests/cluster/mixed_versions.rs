@@ -227,6 +227,7 @@ fn users_of_either_version_log_in_on_the_other() {
 /// Connects as a peer with these protocol versions, and sends a greeting.
 fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
     let hello = Hello {
+        site: Default::default(),
         cluster: "rumormq".to_owned(),
         protocol,
         replica: ReplicaId {

@@ -45,6 +45,7 @@ fn name(name: &str) -> NodeName {
 
 fn hello(node: &str) -> Hello {
     Hello {
+        site: Default::default(),
         cluster: "rumormq".to_owned(),
         protocol: SPOKEN,
         replica: ReplicaId { name: name(node), incarnation: Incarnation(1) },

@@ -3,9 +3,11 @@
 mod broker;
 mod cluster;
 mod convergence;
+mod sites;
 
 /// All dashboards.
-pub const DASHBOARDS: &[Dashboard] = &[convergence::DASHBOARD, cluster::DASHBOARD, broker::DASHBOARD];
+pub const DASHBOARDS: &[Dashboard] =
+    &[convergence::DASHBOARD, cluster::DASHBOARD, broker::DASHBOARD, sites::DASHBOARD];
 
 /// A page of panels.
 pub struct Dashboard {

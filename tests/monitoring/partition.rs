@@ -127,7 +127,9 @@ impl View {
 
     fn every_expression_has_data(&self) {
         let Moments { before, during, after, relayed, .. } = self.moments;
-        for panel in DASHBOARDS.iter().flat_map(|dashboard| dashboard.panels) {
+        // This cluster has no sites.
+        for panel in DASHBOARDS.iter().filter(|it| it.name != "sites").flat_map(|dashboard| dashboard.panels)
+        {
             for query in panel.queries {
                 let expression = self.fill_in(&query.expression());
                 let found = [before, during, after, relayed].map(|at| self.prometheus.query(&expression, at));
@@ -237,6 +239,9 @@ impl View {
         for rule in &rules {
             assert_eq!(rule["health"], "ok", "{rule}");
             let expression = rule["query"].as_str().expect("a query");
+            if expression.contains("rumormq_site_backlog") {
+                continue; // This cluster has no sites.
+            }
             // Without the comparison, the expression always has a value.
             let bound = [" > ", " < ", " == ", " != "].iter().find_map(|sign| expression.split_once(sign));
             let (value, _) = bound.expect("a bound");

@@ -54,6 +54,10 @@ fn the_metrics_of_panels_and_alerts_exist() {
     let authority = Authority::new();
     let identity = authority.server();
     let nodes = processes::start_cluster_with(2, |launch| with_tls(launch, &identity));
+    let _far = processes::Launch::new("far").flag("--site", "plant").join(nodes[0].cluster_addr()).start();
+    processes::awaits("the site is known", processes::PATIENCE, || {
+        nodes[0].page("/metrics").contains("rumormq_site_up")
+    });
     let page = Exposition::parse(&nodes[0].page("/metrics"));
     let known: BTreeSet<&str> = page.samples.iter().map(|sample| sample.name.as_str()).collect();
     let queries = DASHBOARDS.iter().flat_map(|dashboard| dashboard.panels).flat_map(|panel| panel.queries);

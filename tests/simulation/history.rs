@@ -20,6 +20,7 @@ pub type MessageId = usize;
 pub struct History {
     pub devices: Vec<Habit>,
     pub room: Room,
+    pub layout: Option<crate::layout::Layout>,
     /// The times at which a node has shown the operator that messages are lost, with their number.
     pub announcements: Vec<(Millis, HostId, u64)>,
     pub connections: Vec<Connection>,

@@ -4,13 +4,14 @@
 //! |---|---|
 //! | [`world`] | runs processes on simulated machines |
 //! | [`nodes`] | starts, stops and asks the nodes |
+//! | [`layout`] | puts them into sites |
 //! | [`device`] | is a client with a lasting session and a will |
 //! | [`operator`] | causes faults at random |
 //! | [`history`] | has what the clients and the operator have done and seen |
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`rules`] and [`timers`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`rules`], [`sites`] and [`timers`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -21,6 +22,7 @@ mod custody;
 mod device;
 mod history;
 mod isolation;
+mod layout;
 mod mqtt;
 mod nodes;
 mod operator;
@@ -31,5 +33,6 @@ mod rules;
 mod scenario;
 mod script;
 mod search;
+mod sites;
 mod timers;
 mod world;

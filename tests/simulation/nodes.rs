@@ -10,6 +10,7 @@ use rumormq::node::Node;
 use rumormq_gossip::NodeName;
 use tokio::sync::Notify;
 
+use crate::layout::Layout;
 use crate::world::{self, HostId, Millis, World, address_of};
 
 pub const MQTT_PORT: u16 = 1883;
@@ -22,6 +23,7 @@ pub struct Nodes {
     pub have_disks: bool,
     /// Changes the default settings of each node that starts.
     pub configure: fn(&mut Config),
+    pub layout: Option<Layout>,
     /// The nodes that belong to the cluster, whether they run or not.
     members: BTreeMap<HostId, Arc<Process>>,
 }
@@ -36,7 +38,13 @@ struct Process {
 
 impl Nodes {
     pub fn new(seed: u64, have_disks: bool) -> Nodes {
-        Nodes { world: World::new(seed), have_disks, configure: |_| {}, members: BTreeMap::new() }
+        Nodes {
+            world: World::new(seed),
+            have_disks,
+            configure: |_| {},
+            layout: None,
+            members: BTreeMap::new(),
+        }
     }
 
     pub fn members(&self) -> Vec<HostId> {
@@ -56,6 +64,11 @@ impl Nodes {
             http: address_of(node, HTTP_PORT),
             ..Config::default()
         };
+        if let Some(layout) = self.layout {
+            config.site = layout.name_of(node);
+            layout.lay(&mut self.world.network(), node, self.members.keys().copied());
+            config.join.truncate(layout.seeds);
+        }
         (self.configure)(&mut config);
         let process = Arc::new(Process::default());
         self.members.insert(node, process.clone());

@@ -49,6 +49,8 @@ pub enum Fault {
     Cut,
     /// It reaches no other node and no device.
     Unplug,
+    /// Its site reaches no other one.
+    CutSite,
     /// It does not reach this node.
     CutFrom(HostId),
     /// Its lines to other nodes are [poor](POOR).
@@ -201,7 +203,7 @@ impl Operator {
         let members = self.nodes.members();
         let node = members[step.choice % members.len()];
         match step.fault {
-            Fault::Add if members.len() < MEMBERS_MAX => {
+            Fault::Add if members.len() < MEMBERS_MAX + self.nodes.layout.map_or(0, |it| it.sites) => {
                 self.last_node += 1;
                 self.cause(step.number, Fault::Add, self.last_node, 0);
             }
@@ -226,6 +228,10 @@ impl Operator {
             && (fault == Fault::Add || self.nodes.members().contains(&node))
             && !(fault.ends_process() && is_needed)
             && match fault {
+                // The last node of a site stays, because other sites may be reached only through it.
+                Fault::Drain | Fault::Leave | Fault::Forget if let Some(layout) = self.nodes.layout => {
+                    staying.clone().any(|other| layout.site_of(*other) == layout.site_of(node))
+                }
                 Fault::Drain | Fault::Leave | Fault::Forget => staying.count() >= 2,
                 Fault::OldDisk => self.nodes.have_disks && self.snapshots.contains_key(&node),
                 Fault::SlowDisk | Fault::FullDisk | Fault::Damage => self.nodes.have_disks,
@@ -267,7 +273,15 @@ impl Operator {
 
     /// Begins or ends a fault that leaves the process alone.
     fn switch(&mut self, fault: Fault, node: HostId, is_on: bool) {
-        let world = &mut self.nodes.world;
+        let (world, layout) = (&mut self.nodes.world, self.nodes.layout);
+        if let (Fault::CutSite, Some(layout)) = (fault, layout) {
+            let (inside, outside): (Vec<_>, Vec<_>) =
+                (1..30).partition(|it| layout.site_of(*it) == layout.site_of(node));
+            let ways = inside
+                .iter()
+                .flat_map(|one| outside.iter().flat_map(|other| [(*one, *other), (*other, *one)]));
+            return ways.for_each(|way| world.network().cut(way, is_on));
+        }
         let others = match fault {
             Fault::CutFrom(other) => other..other + 1,
             Fault::Unplug => 0..usize::from(u8::MAX),
@@ -282,7 +296,8 @@ impl Operator {
             }
             (Fault::PoorLines, true) => world.network().lines.extend(ways.map(|way| (way, POOR))),
             (Fault::PoorLines, false) => {
-                world.network().lines.retain(|(from, to), _| ![from, to].contains(&&node))
+                world.network().lines.retain(|(from, to), _| ![from, to].contains(&&node));
+                layout.inspect(|it| it.lay(&mut world.network(), node, 1..=self.last_node));
             }
             (Fault::SlowDisk, _) => world.disk(node).slowness = if is_on { 700 } else { 0 },
             (Fault::FullDisk, _) => world.disk(node).is_full = is_on,

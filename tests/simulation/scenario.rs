@@ -11,8 +11,10 @@ use tokio::time::timeout;
 
 use crate::device::{Device, Habit, Plant, Stage};
 use crate::history::History;
+use crate::layout::Layout;
 use crate::mqtt::{self, Connection, Login};
 use crate::nodes::Nodes;
+use crate::operator::Fault;
 use crate::operator::{Operator, Step};
 use crate::random::Random;
 use crate::world::{HostId, Millis};
@@ -44,6 +46,7 @@ pub struct Scenario {
     pub nodes: usize,
     pub have_disks: bool,
     pub room: Room,
+    pub layout: Option<Layout>,
     /// The operator's steps. Those without a fault only take their time.
     pub steps: Vec<(Millis, Option<Step>)>,
 }
@@ -67,14 +70,28 @@ impl Scenario {
             Room::Small,
             Room::Tight,
         ]);
-        Scenario { seed, nodes, have_disks, room, steps }
+        Scenario { seed, nodes, have_disks, room, layout: None, steps }
+    }
+
+    /// Moves the scenario to three sites of two nodes, one or two of them behind NAT. Some cuts then hit a whole site.
+    pub fn with_sites(mut self) -> Scenario {
+        for step in self.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
+            if matches!(step.fault, Fault::Cut | Fault::CutFrom(_) | Fault::SlowDisk) && step.choice % 4 > 0 {
+                step.fault = Fault::CutSite;
+            }
+        }
+        let layout =
+            Layout { sites: 3, nat_from: 1 + self.seed as usize % 2, seeds: usize::MAX, ..Layout::TWO };
+        Scenario { nodes: 6, have_disks: true, layout: Some(layout), ..self }
     }
 
     /// Returns the history, and a hash of all traffic.
     pub fn run(&self) -> (History, u64) {
-        let history = History { devices: HABITS.to_vec(), room: self.room, ..History::default() };
+        let history =
+            History { devices: HABITS.to_vec(), room: self.room, layout: self.layout, ..History::default() };
         let plant = Arc::new(Mutex::new(Plant { history, ..Plant::default() }));
         let mut nodes = Nodes::new(self.seed, self.have_disks);
+        nodes.layout = self.layout;
         nodes.configure = match self.room {
             Room::Default => |_| {},
             Room::Small => |config| config.backlog_memory = 200 << 10,
@@ -105,7 +122,8 @@ impl Scenario {
             nodes.world.start(INSPECTOR, read_retained(node, plant.clone()));
             nodes.run_until(20_000, |nodes| !nodes.world.is_running(INSPECTOR));
             let copies = nodes.metric(node, "session_copies").expect("the node answers");
-            plant.lock().history.copies.insert(node, copies as u64);
+            let is_alone = self.layout.is_some() && nodes.metric(node, "site_members") == Some(1.0);
+            plant.lock().history.copies.extend((!is_alone).then_some((node, copies as u64)));
         }
         let history = plant.lock().history.clone();
         (history, nodes.world.network().traffic())

@@ -11,6 +11,7 @@ use rumormq::codec::packet::{PacketId, ProtocolVersion, Publish, QoS};
 use rumormq::config::Config;
 use tokio::sync::mpsc;
 
+use crate::layout::Layout;
 use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login};
 use crate::nodes::{Nodes, name_of};
 use crate::world::{HostId, Millis};
@@ -50,10 +51,27 @@ struct Seen {
 impl Script {
     /// Starts this many nodes with data directories, numbered from 1, and waits until they have converged.
     pub fn new(seed: u64, count: usize, configure: fn(&mut Config)) -> Script {
-        let mut script = Script { nodes: Nodes::new(seed, true), last_client: 100 };
-        script.nodes.configure = configure;
-        (1..=count).for_each(|node| script.start(node));
-        script.await_converged(SOON);
+        Script::with_layout(seed, count, None, configure)
+    }
+
+    /// Like [`Script::new`], with sites.
+    pub fn with_layout(
+        seed: u64,
+        count: usize,
+        layout: Option<Layout>,
+        configure: fn(&mut Config),
+    ) -> Script {
+        let mut script = Script { nodes: Nodes::new(seed, true), last_client: count.max(100) };
+        (script.nodes.configure, script.nodes.layout) = (configure, layout);
+        for node in 1..=count {
+            match node {
+                ..=10 => script.start(node),
+                _ => script.nodes.start(node),
+            }
+        }
+        script
+            .awaits("all are ready", 6 * SOON, |script| (1..=count).all(|node| script.nodes.is_ready(node)));
+        script.await_converged(if layout.is_some() { 4 * SOON } else { SOON });
         script
     }
 
@@ -159,6 +177,13 @@ impl Script {
     pub fn payloads(&mut self, client: &Client) -> Vec<String> {
         self.nodes.world.run(1000);
         std::mem::take(&mut client.seen.lock().payloads)
+    }
+}
+
+impl Client {
+    /// Returns whether [`Script::payloads`] has anything.
+    pub fn has_message(&self) -> bool {
+        !self.seen.lock().payloads.is_empty()
     }
 }
 

@@ -37,7 +37,7 @@ pub fn judge(scenario: &Scenario) {
 
 /// Judges an operator who works at random for `MINUTES`, or else for this many. With `STEPS`, a list such as `2,5`, all
 /// other steps are left out. With `FAULTS`, a list such as `Stop,Cut`, the operator causes only these.
-fn judge_random(seed: u64, minutes: u64) {
+fn judge_random(seed: u64, minutes: u64, has_sites: bool) {
     let mut scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(minutes));
     if let Ok(names) = std::env::var("FAULTS") {
         let is_named =
@@ -46,6 +46,9 @@ fn judge_random(seed: u64, minutes: u64) {
         for step in scenario.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
             step.fault = named.next().expect("FAULTS names a fault").fault;
         }
+    }
+    if has_sites {
+        scenario = scenario.with_sites();
     }
     if let Ok(kept) = std::env::var("STEPS") {
         let is_kept = |number: u64| kept.split(',').any(|kept| kept == number.to_string());
@@ -90,11 +93,11 @@ fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
     assert!(counts.contains_key("seeds") && !counts.contains_key("failed"));
 }
 
-/// Runs fresh seeds for `SEARCH` seconds (60), or only `SEED`. `FIRST` is the first seed.
+/// Runs fresh seeds for `SEARCH` seconds (60), or only `SEED`. `FIRST` is the first seed. With `SITES=1`, the cluster has sites.
 #[test]
 #[ignore = "long"]
 fn random_operators() {
-    if run_if_isolated(|seed| judge_random(seed, 10)) {
+    if run_if_isolated(|seed| judge_random(seed, 10, setting("SITES").is_some())) {
         return;
     }
     let end = Instant::now() + Duration::from_secs(setting("SEARCH").unwrap_or(60));
@@ -109,8 +112,15 @@ fn random_operators() {
 /// Runs the first seeds for two simulated minutes each.
 #[test]
 fn fixed_seeds_have_no_finding() {
-    if !run_if_isolated(|seed| judge_random(seed, 2)) {
+    if !run_if_isolated(|seed| judge_random(seed, 2, false)) {
         run_seeds(1..=FIXED_SEEDS);
+    }
+}
+
+#[test]
+fn fixed_seeds_with_sites_have_no_finding() {
+    if !run_if_isolated(|seed| judge_random(seed, 1, true)) {
+        run_seeds(1..=2);
     }
 }
 

@@ -69,7 +69,10 @@ impl Broker {
                 return is_matched;
             }
         };
-        let destinations = cluster.streams.destinations_of(peers, shares);
+        let mut destinations = cluster.streams.destinations_of(peers, shares);
+        if cluster.context.site().is_local(application.topic.as_str()) {
+            destinations.retain(|(peer, shares)| peer.is_near() || shares.is_some());
+        }
         if application.qos == QoS::AtMostOnce {
             cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);
             return is_matched;

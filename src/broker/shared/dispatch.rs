@@ -101,6 +101,12 @@ impl Broker {
                 Outcome::Dropped(reason) => {
                     batch.count_delivered(Delivered::Dropped(reason), application.qos);
                 }
+                // No publisher waits for another site, so the message is stored before it goes there.
+                Outcome::Forward(_, peer) if application.qos != QoS::AtMostOnce && !peer.is_awaited() => {
+                    keep(None);
+                    self.context.cluster.get().inspect(|cluster| cluster.shared.note_room(&group.share));
+                    batch.note_change(&self.storage.gate, true);
+                }
                 Outcome::Forward(replica, peer) => {
                     let copy = if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&replica)).copy };
                     shares.push((peer, Share { share: group.share.clone(), key, copy }));
@@ -153,7 +159,9 @@ impl Broker {
             Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
             Outcome::Forward(replica, peer) => {
                 let (streams, share) = (&self.context.cluster.get()?.streams, kept.share.clone());
-                let receipt = kept.entry.take_receipts();
+                // Its place on disk stays with the copy if no receipt waits for the peer.
+                let receipts = peer.is_awaited().then(|| kept.entry.take_receipts());
+                let receipt = || receipts.as_ref()?();
                 let copy = self.shares.keep(kept, Some(&replica)).copy;
                 let destinations =
                     streams.destinations_of(&Default::default(), vec![(peer, Share { share, key, copy })]);
@@ -232,6 +240,11 @@ impl Broker {
             (ShareTarget::Peer(index), None) => cluster.is_some_and(|cluster| cluster.context.reaches(index)),
             (ShareTarget::Peer(index), Some(_)) => reached(index).is_some(),
         };
+        let has_sites = cluster.is_some_and(|cluster| cluster.context.has_sites());
+        let is_local = has_sites
+            && cluster
+                .is_some_and(|it| it.context.site().is_local(offer.frames.application().topic.as_str()));
+        let is_near = |index| cluster.is_some_and(|cluster| cluster.context.is_near(index));
         let mut reason = DropReason::Offline;
         let connected = |members: &MemberCount| members.connected;
         let offline = |members: &MemberCount| members.offline;
@@ -240,12 +253,32 @@ impl Broker {
             if durable && at_most_once {
                 break;
             }
+            // A member in a site that is away is probably still connected, and may be there sooner than an absent one.
+            let is_connected_afar = |it: &PeerMembers| {
+                it.members.unrestricted().connected > 0
+                    && !is_near(it.peer)
+                    && !admits(ShareTarget::Peer(it.peer))
+            };
+            if durable && has_sites && !is_local && group.peers().iter().any(is_connected_afar) {
+                return Outcome::Waits;
+            }
             let choice = match offer.choice.strategy {
                 Strategy::RoundRobin | Strategy::Random if durable => {
                     Choice { strategy: Strategy::Sticky, ..offer.choice }
                 }
                 _ => offer.choice,
             };
+            // Members of this site come first.
+            let is_here = |target| !matches!(target, ShareTarget::Peer(index) if !is_near(index));
+            let has_near = |it: &PeerMembers| {
+                count(&it.members.unrestricted()) > 0
+                    && is_near(it.peer)
+                    && admits(ShareTarget::Peer(it.peer))
+            };
+            let stays = is_local
+                || has_sites
+                    && (count(&group.members().unrestricted()) > 0 || group.peers().iter().any(has_near));
+            let admits = |target| admits(target) && (!stays || is_here(target));
             // A message for a certain member waits for that one.
             let may_get = |room: &Room, target| admits(target) && (choice.is_firm() || !room.is_full(target));
             let mut chosen = group.choose_node(choice, count, |target| may_get(&offer.room, target));
@@ -270,7 +303,7 @@ impl Broker {
                 return Outcome::Waits;
             }
         }
-        match at_most_once || group.peers().is_empty() {
+        match at_most_once || group.peers().iter().all(|it| is_local && !is_near(it.peer)) {
             true if offer.is_denied && reason == DropReason::Offline => Outcome::Denied,
             true => Outcome::Dropped(reason),
             false => Outcome::Waits,

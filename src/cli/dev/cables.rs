@@ -17,6 +17,7 @@ use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
+use super::lines::Lines;
 use super::owner;
 
 /// How often to look for a port that is free for both TCP and UDP.
@@ -29,6 +30,8 @@ pub(super) struct Cables {
     plugs: Arc<[Plug]>,
     /// The cut cables.
     cut: watch::Sender<Pairs>,
+    /// The lines between the sites.
+    pub lines: Arc<Lines>,
     /// The tasks that carry the traffic. They end when this is dropped.
     _carriers: JoinSet<()>,
 }
@@ -49,7 +52,7 @@ struct Pairs(BTreeSet<(u16, u16)>);
 
 impl Cables {
     /// Creates a plug for each node. `nodes` are the addresses at which they listen.
-    pub(super) async fn lay(nodes: impl Iterator<Item = SocketAddr>) -> io::Result<Cables> {
+    pub(super) async fn lay(nodes: impl Iterator<Item = SocketAddr>, lines: Lines) -> io::Result<Cables> {
         let (mut plugs, mut listeners) = (Vec::new(), Vec::new());
         for node in nodes {
             let (listener, udp) = open().await?;
@@ -57,14 +60,14 @@ impl Cables {
             plugs.push(Plug { address, node, udp, process: RwLock::default() });
             listeners.push(listener);
         }
-        let plugs: Arc<[Plug]> = plugs.into();
+        let (plugs, lines): (Arc<[Plug]>, _) = (plugs.into(), Arc::new(lines));
         let cut = watch::Sender::new(Pairs::default());
         let mut carriers = JoinSet::new();
         for (to, listener) in (0..).zip(listeners) {
             carriers.spawn(carry_datagrams(plugs.clone(), to, cut.subscribe()));
-            carriers.spawn(carry_connections(plugs.clone(), listener, to, cut.subscribe()));
+            carriers.spawn(carry_connections(plugs.clone(), listener, to, cut.subscribe(), lines.clone()));
         }
-        Ok(Cables { plugs, cut, _carriers: carriers })
+        Ok(Cables { plugs, cut, lines, _carriers: carriers })
     }
 
     /// Returns the address of a node's plug.
@@ -86,6 +89,14 @@ impl Cables {
     pub(super) fn cut_off(&self, node: u16) {
         let others = (0..).take(self.plugs.len()).filter(|other| *other != node);
         self.cut.send_modify(|cut| others.for_each(|other| cut.insert(node, other)));
+    }
+
+    /// Cuts the cables between all sites.
+    pub(super) fn cut_lines(&self) {
+        let nodes = || (0..).take(self.plugs.len());
+        let pairs = nodes().flat_map(|one| nodes().map(move |other| (one, other)));
+        let apart = pairs.filter(|(one, other)| self.lines.site_of(*one) != self.lines.site_of(*other));
+        self.cut.send_modify(|cut| apart.for_each(|(one, other)| cut.insert(one, other)));
     }
 
     /// Repairs all cables.
@@ -133,17 +144,24 @@ async fn carry_datagrams(plugs: Arc<[Plug]>, to: u16, cut: watch::Receiver<Pairs
     }
 }
 
-async fn carry_connections(plugs: Arc<[Plug]>, listener: TcpListener, to: u16, cut: watch::Receiver<Pairs>) {
+async fn carry_connections(
+    plugs: Arc<[Plug]>,
+    listener: TcpListener,
+    to: u16,
+    cut: watch::Receiver<Pairs>,
+    lines: Arc<Lines>,
+) {
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {
             accepted = listener.accept() => match accepted {
                 Ok((stream, source)) => {
-                    let (plugs, cut) = (plugs.clone(), cut.clone());
+                    let (plugs, cut, lines) = (plugs.clone(), cut.clone(), lines.clone());
                     connections.spawn(async move {
                         let from = dialler(plugs.clone(), source, to).await;
                         // The connection has ended, which tells both ends.
-                        let _ = carry(stream, from, to, plugs[usize::from(to)].node, cut).await;
+                        let line = from.filter(|from| lines.site_of(*from) != lines.site_of(to)).map(|_| &*lines);
+                        let _ = carry(stream, from, to, plugs[usize::from(to)].node, cut, line).await;
                     });
                 }
                 // There are too many open files. The only remedy is to wait.
@@ -172,6 +190,7 @@ async fn carry(
     to: u16,
     node: SocketAddr,
     mut cut: watch::Receiver<Pairs>,
+    line: Option<&Lines>,
 ) -> io::Result<()> {
     if cut.borrow().has(from, to) {
         // No connection opens over a cut cable. Its node gives it up, or connects again once the cable is repaired.
@@ -188,6 +207,16 @@ async fn carry(
     onward.set_nodelay(true)?;
     let (there, back) = (stream.split(), onward.split());
     let is_cut = |cut: &Pairs| cut.has(from, to);
+    if let Some(line) = line {
+        let ((to_there, from_there), (to_back, from_back)) =
+            (tokio::io::duplex(CHUNK), tokio::io::duplex(CHUNK));
+        return tokio::select! {
+            ended = line.delay(there.0, to_there) => ended,
+            ended = line.delay(back.0, to_back) => ended,
+            ended = pump(from_there, back.1, cut.clone(), is_cut) => ended,
+            ended = pump(from_back, there.1, cut, is_cut) => ended,
+        };
+    }
     tokio::select! {
         ended = pump(there.0, back.1, cut.clone(), is_cut) => ended,
         ended = pump(back.0, there.1, cut, is_cut) => ended,
@@ -236,7 +265,7 @@ mod tests {
     async fn bytes_under_way_when_a_cable_is_cut_arrive_after_mending() {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let address = |node: &(TcpListener, UdpSocket)| node.1.local_addr().unwrap();
-        let cables = Cables::lay([address(&one), address(&two)].into_iter()).await.unwrap();
+        let cables = Cables::lay([address(&one), address(&two)].into_iter(), Lines::new(9)).await.unwrap();
         cables.runs_as(0, Some(std::process::id()));
         let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();

@@ -8,7 +8,7 @@ use crate::text_file::{Kind, Lines};
 
 /// The help text for these commands.
 pub(super) const HELP: &str = "cut N cuts node N off from all others, cut N M those two from each other; heal mends all; kill N ends a node like a power \
-     cut, start N starts it again";
+     cut, start N starts it again; between sites: cut line, slow MS for its round trip, thin KBITS for its rate";
 
 /// A command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,6 +17,12 @@ pub(super) enum ConsoleCommand {
     CutOff(u16),
     /// Cuts the cable between two nodes.
     Cut(u16, u16),
+    /// Cuts the cables between all sites.
+    CutLine,
+    /// Sets their round trip, in milliseconds.
+    Slow(u16),
+    /// Sets their rate in kbit/s, or 0 for no limit.
+    Thin(u16),
     /// Repairs all cables.
     Heal,
     /// Kills the process of a node.
@@ -33,8 +39,13 @@ impl ConsoleCommand {
             Ok(number) if (1..=nodes).contains(&number) => Ok(number - 1),
             _ => Err(format!("there is no node {word}: they are 1 to {nodes}")),
         };
+        let number =
+            |word: &str| word.parse().map_err(|_| format!("{word} is not a number from 0 to {}", u16::MAX));
         match words[..] {
             [] => None,
+            ["cut", "line"] => Some(Ok(ConsoleCommand::CutLine)),
+            ["slow", time] => Some(number(time).map(ConsoleCommand::Slow)),
+            ["thin", rate] => Some(number(rate).map(ConsoleCommand::Thin)),
             ["cut", node] => Some(index(node).map(ConsoleCommand::CutOff)),
             ["cut", one, other] if one == other => Some(Err("a node has no cable to itself".to_owned())),
             ["cut", one, other] => {
@@ -85,6 +96,7 @@ mod tests {
             ("cut x", "1 to 3"),
             ("kill 4", "1 to 3"),
             ("cut 1 1", "itself"),
+            ("slow 1s", "0 to 65535"),
             ("cut", "heal mends all"),
             ("help", "heal mends all"),
         ] {

@@ -3,6 +3,7 @@
 mod cables;
 mod console;
 mod data;
+mod lines;
 mod owner;
 mod ports;
 
@@ -21,9 +22,11 @@ use tokio::task::JoinSet;
 use self::cables::Cables;
 use self::console::ConsoleCommand;
 use self::data::DataDirs;
+use self::lines::Lines as SiteLines;
 use self::ports::Ports;
 use super::failure::Failure;
 use super::run::{StopSignals, runtime_with};
+use std::sync::atomic::Ordering;
 
 /// Arguments of `rumormq dev`.
 #[derive(Debug, Args)]
@@ -31,6 +34,9 @@ pub(super) struct Dev {
     /// Number of nodes; each joins the previous one
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_NODES)))]
     nodes: u16,
+    /// Number of sites, each with that many nodes and with a line of 150 ms to the others
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=8))]
+    sites: u16,
     /// MQTT port of the first node; the others follow, with cluster ports 6000 above and HTTP ports 16200 above
     #[arg(long, value_name = "PORT", default_value_t = 1883, value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_BASE)))]
     base_port: u16,
@@ -42,7 +48,11 @@ const START_MAX: Duration = Duration::from_secs(30);
 const STOP_MAX: Duration = Duration::from_secs(15);
 
 impl Dev {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+    pub(super) fn execute(mut self) -> Result<(), Failure> {
+        self.nodes *= self.sites;
+        if self.nodes > Ports::MAX_NODES {
+            return Err(Failure::Children(format!("all sites together may have {} nodes", Ports::MAX_NODES)));
+        }
         let ports = Ports::new(self.base_port);
         if let Some((what, address, error)) = ports.taken(self.nodes) {
             return Err(Failure::Children(format!(
@@ -57,7 +67,13 @@ impl Dev {
         let mut stop = StopSignals::new(false)?;
         let data = DataDirs::create()
             .map_err(|error| Failure::System("cannot make a directory for the nodes' data", error))?;
-        let mut nodes = Nodes { ports, data, running: BTreeMap::new(), processes: JoinSet::new() };
+        let mut nodes = Nodes {
+            ports,
+            data,
+            has_sites: self.sites > 1,
+            running: BTreeMap::new(),
+            processes: JoinSet::new(),
+        };
         let result = tokio::select! {
             result = self.start_and_watch(&mut nodes) => result,
             () = stop.wait() => Ok(()),
@@ -69,7 +85,11 @@ impl Dev {
     /// Returns when all nodes have ended, or when one does not start.
     async fn start_and_watch(&self, nodes: &mut Nodes) -> Result<(), Failure> {
         let ports = nodes.ports;
-        let cables = Cables::lay((0..self.nodes).map(|index| ports.cluster(index))).await;
+        let cables = Cables::lay(
+            (0..self.nodes).map(|index| ports.cluster(index)),
+            SiteLines::new(self.nodes / self.sites),
+        )
+        .await;
         let cables = cables.map_err(|error| Failure::System("cannot connect the nodes", error))?;
         for index in 0..self.nodes {
             nodes.start(index, &cables).await?;
@@ -99,6 +119,27 @@ impl Dev {
             Some(Ok(ConsoleCommand::Cut(one, other))) => {
                 cables.cut(one, other);
                 format!("node{} and node{} do not reach each other any more", one + 1, other + 1)
+            }
+            Some(Ok(ConsoleCommand::CutLine | ConsoleCommand::Slow(_) | ConsoleCommand::Thin(_)))
+                if self.sites == 1 =>
+            {
+                "there is no line: start with --sites 2".to_owned()
+            }
+            Some(Ok(ConsoleCommand::CutLine)) => {
+                cables.cut_lines();
+                "the sites do not reach each other any more".to_owned()
+            }
+            Some(Ok(ConsoleCommand::Slow(time))) => {
+                cables.lines.round_trip_ms.store(time, Ordering::Relaxed);
+                format!("a round trip between sites takes {time} ms")
+            }
+            Some(Ok(ConsoleCommand::Thin(rate))) => {
+                cables.lines.rate.store(rate, Ordering::Relaxed);
+                if rate == 0 {
+                    "lines have no limit".to_owned()
+                } else {
+                    format!("lines carry {rate} kbit/s")
+                }
             }
             Some(Ok(ConsoleCommand::Heal)) => {
                 cables.mend();
@@ -149,6 +190,11 @@ impl Dev {
                 self.nodes
             );
         }
+        if listens && self.sites > 1 {
+            text += "  cut line       all sites from each other\n  \
+                     slow 600       gives the line a round trip of 600 ms\n  \
+                     thin 64        limits it to 64 kbit/s; thin 0 ends that\n";
+        }
         text += "Ctrl-C ends it.\n\n";
         print(&text);
     }
@@ -158,6 +204,7 @@ impl Dev {
 struct Nodes {
     ports: Ports,
     data: DataDirs,
+    has_sites: bool,
     running: BTreeMap<u16, Running>,
     /// The tasks that each wait for one process. Dropping a task kills its process.
     processes: JoinSet<(u16, io::Result<ExitStatus>)>,
@@ -174,7 +221,7 @@ impl Nodes {
     /// Starts a node, and waits until it listens.
     async fn start(&mut self, index: u16, cables: &Cables) -> Result<(), Failure> {
         let name = name(index);
-        let mut child = spawn(&name, index, self.ports, &self.data, cables)
+        let mut child = spawn(&name, index, self, cables)
             .map_err(|error| Failure::System("cannot start a process for a node", error))?;
         cables.runs_as(index, child.id());
         self.running.insert(index, Running { id: child.id(), _input: child.stdin.take() });
@@ -222,7 +269,12 @@ fn name(index: u16) -> String {
     format!("node{}@127.0.0.1", index + 1)
 }
 
-fn spawn(name: &str, index: u16, ports: Ports, data: &DataDirs, cables: &Cables) -> io::Result<Child> {
+fn spawn(
+    name: &str,
+    index: u16,
+    Nodes { ports, data, has_sites, .. }: &Nodes,
+    cables: &Cables,
+) -> io::Result<Child> {
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["run", "--until-stdin-ends", "--node", name]);
     command.arg(format!("--mqtt={}", ports.mqtt(index)));
@@ -230,6 +282,9 @@ fn spawn(name: &str, index: u16, ports: Ports, data: &DataDirs, cables: &Cables)
     command.arg(format!("--http={}", ports.http(index)));
     command.arg(format!("--advertise-cluster={}", cables.plug(index)));
     command.arg("--data-dir").arg(data.of(index));
+    if *has_sites {
+        command.arg(format!("--site=site{}", cables.lines.site_of(index) + 1));
+    }
     if index > 0 {
         command.arg(format!("--join={}", cables.plug(index - 1)));
     }

@@ -6,6 +6,8 @@ use std::io::{self, Write};
 use clap::Args;
 
 use super::backlogs::{BACKLOGS, losses};
+use super::sites;
+use crate::admin::view::SitesView;
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView};
 use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::Failure;
@@ -28,7 +30,12 @@ impl Status {
         }
         // A node of release a0e3e2a has no such path.
         let backlogs = self.client.ask(BACKLOGS, &[("limit", "0")]).ok().and_then(|body| parse(&body).ok());
-        print(&summary(&parse(&body)?, backlogs.as_ref().and_then(losses), terminal_width()))
+        print(&summary(
+            &parse(&body)?,
+            &sites::ask(&self.client),
+            backlogs.as_ref().and_then(losses),
+            terminal_width(),
+        ))
     }
 }
 
@@ -45,7 +52,11 @@ impl Nodes {
         if self.client.json {
             return print(&body);
         }
-        print(&members(&parse::<ClusterView>(&body)?.members).within(terminal_width()).to_string())
+        print(
+            &members(&parse::<ClusterView>(&body)?.members, &sites::ask(&self.client))
+                .within(terminal_width())
+                .to_string(),
+        )
     }
 }
 
@@ -63,7 +74,12 @@ pub(in crate::cli) fn tell(line: &str) {
     let _ = writeln!(io::stderr(), "{line}");
 }
 
-fn summary(cluster: &ClusterView, losses: Option<Vec<String>>, width: Option<usize>) -> String {
+fn summary(
+    cluster: &ClusterView,
+    sites: &SitesView,
+    losses: Option<Vec<String>>,
+    width: Option<usize>,
+) -> String {
     let mut states: BTreeMap<MemberState, usize> = BTreeMap::new();
     for member in &cluster.members {
         *states.entry(member.state).or_default() += 1;
@@ -87,8 +103,14 @@ fn summary(cluster: &ClusterView, losses: Option<Vec<String>>, width: Option<usi
     let mut table = TextTable::new(&["node", &cluster.node]);
     table.push(vec!["members".to_owned(), states.join(", ")]);
     table.push(vec!["converged".to_owned(), converged]);
-    losses.into_iter().for_each(|row| table.push(row));
-    format!("{}\n{}\n{LEGEND}", table.within(width), members(&cluster.members).within(width))
+    let is_alone = cluster.members.iter().all(|it| it.name == cluster.node || site_of(it, sites).is_some());
+    sites::rows(sites, is_alone).into_iter().chain(losses).for_each(|row| table.push(row));
+    let lines = if sites.sites.is_empty() {
+        String::new()
+    } else {
+        format!("{}\n", sites::table(sites).within(width))
+    };
+    format!("{}\n{lines}{}\n{LEGEND}", table.within(width), members(&cluster.members, sites).within(width))
 }
 
 /// The meaning of the columns in the table of members.
@@ -99,10 +121,16 @@ APPLIED  the last change of its routes that this node has; HEAD is the newest
          one that it has made, LAG how many are missing and for how long
 ";
 
-fn members(members: &[MemberView]) -> TextTable {
+/// Returns the site of a member, if that is another one.
+fn site_of<'a>(member: &MemberView, sites: &'a SitesView) -> Option<&'a str> {
+    sites.sites.iter().find(|site| site.members.contains(&member.name)).map(|site| site.name.as_str())
+}
+
+fn members(members: &[MemberView], sites: &SitesView) -> TextTable {
     let mut table = TextTable::new(&["NAME", "STATE", "LINK", "RTT MS", "ROUTES", "APPLIED", "HEAD", "LAG"]);
     for member in members {
         let link = match (&member.via, member.link) {
+            _ if let Some(site) = site_of(member, sites) => format!("site {site}"),
             (Some(via), _) => format!("via {via}"),
             (None, LinkKind::Own) => "self".to_owned(),
             (None, LinkKind::Direct) => "direct".to_owned(),
@@ -148,7 +176,7 @@ mod tests {
     #[test]
     fn a_cluster_is_summed_up() {
         assert_eq!(
-            summary(&cluster(), None, Some(80)),
+            summary(&cluster(), &SitesView::default(), None, Some(80)),
             "node       node1@h\n\
              members    1 alive, 1 suspect, 1 dead\n\
              converged  no, behind node2@h\n\

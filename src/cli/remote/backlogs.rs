@@ -97,7 +97,7 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
 }
 
 /// Returns a size in a suitable unit.
-fn size(bytes: u64) -> String {
+pub(super) fn size(bytes: u64) -> String {
     let unit = [("GiB", 30), ("MiB", 20), ("KiB", 10)].into_iter().find(|(_, bits)| bytes >> bits > 0);
     unit.map_or_else(
         || format!("{bytes} B"),

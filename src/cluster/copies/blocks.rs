@@ -29,10 +29,14 @@ const CHECK_EVERY: Duration = Duration::from_millis(200);
 const ASK_AGAIN: Duration = Duration::from_millis(500);
 /// The longest time for a block to arrive.
 const ARRIVES_WITHIN: Duration = Duration::from_secs(30);
+/// The factor of both times for a node in another site.
+const LINE_SLOWNESS: u32 = 20;
 /// A block is lost if all members have said for this time that they do not have it.
 const LOST_AFTER: Duration = Duration::from_secs(5);
 /// The time between two searches for unused blocks.
 const COLLECT_EVERY: Duration = Duration::from_millis(500);
+/// The least time between two questions about blocks in a cluster with sites. They cross the lines.
+const ASK_SITES_EVERY: Duration = Duration::from_secs(5);
 /// The most blocks in one question.
 const QUESTION_MAX: usize = 32_768;
 /// The shortest time for which a keeper takes no copy of a node, after it has had no room for it.
@@ -69,7 +73,7 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
         let mut nodes: Vec<_> =
             cluster.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
         nodes.retain(|node| cluster.context.answers(node) && cluster.context.protocol_of(node) != Some(4));
-        nodes.sort_by_key(|node| Some(node) != source.as_ref());
+        nodes.sort_by_key(|node| (Some(node) != source.as_ref(), cluster.context.is_far(&node.name)));
         let mut have_all_answered = cluster.reaches_all_members();
         for node in nodes {
             have_all_answered &= cluster.ask_for_block(&node, name).await;
@@ -99,14 +103,18 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
 
 /// Deletes the blocks that no node needs any more, until the node stops.
 pub(in crate::cluster) async fn collect(cluster: Arc<Cluster>) {
-    let blocks = cluster.context.blocks();
+    let (blocks, mut asked_at) = (cluster.context.blocks(), clock::now());
     loop {
         wakeups::sleep(COLLECT_EVERY).await;
         let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
             blocks.unused().into_iter().partition(|it| it.is_shared);
         blocks.delete(own.iter().map(|block| block.name));
+        if shared.is_empty() || cluster.context.has_sites() && clock::since(asked_at) < ASK_SITES_EVERY {
+            continue;
+        }
+        asked_at = clock::now();
         // A member that is away may have a run, and lack its block.
-        let reaches_all = !shared.is_empty() && cluster.reaches_all_members();
+        let reaches_all = cluster.reaches_all_members();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
@@ -155,15 +163,16 @@ impl Cluster {
     async fn ask_for_block(&self, node: &ReplicaId, name: u64) -> bool {
         let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
         self.copies.blocks.0.lock().asked = Some((name, node.clone(), answered));
-        let mut due = Duration::ZERO;
+        let (mut due, slowness) =
+            (Duration::ZERO, if self.context.is_far(&node.name) { LINE_SLOWNESS } else { 1 });
         while self.context.knows_custody(node)
             && self.context.answers(node)
-            && clock::since(began) < ARRIVES_WITHIN
+            && clock::since(began) < ARRIVES_WITHIN * slowness
         {
             // A link that is replaced loses the request or its answer. A slow line must not carry the block many times.
             if clock::since(began) >= due {
                 self.context.tell(node, &CustodyMessage::WantBlock(name));
-                due = (4 * due).max(ASK_AGAIN);
+                due = (4 * due).max(ASK_AGAIN * slowness);
             }
             if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
                 return answer.is_ok();

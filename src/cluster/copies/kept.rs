@@ -70,14 +70,18 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
         (waits, watches.last_tick.replace(now))
     };
     for copy in &copies {
-        cluster.review_copy(copy, waits, now);
+        // The silence of another site is no sign that its nodes are lost.
+        cluster.review_copy(copy, waits || cluster.context.is_far(&copy.head.of.name), now);
     }
     cluster
         .copies
         .incoming
         .retain(|from| copies.iter().any(|copy| copy.head.of == *from) || cluster.context.has_way_to(from));
     let wants_copy = cluster.copies.own.lock().scope == Some(CopyScope::Sessions);
-    if wants_copy && cluster.copies.whole_keeper().is_none() && !cluster.context.peers.all().is_empty() {
+    if wants_copy
+        && cluster.copies.whole_keeper().is_none()
+        && (cluster.has_site_mates() || cluster.context.site().copies_across)
+    {
         let time = now.saturating_duration_since(last_tick.unwrap_or(now));
         cluster.context.counters.single_copy_seconds.inc_by(time.as_secs_f64());
     }
@@ -92,9 +96,10 @@ impl Copies {
 }
 
 impl Cluster {
-    /// Returns whether this node sees fewer than half of the members. Those that have announced a stop do not count.
+    /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.
     fn is_minority(&self, now: Instant) -> bool {
-        let others = self.sets.askable(self.transport.recent_members(now));
+        let mut others = self.sets.askable(self.transport.recent_members(now));
+        others.retain(|name, _| !self.context.is_far(name));
         let seen = others.values().flatten().filter(|replica| self.context.answers(replica)).count();
         2 * (seen + 1) < others.len() + 1
     }

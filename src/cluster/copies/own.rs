@@ -125,10 +125,19 @@ impl Copies {
         let has_it = |(of, pieces): &(u64, u64)| of == series && *pieces >= numbers.end;
         let mut acknowledged = self.acknowledged.subscribe();
         let (mut heard, mut last_heard) = (*acknowledged.borrow(), clock::now());
-        while clock::since(last_heard) < SILENCE_MAX && self.context.is_reachable(keeper) {
+        // No client waits for a keeper in another site, and a thin line must not carry a batch twice.
+        let crossing = self.context.is_far(&keeper.name).then(|| {
+            10 * RETRY
+                + 8 * self.context.sites.round_trip_to(keeper)
+                + Duration::from_millis(bytes.len() as u64 / 4)
+        });
+        let retry = crossing.unwrap_or(RETRY);
+        while clock::since(last_heard) < SILENCE_MAX + crossing.unwrap_or_default()
+            && self.context.is_reachable(keeper)
+        {
             let answer = async {
                 self.context.send_pieces(keeper, bytes, message).await;
-                timeout(RETRY, acknowledged.wait_for(has_it)).await.ok()?.ok().map(|answer| answer.1)
+                timeout(retry, acknowledged.wait_for(has_it)).await.ok()?.ok().map(|answer| answer.1)
             };
             let has_fallen_silent = async {
                 while self.context.answers(keeper) || clock::since(last_heard) < SILENCE_MAX {
@@ -159,6 +168,12 @@ impl Copies {
     pub fn note_whole(&self, is_whole: bool) {
         let mut own = self.own.lock();
         own.is_whole = is_whole && own.keeper.is_some();
+    }
+
+    /// Returns whether the keeper is in another site. Then no client waits for it.
+    pub fn is_keeper_far(&self) -> bool {
+        let keeper = self.own.lock().keeper.clone();
+        keeper.is_some_and(|keeper| self.context.is_far(&keeper.name))
     }
 
     /// Returns whether the keeper has still to fetch a block of the copy.
@@ -262,9 +277,20 @@ impl Cluster {
         Some(Keeper::New)
     }
 
+    /// Returns whether the site has other members.
+    pub fn has_site_mates(&self) -> bool {
+        self.context
+            .peers
+            .all()
+            .iter()
+            .any(|peer| !peer.is_far() && peer.name() != self.context.name_of_node())
+    }
+
     /// Returns the nodes that can keep a copy.
     fn able_keepers(&self) -> Vec<DrainTarget> {
         let mut able = self.handovers.drain_targets();
+        let may_cross = self.context.site().copies_across && !self.has_site_mates();
+        able.retain(|target| may_cross || !self.context.is_far(&target.replica.name));
         let lowest = if self.context.blocks().has_any() { Some(5) } else { Some(0) };
         able.retain(|target| self.context.protocol_of(&target.replica) >= lowest);
         able
@@ -309,7 +335,8 @@ impl Cluster {
             if self.context.host.copies().iter().any(|copy| copy.head.of == *replica) {
                 return Some(self.sets.me());
             }
-            let able = self.handovers.drain_targets();
+            let mut able = self.handovers.drain_targets();
+            able.retain(|it| self.context.site_of(&it.replica.name) == self.context.site_of(&replica.name));
             return preferred_node(&able, replica.name.as_str()).map(|target| target.replica.clone());
         }
         let name = published.keeper?;

@@ -59,10 +59,12 @@ impl Cluster {
         peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
     }
 
-    /// Asks all nodes that can be reached and know such questions.
+    /// Asks all nodes that can be reached and know such questions. A stop concerns only the own site.
     pub(super) async fn ask_all(&self, question: &CustodyQuestion) -> Answers {
+        let afar = !matches!(question, CustodyQuestion::Stops);
         let (number, open, me) = (self.handovers.number(), &self.copies.questions.0, self.sets.me());
-        let reachable = self.reachable();
+        let mut reachable = self.reachable();
+        reachable.retain(|it| afar || !self.context.is_far(&it.name));
         let asked: Vec<_> = reachable.iter().filter(|it| self.context.protocol_of(it) != Some(4)).collect();
         open.lock().insert(number, BTreeMap::new());
         asked.iter().for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
@@ -71,18 +73,28 @@ impl Cluster {
                 && self.context.answers(to)
                 && self.context.knows_custody(to)
         };
-        wait_while(clock::now() + ANSWER_MAX, || asked.iter().any(is_awaited)).await;
+        let round_trip = self.context.sites.round_trip();
+        let (deadline, mut again) =
+            (clock::now() + ANSWER_MAX + 4 * round_trip, 2 * round_trip + PAUSE_MAX / 10);
+        while asked.iter().any(is_awaited) && clock::now() < deadline {
+            wait_while(deadline.min(clock::now() + again), || asked.iter().any(is_awaited)).await;
+            // A new line, or one that does not know a node yet, loses questions and answers.
+            let far = asked.iter().filter(|to| self.context.is_far(&to.name) && is_awaited(to));
+            far.for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
+            again *= 2;
+        }
         let answers = open.lock().remove(&number).unwrap_or_default();
         let mut held = self.answer_custody(&me, question);
         let (has_all, from) = (
             answers.len() >= asked.len(),
             answers.iter().map(|(from, it)| (from.name.clone(), it.is_busy)).collect(),
         );
-        for answer in answers.into_values() {
+        for (from, answer) in answers {
             held.is_busy |= answer.is_busy;
             held.has_awaited |= answer.has_awaited;
             held.reaches = held.reaches.max(answer.reaches);
-            held.is_whole &= answer.is_whole;
+            // Copies stay within their site.
+            held.is_whole &= answer.is_whole || self.context.is_far(&from.name);
             held.needs.extend(answer.needs);
             held.unknown.extend(answer.unknown);
             held.groups.extend(answer.groups);
@@ -129,14 +141,27 @@ impl Cluster {
                     held.groups = self.sets.former_groups();
                     // This node has restarted, too, so any member that it knows nothing of may be the sender's keeper.
                     if !disk.is_restored && self.context.config.known.iter().any(|it| it.name == asker.name) {
-                        held.keepers = Some(held.unknown.iter().map(|it| it.name.to_string()).collect());
+                        held.keepers = Some(
+                            held.unknown
+                                .iter()
+                                .filter(|it| {
+                                    self.context.site_of(&it.name) == self.context.site_of(&asker.name)
+                                })
+                                .map(|it| it.name.to_string())
+                                .collect(),
+                        );
                     }
                 }
                 (&asker.name, &|of| of.name == asker.name && of != asker)
             }
             CustodyQuestion::TakeOver(name) => {
                 let now = clock::now();
-                self.copies.given_up.lock().insert(name.clone(), (), now + 2 * (ANSWER_MAX + PAUSE_MAX), now);
+                self.copies.given_up.lock().insert(
+                    name.clone(),
+                    (),
+                    now + 2 * (ANSWER_MAX + PAUSE_MAX + 4 * self.context.sites.round_trip()),
+                    now,
+                );
                 (name, &|of| of.name == *name)
             }
         };
@@ -232,6 +257,14 @@ impl Cluster {
     fn awaits_member(&self, besides: &NodeName) -> bool {
         let now = clock::now();
         let mut members = self.member_names(now);
+        // A keeper is in the site of its node, unless that has named one elsewhere.
+        let starts: Vec<_> = self.sets.node().replicas().filter(|it| it.name == *besides).cloned().collect();
+        let named: Vec<_> =
+            starts.iter().filter_map(|it| self.context.members.published_by(it).keeper).collect();
+        members.retain(|name| {
+            self.context.site_of(name) == self.context.site_of(besides)
+                || named.iter().any(|it| it == name.as_str())
+        });
         members.retain(|name| name != besides && self.copies.given_up.lock().get(name, now).is_none());
         members.iter().any(|name| !self.sets.has_left(name) && self.member_answers(name) == Some(false))
     }

@@ -91,7 +91,12 @@ impl Cluster {
         now: Instant,
     ) -> BTreeSet<NodeName> {
         let is_restored = self.copies.is_restored.load(Ordering::Relaxed);
-        let may_have_copy = |name: &NodeName| keepers.map_or(is_restored, |it| it.contains(name));
+        let may_have_copy = |name: &NodeName| {
+            keepers.map_or(
+                is_restored && (self.context.site().copies_across || !self.context.is_far(name)),
+                |it| it.contains(name),
+            )
+        };
         let mut members = self.member_names(now);
         // Gossip may not have told of the keeper yet.
         members
@@ -193,7 +198,11 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         }
         // The entries that a peer has adopted before one answer are here with the next.
         whole = if answers.held.is_whole { whole + 1 } else { 0 };
-        let has_delivered = || reachable.iter().all(|to| !cluster.streams.is_paused(&to.name));
+        let has_delivered = || {
+            reachable
+                .iter()
+                .all(|to| !cluster.streams.is_paused(&to.name) || !cluster.context.is_awaited(&to.name))
+        };
         if let Some(ready) = ready.take_if(|it| it.is_closed() || quiet >= 2 && whole >= 2 && has_delivered())
         {
             let _ = ready.send(());

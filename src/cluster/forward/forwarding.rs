@@ -37,7 +37,7 @@ impl Streams {
         let mut safe = Vec::new();
         let mut waits_for_storage = false;
         for (peer, shares) in destinations {
-            waits_for_storage |= !peer.is_reached();
+            waits_for_storage |= !peer.is_reached() || !peer.is_awaited();
             peer.forward(publication, message.clone(), shares, receipt(), now, &mut safe);
         }
         confirm_all(safe, now);

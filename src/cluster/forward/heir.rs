@@ -199,7 +199,7 @@ impl Cluster {
             HeirMessage::Ack(origin, sequence, released) => {
                 let name = StreamName { origin, to: from.name.clone() };
                 if let Some(stream) = self.streams.inherited.lock().streams.get_mut(&name) {
-                    stream.handle_ack(from, sequence, released);
+                    stream.handle_ack(from, sequence, released, clock::now());
                 }
                 self.send_inherited(&name, from, clock::now());
                 self.streams.keep_order(&self.sets.me(), clock::now());
@@ -258,7 +258,11 @@ impl Cluster {
         {
             tokio::spawn(self.clone().load_inherited(name.clone(), to.clone(), run));
         }
-        let batch = self.streams.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_send(to, now));
+        let line = self.context.is_far(&to.name).then(|| self.context.sites.round_trip_to(to));
+        let batch = self.streams.inherited.lock().streams.get_mut(name).and_then(|stream| {
+            stream.line = line;
+            stream.poll_send(to, now)
+        });
         let Some(batch) = batch else { return };
         let portable = |(sequence, forward): (u64, SavedForward)| {
             (sequence, forward.publication, PortableMessage::of(&forward.message, now))

@@ -18,6 +18,9 @@ pub const BATCH_BYTES: usize = 256 << 10;
 /// The time after which a batch without an answer is sent again, and the destination is asked what it has released.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
+/// How often a batch to another site may be doubled, while it takes little more than a round trip.
+const DOUBLINGS_MAX: u32 = 5;
+
 /// The two ends of a stream.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct StreamName {
@@ -44,6 +47,12 @@ pub struct InheritedStream {
     /// The last forward that an incarnation of the destination has accepted.
     accepted: Option<(ReplicaId, u64)>,
     asked_at: Option<Instant>,
+    /// The round trip, if the destination is in another site.
+    pub line: Option<Duration>,
+    /// How often the batch was doubled for that, and the time that the last one has taken.
+    pace: (u32, Duration),
+    /// Whether the last batch was an empty one after a silence.
+    is_probing: bool,
     /// Since when the destination has left, and all other nodes could have asked for replays.
     pub unwanted_since: Option<Instant>,
 }
@@ -85,16 +94,22 @@ impl InheritedStream {
     pub fn poll_send(&mut self, to: &ReplicaId, now: Instant) -> Option<Vec<(u64, SavedForward)>> {
         let from = self.next(Some(to));
         let is_loading = !self.is_accepted(Some(to)) && self.log.loaded_from(from).next().is_none();
+        let patience =
+            ASK_AGAIN + self.line.map_or(Duration::ZERO, |round_trip| 2 * (round_trip + self.pace.1));
         if self.log.is_empty()
             || is_loading
-            || self.asked_at.is_some_and(|asked_at| now < asked_at + ASK_AGAIN)
+            || self.asked_at.is_some_and(|asked_at| now < asked_at + patience)
         {
             return None;
         }
-        self.asked_at = Some(now);
+        // A slow line must not carry a batch twice. So after a silence an empty one follows, and asks what has arrived.
+        self.is_probing = self.asked_at.replace(now).is_some() && self.line.is_some();
+        if self.is_probing {
+            return Some(Vec::new());
+        }
         let mut bytes = 0;
-        let batch = self.log.loaded_from(from).take(BATCH_MAX).take_while(|forward| {
-            let has_room = bytes == 0 || bytes + forward.size() <= BATCH_BYTES;
+        let batch = self.log.loaded_from(from).take(BATCH_MAX << self.pace.0).take_while(|forward| {
+            let has_room = bytes == 0 || bytes + forward.size() <= BATCH_BYTES << self.pace.0;
             bytes += forward.size();
             has_room
         });
@@ -108,10 +123,18 @@ impl InheritedStream {
     }
 
     /// Handles the answer of the destination.
-    pub fn handle_ack(&mut self, from: &ReplicaId, sequence: u64, released: u64) {
+    pub fn handle_ack(&mut self, from: &ReplicaId, sequence: u64, released: u64, now: Instant) {
         let former = self.accepted.replace((from.clone(), sequence));
-        if former != self.accepted && !self.is_accepted(Some(from)) {
-            self.asked_at = None;
+        let (has_moved, was_probing) = (former != self.accepted, std::mem::take(&mut self.is_probing));
+        if (has_moved || was_probing)
+            && !self.is_accepted(Some(from))
+            && let Some((asked_at, round_trip)) = self.asked_at.take().zip(self.line)
+        {
+            let took = now.saturating_duration_since(asked_at);
+            self.pace = match was_probing {
+                true => (self.pace.0.saturating_sub(1), (2 * self.pace.1).max(took).min(60 * ASK_AGAIN)),
+                false => ((self.pace.0 + u32::from(took < 3 * round_trip)).min(DOUBLINGS_MAX), took),
+            };
         }
         self.remove_through(released);
         self.log.backlog.unload(|run| run.last() <= sequence);
@@ -186,10 +209,10 @@ mod tests {
         };
         assert_eq!(sends(&mut stream, 1, 0), Some(vec![3, 4, 7]));
         assert_eq!(sends(&mut stream, 1, 0), None);
-        stream.handle_ack(&start(1), 7, 3);
+        stream.handle_ack(&start(1), 7, 3, now);
         assert_eq!(sends(&mut stream, 1, 1), Some(vec![]), "it only asks");
         assert_eq!(sends(&mut stream, 2, 2), Some(vec![4, 7]), "the next start may lack them");
-        stream.handle_ack(&start(2), 7, 7);
+        stream.handle_ack(&start(2), 7, 7, now);
         assert!(stream.log.is_empty() && stream.unsaved() == 3);
     }
 }

@@ -19,6 +19,10 @@ const GROWS_BELOW: Duration = Duration::from_millis(20);
 /// The window shrinks when the stream causes more delay than this.
 const SHRINKS_ABOVE: Duration = Duration::from_millis(80);
 
+/// Those two delays for a stream to another site, besides one and three round trips. Urgent frames overtake it on the line,
+/// so it may cause more delay, and a lost packet must not make it shrink.
+const ON_LINE: (Duration, Duration) = (Duration::from_millis(300), Duration::from_secs(1));
+
 /// The window of one stream on one link.
 #[derive(Debug)]
 pub struct SendWindow {
@@ -30,15 +34,22 @@ pub struct SendWindow {
     /// Whether the window has stopped more from being sent since. Otherwise the measured delay is no reason to let it
     /// grow.
     limited: bool,
+    /// The round trip, if the stream goes to another site.
+    pub line: Option<Duration>,
 }
 
 impl Default for SendWindow {
     fn default() -> Self {
-        SendWindow { window: START, quickest: None, timed: None, limited: false }
+        SendWindow { window: START, quickest: None, timed: None, limited: false, line: None }
     }
 }
 
 impl SendWindow {
+    /// Begins anew, for another way.
+    pub fn reset(&mut self) {
+        *self = SendWindow { line: self.line, ..SendWindow::default() };
+    }
+
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
         self.window
@@ -61,9 +72,11 @@ impl SendWindow {
         let quickest = self.quickest.map_or(took, |quickest| quickest.min(took));
         self.quickest = Some(quickest);
         let limited = std::mem::take(&mut self.limited);
+        let (grows_below, shrinks_above) =
+            self.line.map_or((GROWS_BELOW, SHRINKS_ABOVE), |it| (ON_LINE.0 + it, ON_LINE.1 + 3 * it));
         match took - quickest {
-            caused if caused < GROWS_BELOW && limited => self.window = (2 * self.window).min(MAX),
-            caused if caused > SHRINKS_ABOVE => self.window = (self.window / 2).max(MIN),
+            caused if caused < grows_below && limited => self.window = (2 * self.window).min(MAX),
+            caused if caused > shrinks_above => self.window = (self.window / 2).max(MIN),
             _ => {}
         }
     }

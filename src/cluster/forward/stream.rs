@@ -186,7 +186,7 @@ impl ForwardStream {
     pub fn rewind(&mut self) {
         self.sent = self.acked;
         self.under_way = 0;
-        self.pace = SendWindow::default();
+        self.pace.reset();
     }
 
     /// Returns when the oldest forward was appended that was sent and is not acknowledged.
@@ -234,6 +234,29 @@ impl ForwardStream {
         }
     }
 
+    /// Sets the round trip of the way, if it leads to another site.
+    pub fn set_line(&mut self, round_trip: Option<Duration>) {
+        self.pace.line = round_trip;
+    }
+
+    /// Returns that round trip.
+    pub fn line_round_trip(&self) -> Option<Duration> {
+        self.pace.line
+    }
+
+    /// Returns the number of forwards that were not sent on the current way, at most.
+    pub fn unsent(&self) -> u64 {
+        self.last.saturating_sub(self.sent.max(self.first - 1))
+    }
+
+    /// Returns the number of the next publish to send and its size, if it is in memory.
+    pub fn peek(&self) -> Option<(u64, usize)> {
+        self.log
+            .loaded_from((self.sent + 1).max(self.first))
+            .next()
+            .map(|it| (it.publication.number, it.size()))
+    }
+
     /// Returns the next frame for the current way. Returns `None` while the window is full, or a run has to be loaded.
     pub fn poll_send(&mut self, now: Instant) -> Option<Outgoing<'_>> {
         let from = (self.sent + 1).max(self.first);
@@ -253,7 +276,7 @@ impl ForwardStream {
             self.pace.handle_full();
             return None;
         }
-        if next - self.first >= LATE_WINDOW && self.is_late() {
+        if next - self.first >= LATE_WINDOW && self.pace.line.is_none() && self.is_late() {
             return None;
         }
         let forward = self.log.loose().get(self.log.index_of(next)).filter(|it| it.sequence == next)?;

@@ -20,7 +20,9 @@ use crate::machine::clock;
 /// Fetches a session from the node that has it.
 pub(super) async fn run(cluster: Arc<Cluster>, beginning: Beginning) {
     let Beginning { id, former, discards, settled, finish } = beginning;
-    let deadline = tokio::time::Instant::now() + cluster.handovers.timeout;
+    // A new session does not wait until the old one has ended in another site.
+    let former = former.filter(|it| !discards || cluster.context.is_awaited(&it.name));
+    let deadline = tokio::time::Instant::now() + cluster.handovers.timeout_with(former.as_ref());
     let mut driver = Driver { cluster: &cluster, id: &id, former, settled, deadline, transfer: None };
     let (mut arrival, mut step) = Arrival::new(discards);
     let mut others = loop {
@@ -147,7 +149,8 @@ impl<'a> Driver<'a> {
         // A holder sends its offer first. But a third node may pass on the acknowledgement, and that way can be faster.
         // The answer to a further question comes after the offer. If nobody had the session, there is none.
         if self.former.is_some() {
-            await_sent(self.cluster).await;
+            // The session may have gone on to another site, which has not acknowledged the claim.
+            self.cluster.fence(None, None, self.cluster.handovers.timeout() / 4, true).await;
         }
     }
 
@@ -155,7 +158,7 @@ impl<'a> Driver<'a> {
     /// of a node that has restarted with an older state.
     async fn merge_others(&mut self, mut holders: Vec<Holder>) {
         let (cluster, id) = (self.cluster, self.id);
-        let deadline = clock::now() + cluster.handovers.timeout / 2;
+        let deadline = clock::now() + cluster.handovers.timeout() / 2;
         if cluster.sets.has_returning() {
             let _ = timeout_at(deadline.into(), self.hear_all_holders()).await;
         }
@@ -168,7 +171,7 @@ impl<'a> Driver<'a> {
 
     fn decline(&mut self, failed: Failed) {
         if failed == Failed::Silent {
-            self.deadline = self.deadline.max((clock::now() + self.cluster.handovers.timeout / 2).into());
+            self.deadline = self.deadline.max((clock::now() + self.cluster.handovers.timeout() / 2).into());
         }
         // The expected session is gone before its holder hears of it.
         let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
@@ -212,7 +215,12 @@ async fn ask_former(cluster: &Cluster, id: &str, former: Option<&ReplicaId>) -> 
 async fn ask(cluster: &Cluster, id: &str, former: &ReplicaId) -> Option<bool> {
     while cluster.context.answers(former) {
         cluster.context.send(former, &HandoverMessage::Ask { id: id.into() });
-        if let Ok(offered) = timeout(CHECK_EVERY, cluster.handovers.arrivals.is_offered(id)).await {
+        if let Ok(offered) = timeout(
+            CHECK_EVERY + 2 * cluster.context.sites.round_trip_to(former),
+            cluster.handovers.arrivals.is_offered(id),
+        )
+        .await
+        {
             return Some(offered);
         }
     }
@@ -222,7 +230,10 @@ async fn ask(cluster: &Cluster, id: &str, former: &ReplicaId) -> Option<bool> {
 impl Transfer<'_> {
     async fn receive_subscriptions(&mut self) -> Result<(), Failed> {
         self.offer.send_step(wire::OfferMessage::Take { complete: true });
-        self.received = self.offer.receive(self.offer.cluster.handovers.timeout).await?;
+        self.received = self
+            .offer
+            .receive(self.offer.cluster.handovers.timeout_with(Some(&self.offer.holder.replica)))
+            .await?;
         Ok(())
     }
 
@@ -239,7 +250,8 @@ impl Transfer<'_> {
         let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
         self.offer.send_step(wire::OfferMessage::ShipAfter { sequence, routes, next_from });
         // The holder's preparations may take the whole timeout. If its link is lost, this ends earlier.
-        self.received = self.offer.receive(2 * cluster.handovers.timeout).await?;
+        self.received =
+            self.offer.receive(2 * cluster.handovers.timeout_with(Some(&self.offer.holder.replica))).await?;
         Ok(())
     }
 
@@ -273,7 +285,7 @@ impl Transfer<'_> {
 /// Waits until everything has arrived that other nodes have sent here by now. Returns the origins that could not be
 /// reached.
 async fn await_sent(cluster: &Arc<Cluster>) -> Vec<u64> {
-    cluster.fence(None, None, cluster.handovers.timeout / 4).await.missing.into_iter().collect()
+    cluster.fence(None, None, cluster.handovers.timeout() / 4, false).await.missing.into_iter().collect()
 }
 
 /// Lets a session that has arrived forget which publishes it has, as soon as these cannot arrive again.
@@ -302,13 +314,16 @@ pub(super) struct Offer<'a> {
     id: &'a str,
     holder: Holder,
     steps: mpsc::Receiver<wire::OfferMessage>,
+    /// The way to the holder when it was last checked.
+    way: Option<(u64, u64)>,
 }
 
 impl<'a> Offer<'a> {
     pub(super) fn new(cluster: &'a Arc<Cluster>, id: &'a str, holder: Holder) -> Offer<'a> {
         let (to_task, steps) = mpsc::channel(INBOX_MAX);
         cluster.handovers.offers.lock().insert((holder.replica.clone(), holder.offer), to_task);
-        Offer { cluster, id, holder, steps }
+        let way = cluster.context.peers.find(&holder.replica.name).and_then(|peer| peer.way());
+        Offer { cluster, id, holder, steps, way }
     }
 
     pub(super) fn send_step(&self, step: wire::OfferMessage) {
@@ -353,7 +368,18 @@ impl<'a> Offer<'a> {
                 {
                     return Err(Failed::Silent);
                 }
-                Err(_) => {}
+                Err(_) => {
+                    // A link or a line that is replaced may have lost the question or the answer.
+                    let way = self
+                        .cluster
+                        .context
+                        .peers
+                        .find(&self.holder.replica.name)
+                        .and_then(|peer| peer.way());
+                    if std::mem::replace(&mut self.way, way) != way {
+                        deadline = deadline.min(clock::now() + self.cluster.handovers.timeout());
+                    }
+                }
             }
         }
     }

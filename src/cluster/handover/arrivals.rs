@@ -202,7 +202,7 @@ impl Cluster {
     /// Waits until every reachable node knows this route of this node.
     pub(super) async fn await_routed(&self, sequence: u64) {
         let mut routed = self.settled(ROUTES, sequence, clock::now());
-        let _ = timeout(2 * self.handovers.timeout, routed.changed()).await;
+        let _ = timeout(2 * self.handovers.timeout(), routed.changed()).await;
     }
 
     /// Takes a session from a node that is about to leave. Nothing happens if a reachable node has claimed the session

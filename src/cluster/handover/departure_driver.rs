@@ -48,7 +48,9 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
         fence: FenceResult::default(),
         pins: Vec::new(),
     };
-    let (mut departure, mut step) = Departure::new(cluster.handovers.timeout);
+    let (mut departure, mut step) = Departure::new(
+        cluster.handovers.timeout_with(cluster.sets.owner_elsewhere(&id).map(|it| it.owner).as_ref()),
+    );
     while step != DepartureStep::End {
         step = departure.handle(driver.carry_out(step).await);
     }
@@ -154,7 +156,7 @@ impl Driver<'_> {
 
     /// Returns a quarter of the time that a connect waits for a session. The preparations take no longer each.
     fn short(&self) -> Duration {
-        self.cluster.handovers.timeout / 4
+        self.cluster.handovers.timeout() / 4
     }
 
     async fn read_claims(&self) -> SessionClaims {
@@ -171,14 +173,17 @@ impl Driver<'_> {
 
     async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
         let (cluster, session) = (self.cluster, self.session.as_deref());
-        let settled = clock::now() + cluster.handovers.timeout / 2;
+        let settled = clock::now() + cluster.handovers.timeout() / 2;
         while session.is_some_and(|session| !session.is_acknowledged()) && clock::now() < settled {
             sleep(Duration::from_millis(1)).await;
         }
         let to = after.map(|after| (self.owner.clone(), after.routes));
         // This node may learn of the new owner's routes through a third node, and so only after this message.
         if let Some((owner, routes)) = &to {
-            let learns = timeout(self.short(), cluster.sets.learns_routes(owner, *routes));
+            let learns = timeout(
+                cluster.handovers.timeout_with(Some(owner)) / 4,
+                cluster.sets.learns_routes(owner, *routes),
+            );
             let knows = tokio::select! {
                 knows = learns => knows.unwrap_or(false),
                 () = self.superseded() => false,
@@ -193,7 +198,7 @@ impl Driver<'_> {
         });
         let patience = if after.is_some() { self.short() } else { STALE_SESSION_PATIENCE };
         let fence = tokio::select! {
-            fence = cluster.fence(asked, to, patience) => fence,
+            fence = cluster.fence(asked, to, patience, false) => fence,
             // A node that has claimed the session since must not wait for the fence.
             () = self.superseded() => return DepartureOutcome::Failed,
         };

@@ -39,8 +39,19 @@ pub fn preferred_node<'a>(drain_targets: &'a [DrainTarget], client: &str) -> Opt
 }
 
 impl Handovers {
-    /// Returns the nodes that can be asked to take a session.
+    /// Returns the nodes that can be asked to take a session: those of this site, or else those of others.
     pub fn drain_targets(&self) -> Vec<DrainTarget> {
+        let (far, near): (Vec<_>, Vec<_>) =
+            self.staying().into_iter().partition(|it| self.context.is_far(&it.replica.name));
+        // Clients may have no way to another site.
+        if near.is_empty() {
+            far.into_iter().map(|it| DrainTarget { mqtt: None, ..it }).collect()
+        } else {
+            near
+        }
+    }
+
+    fn staying(&self) -> Vec<DrainTarget> {
         let staying = self.context.members.staying().into_iter();
         let able = staying.filter(|(replica, _)| {
             let peer = self.context.peers.find(&replica.name);
@@ -93,9 +104,17 @@ impl Cluster {
     pub async fn flush(&self) {
         let deadline = clock::now() + FLUSH_MAX;
         if self.handovers.pins.are_open() {
-            tokio::time::sleep(self.handovers.timeout).await;
+            tokio::time::sleep(self.handovers.timeout()).await;
         }
         wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.is_followed()).await;
+        // A thin line takes as long as it takes.
+        let acked = || {
+            self.context.peers.all().iter().filter(|it| it.is_far()).map(|it| it.counters.acked.get()).sum()
+        };
+        let mut before: u64 = 0;
+        while std::mem::replace(&mut before, acked()) != before && self.context.peers.has_backlog() {
+            wait_while(clock::now() + FLUSH_MAX, || self.context.peers.has_backlog()).await;
+        }
     }
 }
 

@@ -10,6 +10,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::wire::HandoverMessage;
+use crate::cluster::sets::LOCAL_RETAINED;
 use crate::cluster::sets::RETAINED;
 use crate::cluster::{Cluster, Handovers, forward, origin_of};
 
@@ -37,11 +38,13 @@ impl Cluster {
     /// Waits until this node has received all publishes that linked nodes, and this one, had matched before they knew
     /// the routes of a session's new owner `to`, up to a sequence number in the set of routes. Without a new owner,
     /// waits for everything that they have matched by now. `asked` is a node that was asked already, with its answer.
+    /// Other sites are asked with `afar`, or if clients wait for them anyway.
     pub(in crate::cluster) async fn fence(
         self: &Arc<Self>,
         asked: Option<(ReplicaId, Fenced)>,
         to: Option<(ReplicaId, u64)>,
         patience: Duration,
+        afar: bool,
     ) -> FenceResult {
         let missing = self.sets.present_replicas().into_keys().collect();
         let mut result = FenceResult { received: Vec::new(), missing };
@@ -51,6 +54,10 @@ impl Cluster {
             let Some(replica) = peer.destination().filter(|replica| peer.is_reachable_as(replica)) else {
                 continue;
             };
+            // The session does not wait for a line. Origins in other sites replay what they have for it.
+            if !afar && !peer.is_awaited() {
+                continue;
+            }
             let (cluster, to) = (self.clone(), to.clone());
             let known = asked.as_ref().filter(|(asked, _)| *asked == replica).map(|(_, fenced)| *fenced);
             nodes.spawn(timeout(patience, async move {
@@ -117,11 +124,16 @@ impl Cluster {
     /// ones and those for their subscribers. So everything that a client publishes on its next node comes later. Takes
     /// at most a quarter of the time that a connect waits for a session.
     pub(super) async fn settle_publishes(&self) {
-        let deadline = Instant::now() + self.handovers.timeout / 4;
+        let deadline = Instant::now() + self.handovers.timeout() / 4;
         let _ = timeout_at(deadline, self.settle_own(RETAINED)).await;
+        let _ = timeout_at(deadline, self.settle_own(LOCAL_RETAINED)).await;
         for peer in self.context.peers.all() {
             let last = peer.last_forward();
-            while peer.is_reachable() && !peer.stream().is_done(last) && Instant::now() < deadline {
+            while peer.is_awaited()
+                && peer.is_reachable()
+                && !peer.stream().is_done(last)
+                && Instant::now() < deadline
+            {
                 sleep(Duration::from_millis(1)).await;
             }
         }

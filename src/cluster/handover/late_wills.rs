@@ -39,13 +39,15 @@ impl Cluster {
             self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
         {
             let age = Duration::from_millis(wall_clock_ms().saturating_sub(later.ms()));
-            return (age < TAKEOVER_TIMEOUTS * self.handovers.timeout).then_some(RetainAt::Before(later));
+            return (age < TAKEOVER_TIMEOUTS * self.handovers.timeout()).then_some(RetainAt::Before(later));
         }
-        let is_silent =
-            |peer: &&Arc<Peer>| peer.destination().is_none_or(|replica| !peer.answers(&replica, now));
+        let is_silent = |peer: &&Arc<Peer>| {
+            !peer.is_far() && peer.destination().is_none_or(|replica| !peer.answers(&replica, now))
+        };
         let silent: Arc<[NodeName]> =
             self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();
-        if silent.is_empty() {
+        // Claims from another site are always late.
+        if silent.is_empty() && self.context.sites.statuses().is_empty() {
             // A node that is back may not have told yet where the client has connected meanwhile.
             return Some(if self.sets.has_met_lately(now) {
                 RetainAt::Next(connected)
@@ -63,7 +65,9 @@ impl Handovers {
     /// Tells the node with a new claim if a will of its client was published here after that had connected there.
     pub(super) fn tell_late_will(&self, id: &str, claim: &Claim) {
         let Some((at, silent)) = self.late_wills.0.lock().remove(id) else { return };
-        if claim.connected() < at && silent.contains(&claim.owner.name) {
+        if claim.connected() < at
+            && (silent.contains(&claim.owner.name) || self.context.is_far(&claim.owner.name))
+        {
             self.context.tell(&claim.owner, &CustodyMessage::WillPublished(id.into(), claim.connected()));
         }
     }

@@ -82,6 +82,8 @@ const ANSWERS_MAX: usize = 4096;
 const INBOX_MAX: usize = 1024;
 /// How long a stale session waits for publishes that other nodes have buffered for it.
 const STALE_SESSION_PATIENCE: Duration = Duration::from_secs(10);
+/// The time for which a step of a move may wait in the buffers of a thin line.
+const BUSY_LINE: Duration = Duration::from_secs(15);
 /// How many stale sessions are merged at the same time. Others have to wait.
 const MERGES_MAX: usize = 1024;
 /// The time between two checks whether a link is still up, and whether a claim still counts.
@@ -110,7 +112,6 @@ pub struct Handovers {
     numbers: AtomicU64,
     jobs: mpsc::UnboundedSender<Job>,
     waiting_jobs: Mutex<Option<mpsc::UnboundedReceiver<Job>>>,
-    timeout: Duration,
 }
 
 /// A message of a new owner about a session that is here.
@@ -178,9 +179,19 @@ impl Handovers {
             numbers: AtomicU64::new(1),
             jobs,
             waiting_jobs: Mutex::new(Some(waiting_jobs)),
-            timeout: context.config.takeover_timeout,
             context,
         }
+    }
+
+    /// Returns the longest time for which a connect waits for a silent node. A move takes several round trips.
+    fn timeout(&self) -> Duration {
+        self.context.config.takeover_timeout + 8 * self.context.sites.round_trip()
+    }
+
+    /// Returns that time for a move from or to this node. A busy line is slow, and says by itself when it is dead.
+    fn timeout_with(&self, other: Option<&ReplicaId>) -> Duration {
+        let is_far = other.is_some_and(|other| self.context.is_far(&other.name));
+        self.timeout() + if is_far { BUSY_LINE } else { Duration::ZERO }
     }
 
     pub(super) fn number(&self) -> u64 {

@@ -210,6 +210,11 @@ impl Cluster {
         replay
     }
 
+    /// Returns whether a node may get a message, which may have to stay within this site.
+    fn may_get(&self, node: &ReplicaId, message: &Message) -> bool {
+        !self.context.site().is_local(message.topic()) || !self.context.is_far(&node.name)
+    }
+
     /// Tells the former owners of a session which of their publishes it no longer needs, once it has stored them.
     pub fn tell_not_needed(self: &Arc<Self>, client: &str, not_needed: Vec<NotNeeded>) {
         if not_needed.is_empty() {
@@ -252,7 +257,9 @@ impl Cluster {
         tokio::spawn(async move {
             let (mut bytes, mut next, mut publishes) = (0, None, Vec::new());
             'reply: while let Some(found) = replay.next(cluster.context.blocks()).await {
-                for Replayed { publication: Publication { number, .. }, message } in found {
+                for Replayed { publication: Publication { number, .. }, message } in
+                    found.into_iter().filter(|it| cluster.may_get(&asker, &it.message))
+                {
                     if bytes > 0 && bytes + message.size() > REPLY_BYTES {
                         next = Some(number);
                         break 'reply;
@@ -331,7 +338,9 @@ impl Cluster {
         let turn = self.handovers.replays.begin_answer(&client);
         while let Some(found) = replay.next(self.context.blocks()).await {
             self.context.counters.late_replayed.inc_by(found.len() as u64);
-            for Replayed { publication, message } in found {
+            for Replayed { publication, message } in
+                found.into_iter().filter(|it| self.may_get(&asker, &it.message))
+            {
                 let publication = Publication { retained: None, ..publication };
                 peer.forward(
                     publication,

@@ -140,7 +140,7 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
     }
     offer.send_step(OfferMessage::Take { complete: false });
     tracing::debug!(client = id, from = %holder.replica, "taking a stale session");
-    let received = offer.receive(STALE_SESSION_PATIENCE + cluster.handovers.timeout).await;
+    let received = offer.receive(STALE_SESSION_PATIENCE + cluster.handovers.timeout()).await;
     match received.map(|state| cluster.context.host.merge(id, &state)) {
         Ok(Ok(Merged::Subscriptions { routed_by })) => {
             // Messages that arrive until then are in the stale session, and are offered again.

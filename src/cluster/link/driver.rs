@@ -19,14 +19,18 @@ use super::secure::{RecordOpener, RecordSealer};
 use super::tls::{ReadHalf, WriteHalf};
 use crate::cluster::Cluster;
 use crate::cluster::forward::wire;
+use crate::cluster::line;
 use crate::cluster::membership::{Introduction, Link, Peer};
 use crate::cluster::relay::Relayed;
+use crate::cluster::sites::{RoutedHead, RoutedInbound};
 use crate::cluster::transport::{FrameHandler, read_body};
 use crate::machine::clock;
 use crate::machine::socket::SocketStream;
 
 /// Longest time for the handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
+/// That time in a cluster with sites, where the connection may become a line.
+const FAR_HANDSHAKE_MAX: Duration = Duration::from_secs(15);
 /// A link on which nothing arrives for this long is closed. Relays are used sooner.
 const SILENCE_MAX: Duration = Duration::from_secs(15);
 /// Longest time between two pings. Both ends send them.
@@ -44,14 +48,15 @@ const READ_MAX: usize = 256 << 10;
 /// Runs a link until it ends. `dialled` says whether this node opened the connection.
 pub async fn run(cluster: Arc<Cluster>, stream: SocketStream, dialled: bool) -> Result<(), LinkError> {
     stream.repeat_evenly();
+    let (socket, began) = (stream.control(), clock::now());
     let credentials = cluster.transport.credentials();
     let mut greeted_as = None;
     let shake = shake_hands(stream, dialled, &credentials, || {
         let hello = cluster.hello();
-        greeted_as = Some(hello.replica.clone());
+        greeted_as = Some(hello.clone());
         hello
     });
-    let shake = timeout(HANDSHAKE_MAX, shake);
+    let shake = timeout(if cluster.context.has_sites() { FAR_HANDSHAKE_MAX } else { HANDSHAKE_MAX }, shake);
     let established = if dialled {
         shake.await.map_err(|_| LinkError::Silent)??
     } else {
@@ -61,9 +66,15 @@ pub async fn run(cluster: Arc<Cluster>, stream: SocketStream, dialled: bool) -> 
             () = place.lost() => return Err(LinkError::CrowdedOut),
         }
     };
+    let Some(own) = greeted_as else { return Err(LinkError::Superseded) };
+    if established.hello.site.name != own.site.name {
+        let opening = line::Opening { established, own, dialled, took: clock::since(began), socket };
+        return Box::pin(line::run(cluster, opening)).await;
+    }
+    drop(socket);
     let Established { stream, sealer, opener, input, plain, hello, protocol, certificates } = established;
-    let Some(me) = greeted_as else { return Err(LinkError::Superseded) };
-    let (peer, link, received) = cluster.handle_link_up(&me, &hello, protocol, dialled, certificates)?;
+    let (peer, link, received) =
+        cluster.handle_link_up(&{ own }.replica, &hello, protocol, dialled, certificates)?;
     let (read, write) = stream.into_halves();
     let reader = Reader {
         cluster: &cluster,
@@ -71,6 +82,7 @@ pub async fn run(cluster: Arc<Cluster>, stream: SocketStream, dialled: bool) -> 
         link: &link,
         frame_handler: FrameHandler::new(&cluster, peer.clone(), link.replica.clone(), received, false),
         relayed: Relayed::default(),
+        routed: RoutedInbound::default(),
         gossip: GossipDecoder::default(),
         opener,
         input,
@@ -195,6 +207,7 @@ struct Reader<'a> {
     link: &'a Arc<Link>,
     frame_handler: FrameHandler,
     relayed: Relayed,
+    routed: RoutedInbound,
     gossip: GossipDecoder,
     opener: Option<RecordOpener>,
     input: BytesMut,
@@ -265,10 +278,11 @@ impl Reader<'_> {
             self.peer.send_on_link(&self.link.replica, |out| out.extend_from_slice(&answer));
         }
         self.relayed.acknowledge_held((self.peer, self.link), now);
+        self.routed.acknowledge_held(self.cluster, |head, it| self.peer.pass_routed(head, it), now);
     }
 
     fn is_held(&self) -> bool {
-        self.frame_handler.is_held() || self.relayed.is_held()
+        self.frame_handler.is_held() || self.relayed.is_held() || self.routed.is_held()
     }
 
     fn handle_frame(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
@@ -295,6 +309,18 @@ impl Reader<'_> {
             }
             kind::RELAY => self.cluster.context.pass_on(&self.link.replica, frame.body),
             kind::RELAYED => self.relayed.handle(self.cluster, (self.peer, self.link), frame.body, now),
+            kind::ROUTED => {
+                let read = crate::cluster::relay::wire::read::<RoutedHead>(frame.body);
+                let (head, frames) = read.ok_or(LinkError::MalformedFrame(frame.kind))?;
+                self.routed.handle(
+                    self.cluster,
+                    &head,
+                    frames,
+                    |head, it| self.peer.pass_routed(head, it),
+                    now,
+                );
+                Ok(())
+            }
             kind::INTRODUCTIONS => {
                 let introductions: Vec<Introduction> = read_body(frame)?;
                 self.cluster.handle_introductions(introductions);

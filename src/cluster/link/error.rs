@@ -54,6 +54,14 @@ pub enum LinkError {
     /// The body of a frame cannot be decoded.
     #[error("the peer sent a malformed frame of type {0}")]
     MalformedFrame(u8),
+    /// A record of a line cannot be decoded.
+    #[error(transparent)]
+    Line(#[from] crate::cluster::line::MalformedLine),
+    /// The peer is in another site, and has no lines.
+    #[error(
+        "the peer is in another site, and its version knows no sites: upgrade all nodes before any gets a --site"
+    )]
+    NoLines,
     /// A forward cannot be decoded.
     #[error(transparent)]
     Forward(#[from] MalformedForward),
@@ -74,7 +82,9 @@ impl LinkError {
             LinkError::Late => Some("link_late"),
             LinkError::SameName(_) => Some("link_same_name"),
             LinkError::NotAdmitted(_) => Some("link_not_admitted"),
-            LinkError::Secure(_)
+            LinkError::Line(_)
+            | LinkError::NoLines
+            | LinkError::Secure(_)
             | LinkError::Frame(_)
             | LinkError::UnknownFrame(_)
             | LinkError::MalformedFrame(_)

@@ -14,7 +14,7 @@ pub const MAX_BODY_LEN: usize = 16 * 1024 * 1024;
 pub const HEAD_LEN: usize = 6;
 
 /// The additional length of a relay frame: its own head and the head of the frame that it contains.
-const RELAY_ROOM: usize = 1024;
+const RELAY_ROOM: usize = 2048;
 
 /// Marks frames that a peer may skip if it does not know their type. Without this flag, a frame of unknown type ends
 /// the link. Other bits are reserved for later versions and ignored.
@@ -75,7 +75,7 @@ impl<'a> Frame<'a> {
 
 fn max_body_len(kind: u8) -> usize {
     match kind {
-        kind::RELAY | kind::RELAYED => MAX_BODY_LEN + RELAY_ROOM,
+        kind::RELAY | kind::RELAYED | kind::ROUTED => MAX_BODY_LEN + RELAY_ROOM,
         _ => MAX_BODY_LEN,
     }
 }

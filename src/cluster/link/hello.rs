@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::cluster::sites::SiteGreeting;
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
@@ -39,6 +40,8 @@ pub struct Hello {
     /// The wall clock when the HELLO was sent, in milliseconds since 1970. It is used to report clock skew, and for no
     /// decision.
     pub wall_clock_ms: u64,
+    /// The node's site. Between two sites, the connection becomes a line.
+    pub site: SiteGreeting,
 }
 
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
@@ -112,6 +115,7 @@ const ADDRESSES: u16 = 4;
 const GOSSIP: u16 = 5;
 const FORWARDS_RECEIVED: u16 = 6;
 const WALL_CLOCK_MS: u16 = 7;
+const SITE: u16 = 8;
 
 impl Hello {
     /// Appends the encoded HELLO to `out`.
@@ -123,6 +127,9 @@ impl Hello {
         raw_entry(out, GOSSIP, &self.gossip);
         entry(out, FORWARDS_RECEIVED, &self.forwards_received);
         entry(out, WALL_CLOCK_MS, &self.wall_clock_ms);
+        if self.site != SiteGreeting::default() {
+            entry(out, SITE, &self.site);
+        }
     }
 
     /// Decodes a HELLO.
@@ -136,12 +143,14 @@ impl Hello {
             gossip: entries.get(&GOSSIP).map_or_else(Vec::new, |value| value.to_vec()),
             forwards_received: optional(&entries, FORWARDS_RECEIVED)?,
             wall_clock_ms: optional(&entries, WALL_CLOCK_MS)?,
+            site: optional(&entries, SITE)?,
         };
         let bounds = [
             (CLUSTER, hello.cluster.len() <= MAX_CLUSTER_LEN),
             (PROTOCOL, hello.protocol.min <= hello.protocol.max),
             (ADDRESSES, hello.addresses.are_valid()),
             (FORWARDS_RECEIVED, hello.forwards_received.len() <= MAX_STREAMS),
+            (SITE, SiteGreeting::is_name(&hello.site.name)),
         ];
         match bounds.iter().find(|(_, holds)| !holds) {
             Some((tag, _)) => Err(HelloError::Malformed(*tag)),
@@ -234,6 +243,7 @@ mod tests {
 
     fn hello() -> Hello {
         Hello {
+            site: SiteGreeting::default(),
             cluster: "blue".into(),
             protocol: ProtocolRange { min: 1, max: 3 },
             replica: replica("a@host", 7),

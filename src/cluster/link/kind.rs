@@ -30,6 +30,10 @@ pub const RELAYED: u8 = 19;
 pub const ASK_POSITION: u8 = 20;
 /// Answers [`ASK_POSITION`].
 pub const POSITION: u8 = 21;
+/// Frames on their way between nodes of two sites.
+pub const ROUTED: u8 = 22;
+/// A message of the replicated sets between nodes of two sites.
+pub const FAR_GOSSIP: u8 = 23;
 /// Addresses of members that gossip does not tell. May be skipped.
 pub const INTRODUCTIONS: u8 = 26;
 /// A question of an operator to all nodes. May be skipped.

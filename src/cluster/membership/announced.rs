@@ -28,6 +28,8 @@ pub const AWAITED: &str = "awaited";
 pub const HEIR_OF: &str = "heir_of";
 /// The key with the node's zone.
 pub const ZONE: &str = "zone";
+/// The key with the node's status: `running`, [`DRAINING`], `stopped` or `left`.
+pub const STATUS: &str = "status";
 /// The status that a node announces when it is about to leave. Nodes that do not know this status treat the node as
 /// running, which it is.
 pub const DRAINING: &str = "draining";

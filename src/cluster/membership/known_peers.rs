@@ -13,7 +13,7 @@ use rumormq_gossip::NodeName;
 use crate::store::KnownPeer;
 
 /// Most members in the list, as many as a cluster may have. Beyond that, the one that was met longest ago is removed.
-const MAX_PEERS: usize = 500;
+const MAX_PEERS: usize = crate::cluster::sites::MEMBERS_MAX;
 
 /// The members that were met.
 #[derive(Debug)]
@@ -79,17 +79,18 @@ impl KnownPeers {
         self.peers.iter().filter(move |(_, known)| is_recent(known)).map(|(name, _)| name)
     }
 
-    /// Returns the addresses of the members.
-    pub fn addresses(&self) -> impl Iterator<Item = &str> {
-        self.peers.values().map(|known| known.address.as_str())
+    /// Returns the names and addresses of the members.
+    pub fn addresses(&self) -> impl Iterator<Item = (&NodeName, &str)> {
+        self.peers.iter().map(|(name, known)| (name, known.address.as_str()))
     }
 
-    /// Returns all members, by name.
+    /// Returns all members by name, without their sites.
     pub fn all(&self) -> Vec<KnownPeer> {
         let peer = |(name, known): (&NodeName, &Known)| KnownPeer {
             name: name.clone(),
             address: known.address.clone(),
             last_seen_ms: known.last_seen_ms,
+            site: None,
         };
         self.peers.iter().map(peer).collect()
     }
@@ -106,7 +107,7 @@ mod tests {
     }
 
     fn addresses(known: &KnownPeers) -> Vec<&str> {
-        known.addresses().collect()
+        known.addresses().map(|(_, address)| address).collect()
     }
 
     #[test]
@@ -126,7 +127,7 @@ mod tests {
     fn an_absent_peer_expires_after_the_start_of_this_process() {
         let now = Instant::now();
         // Last seen in 1970: this machine was off for a long time, and the others may have been, too.
-        let former = KnownPeer { name: name(1), address: "a:1".to_owned(), last_seen_ms: 5 };
+        let former = KnownPeer { site: None, name: name(1), address: "a:1".to_owned(), last_seen_ms: 5 };
         let mut known = KnownPeers::new(vec![former.clone()], DAY, now);
         known.note(&name(2), "b:1", now, 9);
         assert!(!known.expire(now + DAY / 2));

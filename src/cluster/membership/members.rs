@@ -10,6 +10,7 @@ use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
 use rumormq_gossip::{Head, NodeName, Observation, ReplicaId, SetId, Status};
 use tokio::sync::mpsc;
 
+use super::STATUS;
 use super::announced::{
     AWAITED, COPIED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER,
     ZONE, head_key, read_origins,
@@ -17,6 +18,7 @@ use super::announced::{
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::sets::SETS;
+use crate::cluster::sets::SITES;
 use crate::machine::clock;
 
 /// The other members by incarnation. Membership limits their number.
@@ -136,7 +138,7 @@ impl Members {
                 http: text("http").or_else(|| before.and_then(|known| known.addresses.http.clone())),
             },
             alive: observation.liveness == Liveness::Alive,
-            draining: text("status").as_deref() == Some(DRAINING),
+            draining: text(STATUS).as_deref() == Some(DRAINING),
             keeper: text(KEEPER).filter(|name| !name.is_empty()),
             wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
             awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
@@ -227,7 +229,7 @@ pub async fn run(cluster: Arc<Cluster>, socket: Arc<dyn Datagrams>, mut observat
 }
 
 fn status(observation: &chitchat::Observation) -> Status {
-    match observation.keys.get("status").map(String::as_str) {
+    match observation.keys.get(STATUS).map(String::as_str) {
         Some("stopped") => Status::Stopped,
         Some("left") => Status::Left,
         _ => Status::Running,
@@ -236,16 +238,39 @@ fn status(observation: &chitchat::Observation) -> Status {
 
 async fn observe(cluster: &Cluster, observations: &mut Observations) {
     while let Some(observation) = observations.recv().await {
-        let now = clock::now();
+        let replica = &observation.replica;
+        let is_newest = || cluster.sets.node().replicas().all(|it| it.name != replica.name || it <= replica);
+        if observation.liveness == Liveness::Alive && (!cluster.context.is_far(&replica.name) || is_newest())
+        {
+            cluster.context.peers.note_site(&replica.name, None);
+        }
+        cluster.handle_observed(observation, clock::now());
+    }
+}
+
+impl Cluster {
+    /// Handles news of a member: from membership gossip, or for another site from the set of sites.
+    pub(in crate::cluster) fn handle_observed(
+        &self,
+        observation: chitchat::Observation,
+        now: std::time::Instant,
+    ) {
         // Heartbeats of a member can still arrive after it has left.
-        if !cluster.sets.node().has_left(&observation.replica) {
-            cluster.context.members.note(&observation);
+        if !self.sets.node().has_left(&observation.replica) {
+            self.context.members.note(&observation);
         }
         if observation.conflict {
             tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
         }
+        // Such a node does not know the later sets.
+        let is_protocol_4 =
+            observation.keys.contains_key(PROCESS) && !observation.keys.contains_key(PROTOCOL);
         let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
-            let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
+            let head: Head = match observation.keys.get(&head_key(set.name)) {
+                Some(head) => head.parse().ok()?,
+                None if is_protocol_4 && at >= usize::from(SITES.0) => Head::default(),
+                None => return None,
+            };
             Some((SetId(at as u8), head))
         });
         let keys = &observation.keys;
@@ -257,7 +282,7 @@ async fn observe(cluster: &Cluster, observations: &mut Observations) {
             heads: heads.collect(),
             replica: observation.replica,
         };
-        cluster.with_replication(now, |replication| {
+        self.with_replication(now, |replication| {
             replication.node.handle_observation(observation, now);
             settled.inspect(|replica| replication.node.handle_settled(replica, now));
         });
@@ -284,6 +309,7 @@ mod tests {
             (0, u64::MAX, 1),
         ] {
             let hello = Hello {
+                site: Default::default(),
                 cluster: "c".to_owned(),
                 protocol: SPOKEN,
                 replica: replica.clone(),

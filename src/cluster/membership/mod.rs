@@ -10,12 +10,12 @@ mod peer;
 mod peers;
 
 pub(super) use announced::{
-    AWAITED, COPIED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER,
-    ZONE, head_key, write_origins,
+    AWAITED, COPIED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, STATUS,
+    WILLS_KEEPER, ZONE, head_key, write_origins,
 };
 pub(super) use introductions::{Introduced, Introduction};
 pub(super) use known_peers::KnownPeers;
 pub(super) use members::{Members, Observations, run};
 pub use peer::Peer;
-pub(super) use peer::{Carried, Link, PeerOrigin};
+pub(super) use peer::{Carried, FarWay, Link, PeerOrigin};
 pub(super) use peers::Peers;

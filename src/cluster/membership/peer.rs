@@ -8,6 +8,7 @@
 //! | [`Peer::is_reachable_as`] | the same for this incarnation |
 //! | [`Peer::is_reached`] | the same as `is_reachable` a moment ago, without a lock |
 
+mod far;
 mod link;
 mod relayed;
 
@@ -27,10 +28,13 @@ use crate::cluster::link::{frame, kind};
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::relay::WayChooser;
 use crate::cluster::shared::{ShareReportAck, ShareReports};
+use crate::cluster::sites::WaitFor;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
+pub use far::FarWay;
 pub use link::{Carried, Link};
 use relayed::Relay;
+use std::sync::atomic::AtomicBool;
 
 /// Most bytes of frames that wait for a link's writer. Beyond that, QoS 0 messages to this peer are dropped.
 const QUEUE_MAX: usize = 8 << 20;
@@ -48,6 +52,11 @@ pub struct Peer {
     /// The incarnation that can be reached at the moment, or 0 if none can. It is a copy from the state that can be
     /// read without the lock.
     reached: AtomicU64,
+    /// Whether it is known to be in another site, and whether in this one.
+    is_far: AtomicBool,
+    is_near: AtomicBool,
+    /// Whether publishers wait for it even if it is in another site.
+    is_awaited_afar: bool,
     state: Mutex<PeerState>,
 }
 
@@ -78,7 +87,7 @@ struct PeerState {
 
 impl Peer {
     /// Creates a peer without a link.
-    pub fn new(name: NodeName, limits: ForwardLimits, budget: Arc<ForwardBudget>) -> Peer {
+    pub fn new(name: NodeName, limits: ForwardLimits, budget: Arc<ForwardBudget>, wait_for: WaitFor) -> Peer {
         let (stream, now) = (ForwardStream::new(limits, budget), clock::now());
         let state = PeerState {
             link: None,
@@ -98,6 +107,9 @@ impl Peer {
             name,
             counters: ForwardCounters::default(),
             reached: AtomicU64::new(0),
+            is_far: AtomicBool::new(false),
+            is_near: AtomicBool::new(false),
+            is_awaited_afar: wait_for == WaitFor::Cluster,
             state: Mutex::new(state),
         }
     }
@@ -188,7 +200,7 @@ impl Peer {
         let mut state = self.state.lock();
         let reachable = state.is_reachable();
         state.stream.push(publication, message, shares, receipt, now);
-        if !reachable {
+        if !reachable || !self.is_awaited() {
             state.stream.confirm_last(done);
         }
         // If the peer is alive, its publishers are slowed down before messages are dropped.
@@ -302,7 +314,7 @@ impl Peer {
     pub fn handle_liveness(&self, alive: bool, now: Instant, done: &mut Vec<Receipt>) {
         let mut state = self.state.lock();
         state.alive = alive;
-        if !alive {
+        if !alive && !self.is_far() {
             state.end_relay();
         }
         self.note_reached(&state);
@@ -345,6 +357,7 @@ impl Peer {
     pub fn handle_round(&self, now: Instant, patience: Duration) {
         let mut done = Vec::new();
         let mut state = self.state.lock();
+        let patience = patience + state.stream.line_round_trip().map_or(Duration::ZERO, |it| 2 * it);
         let late = now.saturating_duration_since(state.heard) >= patience || state.stream.is_late();
         if late && !state.stream.is_full() {
             state.stream.confirm_receipts(now, patience, &mut done);
@@ -442,7 +455,11 @@ impl Peer {
 
     /// Moves forwards from the stream into the queue of the current way, up to its limit.
     fn fill(&self, state: &mut PeerState, now: Instant) {
-        let is_relayed = state.relay.is_some();
+        let (is_relayed, mut horizon) = (state.relay.is_some(), u64::MAX);
+        if is_relayed {
+            state.ask_if_needed(now);
+            horizon = state.keep_in_step(now);
+        }
         let queue = match (&mut state.relay, &state.link) {
             (Some(relay), _) if relay.established => &mut relay.queue,
             (None, Some(_)) => &mut state.queue,
@@ -455,7 +472,9 @@ impl Peer {
             wire::append_small(queue, kind::SHARE_REPORT, &report);
             state.told_at = now;
         }
-        while queue.len() < FILL_MAX {
+        while queue.len() < FILL_MAX
+            && (horizon == u64::MAX || state.stream.peek().is_none_or(|next| next.0 <= horizon))
+        {
             match state.stream.poll_send(now) {
                 None => break,
                 Some(Outgoing::Skip(to)) => {
@@ -481,6 +500,7 @@ impl Peer {
         }
         if queue.len() > before {
             state.wake();
+            state.keep_in_step(now);
         }
         state.stream.ask_for_run();
     }

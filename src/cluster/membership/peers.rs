@@ -9,10 +9,12 @@ use parking_lot::RwLock;
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::peer::{Link, Peer};
-use crate::backlog::Blocks;
+use crate::cluster::ClusterConfig;
 use crate::cluster::forward::Destinations;
 use crate::cluster::forward::{ForwardBudget, ForwardLimits};
+use crate::cluster::sites::{DEFAULT_SITE, SiteName, WaitFor};
 use crate::router::{PeerIndex, PeerSet};
+use std::sync::atomic::AtomicBool;
 
 /// The table of peers. Its locks are only held for look-ups.
 #[derive(Debug)]
@@ -21,6 +23,10 @@ pub struct Peers {
     budget: Arc<ForwardBudget>,
     names: RwLock<BTreeMap<NodeName, Arc<Peer>>>,
     indexes: RwLock<Indexes>,
+    /// The nodes whose sites are known, each with its site if that is another one. It is locked after `names`.
+    sites: RwLock<BTreeMap<NodeName, Option<SiteName>>>,
+    has_sites: AtomicBool,
+    wait_for: WaitFor,
     /// The highest number in the streams to peers that were removed. Such a peer may return, and remember it.
     last_forward: AtomicU64,
 }
@@ -32,17 +38,64 @@ struct Indexes {
 }
 
 impl Peers {
-    /// Creates an empty table. Each peer gets a forward buffer with these limits, and all buffers together may have
-    /// `total_bytes`.
-    pub fn new(limits: ForwardLimits, total_bytes: usize, blocks: Arc<Blocks>) -> Peers {
-        let budget = Arc::new(ForwardBudget::new(total_bytes, blocks));
-        Peers {
-            limits,
-            budget,
+    /// Creates an empty table, which knows the sites of the members from before the start.
+    pub fn new(config: &ClusterConfig) -> Peers {
+        let peers = Peers {
+            limits: config.forward,
+            budget: Arc::new(ForwardBudget::new(config.forward_total_bytes, config.blocks.clone())),
             names: RwLock::default(),
             indexes: RwLock::default(),
+            sites: RwLock::default(),
+            has_sites: AtomicBool::new(&**config.site.name() != DEFAULT_SITE),
+            wait_for: config.site.wait_for,
             last_forward: AtomicU64::new(0),
+        };
+        config.known.iter().for_each(|known| peers.note_site(&known.name, config.site.other(known).as_ref()));
+        peers.note_site(&config.replica.name, None);
+        peers
+    }
+
+    /// Returns whether this node has a site, or knows of a node that has one.
+    #[inline]
+    pub fn has_sites(&self) -> bool {
+        self.has_sites.load(Ordering::Relaxed)
+    }
+
+    /// Notes that some node has a site.
+    pub fn note_sites(&self) {
+        self.has_sites.store(true, Ordering::Relaxed);
+    }
+
+    /// Notes that a node is in this other site, or in the own one.
+    pub fn note_site(&self, name: &NodeName, site: Option<&SiteName>) {
+        if self.sites.read().get(name).is_none_or(|known| known.as_ref() != site) {
+            self.has_sites.fetch_or(site.is_some(), Ordering::Relaxed);
+            self.sites.write().insert(name.clone(), site.cloned());
+            self.find(name).inspect(|peer| peer.set_far(site.is_some()));
         }
+    }
+
+    /// Like [`Peers::note_site`], unless the node's site is known.
+    pub fn note_site_if_new(&self, name: &NodeName, site: Option<&SiteName>) {
+        if !self.sites.read().contains_key(name) {
+            self.note_site(name, site);
+        }
+    }
+
+    /// Forgets the sites of the nodes that have no peer, and that `stays` does not accept.
+    pub fn retain_sites(&self, stays: impl Fn(&NodeName) -> bool) {
+        let names = self.names.read();
+        self.sites.write().retain(|name, _| names.contains_key(name) || stays(name));
+    }
+
+    /// Returns the site of a node, if that is known to be another one.
+    pub fn site_of(&self, name: &NodeName) -> Option<SiteName> {
+        self.sites.read().get(name)?.clone()
+    }
+
+    /// Returns the nodes of other sites, each with its site.
+    pub fn far_nodes(&self) -> Vec<(NodeName, SiteName)> {
+        self.sites.read().iter().filter_map(|(name, site)| Some((name.clone(), site.clone()?))).collect()
     }
 
     /// Returns the total size of all forward buffers.
@@ -62,7 +115,8 @@ impl Peers {
         }
         let mut names = self.names.write();
         let new = || {
-            let peer = Peer::new(name.clone(), self.limits, self.budget.clone());
+            let peer = Peer::new(name.clone(), self.limits, self.budget.clone(), self.wait_for);
+            self.sites.read().get(name).inspect(|site| peer.set_far(site.is_some()));
             peer.stream().continue_after(self.last_forward.load(Ordering::Relaxed));
             Arc::new(peer)
         };

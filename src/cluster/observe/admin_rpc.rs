@@ -121,10 +121,20 @@ impl Cluster {
     /// Asks every other member, and waits a limited time for their answers. They are sorted by name. Members that have
     /// left or stopped are skipped.
     pub async fn ask_members(&self, question: &[u8]) -> Vec<Answered> {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        self.ask_some(question, |_| true).await
+    }
+
+    /// Like [`Cluster::ask_members`], for the members that `is_asked` accepts.
+    pub async fn ask_some(&self, question: &[u8], is_asked: impl Fn(&NodeName) -> bool) -> Vec<Answered> {
+        let deadline = tokio::time::Instant::now() + PATIENCE + 2 * self.context.sites.round_trip();
         let mut results: BTreeMap<NodeName, Result<Vec<u8>, Unanswered>> = BTreeMap::new();
         let mut asked: BTreeMap<ReplicaId, Arc<Peer>> = BTreeMap::new();
-        for (name, replica) in self.sets.askable(self.transport.recent_members(clock::now())) {
+        for (name, replica) in self
+            .sets
+            .askable(self.transport.recent_members(clock::now()))
+            .into_iter()
+            .filter(|it| is_asked(&it.0))
+        {
             let peer = self.context.peers.find(&name);
             match (replica, peer) {
                 (None, _) => drop(results.insert(name, Err(Unanswered::Dead))),

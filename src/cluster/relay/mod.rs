@@ -57,7 +57,8 @@ impl Cluster {
 impl ClusterContext {
     /// Passes on frames that a linked peer sends to another node.
     pub(super) fn pass_on(&self, from: &ReplicaId, body: &[u8]) -> Result<(), LinkError> {
-        let (head, frames) = wire::read(body).ok_or(LinkError::MalformedFrame(kind::RELAY))?;
+        let (head, frames) =
+            wire::read::<wire::RelayHead>(body).ok_or(LinkError::MalformedFrame(kind::RELAY))?;
         match self.peers.find(&head.other.name) {
             Some(peer) => peer.pass_on(from, &head, frames),
             None => self.counters.relay_unroutable.inc(),
@@ -71,7 +72,11 @@ impl ClusterContext {
         let mut members = node.members_in(MemberState::is_live).peekable();
         while let Some(member) = members.next() {
             let is_newest = members.peek().is_none_or(|next| next.name != member.name);
-            if is_newest && self.peers.find(&member.name).is_none_or(|peer| peer.needs_review(now)) {
+            if is_newest
+                && !node.is_far(member)
+                && !self.is_far(&member.name)
+                && self.peers.find(&member.name).is_none_or(|peer| peer.needs_review(now))
+            {
                 ways.insert(member.clone(), Vec::new());
             }
         }

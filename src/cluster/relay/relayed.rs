@@ -29,11 +29,26 @@ impl Relayed {
         body: &[u8],
         now: Instant,
     ) -> Result<(), LinkError> {
-        let (head, mut frames) = wire::read(body).ok_or(LinkError::MalformedFrame(kind::RELAYED))?;
-        let Some(frame_handler) = self.frame_handler(cluster, &head.other) else {
+        let (head, frames) = wire::read::<RelayHead>(body).ok_or(LinkError::MalformedFrame(kind::RELAYED))?;
+        let answers = self.handle_frames(cluster, &head.other, frames, now);
+        if !answers.is_empty() {
+            answer(through, head.other, &answers);
+        }
+        Ok(())
+    }
+
+    /// Handles the frames of a node. Returns the answers, which go back on the same way.
+    pub fn handle_frames(
+        &mut self,
+        cluster: &Arc<Cluster>,
+        from: &ReplicaId,
+        mut frames: &[u8],
+        now: Instant,
+    ) -> Vec<u8> {
+        let Some(frame_handler) = self.frame_handler(cluster, from) else {
             // This can be a new incarnation of a node that only the link's peer has heard of yet.
             cluster.context.counters.relay_unroutable.inc();
-            return Ok(());
+            return Vec::new();
         };
         frame_handler.begin(now);
         let fault = loop {
@@ -55,12 +70,9 @@ impl Relayed {
         let answers = frame_handler.finish(now);
         if let Some(error) = fault {
             cluster.context.counters.rejected.with_label_values(&["relay_protocol"]).inc();
-            tracing::warn!(from = %head.other, via = %through.1.replica, %error, "relayed frames dropped: check that both nodes run a current version");
+            tracing::warn!(%from, %error, "relayed frames dropped: check that both nodes run a current version");
         }
-        if !answers.is_empty() {
-            answer(through, head.other, &answers);
-        }
-        Ok(())
+        answers
     }
 
     /// Returns whether an acknowledgement is held back.
@@ -70,11 +82,14 @@ impl Relayed {
 
     /// Sends the acknowledgements that were held back for long enough.
     pub fn acknowledge_held(&mut self, through: (&Peer, &Link), now: Instant) {
-        for (origin, frame_handler) in &mut self.frame_handlers {
-            if let Some(held) = frame_handler.held_answer(now) {
-                answer(through, origin.clone(), &held);
-            }
-        }
+        self.take_held(now).for_each(|(origin, held)| answer(through, origin, &held));
+    }
+
+    /// Returns those acknowledgements, each with the node that it is for.
+    pub fn take_held(&mut self, now: Instant) -> impl Iterator<Item = (ReplicaId, Vec<u8>)> {
+        self.frame_handlers
+            .iter_mut()
+            .filter_map(move |(origin, it)| it.held_answer(now).map(|held| (origin.clone(), held)))
     }
 
     /// Returns the handler for the frames of `origin`, or `None` if it is not a member.
@@ -106,5 +121,5 @@ impl Relayed {
 fn answer(through: (&Peer, &Link), origin: ReplicaId, frames: &[u8]) {
     let (peer, link) = through;
     let to = RelayHead { other: origin, best_effort: false };
-    peer.send_on_link(&link.replica, |out| wire::append_packed(out, &to, frames));
+    peer.send_on_link(&link.replica, |out| wire::append_packed(out, kind::RELAY, &to, frames));
 }

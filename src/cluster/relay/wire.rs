@@ -6,12 +6,13 @@ use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::link::frame::{self, Frame, FrameError};
+#[cfg(test)]
 use crate::cluster::link::kind;
 
 /// Frames are packed until they have this many bytes, so that a relay does not wait long for the end of a pack.
 const PACK: usize = 256 << 10;
 
-/// The head of a [`RELAY`](kind::RELAY) or [`RELAYED`](kind::RELAYED) frame.
+/// The head of a `RELAY` or `RELAYED` frame.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RelayHead {
     /// The node that the frames are for, or in a `RELAYED` frame, the node that sent them.
@@ -38,18 +39,18 @@ pub struct Position {
 }
 
 /// Appends `frames`, which must be whole, in as many relay frames as needed.
-pub fn append_packed(out: &mut Vec<u8>, head: &RelayHead, frames: &[u8]) {
+pub fn append_packed(out: &mut Vec<u8>, kind: u8, head: &impl Serialize, frames: &[u8]) {
     let mut rest = frames;
     while !rest.is_empty() {
         let (pack, others) = rest.split_at(pack_len(rest));
         // A single frame is within its limit, and the limit of relay frames has room for its head.
-        let _ = append(out, kind::RELAY, head, pack);
+        let _ = append(out, kind, head, pack);
         rest = others;
     }
 }
 
 /// Appends one relay frame.
-pub fn append(out: &mut Vec<u8>, kind: u8, head: &RelayHead, frames: &[u8]) -> Result<(), FrameError> {
+pub fn append(out: &mut Vec<u8>, kind: u8, head: &impl Serialize, frames: &[u8]) -> Result<(), FrameError> {
     frame::append(out, kind, true, |out| {
         // Writing to memory does not fail.
         let bytes = postcard::to_stdvec(head).unwrap_or_default();
@@ -60,7 +61,7 @@ pub fn append(out: &mut Vec<u8>, kind: u8, head: &RelayHead, frames: &[u8]) -> R
 }
 
 /// Returns the head of a relay frame and the frames after it, or `None` if the head is not valid.
-pub fn read(body: &[u8]) -> Option<(RelayHead, &[u8])> {
+pub fn read<H: serde::de::DeserializeOwned>(body: &[u8]) -> Option<(H, &[u8])> {
     postcard::take_from_bytes(body).ok()
 }
 
@@ -95,7 +96,7 @@ mod tests {
         let (mut frames, mut packs) = (Vec::new(), 0);
         while let Some((relay, used)) = Frame::parse(out).expect("valid") {
             assert!(relay.skip_if_unknown && relay.kind == kind::RELAY);
-            let (head, mut inner) = read(relay.body).expect("a head");
+            let (head, mut inner) = read::<RelayHead>(relay.body).expect("a head");
             assert_eq!(head, *expected);
             while let Some((frame, used)) = Frame::parse(inner).expect("valid") {
                 frames.push((frame.kind, frame.body.to_vec()));
@@ -118,7 +119,7 @@ mod tests {
                 frame::append(&mut plain, *kind, false, |out| out.extend_from_slice(body)).expect("it fits");
             }
             let mut out = Vec::new();
-            append_packed(&mut out, &head(best_effort), &plain);
+            append_packed(&mut out, kind::RELAY, &head(best_effort), &plain);
             let (unpacked, packs) = unpack(&out, &head(best_effort));
             prop_assert_eq!(unpacked, frames);
             prop_assert!(packs <= 2 * plain.len() / PACK + 1);
@@ -126,8 +127,8 @@ mod tests {
 
         #[test]
         fn arbitrary_bytes_do_no_harm(bytes in vec(any::<u8>(), 0..100)) {
-            let _ = read(&bytes);
-            append_packed(&mut Vec::new(), &head(false), &bytes);
+            let _ = read::<RelayHead>(&bytes);
+            append_packed(&mut Vec::new(), kind::RELAY, &head(false), &bytes);
         }
     }
 
@@ -143,8 +144,8 @@ mod tests {
         let head =
             RelayHead { other: ReplicaId { name, incarnation: Incarnation(u64::MAX) }, best_effort: true };
         let mut out = Vec::new();
-        append_packed(&mut out, &head, &frame);
+        append_packed(&mut out, kind::RELAY, &head, &frame);
         let (relay, _) = Frame::parse(&out).expect("within the limit").expect("whole");
-        assert_eq!(read(relay.body), Some((head, &frame[..])));
+        assert_eq!(read::<RelayHead>(relay.body), Some((head, &frame[..])));
     }
 }

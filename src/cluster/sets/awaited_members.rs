@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{MemberState, NodeName, ReplicaId};
 
+use super::LOCAL_ROUTES;
 use super::interest::{ROUTES, SESSIONS, filter_of, is_transient};
 use super::replication::Replication;
 use crate::backlog::LossReason;
@@ -29,9 +30,23 @@ pub(super) struct AwaitedMembers {
     replicas: BTreeMap<ReplicaId, Instant>,
     /// The nodes whose buffers have messages for sessions that are nowhere else, as far as this node knows.
     pub names: BTreeSet<NodeName>,
+    /// The members of the sites that cannot be reached. They may all be alive, so all their routes count.
+    silent: BTreeSet<ReplicaId>,
 }
 
 impl Replication {
+    /// Names the members of the sites that cannot be reached.
+    pub fn set_silent(&mut self, silent: BTreeSet<ReplicaId>) {
+        self.awaited.silent = silent;
+    }
+
+    fn routes_of<'a>(
+        &'a self,
+        replica: &ReplicaId,
+    ) -> impl Iterator<Item = &'a rumormq_gossip::Element> + use<'a> {
+        self.node.elements_of(ROUTES, replica).chain(self.node.elements_of(LOCAL_ROUTES, replica))
+    }
+
     /// Forgets the replicas that are overdue and not awaited.
     fn forget_overdue(&mut self, context: &ClusterContext, now: Instant) {
         let overdue: Vec<_> = self.node.overdue(now).map(|(replica, time)| (replica.clone(), time)).collect();
@@ -41,7 +56,8 @@ impl Replication {
             if is_in_time && self.awaited.replicas.get(&replica).is_some_and(|next| now < *next) {
                 continue;
             }
-            let has_sessions = self.has_lasting_sessions(&replica.name);
+            let is_silent = self.awaited.silent.contains(&replica);
+            let has_sessions = is_silent || self.has_lasting_sessions(&replica.name);
             match has_sessions {
                 true => self.awaited.names.insert(replica.name.clone()),
                 false => self.awaited.names.remove(&replica.name),
@@ -53,7 +69,7 @@ impl Replication {
                     member = %replica,
                     "the member has been away for long, and messages go on waiting for its sessions: start it, or run `rumormq forget`"
                 );
-                if let Some(index) = context.peers.index_of(&replica) {
+                if !is_silent && let Some(index) = context.peers.index_of(&replica) {
                     self.transient_routes(&replica)
                         .iter()
                         .for_each(|it| context.host.remove_route(it, index));
@@ -68,7 +84,7 @@ impl Replication {
         let lasts = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
         name != &self.node.me().name
             && !starts().any(|it| self.node.member_state(it).is_some_and(MemberState::is_live))
-            && starts().flat_map(|it| self.node.elements_of(ROUTES, it)).any(|route| !is_transient(route))
+            && starts().flat_map(|it| self.routes_of(it)).any(|route| !is_transient(route))
             && self
                 .node
                 .winners(SESSIONS)
@@ -76,7 +92,7 @@ impl Replication {
     }
 
     fn transient_routes(&self, replica: &ReplicaId) -> Vec<TopicFilter> {
-        let routes = self.node.elements_of(ROUTES, replica).filter(|route| is_transient(route));
+        let routes = self.routes_of(replica).filter(|route| is_transient(route));
         routes.filter_map(|route| Some(filter_of(route.key())?.filter)).collect()
     }
 

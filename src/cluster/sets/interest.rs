@@ -32,14 +32,36 @@ pub const EXCLUSIVE: SetId = SetId(3);
 /// the node that wrote them is gone.
 pub const ACCESS: SetId = SetId(4);
 
+/// What other sites know of each node; see [`sites`](crate::cluster::sites).
+pub const SITES: SetId = SetId(5);
+/// Like [`ROUTES`] and [`RETAINED`], for topics that stay within their site.
+pub const LOCAL_ROUTES: SetId = SetId(6);
+/// See [`LOCAL_ROUTES`].
+pub const LOCAL_RETAINED: SetId = SetId(7);
+/// Marks a sequence number that stands for a change of one of these two.
+pub const LOCAL: u64 = 1 << 63;
+
 /// The replicated sets of a cluster, in the order of their [`SetId`]s.
-pub const SETS: [SetSpec; 5] = [
+pub const SETS: [SetSpec; 8] = [
     SetSpec::plain("routes"),
     SetSpec::stamped("sessions", Orphans::Dropped),
     SetSpec::stamped("retained", Orphans::Adopted),
     SetSpec::stamped("exclusive", Orphans::Dropped),
     SetSpec::stamped("access", Orphans::Adopted),
+    SetSpec::plain("sites"),
+    SetSpec::plain("local_routes"),
+    SetSpec::stamped("local_retained", Orphans::Adopted),
 ];
+
+/// Returns whether operators see a lane with this head. The sets of sites are shown only if they are used.
+pub fn is_shown(set: SetId, seq: u64) -> bool {
+    set.0 < SITES.0 || seq > 0
+}
+
+/// Returns whether other sites get a set.
+pub fn crosses_lines(set: SetId) -> bool {
+    set.0 <= SITES.0
+}
 
 /// The value of a route that is not for a shared subscription: one member.
 const ONE_MEMBER: &[u8] = &[1];
@@ -54,6 +76,7 @@ pub struct Interest {
     hasher: RandomState,
     /// The published members of each shared subscription.
     groups: HashMap<SubscriptionFilter, MemberCount>,
+    local_topics: Vec<TopicFilter>,
 }
 
 /// The number of local subscribers of a filter. The hash is kept so that growing the table touches no filter.
@@ -66,6 +89,15 @@ struct Subscribers {
 }
 
 impl Interest {
+    /// Creates the table of a node on which these filters stay within the site.
+    pub fn new(local_topics: Vec<TopicFilter>) -> Interest {
+        Interest { local_topics, ..Interest::default() }
+    }
+
+    fn set_of(&self, filter: &TopicFilter) -> SetId {
+        if self.local_topics.iter().any(|local| local.covers(filter)) { LOCAL_ROUTES } else { ROUTES }
+    }
+
     /// Adds a local subscriber. `lasts` says whether its session outlives its connection.
     pub fn add(&mut self, node: &mut Node, filter: &TopicFilter, lasts: bool, now: Instant) {
         let hash = self.hasher.hash_one(filter);
@@ -81,7 +113,12 @@ impl Interest {
                 }
             };
         if is_changed {
-            node.insert(ROUTES, filter.as_str().as_bytes(), if lasts { ONE_MEMBER } else { TRANSIENT }, now);
+            node.insert(
+                self.set_of(filter),
+                filter.as_str().as_bytes(),
+                if lasts { ONE_MEMBER } else { TRANSIENT },
+                now,
+            );
         }
     }
 
@@ -94,7 +131,7 @@ impl Interest {
         entry.get_mut().count -= 1;
         if entry.get().count == 0 {
             entry.remove();
-            node.remove(ROUTES, filter.as_str().as_bytes(), now);
+            node.remove(self.set_of(filter), filter.as_str().as_bytes(), now);
         }
     }
 
@@ -111,17 +148,20 @@ impl Interest {
         let key = share.to_string();
         if members.connected == 0 && members.offline == 0 {
             if self.groups.remove(share).is_some() {
-                node.remove(ROUTES, key.as_bytes(), now);
+                node.remove(self.set_of(&share.filter), key.as_bytes(), now);
             }
         } else if self.groups.insert(share.clone(), members) != Some(members) {
             let value = value_of(members);
-            node.insert(ROUTES, key.as_bytes(), &value, now);
+            node.insert(self.set_of(&share.filter), key.as_bytes(), &value, now);
         }
     }
 
     /// Returns the sequence number of the filter's route, whichever subscriber created it. The filter is routed when
-    /// every peer has applied this number.
+    /// every peer has applied this number. For a route that stays within the site, it is [`LOCAL`].
     pub fn route(&self, node: &Node, filter: &SubscriptionFilter) -> Option<u64> {
+        if self.set_of(&filter.filter) == LOCAL_ROUTES {
+            return Some(LOCAL);
+        }
         match &filter.share {
             None => node.dot(ROUTES, filter.filter.as_str().as_bytes()),
             Some(_) => node.dot(ROUTES, filter.to_string().as_bytes()),

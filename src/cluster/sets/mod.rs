@@ -29,10 +29,10 @@ use tokio::sync::Notify;
 use super::context::ClusterContext;
 use super::membership::head_key;
 pub use access::AccessWatermark;
-pub(super) use interest::{ACCESS, RETAINED, SESSIONS};
-pub use interest::{ROUTES, SETS};
+pub(super) use interest::{ACCESS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, SESSIONS, SITES};
+pub use interest::{ROUTES, SETS, crosses_lines, is_shown};
 use presence::EndedOrigins;
-use replication::Replication;
+pub(super) use replication::Replication;
 use unknown_members::Unknown;
 
 use crate::machine::clock;
@@ -92,14 +92,8 @@ impl Sets {
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
     /// time. The routes of a node that is no longer a member do not count.
     pub(in crate::cluster) async fn learns_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
-        if sequence == 0 {
-            return true; // It has none.
-        }
-        let deadline = clock::now() + ROUTES_PATIENCE;
-        let knows = |node: &Node| {
-            !node.is_member(owner) || node.applied(ROUTES, owner).is_some_and(|head| head.seq >= sequence)
-        };
-        while !knows(&self.node()) {
+        let deadline = clock::now() + ROUTES_PATIENCE + 8 * self.context.sites.round_trip_to(owner);
+        while !self.replication.lock().knows_routes(owner, sequence & !LOCAL) {
             if clock::now() > deadline {
                 return false;
             }
@@ -118,6 +112,16 @@ impl Sets {
     pub(super) async fn wait_for_work(&self, latest: Instant) -> bool {
         let due = self.replication.lock().plan(latest);
         tokio::time::timeout_at(due.into(), self.due_earlier.notified()).await.is_ok()
+    }
+
+    /// Returns the next urgent message for the line to a node, or the next other one.
+    pub(super) fn poll_line(
+        &self,
+        to: &ReplicaId,
+        is_urgent: bool,
+        now: Instant,
+    ) -> Option<rumormq_gossip::Message> {
+        self.replication.lock().node.poll_line(to, is_urgent, now)
     }
 
     /// Cuts [`Sets::wait_for_work`] short.

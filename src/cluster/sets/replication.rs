@@ -14,17 +14,22 @@ use tokio::sync::watch;
 
 use super::awaited_members::AwaitedMembers;
 use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
+use super::interest::{LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, SITES};
 use super::retained_waiters::RetainedWaiters;
 use super::route_changes::apply_to_routes;
 use crate::cluster::config::ClusterConfig;
+use crate::cluster::forward::wire::append_small;
 use crate::cluster::handover::Handovers;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
 use crate::cluster::link::GossipEncoder;
+use crate::cluster::link::kind;
 use crate::cluster::membership::{Peer, Peers};
 use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::sites::WaitFor;
 use crate::cluster::{Cluster, ClusterContext, wall_clock_ms};
 use crate::machine::clock;
 use crate::topic::{SubscriptionFilter, TopicFilter};
+use std::collections::BTreeSet;
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
 /// of peers that did not confirm it in time.
@@ -36,8 +41,12 @@ pub struct Replication {
     pub node: Node,
     interest: Interest,
     pub(super) awaited: AwaitedMembers,
-    /// Publishers that wait until other nodes have their retained messages.
-    pub(super) retained_waiters: RetainedWaiters,
+    /// Publishers that wait until other nodes have their retained messages: all nodes, and those of this site.
+    pub(super) retained_waiters: [RetainedWaiters; 2],
+    /// Whether the set of retained messages that stay within the site has ever been used.
+    pub(super) has_local_retained: bool,
+    /// The replicas whose entries in the set of sites have changed since these were read.
+    pub changed_entries: BTreeSet<ReplicaId>,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
     /// Peers with routes that are known to be missing here. A peer tells how far it has them when a link opens.
@@ -52,7 +61,8 @@ pub struct Replication {
 
 /// The missing routes of a peer.
 struct MissingRoutes {
-    written: u64,
+    /// The last changes of [`ROUTES`] and [`LOCAL_ROUTES`].
+    written: [u64; 2],
     /// Until when publishes wait for the routes.
     patience: Instant,
 }
@@ -88,11 +98,21 @@ impl Replication {
         node.handle_wall_clock(wall_clock_ms());
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(HOLD_MAX));
         node.leave_forgetting_to_caller();
+        // A member counts as alive or ended only behind its routes and claims.
+        node.set_line_sets(rumormq_gossip::LineSets {
+            urgent: vec![ROUTES, SESSIONS, EXCLUSIVE, SITES],
+            bulk: vec![ACCESS, RETAINED],
+        });
+        if config.site.wait_for == WaitFor::Cluster {
+            node.wait_for_far_members();
+        }
         Replication {
             node,
             awaited: AwaitedMembers::default(),
-            interest: Interest::default(),
-            retained_waiters: RetainedWaiters::default(),
+            interest: Interest::new(config.site.local_topics.clone()),
+            retained_waiters: Default::default(),
+            has_local_retained: !config.site.local_topics.is_empty(),
+            changed_entries: BTreeSet::new(),
             waiting: BTreeMap::new(),
             missing_routes: BTreeMap::new(),
             planned: None,
@@ -115,8 +135,15 @@ impl Replication {
         self.interest.set_members(&mut self.node, share, host.own_members(share), now);
     }
 
-    /// Calls `then` when other nodes have the change `sequence` of a set.
-    pub fn when_settled(&mut self, set: SetId, sequence: u64, now: Instant, then: WhenSettled) {
+    /// Calls `then` when other nodes have the change `sequence` of a set, and with [`LOCAL`] all routes within the site.
+    pub fn when_settled(&mut self, set: SetId, sequence: u64, now: Instant, mut then: WhenSettled) {
+        if sequence & LOCAL != 0 {
+            let last = self.node.applied(LOCAL_ROUTES, self.node.me()).map_or(0, |head| head.seq);
+            let first;
+            (first, then) = after_both(then);
+            self.when_settled(LOCAL_ROUTES, last, now, first);
+        }
+        let sequence = sequence & !LOCAL;
         self.waiting.entry((set, sequence)).or_default().push(then);
         self.node.await_settled(set, sequence, now);
     }
@@ -131,7 +158,8 @@ impl Replication {
         now: Instant,
     ) -> bool {
         let of_routes = |heads: &[(SetId, Head)]| {
-            heads.iter().find(|(set, _)| *set == ROUTES).map_or(0, |(_, head)| head.seq)
+            [ROUTES, LOCAL_ROUTES]
+                .map(|of| heads.iter().find(|(set, _)| *set == of).map_or(0, |(_, head)| head.seq))
         };
         let written: Vec<_> =
             hello.applied.iter().map(|(replica, heads)| (replica.clone(), of_routes(heads))).collect();
@@ -151,19 +179,29 @@ impl Replication {
     /// Lets publishes wait until a link tells of the routes of the members that seem dead. One of them may have taken
     /// the sessions of a member that has left while this node was cut off.
     fn await_greeting(&mut self, patience: Instant) {
-        let is_dead = |replica: &&ReplicaId| self.node.member_state(replica) == Some(MemberState::Dead);
+        let is_dead = |replica: &&ReplicaId| {
+            self.node.member_state(replica) == Some(MemberState::Dead) && !self.node.is_far(replica)
+        };
         for replica in self.node.replicas().filter(is_dead) {
             self.missing_routes
                 .entry(replica.clone())
-                .or_insert(MissingRoutes { written: u64::MAX, patience });
+                .or_insert(MissingRoutes { written: [u64::MAX, 0], patience });
         }
+    }
+
+    /// Returns whether the routes of `owner` are here up to `sequence`, with those for this site that a link has told of.
+    pub(super) fn knows_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
+        let applied = |set| self.node.applied(set, owner).map_or(0, |head| head.seq);
+        let local = self.missing_routes.get(owner).map_or(0, |routes| routes.written[1]);
+        !self.node.is_member(owner) || applied(ROUTES) >= sequence && applied(LOCAL_ROUTES) >= local
     }
 
     /// Returns whether publishes have to wait for missing routes.
     pub fn lacks_routes(&mut self, now: Instant) -> bool {
         let node = &self.node;
         self.missing_routes.retain(|peer, routes| {
-            let missing = node.applied(ROUTES, peer).map_or(0, |head| head.seq) < routes.written;
+            let lacks = |(set, written)| node.applied(set, peer).map_or(0, |head| head.seq) < written;
+            let missing = [ROUTES, LOCAL_ROUTES].into_iter().zip(routes.written).any(lacks);
             missing && now < routes.patience + NO_PATIENCE
         });
         self.missing_routes.values().any(|routes| now < routes.patience)
@@ -205,7 +243,14 @@ impl Replication {
                 self.handle_event(event, context, handovers, &mut effects, now);
             }
             let Some((to, message)) = self.node.poll_transmit() else { break };
-            if let Some(peer) = peers.find(&to.name) {
+            if let Some(line) = context.has_sites().then(|| context.sites.line_to(&to)).flatten() {
+                line.send_gossip(message);
+            } else if let Some(peer) = peers.find(&to.name) {
+                if matches!(&message, Message::Delta(delta) if delta.set.0 >= SITES.0)
+                    && peer.protocol() == Some(4)
+                {
+                    continue;
+                }
                 peer.send_on_link(&to, |out| {
                     let before = out.len();
                     encoder.append(&message, out);
@@ -214,6 +259,17 @@ impl Replication {
                     }
                 });
             }
+        }
+        if context.has_sites() {
+            while let Some((to, message)) = self.node.poll_far_message() {
+                peers
+                    .find(&to.name)
+                    .inspect(|peer| peer.send(&to, |out| append_small(out, kind::FAR_GOSSIP, &message)));
+            }
+            self.node
+                .lines_with_work(now)
+                .filter_map(|to| context.sites.line_to(to))
+                .for_each(|line| line.link.wake.notify_one());
         }
         // The routes of these replicas have been removed from the trie. Until then, their index must not be reused.
         for replica in &effects.gone {
@@ -234,7 +290,14 @@ impl Replication {
     ) {
         let (peers, host, counters) = (&context.peers, &*context.host, &context.counters);
         match event {
-            Event::Changed { replica, change, .. } => {
+            Event::Changed { set: SITES, replica, .. } => {
+                peers.note_sites();
+                self.changed_entries.insert(replica);
+            }
+            Event::Changed { set, replica, change } => {
+                if set == LOCAL_ROUTES {
+                    peers.note_site_if_new(&replica.name, None);
+                }
                 let Some(index) = peers.index_of(&replica) else {
                     tracing::warn!(%replica, "too many replicas have routes, so those of this one are ignored: give nodes a --data-dir and fixed names, so that they return as the same replica");
                     return;
@@ -242,8 +305,8 @@ impl Replication {
                 apply_to_routes(&change, &replica, index, host);
             }
             Event::Settled { set, seq, missed } => {
-                if set == RETAINED {
-                    effects.confirmed.extend(self.retained_waiters.settle(seq));
+                if let RETAINED | LOCAL_RETAINED = set {
+                    effects.confirmed.extend(self.retained_waiters[usize::from(set != RETAINED)].settle(seq));
                 }
                 for then in self.waiting.remove(&(set, seq)).into_iter().flatten() {
                     effects.routed.push((then, missed.len()));
@@ -304,6 +367,18 @@ impl Replication {
             Event::Propagated { set: ROUTES, elapsed } => {
                 counters.propagation_seconds.observe(elapsed.as_secs_f64())
             }
+            Event::Won { set: set @ (RETAINED | LOCAL_RETAINED), winner: changed, .. }
+            | Event::Cleared { set: set @ (RETAINED | LOCAL_RETAINED), replaced: changed }
+                if self.has_local_retained || set == LOCAL_RETAINED =>
+            {
+                self.has_local_retained = true;
+                match self.latest_retained(changed.entry.key()).map(|latest| latest.entry) {
+                    Some(entry) if entry.value().is_some() => {
+                        host.show_retained(&entry, RetainedSource::Learned, self.hybrid_time(now))
+                    }
+                    cleared => host.hide_retained(changed.entry.key(), cleared.map(|entry| entry.stamp())),
+                }
+            }
             Event::Won { set: RETAINED, winner, .. } => {
                 host.show_retained(&winner.entry, RetainedSource::Learned, self.hybrid_time(now));
             }
@@ -353,7 +428,7 @@ impl Cluster {
             }
             let routes =
                 granted.iter().filter_map(|filter| replication.interest.route(&replication.node, filter));
-            routes.max().unwrap_or(0)
+            routes.fold(0, |all, one| (all & !LOCAL).max(one & !LOCAL) | (all | one) & LOCAL)
         })
     }
 
@@ -459,7 +534,7 @@ impl Effects {
             cluster.streams.inherit_own(&former, now);
             cluster.streams.begin_incarnation(&cluster.sets.me());
             cluster.streams.keep_order(&cluster.sets.me(), now);
-            for link in cluster.context.peers.links() {
+            for link in cluster.context.connections() {
                 link.closed.notify_one();
             }
             cluster.copies.begin_copy_anew();
@@ -509,6 +584,20 @@ impl Replication {
         }
         Some(peer)
     }
+}
+
+/// Returns two callbacks. `then` is called after both have been.
+fn after_both(then: WhenSettled) -> (WhenSettled, WhenSettled) {
+    let shared = Arc::new(parking_lot::Mutex::new((0, then)));
+    let half = |shared: Arc<parking_lot::Mutex<(usize, WhenSettled)>>| -> WhenSettled {
+        Box::new(move |missed| {
+            shared.lock().0 += missed;
+            if let Some((missed, then)) = Arc::into_inner(shared).map(parking_lot::Mutex::into_inner) {
+                then(missed);
+            }
+        })
+    };
+    (half(shared.clone()), half(shared))
 }
 
 /// Returns the value of a metric's `state` or `to` label.

@@ -9,9 +9,11 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Entry, Stamp, Winner};
 
 use super::interest::RETAINED;
+use super::interest::{LOCAL, LOCAL_RETAINED};
 use super::replication::Replication;
 use crate::cluster::host::{Host, HybridTime, Receipt, RetainedSource, confirm_all};
 use crate::cluster::{Cluster, Sets, wall_clock_ms, wall_clock_stamp};
+use rumormq_gossip::SetId;
 
 /// A retained message that was written to the set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +44,14 @@ impl HybridTime {
 }
 
 impl Cluster {
+    /// Returns the set to which this node writes a topic's retained message, and the mark of its sequence numbers.
+    fn retained_set(&self, topic: &[u8]) -> (SetId, u64) {
+        let site = self.context.site();
+        let is_local =
+            !site.local_topics.is_empty() && std::str::from_utf8(topic).is_ok_and(|it| site.is_local(it));
+        if is_local { (LOCAL_RETAINED, LOCAL) } else { (RETAINED, 0) }
+    }
+
     /// Sets the retained message of a topic, or clears it if `value` is `None`. The new stamp is later than `seen`, the
     /// stamp of the topic's previous message, which may be ahead of the set. The message is shown to the broker before
     /// this returns.
@@ -50,13 +60,14 @@ impl Cluster {
             let (node, key, at) = (&mut replication.node, topic.as_bytes(), wall_clock_stamp());
             node.absorb(seen);
             node.absorb(at);
+            let (set, mark) = self.retained_set(key);
             let written = match value {
-                Some(value) => node.write(RETAINED, key, value, at.ms(), now),
-                None => node.clear(RETAINED, key, at.ms(), now),
+                Some(value) => node.write(set, key, value, at.ms(), now),
+                None => node.clear(set, key, at.ms(), now),
             };
             // The shown message shares its bytes with the set.
             replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
-            Retained { sequence: written.seq, stamp: written.stamp }
+            Retained { sequence: written.seq | mark, stamp: written.stamp }
         })
     }
 
@@ -73,7 +84,8 @@ impl Cluster {
         let stamp = match at {
             RetainAt::Now => return Some(self.retain(topic, value, seen, now)),
             RetainAt::Next(at_least) => {
-                let latest = self.sets.node().latest(RETAINED, key).map(|latest| latest.entry.stamp());
+                let latest =
+                    self.sets.replication.lock().latest_retained(key).map(|latest| latest.entry.stamp());
                 Stamp(latest.unwrap_or_default().max(seen).max(at_least).0.saturating_add(1))
             }
             RetainAt::Before(stamp) => {
@@ -81,7 +93,8 @@ impl Cluster {
             }
         };
         self.with_replication(now, |replication| {
-            let sequence = replication.node.restore(RETAINED, key, value, stamp, now)?;
+            let (set, mark) = self.retained_set(key);
+            let sequence = replication.node.restore(set, key, value, stamp, now)? | mark;
             replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
             Some(Retained { sequence, stamp })
         })
@@ -96,7 +109,7 @@ impl Cluster {
     ) {
         self.with_replication(now, |replication| {
             for (topic, value, stamp) in messages {
-                if replication.node.restore(RETAINED, topic, value, stamp, now).is_some() {
+                if replication.node.restore(self.retained_set(topic).0, topic, value, stamp, now).is_some() {
                     replication.show_retained(topic, RetainedSource::Learned, &*self.context.host, now);
                 }
             }
@@ -106,8 +119,10 @@ impl Cluster {
     /// Confirms `receipt` when every live node that can be reached has the message, or after `puback_timeout`.
     pub fn when_retained(&self, retained: Retained, receipt: Receipt, now: Instant) {
         self.with_replication(now, |replication| {
-            replication.retained_waiters.wait(retained.sequence, receipt, now);
-            replication.node.await_settled(RETAINED, retained.sequence, now);
+            let (is_local, sequence) =
+                (usize::from(retained.sequence & LOCAL != 0), retained.sequence & !LOCAL);
+            replication.retained_waiters[is_local].wait(sequence, receipt, now);
+            replication.node.await_settled([RETAINED, LOCAL_RETAINED][is_local], sequence, now);
         });
     }
 
@@ -115,7 +130,9 @@ impl Cluster {
     pub fn expire_retained(&self, entries: &[Entry], now: Instant) {
         self.with_replication(now, |replication| {
             for entry in entries {
-                let expired = replication.node.expire(RETAINED, entry.key(), entry.stamp(), now);
+                let expired = [RETAINED, LOCAL_RETAINED]
+                    .into_iter()
+                    .find_map(|set| replication.node.expire(set, entry.key(), entry.stamp(), now));
                 if expired.is_some() {
                     self.context.host.hide_retained(entry.key(), Some(entry.stamp()));
                 }
@@ -138,13 +155,16 @@ impl Cluster {
 impl Sets {
     /// Returns the retained message of a topic as it is in the set, and its writer.
     pub fn retained(&self, topic: &str) -> Option<Winner> {
-        self.node().winner(RETAINED, topic.as_bytes())
+        self.replication
+            .lock()
+            .latest_retained(topic.as_bytes())
+            .filter(|latest| latest.entry.value().is_some())
     }
 
     /// Calls `then` if the set has neither a message nor a tombstone for a topic. The set does not change meanwhile.
     pub fn if_retained_is_unknown(&self, topic: &[u8], then: impl FnOnce()) {
-        let node = self.node();
-        node.latest(RETAINED, topic).is_none().then(then);
+        let replication = self.replication.lock();
+        replication.latest_retained(topic).is_none().then(then);
     }
 
     /// Returns for how long a node may be away without bringing cleared messages back.
@@ -154,8 +174,14 @@ impl Sets {
 
     /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.
     pub(crate) fn release_retained_waiters(&self, now: Instant) {
-        let released =
-            self.replication.lock().retained_waiters.release(now, self.context.config.puback_timeout);
+        let patience = self.context.config.puback_timeout + 2 * self.context.sites.round_trip();
+        let released: Vec<_> = self
+            .replication
+            .lock()
+            .retained_waiters
+            .iter_mut()
+            .flat_map(|it| it.release(now, patience))
+            .collect();
         self.context.counters.retained_unconfirmed.inc_by(released.len() as u64);
         confirm_all(released, now);
     }
@@ -167,9 +193,15 @@ impl Replication {
         HybridTime { now, stamp_ms: wall_ms + self.node.stamps_ahead_ms(wall_ms) }
     }
 
+    /// Returns a topic's latest entry. Both sets have one if the topic has not always stayed within its site.
+    pub(super) fn latest_retained(&self, topic: &[u8]) -> Option<Winner> {
+        let local = self.has_local_retained.then(|| self.node.latest(LOCAL_RETAINED, topic)).flatten();
+        self.node.latest(RETAINED, topic).into_iter().chain(local).max_by_key(|it| it.entry.stamp())
+    }
+
     /// Shows the broker the entry that the set has for a topic. Returns whether there is one.
     fn show_retained(&self, topic: &[u8], source: RetainedSource, host: &dyn Host, now: Instant) -> bool {
-        let latest = self.node.latest(RETAINED, topic);
+        let latest = self.latest_retained(topic);
         latest.map(|latest| host.show_retained(&latest.entry, source, self.hybrid_time(now))).is_some()
     }
 }

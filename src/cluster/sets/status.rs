@@ -8,6 +8,7 @@ use rumormq_gossip::{
     Counters, Head, LinkState, MemberState, MemberStatus, NodeName, ReplicaId, SetHash, SetId,
 };
 
+use super::LOCAL_ROUTES;
 use super::interest::{ROUTES, member_count};
 use crate::cluster::{Sets, wall_clock_ms};
 use crate::machine::clock;
@@ -96,7 +97,7 @@ impl Sets {
     /// Replication waits for `visit`, so it should filter before it copies.
     pub fn for_each_route(&self, away: bool, mut visit: impl FnMut(&str, &NodeName, Option<u32>)) {
         let node = self.node();
-        for (replica, element) in node.elements(ROUTES, away) {
+        for (replica, element) in node.elements(ROUTES, away).chain(node.elements(LOCAL_ROUTES, away)) {
             if away && node.is_visible(replica) {
                 continue;
             }

@@ -49,6 +49,11 @@ pub struct ShareReports {
 }
 
 impl ShareReports {
+    /// Returns whether there is no report to send or to confirm.
+    pub fn is_empty(&self) -> bool {
+        self.log.is_empty()
+    }
+
     /// Adds the outcome for a copy of `origin`. Returns how many reports are forgotten because there is no room.
     pub fn push(&mut self, origin: &ReplicaId, copy: u64, outcome: ShareOutcome) -> u64 {
         match &self.origin {

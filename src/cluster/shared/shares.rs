@@ -32,6 +32,11 @@ impl ClusterContext {
         self.peers.entry(index).filter(|(replica, peer)| peer.is_reachable_as(replica))
     }
 
+    /// Returns whether an index in a match stands for a node that is known to be in this site.
+    pub fn is_near(&self, index: PeerIndex) -> bool {
+        self.peers.entry(index).is_some_and(|(_, peer)| peer.is_near())
+    }
+
     /// Returns whether [`ClusterContext::reached`] would return a replica.
     pub fn reaches(&self, index: PeerIndex) -> bool {
         self.peers.reaches(index)

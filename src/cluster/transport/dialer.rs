@@ -4,6 +4,8 @@ mod attempts;
 mod connect;
 mod host;
 
+pub(in crate::cluster) use host::dial_site;
+
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -31,6 +33,9 @@ const LOSSY_AFTER: Duration = Duration::from_secs(7);
 /// For this long a datagram shows that its sender can be reached. In a large cluster, a member sends one about every
 /// second.
 const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
+
+/// After this time without any other site, the seeds are dialled again. One may be the only address that leads there.
+const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
 
 /// The nodes to dial, and when to try again. Limited by the number of seeds and members.
 #[derive(Debug)]
@@ -108,6 +113,7 @@ impl Dialer {
 
 /// Dials until the task is dropped.
 pub async fn run(cluster: Arc<Cluster>) {
+    let mut reached_at = clock::now();
     while !cluster.transport.has_ended() {
         let now = clock::now();
         cluster.review_links(now);
@@ -118,8 +124,10 @@ pub async fn run(cluster: Arc<Cluster>) {
         }
         // A node with any link hears of the other members by gossip. A node without links keeps trying its seeds and
         // the members that it knew.
-        if !cluster.context.has_links() {
-            let seeds = cluster.transport.seeds();
+        if !cluster.context.sites.round_trip().is_zero() || !cluster.context.sites.lines().is_empty() {
+            reached_at = now;
+        }
+        if let Some(seeds) = cluster.seeds_to_dial(now.saturating_duration_since(reached_at)) {
             cluster.transport.dialer.retain_seeds(&seeds);
             for seed in seeds {
                 dial_seed(&cluster, seed, now);
@@ -160,6 +168,23 @@ fn dial_member(
 }
 
 impl Cluster {
+    /// Returns the seeds to dial, if any. This node has reached no other site for this time.
+    fn seeds_to_dial(&self, cut_off_for: Duration) -> Option<Vec<String>> {
+        let (context, has_links) = (&self.context, self.context.has_links());
+        if !context.has_sites() {
+            return (!has_links).then(|| self.transport.seeds());
+        }
+        // A seed may be in another site, and a new line would replace the one that this site has.
+        let (near, knows_sites) = (self.transport.gossip_seeds(), !context.peers.far_nodes().is_empty());
+        let is_due =
+            !knows_sites || cut_off_for > if near.is_empty() { Duration::ZERO } else { CUT_OFF_AFTER };
+        match (has_links, is_due) {
+            (true, _) => (is_due && cut_off_for > COURTESY).then(|| context.config.seeds.clone()),
+            (false, true) => Some(self.transport.seeds()),
+            (false, false) => Some(near),
+        }
+    }
+
     /// Returns the members to which this node should have a link, or a better one than it has.
     fn members_to_dial(&self, now: Instant) -> BTreeMap<NodeName, (SocketAddr, TargetStatus)> {
         let mut members = BTreeMap::new();
@@ -170,6 +195,7 @@ impl Cluster {
             let vouched = node.vouches_for(&replica, now);
             let status = match node.member_state(&replica) {
                 _ if replica.name == me.name || node.has_left(&replica) => None,
+                _ if node.is_far(&replica) || self.context.is_far(&replica.name) => None,
                 Some(MemberState::Stopped | MemberState::Left) => None,
                 // Dead members have no place in the link grid. Any node that reaches them again brings them back.
                 Some(MemberState::Alive | MemberState::Suspect)

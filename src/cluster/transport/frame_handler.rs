@@ -106,6 +106,8 @@ impl FrameHandler {
             kind::ASK_POSITION => {
                 let AskPosition { token } = read_body(frame)?;
                 let received = self.received.lock().sequence();
+                // The last acknowledgement may be lost, too.
+                self.turn.acknowledge |= self.peer.is_far();
                 wire::append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
             }
             kind::POSITION => self.peer.handle_position(&self.replica, read_body(frame)?, now),
@@ -118,6 +120,10 @@ impl FrameHandler {
             },
             kind::QUESTION => cluster.admin_rpc.handle_question(&self.peer, &self.replica, read_body(frame)?),
             kind::ANSWER => cluster.admin_rpc.handle_answer(&self.replica, read_body(frame)?),
+            kind::FAR_GOSSIP => {
+                let message = read_body(frame)?;
+                cluster.with_replication(now, |it| it.node.handle_far_message(&self.replica, message, now));
+            }
             kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
             _ => return Ok(false),
         }

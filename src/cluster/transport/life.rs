@@ -13,7 +13,9 @@ use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 use crate::cluster::link::{frame, kind};
+use crate::cluster::membership::STATUS;
 use crate::cluster::membership::{DRAINING, Observations};
+use crate::cluster::sites::DEFAULT_SITE;
 use crate::cluster::{Cluster, ClusterTransport};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
@@ -33,6 +35,8 @@ pub(super) struct Life {
     pub name_contested: OnceLock<Instant>,
     /// Set if another node has the name, before this one is ready.
     name_taken: OnceLock<NameTaken>,
+    /// When it first looked for its peers.
+    began: OnceLock<Instant>,
     has_ended: AtomicBool,
     /// The tasks that run until the node stops.
     tasks: Mutex<Vec<AbortHandle>>,
@@ -55,28 +59,27 @@ impl Cluster {
         socket: Arc<dyn Datagrams>,
     ) -> Result<Observations, StartError> {
         self.transport.stop_membership().await;
+        // Each site gossips for itself.
+        let name = match &**self.context.site().name() {
+            DEFAULT_SITE => self.context.config.cluster.clone(),
+            site => format!("{} {site}", self.context.config.cluster),
+        };
         let settings = MembershipConfig {
-            seeds: self.transport.seeds(),
+            seeds: self.transport.gossip_seeds(),
             gossip_interval: self.context.config.gossip_interval,
             phi: self.context.config.phi,
             initial_interval: self.context.config.gossip_interval,
             forget_after: self.context.config.gossip.forget_after,
             silent: true,
             keys: self.transport.secrets.read().keys.clone(),
-            ..MembershipConfig::new(
-                self.context.config.cluster.clone(),
-                self.sets.me(),
-                self.context.config.advertise_socket,
-                socket,
-            )
+            ..MembershipConfig::new(name, self.sets.me(), self.context.config.advertise_socket, socket)
         };
         let (membership, observations) = Membership::start(settings).await?;
         let keys = self.context.config.published_keys().into_iter().chain([self.streams.published_key()]);
-        for (key, value) in keys.chain(self.copies.published_keys()) {
-            // There are few of these values, and they are short.
-            let _ = membership.publish(&key, value);
-        }
         *self.transport.membership.write() = Some(membership);
+        self.transport.announced.lock().clear();
+        keys.chain(self.copies.published_keys())
+            .for_each(|(key, value)| self.transport.announce(&key, value));
         self.transport.use_present_keys();
         if self.transport.life.speaks.load(Ordering::Acquire) {
             self.transport.speak();
@@ -94,7 +97,7 @@ impl ClusterTransport {
     }
 
     /// Returns whether the node has stopped or left.
-    pub(super) fn has_ended(&self) -> bool {
+    pub(crate) fn has_ended(&self) -> bool {
         self.life.has_ended.load(Ordering::Acquire)
     }
 
@@ -130,8 +133,20 @@ impl ClusterTransport {
     /// of one and ready at once. Other nodes first take over the state of a peer, and meet the members that it knows:
     /// their clients' subscriptions would not wait for members that they do not know to be alive.
     fn has_synced(&self, node: &Node, now: Instant) -> bool {
-        let links = self.context.peers.links();
-        let Some(first) = links.map(|link| link.started).min() else { return self.dialer.is_alone() };
+        let Some(first) = self.context.connections().map(|link| link.started).min() else {
+            // A node that is alone in its site does not wait long for a line.
+            let known = &self.context.config.known;
+            let is_only = !known.is_empty() && known.iter().all(|it| self.context.is_far(&it.name));
+            return if is_only {
+                now > *self.life.began.get_or_init(|| now) + MEET_MAX
+            } else {
+                self.dialer.is_alone()
+            };
+        };
+        let has_met_sites = || {
+            !node.awaits_line_greeting()
+                && self.context.sites.lines().iter().all(|line| self.context.is_reachable(&line.link.replica))
+        };
         let met_all = || {
             let vouched = |member: &MemberStatus| node.vouches_for(&member.replica, now);
             node.members(now).iter().filter(|member| vouched(member)).all(|member| {
@@ -143,7 +158,9 @@ impl ClusterTransport {
                 is_met && member.state.is_some_and(MemberState::is_live)
             })
         };
-        node.converged() && (met_all() || now.saturating_duration_since(first) > MEET_MAX)
+        node.converged()
+            && (met_all() && has_met_sites()
+                || now.saturating_duration_since(first) > MEET_MAX + 4 * self.context.sites.round_trip())
     }
 
     /// Announces the node to others. Call this only when no other node is known to have its name. Otherwise the other
@@ -162,8 +179,19 @@ impl ClusterTransport {
         }
     }
 
-    /// Tells all nodes a value by gossip, if the membership runs.
+    /// Tells all nodes a value.
     pub(crate) fn announce(&self, key: &str, value: String) {
+        self.announced.lock().insert(key.to_owned(), value.clone());
+        self.announce_within_site(key, value);
+    }
+
+    /// Returns the values that all nodes are told.
+    pub(crate) fn announced(&self) -> std::collections::BTreeMap<String, String> {
+        self.announced.lock().clone()
+    }
+
+    /// Tells the nodes of this site a value by gossip, if the membership runs.
+    pub(crate) fn announce_within_site(&self, key: &str, value: String) {
         if let Some(membership) = &*self.membership.read() {
             // There are few of these values, and they are short.
             let _ = membership.publish(key, value);
@@ -210,7 +238,7 @@ impl ClusterTransport {
 
     /// Warns if the node has found none of its seeds. It would otherwise seem to be fine.
     fn warn_of_seeds(&self) {
-        if self.context.has_links() {
+        if self.context.has_links() || !self.context.peers.far_nodes().is_empty() {
             return;
         }
         for seed in &self.context.config.seeds {
@@ -226,13 +254,14 @@ impl ClusterTransport {
     /// Tells the other nodes that this one stops, so that they notice at once. Links stay up for the last messages.
     pub fn announce_stop(&self) {
         for peer in self.context.peers.all() {
-            if let Some(replica) = peer.destination() {
+            // Other sites hear of it behind the last changes of the replicated sets.
+            if let Some(replica) = peer.destination().filter(|_| !peer.is_far()) {
                 peer.send(&replica, |out| {
                     let _ = frame::append(out, kind::GOODBYE, true, |_| ());
                 });
             }
         }
-        self.announce("status", "stopped".to_owned());
+        self.announce(STATUS, "stopped".to_owned());
     }
 
     /// Publishes the last values by gossip, and ends.
@@ -254,13 +283,13 @@ impl ClusterTransport {
         self.refuse_links();
         self.life.tasks.lock().drain(..).for_each(|task| task.abort());
         self.membership.write().take();
-        for link in self.context.peers.links() {
+        for link in self.context.connections() {
             link.closed.notify_one();
         }
     }
 
     /// Tells the other nodes not to send clients and sessions here any more. Everything else continues.
     pub fn announce_drain(&self) {
-        self.announce("status", DRAINING.to_owned());
+        self.announce(STATUS, DRAINING.to_owned());
     }
 }

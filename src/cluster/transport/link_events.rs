@@ -87,19 +87,20 @@ impl Cluster {
             gossip,
             forwards_received,
             wall_clock_ms: wall_clock_ms(),
+            site: self.context.site().greeting.clone(),
         }
     }
 
-    /// Handles a completed handshake, in which this node was `me`. Returns an error if the link is not wanted, because
-    /// it leads to this node itself, or there is a better one.
-    pub(crate) fn handle_link_up(
+    /// Checks a completed handshake, in which this node was `me`. Returns the connection and the peer's digest, or an
+    /// error if it leads to a node with this name.
+    pub(crate) fn admit_link(
         &self,
         me: &ReplicaId,
         hello: &Hello,
         protocol: u16,
         dialled: bool,
         certificates: Box<[CertificateId]>,
-    ) -> Result<(Arc<Peer>, Arc<Link>, Received), LinkError> {
+    ) -> Result<(Arc<Link>, Digest), LinkError> {
         let now = clock::now();
         let theirs = &hello.replica;
         if theirs == me {
@@ -130,6 +131,20 @@ impl Cluster {
             shortest_round_trip: AtomicU64::new(u64::MAX),
             heard_micros: AtomicU64::new(0),
         });
+        Ok((link, gossip))
+    }
+
+    /// Handles a completed handshake within the site. Returns an error if the link is not wanted.
+    pub(crate) fn handle_link_up(
+        &self,
+        me: &ReplicaId,
+        hello: &Hello,
+        protocol: u16,
+        dialled: bool,
+        certificates: Box<[CertificateId]>,
+    ) -> Result<(Arc<Peer>, Arc<Link>, Received), LinkError> {
+        let (link, gossip) = self.admit_link(me, hello, protocol, dialled, certificates)?;
+        let (now, theirs, dialled_by) = (clock::now(), &hello.replica, &link.dialled_by);
         let received = hello.forwards_received.get(me).copied().unwrap_or(0);
         let lower = (&me.name).min(&theirs.name);
         let (peer, done) = self.with_replication(now, |replication| {
@@ -157,20 +172,30 @@ impl Cluster {
                 replication.node.handle_settled(theirs, now);
             }
             let mut done = Vec::new();
+            self.context.peers.note_site(&theirs.name, None);
             let peer = self.context.peers.find_or_insert(&theirs.name);
             peer.handle_link_up(link.clone(), received, now, &mut done);
-            if !replication.node.has_left(theirs) {
-                self.context.members.note_hello(hello, wall_clock_ms());
-            }
             Ok((peer, done))
         })?;
         confirm_all(done, now);
+        tracing::info!(peer = %theirs, dialled, protocol, "link up");
+        self.handle_met(hello, &link, now);
+        Ok((peer, link, self.streams.inbound().stream(theirs)))
+    }
+
+    /// Handles a link or a line that is up.
+    pub(crate) fn handle_met(&self, hello: &Hello, link: &Link, now: Instant) {
+        let theirs = &hello.replica;
+        let node = self.sets.node();
+        if !node.has_left(theirs) {
+            self.context.members.note_hello(hello, wall_clock_ms());
+        }
+        drop(node);
         self.transport.speak();
         self.transport.note_present(now);
         // A node that was alone has pauses that are too long for a cluster.
         self.sets.wake();
-        tracing::info!(peer = %theirs, dialled, protocol, "link up");
-        self.transport.end_if_revoked(&link); // The handshake may have begun with a former revocation list.
+        self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.
         let ahead_ms = hello.wall_clock_ms.wrapping_sub(wall_clock_ms()) as i64;
         if ahead_ms.unsigned_abs() > CLOCKS_MAY_DIFFER_MS {
             tracing::warn!(
@@ -180,7 +205,6 @@ impl Cluster {
                  retained message and which session wins"
             );
         }
-        Ok((peer, link, self.streams.inbound().stream(theirs)))
     }
 
     /// Takes a later incarnation if others remember one. This happens if the node's clock was behind when it started:

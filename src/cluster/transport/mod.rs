@@ -26,10 +26,12 @@ use rumormq_gossip::seal::ClusterKeys;
 use super::context::ClusterContext;
 use super::link::LinkTls;
 use super::membership::KnownPeers;
-use super::{ClusterConfig, wall_clock_ms};
+use super::sites::DEFAULT_SITE;
+use super::wall_clock_ms;
 use crate::machine::clock;
 use crate::store::KnownPeer;
 use dialer::Dialer;
+pub(super) use dialer::dial_site;
 pub use endpoint::Endpoint;
 pub(super) use frame_handler::{FrameHandler, read_body};
 pub use handshakes::Handshakes;
@@ -49,8 +51,10 @@ pub struct ClusterTransport {
     context: Arc<ClusterContext>,
     life: Life,
     membership: RwLock<Option<Membership>>,
-    /// The members that this node has met. No other lock is taken while this is held.
+    /// The members that this node has met. Only the lock of their sites is taken while this is held.
     known_peers: Mutex<KnownPeers>,
+    /// The values that other sites are told, too. No other lock is taken while this is held.
+    announced: Mutex<std::collections::BTreeMap<String, String>>,
     dialer: Dialer,
     demand: Demand,
     secrets: RwLock<Secrets>,
@@ -71,7 +75,8 @@ impl ClusterTransport {
         ClusterTransport {
             life: Life::default(),
             membership: RwLock::default(),
-            dialer: Dialer::new(&seeds(config, &known_peers)),
+            announced: Mutex::default(),
+            dialer: Dialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
             known_peers: Mutex::new(known_peers),
             demand: Demand::default(),
             secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
@@ -84,7 +89,12 @@ impl ClusterTransport {
 
     /// Returns the members that this node has met, for its next start.
     pub fn known_peers(&self) -> Vec<KnownPeer> {
-        self.known_peers.lock().all()
+        let mut known = self.known_peers.lock().all();
+        for member in known.iter_mut().filter(|_| self.context.has_sites()) {
+            member.site =
+                Some(self.context.site_of(&member.name).to_string()).filter(|site| site != DEFAULT_SITE);
+        }
+        known
     }
 
     /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
@@ -92,15 +102,31 @@ impl ClusterTransport {
         self.known_peers.lock().met_within(self.context.config.gossip.forget_after, now).cloned().collect()
     }
 
-    /// Returns the addresses to try when no live node is known: those that the operator has given, and those of members
-    /// that this node has met.
+    /// Returns the addresses to try when no live node is known: those that the operator has given, and those of the members
+    /// of this site that this node has met.
     fn seeds(&self) -> Vec<String> {
-        seeds(&self.context.config, &self.known_peers.lock())
+        self.seeds_after(&self.context.config.seeds)
+    }
+
+    /// Like [`ClusterTransport::seeds`], for membership gossip. What the operator has given may be in another site.
+    fn gossip_seeds(&self) -> Vec<String> {
+        if self.context.has_sites() { self.seeds_after(&[]) } else { self.seeds() }
+    }
+
+    fn seeds_after(&self, given: &[String]) -> Vec<String> {
+        let known = self.known_peers.lock();
+        seeds(&self.context, given, known.addresses())
+    }
+
+    /// Returns whether this node may have other nodes in its site.
+    pub(super) fn expects_own_site(&self) -> bool {
+        !self.seeds().is_empty()
     }
 
     /// Notes a member that another node has met, unless this one has, too.
     pub(super) fn note_member(&self, member: &KnownPeer, now: Instant) {
         if !self.recent_members(now).contains(&member.name) {
+            self.context.peers.note_site_if_new(&member.name, self.context.site().other(member).as_ref());
             self.known_peers.lock().note(&member.name, &member.address, now, member.last_seen_ms);
         }
     }
@@ -119,9 +145,14 @@ impl ClusterTransport {
         for (replica, address) in present.iter().filter(|(replica, _)| replica.name != *me) {
             changed |= known_peers.note(&replica.name, address, now, wall_clock_ms());
         }
+        let mut names: BTreeSet<NodeName> = known_peers.addresses().map(|(name, _)| name.clone()).collect();
         drop(known_peers);
-        if changed && let Some(membership) = &*self.membership.read() {
-            membership.set_seeds(self.seeds());
+        names.extend(self.context.members.addresses().into_iter().map(|(replica, ..)| replica.name));
+        self.context.peers.retain_sites(|name| name == me || names.contains(name));
+        if (changed || self.context.has_sites())
+            && let Some(membership) = &*self.membership.read()
+        {
+            membership.set_seeds(self.gossip_seeds());
         }
     }
 
@@ -136,8 +167,13 @@ impl ClusterTransport {
     }
 }
 
-/// Returns the seeds that the operator has given, followed by the addresses of members that the node has met.
-fn seeds(config: &ClusterConfig, known_peers: &KnownPeers) -> Vec<String> {
-    let met = known_peers.addresses().filter(|address| !config.seeds.iter().any(|seed| seed == address));
-    config.seeds.iter().cloned().chain(met.map(str::to_owned)).collect()
+/// Returns the given addresses, followed by those of the members of this site that the node has met.
+fn seeds<'a>(
+    context: &ClusterContext,
+    given: &[String],
+    met: impl Iterator<Item = (&'a NodeName, &'a str)>,
+) -> Vec<String> {
+    let met =
+        met.filter(|(name, address)| !context.is_far(name) && !given.iter().any(|seed| seed == address));
+    given.iter().cloned().chain(met.map(|(_, address)| address.to_owned())).collect()
 }

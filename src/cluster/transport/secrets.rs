@@ -55,7 +55,7 @@ impl ClusterTransport {
         *present = Secrets::new(&present.credentials.cluster, keys, tls);
         drop(present);
         self.use_present_keys();
-        self.context.peers.links().for_each(|link| self.end_if_revoked(&link));
+        self.context.connections().for_each(|link| self.end_if_revoked(&link));
         Ok(())
     }
 

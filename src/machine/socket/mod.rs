@@ -1,5 +1,6 @@
 //! TCP and UDP sockets. Small packets are sent at once on all connections.
 
+mod control;
 mod stream;
 
 use std::fmt::Debug;
@@ -14,6 +15,7 @@ use socket2::{Domain, Protocol, Socket, Type};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 
 use super::simulated;
+pub use control::SocketControl;
 pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
 /// Most connections that the kernel queues before they are accepted.

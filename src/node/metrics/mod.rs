@@ -7,6 +7,7 @@ mod forwards;
 mod members;
 mod page;
 mod process;
+mod sites;
 #[cfg(test)]
 mod tests;
 
@@ -30,6 +31,7 @@ pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFi
     page.convergence(&snapshot);
     page.members(&snapshot, cluster.sets.unheard_members().len());
     page.forwards(cluster, now);
+    page.sites(cluster, &snapshot);
     page.gossip(cluster);
     page.clock_skews(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);

@@ -31,7 +31,10 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "Distinct set hashes",
-        queries: &[query("count(count_values(\"hash\", rumormq_route_set_hash{@}))", "")],
+        queries: &[query(
+            "max(count by (site) (count_values by (site) (\"hash\", rumormq_route_set_hash{@} + on (cluster, node) group_left (site) 0 * rumormq_site_members)))",
+            "",
+        )],
         thresholds: &[(None, "green"), (Some(2.0), "red")],
         shows: "How many different route tables the nodes have, compared by hash.",
         healthy: "1. In a split, there is one for each side. While changes are on their way, there are more for a \

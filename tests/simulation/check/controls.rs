@@ -21,6 +21,7 @@ fn first(history: &mut History) -> &mut Message {
 fn the_checker_notices_each_broken_promise() {
     isolated(|seed| {
         let (history, _) = Scenario {
+            layout: None,
             seed,
             nodes: 3,
             have_disks: false,

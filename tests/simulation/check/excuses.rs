@@ -17,6 +17,8 @@ const MERGE: Millis = 30_000;
 const REPEAT: Millis = 15_000;
 /// The time after which a keeper takes the sessions of a node that is away, with their wills.
 const TAKEOVER: Millis = 60_000;
+/// The time in which another line replaces one whose end is gone, or in which a line is back after a cut.
+const NEW_LINE: Millis = 20_000;
 /// The time before a node is ready in which it takes part in the cluster.
 const START: Millis = 1_000;
 
@@ -43,7 +45,10 @@ fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
 }
 
 fn is_apart(incident: &Incident) -> bool {
-    matches!(incident.fault, Fault::Cut | Fault::Unplug | Fault::CutFrom(_) | Fault::Pause | Fault::PoorLines)
+    matches!(
+        incident.fault,
+        Fault::Cut | Fault::CutSite | Fault::Unplug | Fault::CutFrom(_) | Fault::Pause | Fault::PoorLines
+    )
 }
 
 /// Returns whether the node starts without any state after this fault.
@@ -141,6 +146,13 @@ impl<'a> Excuses<'a> {
             }
             if is_apart(incident) || incident.fault.ends_process() && is_alone {
                 splits.push(lasting(incident));
+            }
+            // Sites are apart until a line is back, and for as long as all nodes of one are away.
+            if history.layout.is_some() && (is_apart(incident) || incident.fault.ends_process()) {
+                let lasts = is_apart(incident) || is_alone || is_second;
+                splits.push(
+                    at..if lasts { incident.time.end } else { incident.ended.unwrap_or(at) } + NEW_LINE,
+                );
             }
         }
         // Nodes that one fault has parted stay apart if the next one begins before its end.

@@ -73,7 +73,8 @@ impl Judge<'_> {
             let Range { start, end } = restart.time;
             let is_calm = others.iter().all(|it| it.time.start > end || it.time.end + NOTICE < start);
             // A start waits for copies, which a keeper without room declines.
-            if is_calm && self.history.room != Room::Tight && end > restart.ended.unwrap_or(start) + NOTICE {
+            let limit = if self.history.layout.is_some() { 2 * NOTICE } else { NOTICE };
+            if is_calm && self.history.room != Room::Tight && end > restart.ended.unwrap_or(start) + limit {
                 self.findings.push(Finding {
                     broken: Broken::SlowStart,
                     device: None,

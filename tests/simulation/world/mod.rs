@@ -174,6 +174,14 @@ impl World {
         (process.now, process.is_paused) = (process.now.max(now), false);
     }
 
+    /// Lets this time pass at once, as for machines that sleep.
+    pub fn skip(&mut self, time: Millis) {
+        let hosts: Vec<HostId> = self.processes.keys().copied().collect();
+        hosts.iter().for_each(|host| self.pause(*host));
+        self.network().now += time;
+        hosts.iter().for_each(|host| self.resume(*host));
+    }
+
     /// Lets this time pass.
     pub fn run(&mut self, time: Millis) {
         let until = self.now() + time;

@@ -17,6 +17,8 @@ const WINDOW: usize = 256 << 10;
 const FIRST_REPEAT: Millis = 200;
 const LONGEST_REPEAT: Millis = 120_000;
 const GIVE_UP: Millis = 900_000;
+/// The bytes of the heads of a packet.
+const HEADS: usize = 66;
 /// Most datagrams that wait for their receiver.
 const DATAGRAMS_MAX: usize = 200;
 
@@ -91,6 +93,10 @@ pub struct Network {
     /// The ways that are not a [`Line::LAN`].
     pub lines: BTreeMap<(HostId, HostId), Line>,
     pub without_power: BTreeSet<HostId>,
+    /// The ways on which no connection opens and no datagram passes, as towards a machine behind NAT.
+    pub walls: BTreeSet<(HostId, HostId)>,
+    /// The bytes that were sent on each way, with the heads of their packets and of the acknowledgements of these.
+    pub carried: BTreeMap<(HostId, HostId), u64>,
     /// A hash of all that was sent, with its time.
     traffic: DefaultHasher,
 }
@@ -146,6 +152,8 @@ impl Network {
             cuts: BTreeMap::new(),
             lines: BTreeMap::new(),
             without_power: BTreeSet::new(),
+            walls: BTreeSet::new(),
+            carried: BTreeMap::new(),
             traffic: DefaultHasher::new(),
         }
     }
@@ -221,6 +229,8 @@ impl Network {
     /// Sends bytes, and returns when they arrive.
     fn send(&mut self, from: HostId, to: HostId, bytes: &[u8]) -> Millis {
         (self.now, from, to, bytes).hash(&mut self.traffic);
+        *self.carried.entry((from, to)).or_default() +=
+            (bytes.len() + 2 * HEADS * bytes.len().div_ceil(1400)) as u64;
         let line = self.line(from, to);
         let busy = self.busy_until.entry((from, to)).or_default();
         *busy = (*busy).max(1000 * self.now) + 1000 * bytes.len() as u64 / line.rate;
@@ -239,7 +249,9 @@ impl Network {
     }
 
     pub fn send_datagram(&mut self, from: (HostId, u16), to: SocketAddr, bytes: &[u8]) {
-        if let Some(host) = host_at(to).filter(|host| self.passes(from.0, *host)) {
+        if let Some(host) =
+            host_at(to).filter(|host| !self.walls.contains(&(from.0, *host)) && self.passes(from.0, *host))
+        {
             let at = self.send(from.0, host, bytes);
             self.schedule(at, host, Arrival::Datagram(to.port(), address_of(from.0, from.1), bytes.to_vec()));
         }
@@ -268,7 +280,9 @@ impl Network {
 
     /// Sends a SYN. Returns the answer and the time until it arrives, unless there is none.
     pub fn dial(&mut self, from: HostId, address: SocketAddr) -> Option<(io::Result<EndId>, Millis)> {
-        let to = host_at(address).filter(|to| self.passes(from, *to) && self.passes(*to, from))?;
+        let to = host_at(address)?;
+        *self.carried.entry((from, to)).or_default() += HEADS as u64;
+        (!self.walls.contains(&(from, to)) && self.passes(from, to) && self.passes(to, from)).then_some(())?;
         let round_trip = self.line(from, to).delay + self.line(to, from).delay;
         if !self.listeners.contains_key(&(to, address.port())) {
             return Some((Err(io::ErrorKind::ConnectionRefused.into()), round_trip));

@@ -5,11 +5,14 @@
 //! message, so that subscribers get those of every node. None of them is a retained message: the values for a new
 //! subscriber are looked up when it subscribes.
 //!
+//! `$SYS/sites/NAME/state` has this node's view of another site, for its own subscribers.
+//!
 //! Clients may publish to only one of these topics, `$SYS/broker/connection/NAME/state`: see [`is_own_bridge_state`].
 
 mod counts;
 mod events;
 mod load;
+mod sites;
 mod values;
 
 use std::sync::Arc;
@@ -47,6 +50,8 @@ struct State {
     next: Instant,
     loads: Loads,
     clients_maximum: usize,
+    /// The topics of the other sites with the values that were last published.
+    sites: Vec<(String, &'static str)>,
     /// The latest values, and when they were looked up.
     values: Option<(Instant, Arc<Values>)>,
 }
@@ -55,8 +60,13 @@ impl SystemTopics {
     /// Creates the topics. Their values are published every `interval`; if it is zero, there are none.
     pub fn new(interval: Duration) -> SystemTopics {
         let started = clock::now();
-        let state =
-            State { next: started + interval, loads: Loads::default(), clients_maximum: 0, values: None };
+        let state = State {
+            next: started + interval,
+            loads: Loads::default(),
+            clients_maximum: 0,
+            sites: Vec::new(),
+            values: None,
+        };
         SystemTopics { interval, started, state: Mutex::new(state) }
     }
 }
@@ -78,6 +88,7 @@ pub fn is_own_bridge_state(topic: &str, client_id: &str) -> bool {
 impl Broker {
     /// Publishes the values if it is time.
     pub(crate) fn publish_system(&self, batch: &mut Batch) {
+        self.publish_site_states(batch);
         let system = &self.system;
         let mut state = system.state.lock();
         if system.interval.is_zero() || state.next > batch.now {
@@ -112,21 +123,21 @@ impl Broker {
         filter: &TopicFilter,
         batch: &mut Batch,
     ) {
-        if self.system.interval.is_zero() {
-            return;
-        }
         let mut state = self.system.state.lock();
         let fresh = |at: Instant| batch.now.saturating_duration_since(at) < self.system.interval;
         let values = match &state.values {
-            Some((at, values)) if fresh(*at) => values.clone(),
+            _ if self.system.interval.is_zero() => None,
+            Some((at, values)) if fresh(*at) => Some(values.clone()),
             _ => {
                 let counts = self.sessions.counts();
-                self.look_up_values(&mut state, counts, batch.now)
+                Some(self.look_up_values(&mut state, counts, batch.now))
             }
         };
+        let sites = state.sites.clone();
         drop(state);
         let key = SubscriptionFilter { share: None, filter: filter.clone() };
-        let messages = values.of_node().chain(values.of_cluster()).filter_map(message);
+        let values = values.iter().flat_map(|values| values.of_node().chain(values.of_cluster()));
+        let messages = values.filter_map(message).chain(sites.iter().filter_map(sites::message));
         for message in messages.filter(|message| filter.matches(message.topic)) {
             let state = client.lock();
             let subscription = state.record.subscriptions.get(&key).copied();

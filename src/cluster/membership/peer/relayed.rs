@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
 
+use super::FarWay;
 use super::{Link, Peer, PeerState, QUEUE_MAX};
 use crate::cluster::forward::wire;
 use crate::cluster::host::{Receipt, confirm_all};
@@ -15,6 +16,7 @@ use crate::cluster::link::frame::Frame;
 use crate::cluster::link::kind;
 use crate::cluster::relay::wire::{AskPosition, Position, RelayHead};
 use crate::cluster::relay::{PeerStatus, WayDecision, wire as relay_wire};
+use crate::cluster::sites::RoutedHead;
 
 /// Most bytes of other nodes' frames that wait for a link's writer. Beyond that, frames are dropped, and their origin
 /// sends them again.
@@ -39,6 +41,8 @@ pub(super) struct Relay {
     pub established: bool,
     /// Whether the way works, as far as is known.
     pub promising: bool,
+    /// The rest of the way, if the other end is in another site.
+    pub far: Option<FarWay>,
     /// The questions whose answers are accepted.
     tokens: std::ops::RangeInclusive<u64>,
 }
@@ -48,7 +52,7 @@ impl Relay {
         RelayHead { other: self.replica.clone(), best_effort }
     }
 
-    fn ask(&mut self, token: u64) {
+    pub fn ask(&mut self, token: u64) {
         self.tokens = *self.tokens.start()..=token;
         wire::append_small(&mut self.queue, kind::ASK_POSITION, &AskPosition { token });
         self.via.wake.notify_one();
@@ -157,7 +161,7 @@ impl Peer {
         }
         let began = !std::mem::replace(&mut relay.established, true);
         relay.promising = true;
-        let via = began.then(|| relay.via.clone());
+        let via = (began && relay.far.is_none()).then(|| relay.via.clone());
         state.chooser.handle_answer(now);
         state.progress = now;
         state.stream.handle_link_up(position.received, now, &mut done);
@@ -180,12 +184,31 @@ impl Peer {
         }
         self.fill(&mut state, now);
         if let Some(relay) = &mut state.relay {
-            relay_wire::append_packed(out, &relay.head(false), &relay.queue);
-            relay_wire::append_packed(out, &relay.head(true), &relay.at_most_once);
+            for (frames, best_effort) in [(&relay.queue, false), (&relay.at_most_once, true)] {
+                match &relay.far {
+                    Some(way) => way.head.append(out, frames),
+                    None => relay_wire::append_packed(out, kind::RELAY, &relay.head(best_effort), frames),
+                }
+            }
             empty(&mut relay.queue);
             empty(&mut relay.at_most_once);
         }
         true
+    }
+
+    /// Passes on frames that are on their way from or to another site.
+    pub fn pass_routed(&self, head: &RoutedHead, frames: &[u8]) {
+        let mut state = self.state.lock();
+        if state.link.is_none() {
+            return self.counters.passed_no_link.inc();
+        }
+        // Changes of the replicated sets that have come before these frames are in this queue, too.
+        if state.queue.len() > PASSING_BEST_EFFORT_MAX {
+            return self.counters.passed_link_full.inc();
+        }
+        head.append(&mut state.queue, frames);
+        state.wake_link();
+        self.counters.passed_on.inc();
     }
 
     /// Passes on the frames of another node, if this peer has a link as the incarnation that they are for.
@@ -220,6 +243,7 @@ impl PeerState {
             established: false,
             // A relay after the first one counts only when it has answered.
             promising: former.is_none(),
+            far: None,
             tokens: same.map_or(token, |same| *same.tokens.start())..=token,
         };
         if let Some(former) = former.filter(|former| former.replica == *replica) {
@@ -227,6 +251,26 @@ impl PeerState {
         }
         relay.ask(token);
         self.relay = Some(relay);
+        self.progress = now;
+    }
+
+    /// Begins a way to another site. The topology says that it works.
+    pub(super) fn begin_far_way(&mut self, via: &Arc<Link>, way: FarWay, now: Instant) {
+        let (replica, token, mut queue) = (way.head.to.clone(), self.next_token(), Vec::new());
+        if let Some(former) = self.relay.take().filter(|former| former.replica == replica) {
+            carry_over(&former.queue, &mut queue);
+        }
+        let (via, at_most_once, far, tokens) = (via.clone(), Vec::new(), Some(way), token..=token);
+        self.relay = Some(Relay {
+            via,
+            replica,
+            queue,
+            at_most_once,
+            established: false,
+            promising: true,
+            far,
+            tokens,
+        });
         self.progress = now;
     }
 
@@ -252,7 +296,7 @@ impl PeerState {
     }
 
     /// Returns the time since which something was sent and nothing was acknowledged.
-    fn waiting_since(&self) -> Option<Instant> {
+    pub(super) fn waiting_since(&self) -> Option<Instant> {
         if self.relay.as_ref().is_some_and(|relay| !relay.established) {
             return None;
         }

@@ -15,6 +15,15 @@ pub const CONNECT_MAX: Duration = Duration::from_millis(1500);
 /// this interval while none has opened. The first one that opens is used.
 const ANOTHER_AFTER: Duration = Duration::from_millis(250);
 
+/// That time for a node that may be in another site. Only the system repeats a lost SYN, because a line may be paid for by
+/// the byte.
+const FAR_CONNECT_MAX: Duration = Duration::from_millis(3800);
+
+/// Connects to a node that may be in another site.
+pub async fn connect_far(address: SocketAddr) -> io::Result<SocketStream> {
+    tokio::time::timeout(FAR_CONNECT_MAX, socket::connect(address)).await?
+}
+
 /// Connects to `address`.
 pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
     let deadline = Instant::now() + CONNECT_MAX;

@@ -8,6 +8,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use super::connect::connect;
+use super::connect::connect_far;
 use crate::cluster::Cluster;
 use crate::cluster::link::{self, LinkError};
 use crate::machine::socket;
@@ -48,6 +49,13 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
     let own = cluster.context.config.advertise_socket;
     let mut itself = addresses.contains(&own);
     addresses.retain(|address| *address != own);
+    if cluster.context.has_sites() {
+        let members = cluster.context.members.addresses();
+        let is_linked = |address| {
+            members.iter().any(|it| it.1 == address && cluster.context.peers.link_to(&it.0.name).is_some())
+        };
+        addresses.retain(|address| !is_linked(*address));
+    }
     // The order changes with each attempt, because only some of many addresses are tried.
     let first = turn.checked_rem(addresses.len()).unwrap_or(0);
     addresses.rotate_left(first);
@@ -63,7 +71,14 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
     };
     for address in addresses.into_iter().take(ADDRESSES_MAX) {
         let dialling = cluster.clone();
-        attempts.spawn(async move { dial_address(&dialling, address, || true).await });
+        attempts.spawn(async move {
+            let opened = if dialling.context.has_sites() {
+                connect_far(address).await
+            } else {
+                connect(address).await
+            };
+            run_opened(&dialling, address, opened, || true).await
+        });
         if let Ok(Some(ended)) = timeout(NEXT_ADDRESS_AFTER, attempts.join_next()).await {
             note(ended);
         }
@@ -88,7 +103,28 @@ pub async fn dial_address(
     address: SocketAddr,
     wanted: impl Fn() -> bool,
 ) -> DialOutcome {
-    match connect(address).await {
+    run_opened(cluster, address, connect(address).await, wanted).await
+}
+
+/// Dials a node of another site, and runs the line if one comes up. Returns when it has ended.
+pub async fn dial_site(cluster: &Arc<Cluster>, host: &str) {
+    let found =
+        timeout(RESOLVE_MAX, socket::resolve(host)).await.ok().and_then(Result::ok).unwrap_or_default();
+    for address in found.into_iter().filter(|it| *it != cluster.context.config.advertise_socket).take(2) {
+        if let opened @ Ok(_) = connect_far(address).await {
+            run_opened(cluster, address, opened, || true).await;
+            return;
+        }
+    }
+}
+
+async fn run_opened(
+    cluster: &Arc<Cluster>,
+    address: SocketAddr,
+    opened: std::io::Result<socket::SocketStream>,
+    wanted: impl Fn() -> bool,
+) -> DialOutcome {
+    match opened {
         Ok(stream) if wanted() => {
             let result = link::run(cluster.clone(), stream, true).await;
             let outcome = match &result {

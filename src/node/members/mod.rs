@@ -1,4 +1,6 @@
-//! Members of the cluster, in the terms of the HTTP API.
+//! Members of the cluster and their sites, in the terms of the HTTP API.
+
+pub(super) mod sites;
 
 use rumormq_gossip::{LinkState, MemberState as State, MemberStatus};
 

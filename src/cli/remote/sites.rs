@@ -1,0 +1,94 @@
+//! `rumormq sites`: lists the other sites, and the lines to them.
+
+use clap::Args;
+
+use super::ask::print;
+use super::backlogs::size;
+use super::slow::shown;
+use crate::admin::view::{SiteView, SitesView};
+use crate::cli::client::{ApiClient, parse};
+use crate::cli::failure::Failure;
+use crate::cli::table::{TextTable, terminal_width};
+
+/// The path of the sites.
+pub(super) const SITES: &str = "/api/v1/sites";
+
+/// Arguments of `rumormq sites`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Sites {
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl Sites {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let body = self.client.ask(SITES, &[])?;
+        if self.client.json {
+            return print(&body);
+        }
+        let view: SitesView = parse(&body)?;
+        match view.sites.is_empty() {
+            true => print(&format!("this node is in the site {}, and knows no other", view.site)),
+            false => print(&table(&view).within(terminal_width()).to_string()),
+        }
+    }
+}
+
+/// Returns the sites of a node. A node of release a0e3e2a has none.
+pub(super) fn ask(client: &ApiClient) -> SitesView {
+    client.ask(SITES, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default()
+}
+
+/// Returns the rows that `status` has about sites. `is_alone` says whether the node is the only one of its site.
+pub(super) fn rows(view: &SitesView, is_alone: bool) -> Vec<Vec<String>> {
+    let copy = match (is_alone, view.copies_across) {
+        (false, _) => "",
+        (true, false) => "; its only node, so its sessions are on this machine alone",
+        (true, true) => "; its only node, with a copy in another site that lags behind",
+    };
+    let own = (!view.sites.is_empty()).then(|| ["site".to_owned(), format!("{}{copy}", view.site)]);
+    let advice = format!("{}: more than 20 ms away, so --site would help", view.distant.join(", "));
+    let distant = (!view.distant.is_empty()).then(|| ["distant".to_owned(), advice]);
+    own.into_iter().chain(distant).map(Vec::from).collect()
+}
+
+/// Returns the table of the other sites.
+pub(super) fn table(view: &SitesView) -> TextTable {
+    let mut table = TextTable::new(&[
+        "SITE",
+        "NODES",
+        "LINE",
+        "RTT MS",
+        "LOSS",
+        "SENT",
+        "RECEIVED",
+        "SAVED",
+        "WAITING",
+        "CAUGHT UP IN",
+    ]);
+    view.sites.iter().for_each(|site| table.push(row(site)));
+    table
+}
+
+fn row(site: &SiteView) -> Vec<String> {
+    let percent =
+        |part: u64, whole: u64| (whole > 0).then(|| format!("{:.1} %", 100.0 * part as f64 / whole as f64));
+    let line = site.line.as_ref().map_or("away".to_owned(), |line| match &line.through {
+        Some(third) => format!("through {third}"),
+        None => format!("{} to {}", line.holder, line.far_end),
+    });
+    let waiting = format!("{}, {}", site.backlog_messages, shown(site.backlog_oldest_ms));
+    let cells = [
+        Some(site.name.clone()),
+        Some(format!("{} of {}", site.live, site.members.len())),
+        Some(line),
+        site.line.as_ref().map(|line| line.round_trip_ms.to_string()),
+        percent(site.lost_packets, site.packets),
+        Some(size(site.sent_bytes)),
+        Some(size(site.received_bytes)),
+        percent(site.plain_bytes.saturating_sub(site.sent_bytes), site.plain_bytes),
+        (site.backlog_messages > 0).then_some(waiting),
+        site.catch_up_ms.filter(|_| site.backlog_messages > 0).map(shown),
+    ];
+    cells.map(|cell| cell.unwrap_or_else(|| "-".to_owned())).into()
+}

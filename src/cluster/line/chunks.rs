@@ -1,0 +1,97 @@
+//! The three streams of a line as one: chunks, each behind its length and its stream, and compressed together.
+
+use std::io::{self, Write};
+
+use zstd::stream::raw::{DParameter, Decoder, Operation};
+use zstd::stream::write::Encoder;
+
+use super::MalformedLine;
+
+/// The level of compression, and the bits of the distance over which it finds repetitions.
+const LEVEL: i32 = 3;
+const WINDOW_BITS: u32 = 21;
+/// The most bytes that one step of reading gives.
+const STEP: usize = 64 << 10;
+/// The longest chunk.
+const CHUNK_MAX: usize = 32 << 10;
+
+/// The sending end.
+pub struct ChunkWriter(Option<Encoder<'static, Vec<u8>>>);
+
+/// The receiving end.
+pub struct ChunkReader {
+    decoder: Option<Decoder<'static>>,
+    /// The bytes of a chunk that is not complete.
+    plain: Vec<u8>,
+    /// Whether the last step has given all that it may.
+    was_full: bool,
+    /// The bytes of each stream that were not taken yet.
+    pub streams: [Vec<u8>; 3],
+}
+
+impl ChunkWriter {
+    pub fn new(is_compressed: bool) -> io::Result<ChunkWriter> {
+        let mut encoder = is_compressed.then(|| Encoder::new(Vec::new(), LEVEL)).transpose()?;
+        encoder.iter_mut().try_for_each(|encoder| encoder.window_log(WINDOW_BITS))?;
+        Ok(ChunkWriter(encoder))
+    }
+
+    /// Returns the bytes from which the other end can read all of these.
+    pub fn write(&mut self, streams: [&[u8]; 3]) -> io::Result<Vec<u8>> {
+        let mut plain = Vec::with_capacity(streams.iter().map(|it| it.len() + 4).sum());
+        for (stream, bytes) in streams.into_iter().enumerate() {
+            for chunk in bytes.chunks(CHUNK_MAX) {
+                plain = postcard::to_extend(&(chunk.len() << 2 | stream), plain).map_err(io::Error::other)?;
+                plain.extend_from_slice(chunk);
+            }
+        }
+        let Some(encoder) = &mut self.0 else { return Ok(plain) };
+        encoder.write_all(&plain)?;
+        encoder.flush()?;
+        Ok(std::mem::take(encoder.get_mut()))
+    }
+}
+
+impl ChunkReader {
+    pub fn new(is_compressed: bool) -> io::Result<ChunkReader> {
+        let mut decoder = is_compressed.then(Decoder::new).transpose()?;
+        decoder.iter_mut().try_for_each(|it| it.set_parameter(DParameter::WindowLogMax(WINDOW_BITS)))?;
+        Ok(ChunkReader { decoder, plain: Vec::new(), was_full: false, streams: Default::default() })
+    }
+
+    /// Reads a bounded part of `input` into the streams. Returns whether another call may give more.
+    pub fn read(&mut self, input: &mut &[u8]) -> Result<bool, MalformedLine> {
+        // zstd takes repeated calls without progress for an error.
+        if input.is_empty() && !self.was_full {
+            return Ok(false);
+        }
+        let before = self.plain.len();
+        let used = match &mut self.decoder {
+            None => self.plain.write(input.get(..STEP).unwrap_or(input)).map_err(|_| MalformedLine)?,
+            Some(decoder) => {
+                self.plain.resize(before + STEP, 0);
+                let out = self.plain.get_mut(before..).unwrap_or_default();
+                let status = decoder.run_on_buffers(input, out).map_err(|_| MalformedLine)?;
+                self.plain.truncate(before + status.bytes_written);
+                status.bytes_read
+            }
+        };
+        *input = input.get(used..).unwrap_or_default();
+        self.was_full = self.plain.len() == before + STEP;
+        let has_more = self.was_full || !input.is_empty() && (used > 0 || self.plain.len() > before);
+        let mut rest = &self.plain[..];
+        loop {
+            let (head, after) = match postcard::take_from_bytes::<usize>(rest) {
+                Ok((head, after)) if head >> 2 <= CHUNK_MAX => (head, after),
+                Err(postcard::Error::DeserializeUnexpectedEnd) => break,
+                _ => return Err(MalformedLine),
+            };
+            let stream = self.streams.get_mut(head & 3).ok_or(MalformedLine)?;
+            let Some((chunk, after)) = after.split_at_checked(head >> 2) else { break };
+            stream.extend_from_slice(chunk);
+            rest = after;
+        }
+        self.plain.drain(..self.plain.len() - rest.len());
+        Ok(has_more)
+    }
+}

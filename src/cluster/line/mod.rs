@@ -1,0 +1,144 @@
+//! A line, the one TCP connection between two [sites](super::sites). It opens like a [link](super::link).
+//!
+//! ```text
+//! frames of all nodes -> queue -> records -> three streams in chunks -> zstd -> cookie or TLS
+//! ```
+//! `queue` lets acknowledgements overtake, and gives origins equal shares. `records` sends a message once for all nodes
+//! that get it. `chunks` lets urgent records and moving sessions overtake a long message. These three do no I/O. `writer` and `reader` run them.
+
+// Peers write what is read here, and none of them may end the node.
+#![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
+
+mod chunks;
+mod driver;
+mod queue;
+mod reader;
+mod records;
+#[cfg(test)]
+mod tests;
+mod writer;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+pub(super) use driver::{Opening, run};
+use parking_lot::Mutex;
+use queue::LineQueue;
+use records::Control;
+use rumormq_gossip::Message;
+
+use super::membership::Link;
+use super::sites::{LineEntry, RoutedHead, SiteName};
+
+/// The longest time for which frames are gathered.
+const GATHER_MAX: Duration = Duration::from_millis(100);
+
+/// A line that is up.
+pub struct Line {
+    /// Its other end, its signals, and the peers whose first hop it is.
+    pub link: Arc<Link>,
+    /// The site at its other end.
+    pub site: SiteName,
+    /// See [`LineEntry::id`].
+    pub id: u64,
+    /// No other lock is taken while this is held.
+    queue: Mutex<LineQueue>,
+    counters: Arc<LineCounters>,
+    /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
+    told_ms: AtomicU32,
+}
+
+/// The counters of all lines that a node has held to one site.
+#[derive(Debug, Default)]
+pub struct LineCounters {
+    /// The lines that have opened.
+    pub opened: AtomicU64,
+    /// The bytes that were written, without the heads of packets.
+    pub sent: AtomicU64,
+    /// The bytes that were read.
+    pub received: AtomicU64,
+    /// The bytes of the frames behind `sent`, as links would have carried them.
+    pub plain: AtomicU64,
+    /// The packets that were sent, as far as the system tells.
+    pub packets: AtomicU64,
+    /// Those of them that had to be sent again.
+    pub lost_packets: AtomicU64,
+    /// The frames for which there was no room, or which had QoS 0 and waited too long.
+    pub dropped: AtomicU64,
+    /// The smoothed round trip of the present line in microseconds, or 0.
+    pub round_trip_micros: AtomicU64,
+}
+
+/// The error for bytes that no line carries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the peer sent a malformed record on its line")]
+pub struct MalformedLine;
+
+impl Line {
+    /// Sends whole frames of one node to another.
+    pub fn send(&self, head: &RoutedHead, frames: &[u8], now: Instant) {
+        let dropped = self.queue.lock().push(head, frames, now);
+        self.counters.dropped.fetch_add(dropped, Ordering::Relaxed);
+        self.link.wake.notify_one();
+    }
+
+    /// Sends a message of the replicated sets.
+    pub fn send_gossip(&self, message: Message) {
+        self.send_control(Control::Gossip(message));
+    }
+
+    fn send_control(&self, control: Control) {
+        self.queue.lock().push_control(control);
+        self.link.wake.notify_one();
+    }
+
+    /// Returns what other nodes are to know of the line.
+    pub fn entry(&self) -> LineEntry {
+        let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.shortest_round_trip());
+        let present = u32::try_from((round_trip + 2 * self.gather()).as_millis()).unwrap_or(u32::MAX).max(1);
+        // Each change crosses all lines of the cluster, so jitter must cause none once the first pings have told.
+        let is_new = crate::machine::clock::since(self.link.started) < 2 * writer::PING_EVERY;
+        let is_near = present.abs_diff(told) <= (told / if is_new { 10 } else { 2 }).max(5) && told > 0;
+        let round_trip_ms = if is_near { told } else { present };
+        self.told_ms.store(round_trip_ms, Ordering::Relaxed);
+        LineEntry { id: self.id, round_trip_ms }
+    }
+
+    /// Returns the smoothed round trip, with the time that pings wait in buffers.
+    fn round_trip(&self) -> Duration {
+        Duration::from_micros(self.counters.round_trip_micros.load(Ordering::Relaxed))
+    }
+
+    /// Returns the shortest of the recent round trips.
+    fn shortest_round_trip(&self) -> Duration {
+        self.link.round_trip()
+    }
+
+    fn note_round_trip(&self, round_trip: Duration) {
+        let micros = round_trip.min(Duration::from_secs(60)).as_micros() as u64;
+        let smoothed = (self.round_trip().as_micros() as u64 + micros).div_ceil(2);
+        self.counters.round_trip_micros.store(smoothed, Ordering::Relaxed);
+        // The shortest follows a line that has become slower.
+        let shortest = self.shortest_round_trip().as_micros() as u64;
+        self.link.shortest_round_trip.store(micros.min(shortest + micros / 8), Ordering::Relaxed);
+    }
+
+    /// Returns the time for which frames are gathered.
+    fn gather(&self) -> Duration {
+        (self.shortest_round_trip() / 2).min(GATHER_MAX)
+    }
+}
+
+/// Reads bytes as the other end of a line would send them.
+#[cfg(any(test, fuzzing))]
+pub(crate) fn fuzz(data: &[u8]) {
+    let mut decoder = records::Decoder::default();
+    let mut rest = data;
+    while let Ok(Some((_, length))) = decoder.decode(rest, &mut Vec::new()) {
+        rest = rest.get(length..).unwrap_or_default();
+    }
+    for is_compressed in [false, true] {
+        let _ = chunks::ChunkReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data));
+    }
+}

@@ -1,0 +1,156 @@
+//! The frames that wait for a line. Acknowledgements overtake all others. Forwards go in the order of their arrival, until an
+//! origin has had its share.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+
+use super::records::Control;
+use crate::cluster::link::frame::Frame;
+use crate::cluster::link::kind;
+use crate::cluster::origin_of;
+use crate::cluster::sites::RoutedHead;
+
+/// The most bytes that wait, and of these the most with QoS 0. Streams keep far less in flight, and repeat what is dropped.
+const BYTES_MAX: usize = 64 << 20;
+const AT_MOST_ONCE_MAX: usize = 8 << 20;
+/// The longest wait of a message with QoS 0.
+const AT_MOST_ONCE_WAITS: Duration = Duration::from_secs(10);
+/// The most messages of the line itself that wait.
+const CONTROLS_MAX: usize = 4096;
+/// The bytes of a flow in one round.
+const SHARE: isize = 8 << 10;
+
+/// A frame with its way.
+#[derive(Debug)]
+pub struct Queued {
+    pub head: Arc<RoutedHead>,
+    pub frame: Bytes,
+    arrival: u64,
+    since: Instant,
+}
+
+/// The frames that wait for a line.
+#[derive(Debug, Default)]
+pub struct LineQueue {
+    controls: Vec<Control>,
+    urgent: VecDeque<Queued>,
+    /// The frames that are no forwards and not urgent: sessions that move, copies, questions.
+    others: VecDeque<Queued>,
+    /// The flows that have frames, by origin and class.
+    flows: BTreeMap<(u64, Class), Flow>,
+    bytes: usize,
+    at_most_once_bytes: usize,
+    arrivals: u64,
+}
+
+/// Frames of one origin and class keep their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Class {
+    Urgent,
+    Stream,
+    AtMostOnce,
+    Other,
+}
+
+#[derive(Debug)]
+struct Flow {
+    frames: VecDeque<Queued>,
+    /// The bytes that it may still send in this round.
+    credit: isize,
+}
+
+impl Class {
+    fn of(frame: Frame<'_>) -> Class {
+        match frame.kind {
+            kind::FORWARD if frame.body.first() == Some(&0) => Class::AtMostOnce,
+            kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => Class::Stream,
+            kind::FORWARD_ACK
+            | kind::POSITION
+            | kind::SHARE_REPORT
+            | kind::SHARE_REPORT_ACK
+            | kind::FAR_GOSSIP => Class::Urgent,
+            _ => Class::Other,
+        }
+    }
+}
+
+impl LineQueue {
+    /// Adds whole frames. Returns the number of those for which there is no room.
+    pub fn push(&mut self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
+        let (origin, head, mut rest, mut dropped) =
+            (origin_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
+        while let Ok(Some((class, length))) =
+            Frame::parse(&rest).map(|it| it.map(|(frame, length)| (Class::of(frame), length)))
+        {
+            let frame = rest.split_to(length);
+            if self.bytes > BYTES_MAX
+                || class == Class::AtMostOnce && self.at_most_once_bytes > AT_MOST_ONCE_MAX
+            {
+                dropped += 1;
+                continue;
+            }
+            self.bytes += length;
+            self.at_most_once_bytes += if class == Class::AtMostOnce { length } else { 0 };
+            self.arrivals += 1;
+            let frames = match class {
+                Class::Urgent => &mut self.urgent,
+                Class::Other => &mut self.others,
+                _ => {
+                    &mut self
+                        .flows
+                        .entry((origin, class))
+                        .or_insert(Flow { frames: VecDeque::new(), credit: SHARE })
+                        .frames
+                }
+            };
+            frames.push_back(Queued { head: head.clone(), frame, arrival: self.arrivals, since: now });
+        }
+        dropped
+    }
+
+    /// Adds a message of the line itself.
+    pub fn push_control(&mut self, control: Control) {
+        if self.controls.len() < CONTROLS_MAX {
+            self.controls.push(control);
+        }
+    }
+
+    /// Takes the messages of the line itself, and the urgent frames.
+    pub fn take_urgent(&mut self) -> (Vec<Control>, VecDeque<Queued>) {
+        self.bytes -= self.urgent.iter().map(|it| it.frame.len()).sum::<usize>();
+        (std::mem::take(&mut self.controls), std::mem::take(&mut self.urgent))
+    }
+
+    /// Takes the next frame that is neither urgent nor a forward.
+    pub fn pop_other(&mut self) -> Option<Queued> {
+        self.others.pop_front().inspect(|queued| self.bytes -= queued.frame.len())
+    }
+
+    /// Takes the next forward. Messages with QoS 0 that have waited too long are counted in `dropped`.
+    pub fn pop(&mut self, dropped: &mut u64, now: Instant) -> Option<Queued> {
+        loop {
+            let most = self.flows.values().map(|flow| flow.credit).max()?;
+            if most <= 0 {
+                let rounds = 1 - most / SHARE;
+                self.flows.values_mut().for_each(|flow| flow.credit += rounds * SHARE);
+            }
+            let entitled = self.flows.iter_mut().filter(|(_, flow)| flow.credit > 0);
+            let (&key, flow) = entitled.min_by_key(|(_, flow)| flow.frames.front().map(|it| it.arrival))?;
+            let queued = flow.frames.pop_front()?;
+            let is_stale = key.1 == Class::AtMostOnce && now > queued.since + AT_MOST_ONCE_WAITS;
+            flow.credit -= if is_stale { 0 } else { queued.frame.len() as isize };
+            if flow.frames.is_empty() {
+                self.flows.remove(&key);
+            }
+            self.bytes -= queued.frame.len();
+            self.at_most_once_bytes -= if key.1 == Class::AtMostOnce { queued.frame.len() } else { 0 };
+            if !is_stale {
+                return Some(queued);
+            }
+            *dropped += 1;
+        }
+    }
+}

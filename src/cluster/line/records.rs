@@ -1,0 +1,234 @@
+//! The records of one stream of a line, each behind its length. Both ends remember the same recent messages, so a message
+//! for a further node takes a few bytes. Numbers are sent as steps, which repeat and therefore compress to nearly nothing.
+
+use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use rumormq_gossip::Message;
+use serde::{Deserialize, Serialize};
+
+use super::MalformedLine;
+use crate::cluster::link::frame::{self, Frame};
+use crate::cluster::link::kind;
+use crate::cluster::sites::RoutedHead;
+
+/// The bytes of the messages that are remembered. The last one is, whatever its size.
+const REMEMBERED: usize = 2 << 20;
+/// The bytes that each of them counts for besides its own.
+const ENTRY_BYTES: usize = 64;
+/// The most pairs of nodes that have numbers. Beyond that, the numbers begin anew.
+const CHANNELS_MAX: usize = 1 << 16;
+/// The longest record.
+const RECORD_MAX: usize = frame::MAX_BODY_LEN + 4096;
+
+/// A message of the line itself.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Control {
+    /// Asks for `Pong`. It has the sender's time and its last round trip, in microseconds.
+    Ping(u64, u64),
+    /// Repeats that time, plus the time for which the answer has waited.
+    Pong(u64),
+    /// A message of the replicated sets.
+    Gossip(Message),
+}
+
+#[derive(Serialize, Deserialize)]
+enum Record<'a> {
+    /// A forward with a new message: its channel, its flags, the steps of its position and of its publish, and the rest.
+    Forward(u32, u8, i64, i64, #[serde(with = "serde_bytes")] &'a [u8]),
+    /// A forward with a remembered message: its channel, its flags, and the steps of its position and of the message's index.
+    Repeat(u32, u8, i64, i64),
+    /// Any other frame: its channel, its type, its flags and its body.
+    Frame(u32, u8, u8, #[serde(with = "serde_bytes")] &'a [u8]),
+    /// Gives the next number to a pair of nodes.
+    Channel(RoutedHead),
+    Control(Control),
+}
+
+/// What a record stands for.
+#[derive(Debug, PartialEq)]
+pub enum Decoded {
+    /// A frame on this way. It was appended to the output.
+    Frame(Arc<RoutedHead>),
+    Control(Control),
+    Nothing,
+}
+
+/// The last numbers of a channel. The position of a forward with QoS 0 is 0, and leaves `position` as it is.
+#[derive(Clone, Copy, Debug, Default)]
+struct Steps {
+    position: u64,
+    publish: u64,
+    index: u64,
+}
+
+/// The recent messages, each with the number of its publish before it.
+#[derive(Debug, Default)]
+struct Recent {
+    messages: VecDeque<Bytes>,
+    first: u64,
+    bytes: usize,
+}
+
+/// The sending end of a stream.
+#[derive(Debug, Default)]
+pub struct Encoder {
+    channels: BTreeMap<Arc<RoutedHead>, (u32, Steps)>,
+    recent: Recent,
+    indexes: HashMap<Bytes, u64>,
+    /// The records that were not taken yet.
+    pub out: VecDeque<u8>,
+}
+
+/// The receiving end of a stream.
+#[derive(Debug, Default)]
+pub struct Decoder {
+    channels: Vec<(Arc<RoutedHead>, Steps)>,
+    recent: Recent,
+}
+
+/// The flag of a record that marks a forward with QoS 0. Frames do not use this bit.
+const AT_MOST_ONCE: u8 = 0x80;
+
+impl Recent {
+    /// Adds a message, and returns its index. `forget` is called with those that make room.
+    fn push(&mut self, message: Bytes, mut forget: impl FnMut(Bytes)) -> u64 {
+        self.bytes += message.len() + ENTRY_BYTES;
+        self.messages.push_back(message);
+        while self.bytes > REMEMBERED
+            && self.messages.len() > 1
+            && let Some(oldest) = self.messages.pop_front()
+        {
+            (self.bytes, self.first) = (self.bytes - oldest.len() - ENTRY_BYTES, self.first + 1);
+            forget(oldest);
+        }
+        self.first + self.messages.len() as u64 - 1
+    }
+}
+
+/// Returns the step to a number, which becomes the last one.
+fn step_to(last: &mut u64, number: u64) -> i64 {
+    number.wrapping_sub(std::mem::replace(last, number)).cast_signed()
+}
+
+/// Takes a step, and returns the number.
+fn take_step(last: &mut u64, step: i64) -> u64 {
+    *last = last.wrapping_add_signed(step);
+    *last
+}
+
+/// Encodes a value. Writing to memory what serde can express does not fail.
+fn encoded(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_stdvec(value).unwrap_or_default()
+}
+
+impl Encoder {
+    /// Appends a message of the line itself. Returns its length.
+    pub fn encode_control(&mut self, control: Control) -> usize {
+        self.append(&Record::Control(control))
+    }
+
+    /// Appends a whole frame.
+    pub fn encode_frame(&mut self, head: &Arc<RoutedHead>, bytes: &[u8]) {
+        let (Ok(Some((frame, _))), Some(&flags)) = (Frame::parse(bytes), bytes.get(frame::HEAD_LEN - 1))
+        else {
+            return;
+        };
+        if !self.channels.contains_key(head) {
+            if self.channels.len() == CHANNELS_MAX {
+                self.channels.clear();
+            }
+            self.channels.insert(head.clone(), (self.channels.len() as u32, Steps::default()));
+            self.append(&Record::Channel(RoutedHead::clone(head)));
+        }
+        let Some((channel, steps)) = self.channels.get_mut(head) else { return };
+        let forward =
+            postcard::take_from_bytes::<u64>(frame.body).ok().filter(|_| frame.kind == kind::FORWARD);
+        let forward = forward
+            .and_then(|(position, it)| Some((position, it, postcard::take_from_bytes::<u64>(it).ok()?)));
+        let Some((position, message, (publish, rest))) = forward else {
+            let record = Record::Frame(*channel, frame.kind, flags, frame.body);
+            self.append(&record);
+            return;
+        };
+        let (flags, position) = match position {
+            0 => (flags | AT_MOST_ONCE, 0),
+            _ => (flags & !AT_MOST_ONCE, step_to(&mut steps.position, position)),
+        };
+        let record = match self.indexes.get(message) {
+            Some(index) => Record::Repeat(*channel, flags, position, step_to(&mut steps.index, *index)),
+            None => {
+                let message = Bytes::from([&encoded(&publish), rest].concat());
+                steps.index = self.recent.push(message.clone(), |old| _ = self.indexes.remove(&old));
+                self.indexes.insert(message, steps.index);
+                Record::Forward(*channel, flags, position, step_to(&mut steps.publish, publish), rest)
+            }
+        };
+        self.append(&record);
+    }
+
+    fn append(&mut self, record: &Record<'_>) -> usize {
+        let bytes = encoded(record);
+        self.out.extend(encoded(&bytes.len()));
+        self.out.extend(&bytes);
+        bytes.len()
+    }
+}
+
+impl Decoder {
+    /// Reads the first record of `input`. Returns it with its length, or `None` while it is incomplete.
+    pub fn decode(
+        &mut self,
+        input: &[u8],
+        frames: &mut Vec<u8>,
+    ) -> Result<Option<(Decoded, usize)>, MalformedLine> {
+        let (length, rest) = match postcard::take_from_bytes::<usize>(input) {
+            Ok((length, rest)) if length <= RECORD_MAX => (length, rest),
+            Err(postcard::Error::DeserializeUnexpectedEnd) => return Ok(None),
+            _ => return Err(MalformedLine),
+        };
+        let Some(record) = rest.get(..length) else { return Ok(None) };
+        let record = postcard::from_bytes(record).map_err(|_| MalformedLine)?;
+        Ok(Some((self.apply(record, frames).ok_or(MalformedLine)?, input.len() - rest.len() + length)))
+    }
+
+    fn apply(&mut self, record: Record<'_>, frames: &mut Vec<u8>) -> Option<Decoded> {
+        let (channel, flags, position, index) = match record {
+            Record::Control(control) => return Some(Decoded::Control(control)),
+            Record::Channel(head) => {
+                if self.channels.len() == CHANNELS_MAX {
+                    self.channels.clear();
+                }
+                self.channels.push((Arc::new(head), Steps::default()));
+                return Some(Decoded::Nothing);
+            }
+            Record::Frame(channel, kind, flags, body) => {
+                append_frame(frames, kind, flags, [body, &[]])?;
+                return Some(Decoded::Frame(self.channels.get(channel as usize)?.0.clone()));
+            }
+            Record::Forward(channel, flags, position, publish, rest) => {
+                let steps = &mut self.channels.get_mut(channel as usize)?.1;
+                let publish = encoded(&take_step(&mut steps.publish, publish));
+                steps.index = self.recent.push([&publish, rest].concat().into(), drop);
+                (channel, flags, position, 0)
+            }
+            Record::Repeat(channel, flags, position, index) => (channel, flags, position, index),
+        };
+        let (head, steps) = self.channels.get_mut(channel as usize)?;
+        let message = self
+            .recent
+            .messages
+            .get(take_step(&mut steps.index, index).checked_sub(self.recent.first)? as usize)?;
+        let position = if flags & AT_MOST_ONCE == 0 { take_step(&mut steps.position, position) } else { 0 };
+        append_frame(frames, kind::FORWARD, flags & !AT_MOST_ONCE, [&encoded(&position), message])?;
+        Some(Decoded::Frame(head.clone()))
+    }
+}
+
+fn append_frame(out: &mut Vec<u8>, kind: u8, flags: u8, body: [&[u8]; 2]) -> Option<()> {
+    let start = out.len();
+    frame::append(out, kind, false, |out| body.iter().for_each(|part| out.extend_from_slice(part))).ok()?;
+    *out.get_mut(start + frame::HEAD_LEN - 1)? = flags;
+    Some(())
+}

@@ -1,0 +1,77 @@
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use proptest::collection::vec;
+use proptest::prelude::*;
+use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+
+use super::chunks::{ChunkReader, ChunkWriter};
+use super::queue::LineQueue;
+use super::records::{Decoded, Decoder, Encoder};
+use crate::cluster::link::{frame, kind};
+use crate::cluster::sites::RoutedHead;
+
+fn way(from: u8, to: u8) -> Arc<RoutedHead> {
+    let replica =
+        |it| ReplicaId { name: NodeName::parse(&format!("n{it}@h")).unwrap(), incarnation: Incarnation(1) };
+    Arc::new(RoutedHead::new(replica(from), replica(to)))
+}
+
+fn frame_of(kind: u8, position: u64, publish: u64, rest: &[u8]) -> Vec<u8> {
+    let (mut out, body) = (Vec::new(), [&postcard::to_stdvec(&(position, publish)).unwrap(), rest].concat());
+    frame::append(&mut out, kind, false, |out| out.extend(body)).unwrap();
+    out
+}
+
+proptest! {
+    #[test]
+    fn frames_come_out_as_they_went_in(
+        frames in vec((0..3u8, any::<bool>(), prop_oneof![0..4u64, any::<u64>()], 0..4u64, vec(0..2u8, 0..3)), 0..40),
+        is_compressed in any::<bool>(),
+        piece in 1..50usize,
+    ) {
+        let kind = |is_forward| if is_forward { kind::FORWARD } else { kind::HANDOVER };
+        let frames: Vec<_> = frames.iter().map(|it| (way(9, it.0), frame_of(kind(it.1), it.2, it.3, &it.4))).collect();
+        let mut encoder = Encoder::default();
+        frames.iter().for_each(|(way, frame)| encoder.encode_frame(way, frame));
+        let sent = ChunkWriter::new(is_compressed).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
+        let mut reader = ChunkReader::new(is_compressed).unwrap();
+        sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
+        let (mut decoder, mut rest, mut read, mut frame) = (Decoder::default(), &reader.streams[1][..], Vec::new(), Vec::new());
+        while let Some((decoded, length)) = decoder.decode(rest, &mut frame).unwrap() {
+            rest = &rest[length..];
+            if let Decoded::Frame(way) = decoded {
+                read.push((way, std::mem::take(&mut frame)));
+            }
+        }
+        prop_assert_eq!((&reader.streams[0][..], read), (&b"urgent"[..], frames));
+    }
+}
+
+#[test]
+fn a_message_for_a_further_node_takes_a_few_bytes() {
+    let mut encoder = Encoder::default();
+    for publish in 1..=100 {
+        (1..=3).for_each(|to| {
+            encoder.encode_frame(&way(0, to), &frame_of(kind::FORWARD, publish, publish, &[7; 1000]))
+        });
+    }
+    assert!(encoder.out.len() < 100 * 1030, "{}", encoder.out.len());
+}
+
+#[test]
+fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
+    let (mut queue, now, mut dropped) = (LineQueue::default(), Instant::now(), 0);
+    queue.push(&way(1, 9), &frame_of(kind::FORWARD, 1, 1, &[0; 1000]).repeat(100), now);
+    queue.push(&way(2, 9), &frame_of(kind::FORWARD, 1, 1, &[0; 1000]).repeat(100), now);
+    queue.push(
+        &way(3, 9),
+        &[frame_of(kind::FORWARD, 0, 1, &[]), frame_of(kind::FORWARD_ACK, 1, 1, &[])].concat(),
+        now,
+    );
+    assert_eq!(queue.take_urgent().1.len(), 1);
+    let first: Vec<_> =
+        (0..40).filter_map(|_| queue.pop(&mut dropped, now + Duration::from_secs(11))).collect();
+    let of_second = first.iter().filter(|queued| queued.head == way(2, 9)).count();
+    assert!((15..=25).contains(&of_second) && dropped == 1, "{of_second} {dropped}");
+}

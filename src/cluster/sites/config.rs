@@ -1,0 +1,98 @@
+//! The settings of a node's site.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::topic::{Topic, TopicFilter};
+
+/// The name of a site.
+pub type SiteName = Arc<str>;
+
+/// The site of the nodes that name none.
+pub const DEFAULT_SITE: &str = "default";
+/// The most members of a cluster with several sites.
+pub const MEMBERS_MAX: usize = 4000;
+
+/// The settings of a node's site.
+#[derive(Clone, Debug)]
+pub struct SiteConfig {
+    /// What the node says of itself when a connection opens.
+    pub greeting: SiteGreeting,
+    /// The nodes that acknowledgements wait for.
+    pub wait_for: WaitFor,
+    /// Filters whose messages, retained values and routes stay within the site.
+    pub local_topics: Vec<TopicFilter>,
+    /// Whether a node that is alone in its site has its copy kept in another one.
+    pub copies_across: bool,
+}
+
+/// A node's site, and its wishes for lines. A line follows the stricter wish of its two ends.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SiteGreeting {
+    /// The site.
+    pub name: SiteName,
+    /// The most bytes a second in each direction of a line, or 0 for no limit.
+    pub line_rate: u64,
+    /// Whether lines are compressed.
+    pub compresses: bool,
+}
+
+/// The nodes that SUBACK and PUBACK wait for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum WaitFor {
+    /// Those of the node's own site.
+    #[default]
+    Site,
+    /// Those of all sites that can be reached.
+    Cluster,
+}
+
+impl Default for SiteGreeting {
+    fn default() -> SiteGreeting {
+        SiteGreeting { name: DEFAULT_SITE.into(), line_rate: 0, compresses: true }
+    }
+}
+
+impl SiteGreeting {
+    /// Returns whether a text may be the name of a site, which is a level of a topic and a label of metrics, too.
+    pub fn is_name(text: &str) -> bool {
+        let is_allowed =
+            |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_.".contains(&byte);
+        (1..=63).contains(&text.len()) && text.bytes().all(is_allowed)
+    }
+}
+
+impl SiteConfig {
+    /// Returns the name of the site.
+    pub fn name(&self) -> &SiteName {
+        &self.greeting.name
+    }
+
+    /// Returns the site of a member, unless it is this one.
+    pub fn other(&self, member: &crate::store::KnownPeer) -> Option<SiteName> {
+        Some(member.site.as_deref().unwrap_or(DEFAULT_SITE))
+            .filter(|site| **site != **self.name())
+            .map(Into::into)
+    }
+
+    /// Returns whether the messages of a topic stay within the site.
+    #[inline]
+    pub fn is_local(&self, topic: &str) -> bool {
+        let matches = |topic| self.local_topics.iter().any(|filter| filter.matches(topic));
+        !self.local_topics.is_empty() && Topic::new(topic).is_ok_and(matches)
+    }
+}
+
+impl WaitFor {
+    /// All values, in the order of the documentation.
+    pub const ALL: [WaitFor; 2] = [WaitFor::Site, WaitFor::Cluster];
+
+    /// Returns the value as operators write it.
+    pub fn name(self) -> &'static str {
+        match self {
+            WaitFor::Site => "site",
+            WaitFor::Cluster => "cluster",
+        }
+    }
+}

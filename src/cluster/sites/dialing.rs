@@ -1,0 +1,72 @@
+//! Decides when this node dials another site. It is pure.
+//!
+//! The nodes of a site have an order for each other site. The first dials at once, and the others only if that leads to no
+//! line. Both sites dial, because one of them may be behind NAT.
+
+use std::time::{Duration, Instant};
+
+/// The time by which each node begins later than the one before it.
+const TURN: Duration = Duration::from_secs(2);
+/// The site with the higher name lets the other one dial first.
+const COURTESY: Duration = Duration::from_secs(1);
+/// The first and the longest time between two attempts while the site cannot be reached at all.
+const FIRST_REST: Duration = Duration::from_millis(200);
+const LONGEST_REST: Duration = Duration::from_secs(2);
+/// The time between two rounds over all addresses while the site is reached through a third one: if there has been a line,
+/// and otherwise.
+const AROUND_REST: Duration = Duration::from_secs(60);
+const NEVER_MET_REST: Duration = Duration::from_secs(6 * 3600);
+
+/// A site as this node finds it.
+#[derive(Clone, Copy, Debug)]
+pub struct DialTarget<'a> {
+    /// The addresses of its nodes, the most promising first.
+    pub addresses: &'a [String],
+    /// Whether this site has a line to it, and whether it is reached at all.
+    pub has_line: bool,
+    pub is_reached: bool,
+    /// The number of nodes here whose turn comes before this one's.
+    pub rank: u32,
+    /// Whether the other site dials first.
+    pub is_second: bool,
+}
+
+/// This node's attempts at one site.
+#[derive(Debug, Default)]
+pub struct SiteDialer {
+    /// Since when there is no line, and the number of attempts since.
+    wanted: Option<(Instant, u32)>,
+    ended: Option<Instant>,
+    is_running: bool,
+    has_had_line: bool,
+}
+
+impl SiteDialer {
+    /// Returns the address to dial now, if any. Call [`SiteDialer::handle_ended`] when the attempt or its line has ended.
+    pub fn poll<'a>(&mut self, target: DialTarget<'a>, now: Instant) -> Option<&'a String> {
+        if target.has_line {
+            (self.wanted, self.has_had_line) = (None, true);
+            return None;
+        }
+        let (since, attempts) = self.wanted.get_or_insert((now, 0));
+        let at = (*attempts as usize).checked_rem(target.addresses.len())?;
+        let rest = match target.is_reached {
+            true if target.rank > 0 => return None,
+            true if at > 0 || *attempts == 0 => FIRST_REST,
+            true if self.has_had_line => AROUND_REST,
+            true => NEVER_MET_REST,
+            false => (FIRST_REST * (1 << (*attempts).min(8))).min(LONGEST_REST) * (1 + target.rank),
+        };
+        let begins = *since + TURN * target.rank + if target.is_second { COURTESY } else { Duration::ZERO };
+        if self.is_running || now < begins || self.ended.is_some_and(|ended| now < ended + rest) {
+            return None;
+        }
+        (*attempts, self.is_running) = (attempts.wrapping_add(1), true);
+        target.addresses.get(at)
+    }
+
+    /// Handles the end of an attempt.
+    pub fn handle_ended(&mut self, now: Instant) {
+        (self.is_running, self.ended) = (false, Some(now));
+    }
+}

@@ -1,0 +1,143 @@
+//! The other sites, for operators.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::NodeName;
+
+use super::directory::Seen;
+use super::{Review, SiteName};
+use crate::backlog::BacklogSize;
+use crate::cluster::line::LineCounters;
+use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::{Cluster, ClusterContext};
+
+/// The time between two measurements of the backlogs.
+const MEASURE_EVERY: Duration = Duration::from_secs(1);
+/// Nodes of one site with a longer round trip would be better off in two.
+const DISTANT_FROM: Duration = Duration::from_millis(20);
+
+/// Another site, as this node sees it.
+#[derive(Clone, Debug, Default)]
+pub struct SiteStatus {
+    /// Its name.
+    pub name: SiteName,
+    /// Its members, and how many of them are alive.
+    pub members: Vec<NodeName>,
+    /// See `members`.
+    pub live: usize,
+    /// The first line on the way to it. `None` while it is away.
+    pub line: Option<LineStatus>,
+    /// This node's messages that wait for it. A message counts once, however many of its nodes want it.
+    pub backlog: BacklogSize,
+    /// The time in which that backlog is gone at its present pace, if it shrinks.
+    pub catches_up_in: Option<Duration>,
+    /// The counters of the lines that this node has held to it.
+    pub counters: Option<Arc<LineCounters>>,
+}
+
+/// The first line on the way to a site.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LineStatus {
+    /// The node that holds it here.
+    pub holder: NodeName,
+    /// The node that holds it there.
+    pub far_end: NodeName,
+    /// The site to which it leads, if that is a third one.
+    pub through: Option<SiteName>,
+    /// The round trip to the site, with the time for which frames are gathered.
+    pub round_trip: Duration,
+}
+
+/// How fast the backlogs for the sites shrink.
+#[derive(Debug, Default)]
+pub(super) struct Drains {
+    measured: Option<Instant>,
+    /// The messages that each backlog loses in a second, smoothed.
+    rates: BTreeMap<SiteName, f64>,
+}
+
+impl Cluster {
+    /// Brings the statuses up to date, if the topology has changed or it is time.
+    pub(super) fn note_statuses(&self, review: &mut Review, is_changed: bool, now: Instant) {
+        let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));
+        if since < MEASURE_EVERY && !is_changed {
+            return;
+        }
+        let (context, former) = (&self.context, self.context.sites.statuses());
+        let mut sites: BTreeMap<SiteName, SiteStatus> = BTreeMap::new();
+        for (name, site) in context.peers.far_nodes() {
+            let is_member =
+                review.far.keys().any(|it| it.name == name) || context.peers.find(&name).is_some();
+            if is_member {
+                let status = sites
+                    .entry(site.clone())
+                    .or_insert_with(|| SiteStatus { name: site, ..SiteStatus::default() });
+                let backlog = context
+                    .peers
+                    .find(&name)
+                    .map(|peer| self.streams.backlog(&peer, now))
+                    .unwrap_or_default();
+                status.backlog = std::cmp::max_by_key(status.backlog, backlog, |it| it.messages);
+                status.members.push(name);
+            }
+        }
+        for member in review.far.values() {
+            let Some((status, route)) = sites.get_mut(&member.site).zip(member.route.as_ref()) else {
+                continue;
+            };
+            status.live += usize::from(member.seen == Some(Seen::Live));
+            status.line = Some(LineStatus {
+                holder: route.holder.name.clone(),
+                far_end: route.far_end.name.clone(),
+                through: review
+                    .far
+                    .get(&route.far_end)
+                    .map(|it| it.site.clone())
+                    .filter(|it| *it != member.site),
+                round_trip: route.round_trip,
+            });
+        }
+        review.drains.rates.retain(|site, _| sites.contains_key(site));
+        for status in sites.values_mut() {
+            let (before, rate) = (
+                former.iter().find(|it| it.name == status.name),
+                review.drains.rates.entry(status.name.clone()).or_default(),
+            );
+            if since >= MEASURE_EVERY {
+                let shrunk =
+                    before.map_or(0, |it| it.backlog.messages) as f64 - status.backlog.messages as f64;
+                *rate = if status.line.is_some() {
+                    0.7 * *rate + 0.3 * shrunk / since.as_secs_f64()
+                } else {
+                    0.0
+                };
+            }
+            status.catches_up_in = Duration::try_from_secs_f64(status.backlog.messages as f64 / *rate).ok();
+            status.counters = context.sites.counters.lock().get(&status.name).cloned();
+            if before.is_some_and(|it| it.line.is_some()) != status.line.is_some() {
+                let text = format!(
+                    "site {} is {}",
+                    status.name,
+                    if status.line.is_some() { "reached" } else { "away" }
+                );
+                tracing::info!("{text}");
+                context.events.note(News { subject: EventSubject::Link, node: None, text });
+            }
+        }
+        review.drains.measured = if since >= MEASURE_EVERY { Some(now) } else { review.drains.measured };
+        *context.sites.statuses.lock() = sites.into_values().collect();
+    }
+}
+
+impl ClusterContext {
+    /// Returns the nodes of this site that are so far away that another site would suit them, each with its round trip.
+    pub fn distant_peers(&self) -> Vec<(NodeName, Duration)> {
+        let settled = self.peers.links().filter(|link| link.answered() > link.started + 5 * MEASURE_EVERY);
+        settled
+            .map(|link| (link.replica.name.clone(), link.round_trip()))
+            .filter(|it| it.1 > DISTANT_FROM)
+            .collect()
+    }
+}

@@ -1,0 +1,131 @@
+//! Works out which members of other sites can be reached, and through which line. It is pure.
+//!
+//! A line counts if both its ends report it. The node at which a way enters a site says which members are alive there, so
+//! the entries that dead nodes have left behind lead nowhere. A site that is split has a line for each part.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
+
+use rumormq_gossip::ReplicaId;
+
+use super::SiteName;
+use super::directory::{Directory, LineEntry, Seen};
+
+/// The way to a member of another site.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Route {
+    /// The node of this site that holds the first line, and the other end of that.
+    pub holder: ReplicaId,
+    pub far_end: ReplicaId,
+    /// It changes with any line on the way.
+    pub path: u64,
+    pub round_trip: Duration,
+}
+
+/// A member of another site.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FarMember {
+    pub site: SiteName,
+    /// `None` while no node that can be reached tells of it.
+    pub seen: Option<Seen>,
+    pub route: Option<Route>,
+}
+
+/// Returns the members of all sites but `site`, as the nodes `near` of that site see them. Ways have the fewest lines.
+pub fn far_members<'a>(
+    directory: &'a Directory,
+    site: &SiteName,
+    near: impl Iterator<Item = &'a ReplicaId>,
+) -> BTreeMap<ReplicaId, FarMember> {
+    let others = directory.iter().filter(|(_, entry)| entry.placement.site != *site);
+    let unreached = |site: &SiteName| FarMember { site: site.clone(), seen: None, route: None };
+    let mut members: BTreeMap<_, _> =
+        others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect();
+    let mut reached_sites = BTreeSet::new();
+    let mut next: VecDeque<_> =
+        lines_of(directory, near).into_iter().map(|line| (line, None::<Route>)).collect();
+    while let Some(((holder, end, line), before)) = next.pop_front() {
+        let Some(entry) = directory.get(end) else { continue };
+        if members.get(end).is_none_or(|member| member.route.is_some()) {
+            continue;
+        }
+        let first =
+            || Route { holder: holder.clone(), far_end: end.clone(), path: 0, round_trip: Duration::ZERO };
+        let mut route = before.unwrap_or_else(first);
+        route.path = route.path.rotate_left(17) ^ line.id;
+        route.round_trip += Duration::from_millis(line.round_trip_ms.into());
+        reached_sites.insert(&entry.placement.site);
+        let mut holders = Vec::new();
+        for (replica, seen) in
+            entry.sees.iter().map(|(replica, seen)| (replica, *seen)).chain([(end, Seen::Live)])
+        {
+            if directory.get(replica).is_some_and(|it| it.placement.site != entry.placement.site) {
+                continue;
+            }
+            let member = members.entry(replica.clone()).or_insert_with(|| unreached(&entry.placement.site));
+            if member.route.is_none() {
+                (member.seen, member.route) = (Some(seen), seen.is_there().then(|| route.clone()));
+                holders.extend(seen.is_there().then_some(replica));
+            }
+        }
+        next.extend(
+            lines_of(directory, holders.into_iter()).into_iter().map(|line| (line, Some(route.clone()))),
+        );
+    }
+    // A site that can be reached has forgotten the members of which it says nothing.
+    for member in members.values_mut().filter(|member| reached_sites.contains(&member.site)) {
+        member.seen.get_or_insert(Seen::Dead);
+    }
+    members
+}
+
+/// Returns the lines of these nodes that both ends report, the latest first.
+pub fn lines_of<'a>(
+    directory: &'a Directory,
+    holders: impl Iterator<Item = &'a ReplicaId>,
+) -> Vec<(&'a ReplicaId, &'a ReplicaId, LineEntry)> {
+    let mut lines = Vec::new();
+    for (holder, entry) in holders.filter_map(|holder| directory.get_key_value(holder)) {
+        // The two may report different lines for a moment, if one replaces another.
+        let is_mutual = |end| directory.get(end).is_some_and(|it| it.lines.contains_key(holder));
+        lines.extend(
+            entry.lines.iter().filter(|(end, _)| is_mutual(*end)).map(|(end, line)| (holder, end, *line)),
+        );
+    }
+    lines.sort_by_key(|(.., line)| Reverse(line.id));
+    lines
+}
+
+/// Returns whether a later line of the nodes `near` leads to the same part of a site as the line `id` to `end`.
+pub fn is_replaced<'a>(
+    directory: &'a Directory,
+    near: impl Iterator<Item = &'a ReplicaId>,
+    end: &ReplicaId,
+    id: u64,
+) -> bool {
+    let is_beside = |other: &ReplicaId| {
+        let sees = |one: &ReplicaId, other: &ReplicaId| {
+            directory.get(one).and_then(|it| it.sees.get(other)) == Some(&Seen::Live)
+        };
+        other.name == end.name || sees(other, end) && sees(end, other)
+    };
+    lines_of(directory, near).into_iter().any(|(_, other, line)| line.id > id && is_beside(other))
+}
+
+/// Returns the replicas whose changes reach `end` on another way than its line from `me`.
+pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId) -> BTreeSet<ReplicaId> {
+    let Some(entry) = directory.get(end) else { return BTreeSet::new() };
+    let near = entry.sees.iter().filter(|(_, seen)| seen.is_there()).map(|(replica, _)| replica).chain([end]);
+    let far = far_members(directory, &entry.placement.site, near.clone());
+    let own_site = directory.get(me).map(|entry| &entry.placement.site);
+    // A line to this site that is being replaced may lose changes.
+    let goes_around = |member: &FarMember| {
+        Some(&member.site) != own_site && member.route.as_ref().is_some_and(|route| route.far_end != *me)
+    };
+    far.into_iter()
+        .filter(|(_, member)| goes_around(member))
+        .map(|(replica, _)| replica)
+        .chain(near.cloned())
+        .collect()
+}

@@ -1,0 +1,74 @@
+//! Options and counters of a TCP connection that belongs to other code by now.
+
+use std::io::Read;
+use std::net::{IpAddr, SocketAddr};
+
+use socket2::{Domain, Protocol, SockRef, Socket, Type};
+
+use super::{SocketStream, SocketWriter};
+
+/// The most bytes that wait in the system before they are sent. Later ones can still be overtaken.
+const UNSENT_MAX: u32 = 8 << 10;
+
+/// A second handle of a connection, which stays open as long as this exists. On a simulated machine it does nothing.
+pub struct SocketControl(Option<Socket>);
+
+impl SocketStream {
+    /// Returns a second handle.
+    pub fn control(&self) -> SocketControl {
+        let SocketWriter::System(writer) = &self.writer else { return SocketControl(None) };
+        SocketControl(SockRef::from(writer.as_ref()).try_clone().ok())
+    }
+}
+
+impl SocketControl {
+    /// Prepares the connection for a long line that loses packets: BBR does not take a loss for congestion.
+    pub fn tune_for_line(&self) {
+        let Some(socket) = &self.0 else { return };
+        let _ = socket.set_tcp_notsent_lowat(UNSENT_MAX);
+        if let Err(error) = socket.set_tcp_congestion(b"bbr") {
+            tracing::warn!(
+                %error,
+                "the line cannot use BBR, and is slow if it loses packets: load the module tcp_bbr, and allow it in \
+                 net.ipv4.tcp_allowed_congestion_control"
+            );
+        }
+    }
+
+    /// Returns the number of packets that were sent, and of those that were sent again. It asks Linux's `sock_diag`,
+    /// because `TCP_INFO` has no safe interface.
+    pub fn packets(&self) -> Option<(u64, u64)> {
+        const NETLINK: (i32, i32) = (16, 4);
+        const TCP_INFO: u16 = 2;
+        let socket = self.0.as_ref()?;
+        let (local, remote) = (socket.local_addr().ok()?.as_socket()?, socket.peer_addr().ok()?.as_socket()?);
+        let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1))).ok()?;
+        diag.set_nonblocking(true).and_then(|()| diag.send(&diag_request(local, remote))).ok()?;
+        let mut answer = [0; 2048];
+        let length = (&diag).read(&mut answer).ok()?;
+        // The attributes follow `nlmsghdr` and `inet_diag_msg`.
+        let mut rest = answer.get(16 + 72..length)?;
+        loop {
+            let [length, kind] =
+                [0, 2].map(|at| rest.get(at..)?.first_chunk().copied().map(u16::from_ne_bytes));
+            if kind? == TCP_INFO {
+                let field = |at: usize| Some(u32::from_ne_bytes(*rest.get(4 + at..)?.first_chunk()?).into());
+                // These are `tcpi_data_segs_out` and `tcpi_total_retrans`.
+                return field(156).zip(field(100));
+            }
+            rest = rest.get(usize::from(length?).max(4).next_multiple_of(4)..)?;
+        }
+    }
+}
+
+/// Returns a `nlmsghdr` and an `inet_diag_req_v2` that ask for the `tcp_info` of one connection.
+fn diag_request(local: SocketAddr, remote: SocketAddr) -> Vec<u8> {
+    let address = |address: SocketAddr| match address.ip() {
+        IpAddr::V4(ip) => [&ip.octets()[..], &[0; 12]].concat(),
+        IpAddr::V6(ip) => ip.octets().to_vec(),
+    };
+    let head = [&72u32.to_ne_bytes()[..], &20u16.to_ne_bytes(), &1u16.to_ne_bytes(), &[0; 8]].concat();
+    let what = [if local.is_ipv4() { 2 } else { 10 }, 6, 2, 0, 0xff, 0xff, 0xff, 0xff];
+    let ports = [local.port().to_be_bytes(), remote.port().to_be_bytes()].concat();
+    [&head[..], &what, &ports, &address(local), &address(remote), &[0; 4], &[0xff; 8]].concat()
+}

@@ -1,0 +1,76 @@
+//! The other sites, as the HTTP API shows them.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use crate::admin::view::{LineView, SiteView, SitesView};
+use crate::cluster::Cluster;
+use crate::cluster::sites::SiteStatus;
+
+/// The question for a node's own part of the numbers. No other question begins with this byte.
+pub const QUESTION: &[u8] = b"\xffsites";
+
+/// Returns the sites, with the numbers of all nodes of this one.
+pub async fn of_site(cluster: &Cluster) -> SitesView {
+    let mut view = of_node(cluster);
+    if view.sites.is_empty() {
+        return view;
+    }
+    let answers = cluster.ask_some(QUESTION, |name| !cluster.context.is_far(name)).await;
+    let parts =
+        answers.into_iter().filter_map(|it| serde_json::from_slice::<SitesView>(&it.result.ok()?).ok());
+    for part in parts.flat_map(|part| part.sites) {
+        view.sites.iter_mut().filter(|site| site.name == part.name).for_each(|site| add(site, &part));
+    }
+    view
+}
+
+/// Returns the sites, with the numbers of this node alone.
+pub fn of_node(cluster: &Cluster) -> SitesView {
+    SitesView {
+        site: cluster.context.site().name().to_string(),
+        copies_across: cluster.context.site().copies_across && !cluster.has_site_mates(),
+        sites: cluster.context.sites.statuses().iter().map(site).collect(),
+        distant: cluster.context.distant_peers().iter().map(|(name, _)| name.to_string()).collect(),
+    }
+}
+
+fn site(status: &SiteStatus) -> SiteView {
+    let (counters, read) =
+        (status.counters.clone().unwrap_or_default(), |it: &AtomicU64| it.load(Ordering::Relaxed));
+    SiteView {
+        name: status.name.to_string(),
+        members: status.members.iter().map(ToString::to_string).collect(),
+        live: status.live,
+        line: status.line.as_ref().map(|line| LineView {
+            holder: line.holder.to_string(),
+            far_end: line.far_end.to_string(),
+            through: line.through.as_deref().map(str::to_owned),
+            round_trip_ms: line.round_trip.as_millis() as u64,
+        }),
+        backlog_messages: status.backlog.messages as u64,
+        backlog_bytes: status.backlog.bytes as u64,
+        backlog_oldest_ms: status.backlog.oldest.as_millis() as u64,
+        catch_up_ms: status.catches_up_in.map(|time| u64::try_from(time.as_millis()).unwrap_or(u64::MAX)),
+        sent_bytes: read(&counters.sent),
+        received_bytes: read(&counters.received),
+        plain_bytes: read(&counters.plain),
+        packets: read(&counters.packets),
+        lost_packets: read(&counters.lost_packets),
+    }
+}
+
+fn add(site: &mut SiteView, part: &SiteView) {
+    for (sum, more) in [
+        (&mut site.backlog_messages, part.backlog_messages),
+        (&mut site.backlog_bytes, part.backlog_bytes),
+        (&mut site.sent_bytes, part.sent_bytes),
+        (&mut site.received_bytes, part.received_bytes),
+        (&mut site.plain_bytes, part.plain_bytes),
+        (&mut site.packets, part.packets),
+        (&mut site.lost_packets, part.lost_packets),
+    ] {
+        *sum = sum.saturating_add(more);
+    }
+    site.backlog_oldest_ms = site.backlog_oldest_ms.max(part.backlog_oldest_ms);
+    site.catch_up_ms = site.catch_up_ms.max(part.catch_up_ms);
+}
