@@ -24,11 +24,11 @@ pub struct Budget {
     pub memory: usize,
     /// Blocks in the data directory. `None` without one.
     pub disk: Option<usize>,
-    /// What happens when a budget is used up.
+    /// The policy for a budget that is used up.
     pub overflow: BacklogOverflow,
 }
 
-/// What happens when a budget for backlogs is used up.
+/// The policy for a budget for backlogs that is used up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BacklogOverflow {
     /// The largest backlog loses its oldest messages: first of absent clients, then of slow ones, and last of nodes.

@@ -10,7 +10,7 @@ pub struct Damage {
     pub path: PathBuf,
     /// The position in the file where the damage begins, in bytes.
     pub offset: u64,
-    /// What is wrong, and what it costs.
+    /// The fault, and its cost.
     pub what: String,
 }
 

@@ -37,7 +37,7 @@ pub struct LineSets {
 
 /// The state of one line.
 pub(super) struct Line {
-    /// What the other end has, or has once all that was sent has arrived.
+    /// The versions of the lanes at the other end, once all that was sent has arrived.
     pub has: Versions,
     /// Whether this end has sent its first digest, and whether that of the other end has arrived.
     has_greeted: bool,

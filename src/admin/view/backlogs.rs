@@ -33,7 +33,7 @@ pub struct BudgetView {
 /// The messages that wait for one client, shared subscription or node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BacklogView {
-    /// What the receiver is.
+    /// The kind of the receiver.
     pub kind: ReceiverKind,
     /// The client identifier, the shared subscription, or the name of the node.
     pub receiver: String,

@@ -37,7 +37,7 @@ struct Due {
     has_warned: bool,
 }
 
-/// What a backlog has paid: the number of messages, about the bytes that this frees, and the bytes that it has left.
+/// A backlog's loss: the number of messages, about the bytes that this frees, and the bytes that it has left.
 #[derive(Default)]
 struct Paid {
     messages: u64,

@@ -19,7 +19,7 @@ use crate::topic::SubscriptionFilter;
 /// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
 const MEMBERS_FOLLOW: Duration = Duration::from_secs(24 * 3600);
 
-/// What imports have done since the start of the node, so that a second import adds nothing.
+/// The groups and parts that were imported since the start of the node, so that a second import adds nothing.
 #[derive(Debug, Default)]
 pub(in crate::broker) struct ImportedGroups {
     /// The groups that did not exist before, or have got a member.

@@ -46,7 +46,7 @@ enum Record<'a> {
     Control(Control),
 }
 
-/// What a record stands for.
+/// The meaning of a record.
 #[derive(Debug, PartialEq)]
 pub enum Decoded {
     /// A frame on this way. It was appended to the output.

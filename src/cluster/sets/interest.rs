@@ -32,7 +32,7 @@ pub const EXCLUSIVE: SetId = SetId(3);
 /// the node that wrote them is gone.
 pub const ACCESS: SetId = SetId(4);
 
-/// What other sites know of each node; see [`sites`](crate::cluster::sites).
+/// Each node's entry for other sites; see [`sites`](crate::cluster::sites).
 pub const SITES: SetId = SetId(5);
 /// Like [`ROUTES`] and [`RETAINED`], for topics that stay within their site.
 pub const LOCAL_ROUTES: SetId = SetId(6);

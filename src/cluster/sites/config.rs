@@ -17,7 +17,7 @@ pub const MEMBERS_MAX: usize = 4000;
 /// The settings of a node's site.
 #[derive(Clone, Debug)]
 pub struct SiteConfig {
-    /// What the node says of itself when a connection opens.
+    /// The node's greeting when a connection opens.
     pub greeting: SiteGreeting,
     /// The nodes that acknowledgements wait for.
     pub wait_for: WaitFor,

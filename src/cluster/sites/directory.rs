@@ -11,11 +11,11 @@ use super::{SiteGreeting, SiteName};
 /// The entries of all nodes that have written one.
 pub type Directory = BTreeMap<ReplicaId, NodeEntry>;
 
-/// What other sites know of a node.
+/// The facts that other sites know of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeEntry {
     pub placement: Placement,
-    /// What it announces by gossip within its site, without the heads of its lanes.
+    /// The values that it announces by gossip within its site, without the heads of its lanes.
     pub announced: BTreeMap<String, String>,
     /// The lines that it holds, by their other ends.
     pub lines: BTreeMap<ReplicaId, LineEntry>,
@@ -23,7 +23,7 @@ pub struct NodeEntry {
     pub sees: BTreeMap<ReplicaId, Seen>,
 }
 
-/// Where a node is.
+/// A node's site and address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Placement {
     pub site: SiteName,
