@@ -73,8 +73,8 @@ pub async fn run(cluster: Arc<Cluster>, stream: SocketStream, dialled: bool) -> 
     }
     drop(socket);
     let Established { stream, sealer, opener, input, plain, hello, protocol, certificates } = established;
-    let (peer, link, received) =
-        cluster.handle_link_up(&{ own }.replica, &hello, protocol, dialled, certificates)?;
+    let (link, gossip) = cluster.admit_link(&own.replica, &hello, protocol, dialled, certificates)?;
+    let (peer, received) = cluster.handle_link_up(&{ own }.replica, &hello, &link, gossip)?;
     let (read, write) = stream.into_halves();
     let reader = Reader {
         cluster: &cluster,

@@ -134,17 +134,16 @@ impl Cluster {
         Ok((link, gossip))
     }
 
-    /// Handles a completed handshake within the site. Returns an error if the link is not wanted.
+    /// Handles a link that was [admitted](Cluster::admit_link). Returns an error if it is not wanted.
     pub(crate) fn handle_link_up(
         &self,
         me: &ReplicaId,
         hello: &Hello,
-        protocol: u16,
-        dialled: bool,
-        certificates: Box<[CertificateId]>,
-    ) -> Result<(Arc<Peer>, Arc<Link>, Received), LinkError> {
-        let (link, gossip) = self.admit_link(me, hello, protocol, dialled, certificates)?;
-        let (now, theirs, dialled_by) = (clock::now(), &hello.replica, &link.dialled_by);
+        link: &Arc<Link>,
+        gossip: Digest,
+    ) -> Result<(Arc<Peer>, Received), LinkError> {
+        let (now, theirs, dialled_by, protocol) =
+            (clock::now(), &hello.replica, &link.dialled_by, link.protocol);
         let received = hello.forwards_received.get(me).copied().unwrap_or(0);
         let lower = (&me.name).min(&theirs.name);
         let (peer, done) = self.with_replication(now, |replication| {
@@ -178,9 +177,9 @@ impl Cluster {
             Ok((peer, done))
         })?;
         confirm_all(done, now);
-        tracing::info!(peer = %theirs, dialled, protocol, "link up");
-        self.handle_met(hello, &link, now);
-        Ok((peer, link, self.streams.inbound().stream(theirs)))
+        tracing::info!(peer = %theirs, dialled = *dialled_by == me.name, protocol, "link up");
+        self.handle_met(hello, link, now);
+        Ok((peer, self.streams.inbound().stream(theirs)))
     }
 
     /// Handles a link or a line that is up.
