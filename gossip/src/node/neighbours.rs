@@ -39,8 +39,10 @@ impl Node {
     /// Returns the live members to which a link is needed and missing.
     pub fn missing_links(&self) -> Vec<ReplicaId> {
         let wanted: Vec<(&ReplicaId, &Member)> = match self.mesh.neighbours() {
-            None => self.members.iter().collect(),
-            Some(neighbours) => neighbours.iter().flat_map(|name| self.incarnations(name)).collect(),
+            Some(neighbours) if !self.line_holders.contains(&self.me.name) => {
+                neighbours.union(&self.line_holders).flat_map(|name| self.incarnations(name)).collect()
+            }
+            _ => self.members.iter().collect(),
         };
         let missing = wanted.into_iter().filter(|(replica, member)| {
             member.is_live() && member.far.is_none() && !self.links.contains_key(*replica)
