@@ -18,6 +18,7 @@ mod plot;
 #[allow(dead_code, reason = "other targets use it, too")]
 mod random;
 mod scenario;
+mod sites;
 mod traffic;
 mod world;
 

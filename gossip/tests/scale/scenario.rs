@@ -139,7 +139,7 @@ fn times(tracked: &[Tracked], nodes: usize) -> (Duration, Duration, Duration) {
 pub fn run(plan: &Plan) -> Figures {
     let full_mesh_up_to = plan.full_mesh_up_to;
     let config = Config { max_members: 2000, full_mesh_up_to, ..Config::default() };
-    let mut world = World::new(plan.nodes, plan.held_up, config);
+    let mut world = World::new(plan.nodes, 1, plan.held_up, config);
     let nodes = plan.nodes as f64;
 
     // All nodes open their links, and then each of them subscribes.

@@ -1,5 +1,7 @@
 //! The simulated cluster: real nodes, and a model of everything between them.
 
+mod lines;
+
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 use std::time::{Duration, Instant};
@@ -32,6 +34,7 @@ const GOSSIP_EVERY: Duration = Duration::from_millis(200);
 enum Happening {
     Tick { host: usize },
     Deliver { from: usize, to: usize, link: u64, message: Box<Message> },
+    Cross { from: usize, to: usize, line: u64, message: Box<Message> },
     PingRound { host: usize },
     DialRound { host: usize },
     Open { from: usize, to: usize },
@@ -109,11 +112,12 @@ pub struct World {
     /// The number of delayed messages in a million.
     held_up: usize,
     pub tracked: Vec<Tracked>,
+    pub lines: lines::Lines,
 }
 
 impl World {
-    /// Creates a cluster of `nodes` nodes that know each other and have no links yet.
-    pub fn new(nodes: usize, held_up: usize, config: Config) -> World {
+    /// Creates a cluster of `nodes` nodes that know each other and have no links yet. They go to the sites in turn.
+    pub fn new(nodes: usize, sites: usize, held_up: usize, config: Config) -> World {
         let mut world = World {
             hosts: Vec::new(),
             by_name: HashMap::new(),
@@ -126,11 +130,13 @@ impl World {
             config,
             held_up,
             tracked: Vec::new(),
+            lines: lines::Lines::new(sites),
         };
         for _ in 0..nodes {
             world.add_host();
         }
         for host in 0..nodes {
+            world.tell_of_sites(host);
             for about in (0..nodes).filter(|about| *about != host) {
                 world.observe(host, about, true);
             }
@@ -374,6 +380,7 @@ impl World {
                 handled.expect("nobody breaks the protocol");
                 self.carry_out(to);
             }
+            Happening::Cross { from, to, line, message } => self.cross(from, to, line, *message),
             Happening::PingRound { host } => self.ping_round(host),
             Happening::DialRound { host } => self.dial_round(host),
             Happening::Open { from, to } => self.open(from, to),
@@ -395,8 +402,12 @@ impl World {
     fn observe(&mut self, host: usize, about: usize, alive: bool) {
         let now = self.instant(host);
         let replica = self.hosts[about].node.me().clone();
-        let observation = Observation { replica, alive, status: Status::Running, heads: Vec::new() };
+        let observation =
+            Observation { replica: replica.clone(), alive, status: Status::Running, heads: Vec::new() };
         self.hosts[host].node.handle_observation(observation, now);
+        if self.lines.are_apart(host, about) {
+            self.hosts[host].node.set_far(&replica);
+        }
     }
 
     fn change(&mut self, host: usize, tracked: bool) {
@@ -497,6 +508,7 @@ impl World {
             let Some(to) = self.by_name.get(&peer.name).copied() else { continue };
             self.send(host, to, message);
         }
+        self.write_lines(host);
         let Some(due) = self.hosts[host].node.poll_timeout() else { return };
         let at = due.saturating_duration_since(self.epoch + self.hosts[host].ahead).max(self.now);
         if self.hosts[host].tick_at.is_none_or(|before| before > at) {
@@ -506,6 +518,9 @@ impl World {
     }
 
     fn send(&mut self, from: usize, to: usize, message: Message) {
+        if self.lines.are_apart(from, to) {
+            return self.send_across(from, to, message);
+        }
         let bytes = self.hosts[from].traffic.count(&message);
         self.hosts[to].received += bytes;
         let held_up = self.random.below(0..1_000_000) < self.held_up;
