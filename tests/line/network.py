@@ -33,6 +33,11 @@ class Site:
         for command in commands + [f"address add {address}/24 dev line" for address in self.addresses]:
             subprocess.check_call(["ip", *command.split()])
 
+    def force_congestion_control(self, name):
+        """Has all connections across the line use this one, whichever their programs ask for."""
+        self.enter()
+        subprocess.check_call(f"ip route add 10.77.0.0/25 dev line congctl lock {name}".split())
+
     def enter(self):
         """Has this thread open its next sockets and start its next processes here."""
         if LIBC.setns(self.namespace, CLONE_NEWNET):
