@@ -325,7 +325,8 @@ fn the_idle_line_of_a_site_carries_no_more_with_many_sites_around_a_hub() {
         let [few, many] = [2, crate::isolation::setting("HUB_SITES").unwrap_or(16) as usize].map(|sites| {
             let layout = Layout { sites, nat_from: 1, ..Layout::TWO };
             let script = &mut Script::with_layout(seed, 3 * sites, Some(layout), |_| {});
-            script.nodes.world.run(30_000);
+            // Each site tries the addresses of all others once.
+            script.nodes.world.run(60_000);
             idle_rate(script, 1)
         });
         println!("idle bytes a second: {few} with two sites, {many} with many");
