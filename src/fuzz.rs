@@ -40,6 +40,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("password_file", password_file),
     ("proxy_header", crate::net::proxy::fuzz),
     ("router", router),
+    ("rule", crate::rules::fuzz),
     ("session", crate::session::fuzz::fuzz),
     ("session_of_peer", crate::broker::handover::fuzz),
     ("text_file", crate::text_file::fuzz),

@@ -128,6 +128,11 @@ impl HttpClient {
         }
     }
 
+    /// Creates a client with its own authorities and certificate.
+    pub fn with_tls(config: ClientConfig) -> HttpClient {
+        HttpClient::with(HttpsConnectorBuilder::new().with_tls_config(config))
+    }
+
     fn with(connector: HttpsConnectorBuilder<WantsSchemes>) -> HttpClient {
         let mut builder = Client::builder(TokioExecutor::new());
         builder.pool_idle_timeout(IDLE_MAX).pool_timer(TokioTimer::new());
@@ -259,6 +264,11 @@ impl ServiceUrl {
         let is_loopback =
             host == "localhost" || host.parse().is_ok_and(|ip: std::net::IpAddr| ip.is_loopback());
         self.0.scheme_str() == Some("http") && !is_loopback
+    }
+
+    /// Returns the host with its port. The rest of an address may have secrets.
+    pub(crate) fn server(&self) -> &str {
+        self.0.authority().map_or("", |authority| authority.as_str())
     }
 
     /// Returns whether both addresses have the same scheme, host and port.

@@ -40,10 +40,12 @@
 //   node         a whole node: starts and stops the modules below, and shows its state to `admin`
 //   config       the settings of a node               admin    HTTP API, metrics and status page, over a view of a node
 //   bridge       a client of this node and of another broker        bench    clients that measure a broker
+//   sink         takes rows from their backlogs to databases, services and topics
 //   net          sockets: one accept loop, one driver for each connection
 //   broker       connects sessions, router and cluster, and decides the effects of each packet
 //   cluster      interest, links, and forwarding between nodes
 //   router       topic trie: local subscribers, and the nodes with subscribers for a filter
+//   rules        statements in SQL that make rows of messages and events
 //   session      the protocol state of one client
 //   backlog      messages that wait, mostly on disk                  store    the data on disk
 //   message      application messages        codec    bytes <-> packets
@@ -62,7 +64,7 @@
 //
 // `docs/architecture.md` has the glossary, and the ways of a publish, a subscription, a join and a reconnect.
 //
-// `session`, `router` and `codec` use no clock, socket, task or randomness: `now` is an argument.
+// `session`, `router`, `rules` and `codec` use no clock, socket, task or randomness: `now` is an argument.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
@@ -108,7 +110,11 @@ pub mod pki;
 #[doc(hidden)]
 pub mod router;
 #[doc(hidden)]
+pub mod rules;
+#[doc(hidden)]
 pub mod session;
+#[doc(hidden)]
+pub mod sink;
 #[doc(hidden)]
 pub mod sparse;
 #[doc(hidden)]

@@ -251,6 +251,22 @@ impl Message {
         application.to_message()
     }
 
+    /// Creates the message in which a backlog has the encoded row of a sink, since `now`.
+    pub(crate) fn of_row(row: Bytes, now: Instant) -> Message {
+        Message {
+            topic: SmolStr::new_static("row"),
+            payload: row,
+            qos: QoS::AtLeastOnce,
+            retain: false,
+            properties: None,
+            expires_at: None,
+            publish: None,
+            taken_at: Some(now),
+            on_disk: OnDisk::default(),
+            in_block: InBlock::default(),
+        }
+    }
+
     /// Returns the topic of the publish.
     pub fn topic(&self) -> &str {
         &self.topic

@@ -6,12 +6,13 @@ use std::process::Command;
 use serde_json::Value;
 
 /// Licences that ask for no more than a notice.
-const LICENCES: [&str; 10] = [
+const LICENCES: [&str; 11] = [
     "Apache-2.0",
     "Apache-2.0 WITH LLVM-exception",
     "BSD-2-Clause",
     "BSD-3-Clause",
     "BSL-1.0",
+    "CDLA-Permissive-2.0",
     "ISC",
     "MIT",
     "Unicode-3.0",
@@ -21,7 +22,7 @@ const LICENCES: [&str; 10] = [
 
 /// Crates in several versions, by the crate that needs the old one. A new one needs a reason: it costs time to build
 /// and bytes in the program.
-const SEVERAL_VERSIONS: [(&str, &[&str]); 5] = [
+const SEVERAL_VERSIONS: [(&str, &[&str]); 7] = [
     (
         "snow",
         &[
@@ -41,7 +42,9 @@ const SEVERAL_VERSIONS: [(&str, &[&str]); 5] = [
             "universal-hash",
         ],
     ),
-    ("chitchat", &["lru"]),
+    ("chitchat", &["lru", "zstd", "zstd-safe"]),
+    ("krafka", &["base64", "hmac", "rand", "rand_core", "socket2", "thiserror", "thiserror-impl"]),
+    ("tokio-postgres-rustls", &["const-oid", "der", "der_derive", "spki", "x509-cert"]),
     ("prometheus", &["linux-raw-sys", "lock_api", "parking_lot", "parking_lot_core", "rustix"]),
     ("postcard", &["embedded-io"]),
     ("derive macros", &["syn"]),

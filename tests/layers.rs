@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 26] = [
+const LAYERS: [&str; 28] = [
     "machine",
     "expiring_map",
     "log_throttle",
@@ -21,10 +21,12 @@ const LAYERS: [&str; 26] = [
     "store",
     "backlog",
     "session",
+    "rules",
     "router",
     "cluster",
     "broker",
     "net",
+    "sink",
     "bridge",
     "bench",
     "config",

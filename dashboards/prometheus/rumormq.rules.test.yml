@@ -218,3 +218,26 @@ tests:
             exp_annotations:
               summary: "More is published for the site plant than its line carries"
               description: Raise line_rate, or keep topics within their site with local_topics.
+
+  - name: a target is away, and then refuses rows
+    interval: 1m
+    input_series:
+      - {series: 'rumormq_sink_oldest_row_seconds{cluster="c", node="n1@h", sink="air"}', values: "0+60x10 0x10"}
+      - {series: 'rumormq_sink_dead_letters{cluster="c", node="n1@h", sink="air"}', values: "0x10 3x10"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RumorMQSinkBehind}
+      - {eval_time: 10m, alertname: RumorMQDeadLetters}
+      - eval_time: 10m
+        alertname: RumorMQSinkBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, sink: air}
+            exp_annotations:
+              summary: "Rows have waited for the sink air for 5 minutes"
+              description: Its target is away or too slow. `rumormq sinks` has the last error.
+      - eval_time: 15m
+        alertname: RumorMQDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, sink: air}
+            exp_annotations:
+              summary: "The sink air has dead letters"
+              description: Look at them with `rumormq sinks --show`, and then retry or discard them.

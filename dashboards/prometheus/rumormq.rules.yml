@@ -110,6 +110,23 @@ groups:
           description: >-
             Subscribers do not get all messages. docs/limits.md explains the reason.
 
+      - alert: RumorMQSinkBehind
+        expr: max by (cluster, sink) (rumormq_sink_oldest_row_seconds) > 300
+        labels:
+          severity: warning
+        annotations:
+          summary: "Rows have waited for the sink {{ $labels.sink }} for 5 minutes"
+          description: Its target is away or too slow. `rumormq sinks` has the last error.
+
+      - alert: RumorMQDeadLetters
+        expr: sum by (cluster, sink) (rumormq_sink_dead_letters) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The sink {{ $labels.sink }} has dead letters"
+          description: Look at them with `rumormq sinks --show`, and then retry or discard them.
+
       - alert: RumorMQGossipRestarted
         expr: increase(rumormq_gossip_restarts_total[15m]) > 0
         labels:

@@ -10,6 +10,7 @@ use axum::response::{IntoResponse, Response};
 
 use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
+use super::handlers::sinks;
 use super::handlers::{backlogs, backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
 use super::parameters::LimitParameter;
 use super::parameters::{
@@ -28,6 +29,7 @@ use super::view::{
     UsersPage,
 };
 use super::view::{ForgetRequest, ForgottenView};
+use super::view::{SinkActedView, SinkRequest, SinksView};
 use super::{LeaveRequest, NodeView, Readiness, status_page};
 use crate::machine::spawn_blocking;
 
@@ -196,6 +198,14 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .answers::<BacklogsView>(OK, "The backlogs."),
         ApiEndpoint::delete("/api/v1/backlogs/losses", "seeLosses", "Says that the node's losses are seen.", backlogs::see_losses)
             .answers::<SeenLossesView>(OK, "They are no longer shown."),
+        ApiEndpoint::get("/api/v1/sinks", "sinks", "The sinks with their backlogs and errors, and the rules.", sinks::list)
+            .query::<ScopeParameter>()
+            .answers::<SinksView>(OK, "The sinks and the rules."),
+        ApiEndpoint::post("/api/v1/sinks/{id}", "actOnSink", "Shows, retries or drops a sink's dead letters on all nodes.", sinks::act)
+            .in_path("id", "The name of the sink.")
+            .body::<SinkRequest>()
+            .answers::<SinkActedView>(OK, "It is done on all nodes but the missing ones.")
+            .refuses(NOT_FOUND, "There is no such sink."),
         ApiEndpoint::get("/api/v1/leave", "leaving", "How far a node is that is drained.", leaving::leaving)
             .answers::<LeavingView>(OK, "How far."),
         ApiEndpoint::post("/api/v1/leave", "leave", "Has the node leave its cluster for good, and end.", leaving::leave)

@@ -352,6 +352,10 @@ impl NodeView for FakeNode {
         LeavingView { node: cluster().node, drain: None }
     }
 
+    fn act_on_sink(&self, _: &str, _: super::view::SinkAction) -> Later<Option<super::view::SinkActedView>> {
+        Box::pin(async { Some(Default::default()) })
+    }
+
     fn forget(&self, node: &str) -> Result<Later<()>, ForgetRefused> {
         match node {
             "node1@h" => Err(ForgetRefused::Answers),

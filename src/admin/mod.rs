@@ -159,6 +159,18 @@ pub trait NodeView: Send + Sync + 'static {
         Box::pin(async { view::SitesView::default() })
     }
 
+    /// Returns the sinks and the rules, with the numbers of this node or of all.
+    fn sinks(&self, of_cluster: bool) -> Later<view::SinksView> {
+        let _ = of_cluster;
+        Box::pin(async { view::SinksView::default() })
+    }
+
+    /// Carries out an order for the dead letters of a sink on all nodes. Returns `None` if none has such a sink.
+    fn act_on_sink(&self, name: &str, action: view::SinkAction) -> Later<Option<view::SinkActedView>> {
+        let _ = (name, action);
+        Box::pin(async { None })
+    }
+
     /// Notes that an operator has seen the node's losses. Returns their number.
     fn note_losses_seen(&self) -> u64 {
         0

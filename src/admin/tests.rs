@@ -779,6 +779,7 @@ async fn answers_match_the_openapi_description() {
                 ("post", "/api/v1/publish") => ("", r#"{"topic": "a/x"}"#),
                 ("post", "/api/v1/backup") => ("", r#"{"list": "sessions"}"#),
                 ("post", "/api/v1/forget") => ("", r#"{"node": "node2@h"}"#),
+                ("post", "/api/v1/sinks/{id}") => ("", r#"{"action": "show"}"#),
                 ("post", "/api/v1/restore") => ("", "{}"),
                 _ => ("", ""),
             };

@@ -13,6 +13,7 @@ mod confirmed;
 mod events;
 mod leaving;
 mod publish;
+mod sinks;
 mod sites;
 mod slow;
 mod stats;
@@ -33,6 +34,7 @@ pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
+pub use sinks::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkRequest, SinkView, SinksView};
 pub use sites::{LineView, SiteView, SitesView};
 pub use slow::{SlowSubscriberView, SlowSubscribersPage};
 pub use stats::{NodeStats, PeerStats, StatsView};

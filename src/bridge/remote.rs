@@ -5,13 +5,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::ClientConfig;
 use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::config::{BridgeConfig, BridgeTls};
 use crate::machine::socket;
 use crate::net::packet_stream::Stream;
-use crate::pki::{FileError, files, tls_cryptography};
+use crate::pki::{ClientTlsError, FileError, client_config};
 
 /// The reason why a bridge cannot be set up. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]
@@ -82,19 +81,10 @@ fn connector(
         address: config.address.clone(),
         reason,
     };
-    let roots = files::authorities(&tls.ca_file, "tls_ca_file").map_err(pem)?;
-    let builder = ClientConfig::builder_with_provider(tls_cryptography())
-        .with_safe_default_protocol_versions()
-        .map_err(|error| unfit(error.to_string()))?
-        .with_root_certificates(roots);
-    let client = match &tls.identity {
-        None => builder.with_no_client_auth(),
-        Some((certificate, key)) => {
-            let chain = files::chain(certificate, "tls_certificate_file").map_err(pem)?;
-            let key = files::private_key(key, "tls_key_file").map_err(pem)?;
-            builder.with_client_auth_cert(chain, key).map_err(|error| unfit(error.to_string()))?
-        }
-    };
+    let client = client_config(Some(&tls.ca_file), tls.identity.as_ref()).map_err(|error| match error {
+        ClientTlsError::File(error) => pem(error),
+        ClientTlsError::Unfit(error) => unfit(error.to_string()),
+    })?;
     let host = config.address.rsplit_once(':').map_or(config.address.as_str(), |(host, _)| host);
     let host = host.trim_start_matches('[').trim_end_matches(']').to_owned();
     let name = ServerName::try_from(host).map_err(|error| unfit(error.to_string()))?;

@@ -37,6 +37,8 @@ pub struct BrokerContext {
     pub blocks: Arc<Blocks>,
     /// The runs that clients wait for.
     pub loads: LoadRequests,
+    /// The rules that make rows for sinks.
+    pub rules: super::RuleState,
 }
 
 impl BrokerContext {
@@ -54,6 +56,7 @@ impl BrokerContext {
             top_topics: TopTopics::default(),
             blocks: Arc::default(),
             loads: LoadRequests::default(),
+            rules: super::RuleState::new(),
         }
     }
 

@@ -11,6 +11,7 @@
 //! | [`subscribe`] | [`Routing`] | adds and removes subscriptions |
 //! | [`shared`] | [`ShareGroups`] | gives each message of a shared subscription to one member |
 //! | [`retained`] | [`RetainedMessages`] | keeps retained messages, and sends them to new subscriptions |
+//! | `rules` | [`RuleState`], in [`BrokerContext`] | makes rows of messages and events, and keeps them for the sinks |
 //! | [`sessions`] | [`Sessions`] | has the sessions of this node, and their timers |
 //! | [`client`] | [`client::Client`] | has one session behind its lock, and writes its output |
 //! | `backlogs` | in [`BrokerContext`] | keeps the queues of sessions within the budgets, and mostly out of memory |
@@ -35,6 +36,7 @@ pub mod observe;
 pub mod persistence;
 pub mod publish;
 pub mod retained;
+mod rules;
 pub mod sessions;
 pub mod shared;
 pub mod subscribe;
@@ -62,6 +64,7 @@ pub use persistence::{
 pub use publish::{Delayed, NotPublished, Published, RewriteRule, RouteBarrier, TopicResolver, Unpublished};
 use publish::{Rewrite, Subscriber};
 pub use retained::RetainedMessages;
+pub use rules::{RuleState, StoredRow};
 pub use sessions::{ClientSummary, ConnectionRecord, Kick, Sessions};
 pub use shared::ShareGroups;
 pub use subscribe::{AutoSubscription, Routing};

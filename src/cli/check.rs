@@ -7,15 +7,20 @@ use clap::Args;
 use serde::Serialize;
 use tracing::level_filters::LevelFilter;
 
+use super::client::runtime;
 use super::failure::Failure;
 use super::given::Given;
 use super::logging;
 use super::permissions::{self, PermissionQuestion};
 use super::remote::ask::print;
 use super::table::TextTable;
+use super::table::printable;
+use crate::config::Config;
 use crate::config::{LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
 use crate::node::unusable_files;
+use crate::sink;
 use crate::store::{self, StoreError};
+use futures_util::future::join_all;
 
 /// Arguments of `rumormq check`: the same settings as those of `rumormq run`.
 #[derive(Debug, Args)]
@@ -26,6 +31,9 @@ pub(super) struct Check {
     /// Print a configuration file with every setting as a comment, with its default and its meaning
     #[arg(long)]
     print_default: bool,
+    /// Also connect to the targets of the sinks; no row is written
+    #[arg(long)]
+    sinks: bool,
     #[command(flatten)]
     question: PermissionQuestion,
     #[command(flatten)]
@@ -75,6 +83,9 @@ impl Check {
         if errors.is_empty() {
             errors.extend(resolution.config.data_dir.iter().flat_map(|path| damage_in(path)));
         }
+        if errors.is_empty() && self.sinks {
+            errors.extend(try_targets(&resolution.config)?);
+        }
         if resolution.errors.is_empty() {
             for advice in resolution.config.doubts() {
                 tracing::warn!("{advice}");
@@ -93,6 +104,13 @@ impl Check {
         }
         if report.valid { Ok(()) } else { Err(Failure::Usage(report.errors.join("\n"))) }
     }
+}
+
+/// Connects to the targets that the node would write to. Returns their failures.
+fn try_targets(config: &Config) -> Result<Vec<String>, Failure> {
+    let own = config.sink.iter().filter(|sink| sink.is_reached_from(&config.site));
+    let results = runtime()?.block_on(async { join_all(own.map(sink::try_target)).await });
+    Ok(results.into_iter().filter_map(Result::err).map(|failure| printable(&failure)).collect())
 }
 
 /// Reads all of a data directory, if it exists and no node uses it. Returns the damage that it has.

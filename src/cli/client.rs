@@ -233,7 +233,7 @@ impl Read for AnswerStream {
 }
 
 /// Returns the runtime for requests. It is never dropped, because that would wait for a name lookup that hangs.
-fn runtime() -> Result<&'static Runtime, Failure> {
+pub(super) fn runtime() -> Result<&'static Runtime, Failure> {
     static RUNTIME: LazyLock<io::Result<Runtime>> =
         LazyLock::new(|| Builder::new_current_thread().enable_all().build());
     RUNTIME.as_ref().map_err(|error| Failure::System("cannot send requests", error.kind().into()))

@@ -23,6 +23,7 @@ mod open_files;
 mod passwd;
 mod permissions;
 mod remote;
+mod rules;
 mod run;
 mod table;
 mod top;
@@ -50,6 +51,8 @@ fn execute() -> ExitCode {
         Command::Subscriptions(subscriptions) => subscriptions.execute(),
         Command::Sites(sites) => sites.execute(),
         Command::Backlogs(backlogs) => backlogs.execute(),
+        Command::Sinks(sinks) => sinks.execute(),
+        Command::Rules(rules) => rules.execute(),
         Command::Slow(slow) => slow.execute(),
         Command::Topics(topics) => topics.execute(),
         Command::Kick(kick) => kick.execute(),
@@ -114,6 +117,10 @@ enum Command {
     Sites(remote::sites::Sites),
     /// List who has how many messages waiting on a node
     Backlogs(remote::backlogs::Backlogs),
+    /// List the sinks and the rules; show, retry or drop dead letters
+    Sinks(remote::sinks::SinksArgs),
+    /// Try the statement of a rule
+    Rules(rules::RulesArgs),
     /// List the clients that are slow to acknowledge messages
     Slow(remote::slow::Slow),
     /// Count publishes by topic

@@ -49,7 +49,7 @@ use host::Host;
 pub(crate) use line::fuzz as fuzz_line;
 pub use membership::Peer;
 use observe::AdminRpc;
-pub use observe::{Answered, Answerer, Unanswered};
+pub use observe::{Answered, Answerer, IncomingCall, Unanswered};
 pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Retained, Sets, state_label};
 use shared::SharedCopies;
 

@@ -65,7 +65,7 @@ impl Config {
         let lists = LISTS.iter().filter(|list| (list.show)(self) != (list.show)(new)).map(|list| Change {
             key: format!("[[{}]]", list.name),
             values: None,
-            counts: Counts::Restart,
+            counts: if matches!(list.name, "rule" | "sink") { Counts::Now } else { Counts::Restart },
         });
         settings.chain(lists).chain(self.changes_on_listeners(new)).collect()
     }
@@ -86,7 +86,7 @@ impl Config {
 
     /// Returns this configuration with all changes of `new` that can take effect without a restart.
     pub fn adopting(&self, new: &Config) -> Config {
-        let mut adopting = self.clone();
+        let mut adopting = Config { rule: new.rule.clone(), sink: new.sink.clone(), ..self.clone() };
         for setting in SETTINGS.iter().filter(|setting| setting.counts() != Counts::Restart) {
             setting.copy(new, &mut adopting);
         }

@@ -46,8 +46,8 @@ pub fn default_file() -> String {
     file += "\n";
     comment(
         &mut file,
-        "Lists of tables follow below all sections. By default there are none: see docs/clients.md, docs/extensions.md and \
-         docs/bridges.md.",
+        "Lists of tables follow below all sections. By default there are none: see docs/clients.md, docs/extensions.md, \
+         docs/bridges.md, docs/rules.md and docs/sinks.md.",
     );
     for list in LISTS {
         comment(&mut file, &format!("[[{}]] with the keys {}.", list.name, (list.keys)().join(", ")));

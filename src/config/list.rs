@@ -72,6 +72,20 @@ pub(super) const LISTS: &[List] = &[
         read: |config, table| push(&mut config.bridge, table),
         example: &[],
     },
+    List {
+        name: "rule",
+        keys: keys_of::<crate::rules::RuleConfig>,
+        show: |config| format!("{:?}", config.rule),
+        read: |config, table| push(&mut config.rule, table),
+        example: &[],
+    },
+    List {
+        name: "sink",
+        keys: keys_of::<crate::sink::SinkConfig>,
+        show: |config| format!("{:?}", config.sink),
+        read: |config, table| push(&mut config.sink, table),
+        example: &[],
+    },
 ];
 
 fn push<T: DeserializeOwned>(list: &mut Vec<T>, table: Spanned<DeValue<'_>>) -> Result<(), Mistake> {

@@ -72,7 +72,9 @@ pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::ClientCertificates;
 pub use crate::router::Strategy;
+pub use crate::rules::RuleConfig;
 pub use crate::session::SessionLimits;
+pub use crate::sink::SinkConfig;
 pub use crate::store::Fsync;
 pub use crate::topic::TopicFilter;
 
@@ -342,6 +344,10 @@ pub struct Config {
     /// The bridges that this node runs. If another node has the same bridge, both run, and messages that both forward
     /// arrive twice.
     pub bridge: Vec<BridgeConfig>,
+    /// The rules that make rows of this node's publishes and events. Give all nodes the same.
+    pub rule: Vec<RuleConfig>,
+    /// The sinks to which rules send their rows.
+    pub sink: Vec<SinkConfig>,
 
     /// The least severe events that are logged: `off`, `error`, `warn`, `info`, `debug` or `trace`. `info` adds starts,
     /// stops and changes of membership, `debug` a line for each connection, and `trace` more. Modules may have their
@@ -437,6 +443,8 @@ impl Default for Config {
             limits: Limits::default(),
             extras: Extras::default(),
             bridge: Vec::new(),
+            rule: Vec::new(),
+            sink: Vec::new(),
             log_level: LevelFilter::INFO.into(),
             log_format: LogFormat::Text,
         }

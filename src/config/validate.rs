@@ -1,6 +1,9 @@
 //! Checks a configuration for settings that are unsafe by accident or cannot work.
 
+use std::collections::BTreeSet;
+
 use super::{Authenticator, ClientListener, Config, ConfigError, Origin, SETTINGS, advertised};
+use crate::rules::nearest;
 
 impl Config {
     /// Checks every field, and whether the fields fit together. Returns the first error.
@@ -89,6 +92,7 @@ impl Config {
                 found.push(field("bridge", format!("two bridges are called {:?}", bridge.name)));
             }
         }
+        found.extend(self.mistakes_in_rules());
         let name = match self.node_name() {
             Ok(name) => name,
             Err(error) => {
@@ -104,6 +108,29 @@ impl Config {
             if advertised(explicit.as_ref(), &name, bound).is_none() {
                 let host = name.host().to_owned();
                 found.push(ConfigError::NothingToAdvertise { listener, bound, host });
+            }
+        }
+        found
+    }
+
+    /// Returns the names of rules and sinks that are there twice, and those of sinks that are missing.
+    fn mistakes_in_rules(&self) -> Vec<ConfigError> {
+        let (mut found, mut sinks, mut rules) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+        for sink in self.sink.iter().filter(|sink| !sinks.insert(sink.name.as_str())) {
+            found.push(field("sink", format!("two sinks are called {:?}: rename one", sink.name)));
+        }
+        for rule in &self.rule {
+            if !rules.insert(&rule.name) {
+                found.push(field("rule", format!("two rules are called {:?}: rename one", rule.name)));
+            }
+            for sink in rule.to.iter().filter(|sink| !sinks.contains(sink.as_str())) {
+                let known = nearest(sink, sinks.iter().copied());
+                let advice =
+                    known.map_or("add a [[sink]]".to_owned(), |known| format!("did you mean {known:?}?"));
+                found.push(field(
+                    "rule",
+                    format!("rule {} goes to {sink:?}, which is no sink: {advice}", rule.name),
+                ));
             }
         }
         found

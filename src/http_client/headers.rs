@@ -60,6 +60,20 @@ fn header(line: &str) -> Option<(HeaderName, HeaderValue)> {
     Some((name.trim().parse().ok()?, value))
 }
 
+#[doc(hidden)]
+impl From<HeaderMap> for ServiceHeaders {
+    fn from(headers: HeaderMap) -> ServiceHeaders {
+        ServiceHeaders(headers)
+    }
+}
+
+#[doc(hidden)]
+impl From<ServiceHeaders> for HeaderMap {
+    fn from(headers: ServiceHeaders) -> HeaderMap {
+        headers.0
+    }
+}
+
 impl fmt::Debug for ServiceHeaders {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("ServiceHeaders")

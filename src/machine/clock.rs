@@ -28,6 +28,11 @@ pub fn wall() -> SystemTime {
     simulated().map_or_else(SystemTime::now, |machine| machine.wall_clock())
 }
 
+/// Returns the time of the wall clock in nanoseconds since 1970.
+pub fn wall_ns() -> u64 {
+    wall().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |time| time.as_nanos() as u64)
+}
+
 /// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
 /// clock.
 #[derive(Clone, Copy, Debug)]

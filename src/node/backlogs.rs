@@ -7,9 +7,10 @@ use crate::backlog::BacklogSize;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::machine::clock::Clocks;
+use crate::sink::Sinks;
 
 /// Returns the budgets, the losses and the `limit` largest backlogs. Unless that is 0, it reads each session briefly.
-pub(super) fn list(broker: &Broker, cluster: &Cluster, limit: usize) -> BacklogsView {
+pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usize) -> BacklogsView {
     let (blocks, clocks, mut backlogs) = (&broker.context.blocks, Clocks::read(), Vec::new());
     let mut add = |kind, receiver: &str, connected, BacklogSize { messages, bytes, oldest }| {
         if messages > 0 {
@@ -51,7 +52,12 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, limit: usize) -> Backlogs
             .collect()
     });
     for (share, size) in groups {
-        add(ReceiverKind::Group, &share.to_string(), broker.shares.has_connected(&share), size);
+        match share.share {
+            Some(_) => {
+                add(ReceiverKind::Group, &share.to_string(), broker.shares.has_connected(&share), size)
+            }
+            None => add(ReceiverKind::Sink, &share.to_string(), sinks.is_taking(&share), size),
+        }
     }
     keep_largest(&mut backlogs, limit);
     let (usage, budget, unseen) = (blocks.usage(), blocks.budget(), blocks.losses.unseen());

@@ -19,6 +19,7 @@ mod pause;
 mod preflight;
 mod reload;
 mod saver;
+mod sinks;
 mod slow;
 mod sorted_pages;
 mod stats;
@@ -54,6 +55,7 @@ use crate::machine::{clock, socket, spawn_blocking};
 pub use crate::message::Message;
 use crate::net::tls::TlsError;
 use crate::net::{Admission, TrustedProxies};
+use crate::sink::Sinks;
 use crate::store::{Fsync, StoreError, StoredIdentity};
 use crate::topic::Topic;
 use authentication::AuthenticationServices;
@@ -206,6 +208,7 @@ pub struct Node {
     drain: JoinHandle<()>,
     listening: Vec<JoinHandle<()>>,
     bridges: Bridges,
+    sinks: Arc<Sinks>,
     identity_writer: Option<IdentityWriter>,
     saver: Option<Saver>,
     tasks: Vec<JoinHandle<()>>,
@@ -216,6 +219,7 @@ impl Node {
     /// `join_grace` for one.
     pub async fn start(config: Config) -> Result<Node, StartError> {
         config.validate()?;
+        preflight::check_sinks(&config)?;
         let in_force = tokio::sync::Mutex::new(config.clone());
         let name = config.node_name()?;
         let bind =
@@ -270,7 +274,10 @@ impl Node {
             .with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
         let departure = Arc::new(NodeExit::new(plan));
-        let view = Arc::new(View::new(broker.clone(), cluster.clone(), departure.clone(), tls_files));
+        let (sinks, serving) = Sinks::new(broker.clone(), cluster.clone());
+        sinks.replace(&config.rule, &config.sink);
+        let view =
+            Arc::new(View::new(broker.clone(), cluster.clone(), sinks.clone(), departure.clone(), tls_files));
         let drain = DrainDriver {
             broker: broker.clone(),
             cluster: cluster.clone(),
@@ -286,6 +293,7 @@ impl Node {
         let http_server = http.spawn(view.clone(), guard.clone());
         let tasks = vec![
             tokio::spawn(tick(broker.clone())),
+            tokio::spawn(serving),
             tokio::spawn(paging::load_runs(broker.clone())),
             tokio::spawn(paging::serve_groups(broker.clone(), cluster.clone())),
             tokio::spawn({
@@ -326,6 +334,7 @@ impl Node {
             drain: tokio::spawn(drain.run()),
             listening,
             bridges,
+            sinks,
             identity_writer,
             saver,
             tasks,
@@ -501,7 +510,7 @@ impl Node {
         }
     }
 
-    /// Tells the other nodes not to wait for this one, and disconnects the clients.
+    /// Tells the other nodes not to wait for this one, disconnects the clients, and ends the sinks.
     async fn say_goodbye(&mut self, why: Close) {
         self.departure.begin_end();
         self.cluster.ask_for_all_topics();
@@ -516,6 +525,7 @@ impl Node {
         while self.broker.context.metrics.connections.get() > 0 && clock::now() < deadline {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
+        self.sinks.stop().await;
     }
 }
 
@@ -523,6 +533,7 @@ impl Drop for Node {
     fn drop(&mut self) {
         self.listening.iter().for_each(JoinHandle::abort);
         self.tasks.iter().chain([&self.drain]).for_each(JoinHandle::abort);
+        self.sinks.abort();
         self.cluster.transport.abort();
     }
 }

@@ -8,6 +8,8 @@ use crate::bridge;
 use crate::broker::Broker;
 use crate::cluster::link::LinkTls;
 use crate::config::Config;
+use crate::config::{ConfigError, Origin};
+use crate::sink;
 
 /// Reads the certificates, keys and passwords that a valid configuration names. Returns the errors that would keep a
 /// node from starting.
@@ -21,7 +23,15 @@ pub fn unusable_files(config: &Config) -> Vec<StartError> {
     let mut unusable: Vec<StartError> = checks.iter().filter_map(|check| check().err()).collect();
     unusable
         .extend(config.bridge.iter().filter_map(|config| bridge::check(config).err()).map(StartError::from));
+    unusable.extend(check_sinks(config).err().map(StartError::from));
     unusable
+}
+
+/// Reads the secrets and certificates of the sinks whose targets this node writes to.
+pub(super) fn check_sinks(config: &Config) -> Result<(), ConfigError> {
+    let mut own = config.sink.iter().filter(|sink| sink.is_reached_from(&config.site));
+    own.try_for_each(sink::check_files)
+        .map_err(|reason| ConfigError::Value { origin: Origin::Field("sink"), reason })
 }
 
 /// Logs the probable mistakes in a valid configuration of this broker, and what its key file was taken for.

@@ -11,7 +11,7 @@ use crate::machine::spawn_blocking;
 
 impl Node {
     /// Applies all settings of a configuration that may change on a running node: certificates, cookies, users and
-    /// rules, limits, and the tokens of the HTTP API. Files are read again even if their names are the same. Returns
+    /// rules, limits, sinks with their rules, and the tokens of the HTTP API. Files are read again even if their names are the same. Returns
     /// all differences from the previous configuration, including those that need a restart.
     ///
     /// # Errors
@@ -28,6 +28,7 @@ impl Node {
         let listeners = next.clone();
         // Deriving keys is slow on purpose, and files may be slow.
         let read = spawn_blocking(move || {
+            preflight::check_sinks(&listeners)?;
             let files = TlsFilesInUse::read(&listeners);
             let links = link_files.map(|files| LinkTls::load(&files, &me)).transpose()?;
             let clients = ListenerTls::read(&listeners)?;
@@ -53,6 +54,7 @@ impl Node {
                  nodes the new cookie as the second one before it is the only one"
             );
         }
+        self.sinks.replace(&next.rule, &next.sink);
         self.guard.replace(next.http_token.clone(), next.http_read_token.clone());
         self.broker.context.replace_limits(next.limits.clone());
         self.broker.context.replace_listener_limits(listeners::limits(&next));

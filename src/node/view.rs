@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use super::clients::{self, ClientPages};
 use super::departure::NodeExit;
 use super::members::{link_of, sites, state_of};
+use super::sinks;
 use super::stats::Stats;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
@@ -24,6 +25,7 @@ use crate::admin::view::{
     RetainedPage, RetainedView, RouteView, RoutesPage, SetView, SlowSubscribersPage, SubscriptionsPage,
     TargetGroup, UserView, UsersPage,
 };
+use crate::admin::view::{SinkActedView, SinkAction, SinksView};
 use crate::admin::{
     Answers, ClientsQuery, FirstEntries, ForgetRefused, Later, LeaveRefused, LeaveRequest, NodeView,
     PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, answer,
@@ -38,6 +40,7 @@ use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
 use crate::observation::trace::{Order, Part as TracePart, TracerFull};
 use crate::router::{MatchingFilter, MemberCount, PeerIndex};
+use crate::sink::Sinks;
 use crate::topic::Topic;
 
 /// If the node is further behind than this, clients should not be sent to it.
@@ -47,6 +50,7 @@ const BEHIND_MAX: Duration = Duration::from_secs(10);
 pub struct View {
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
+    sinks: Arc<Sinks>,
     ready: AtomicBool,
     departure: Arc<NodeExit>,
     stats: Stats,
@@ -60,11 +64,21 @@ impl View {
     pub(super) fn new(
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
+        sinks: Arc<Sinks>,
         departure: Arc<NodeExit>,
         tls_files: TlsFilesInUse,
     ) -> View {
         let (ready, stats, client_pages) = (AtomicBool::new(false), Stats::new(), ClientPages::default());
-        View { broker, cluster, ready, departure, stats, client_pages, tls_files: Mutex::new(tls_files) }
+        View {
+            broker,
+            cluster,
+            sinks,
+            ready,
+            departure,
+            stats,
+            client_pages,
+            tls_files: Mutex::new(tls_files),
+        }
     }
 
     /// Notes which node has a copy of these clients' sessions.
@@ -73,6 +87,10 @@ impl View {
         for client in clients.iter_mut().filter(|client| client.session_expiry_secs > 0) {
             client.copy.clone_from(&copy);
         }
+    }
+
+    fn own_sinks(&self) -> SinksView {
+        sinks::of_node(&self.sinks, &self.broker, &self.name())
     }
 
     /// Notes that clients may connect.
@@ -85,6 +103,11 @@ impl Answerer for View {
     fn answer(&self, question: &[u8], max: usize) -> Vec<u8> {
         match question {
             sites::QUESTION => serde_json::to_vec(&sites::of_node(&self.cluster)).unwrap_or_default(),
+            sinks::QUESTION => serde_json::to_vec(&self.own_sinks()).unwrap_or_default(),
+            _ if let Some(Ok(order)) = question.strip_prefix(sinks::ORDER).map(serde_json::from_slice) => {
+                let acted = tokio::runtime::Handle::current().block_on(sinks::act_here(&self.sinks, &order));
+                serde_json::to_vec(&acted).unwrap_or_default()
+            }
             _ => answer(self, question, max),
         }
     }
@@ -264,12 +287,22 @@ impl NodeView for View {
     }
 
     fn backlogs(&self, limit: usize) -> BacklogsView {
-        super::backlogs::list(&self.broker, &self.cluster, limit)
+        super::backlogs::list(&self.broker, &self.cluster, &self.sinks, limit)
     }
 
     fn sites(&self) -> Later<SitesView> {
         let cluster = self.cluster.clone();
         Box::pin(async move { sites::of_site(&cluster).await })
+    }
+
+    fn sinks(&self, of_cluster: bool) -> Later<SinksView> {
+        let (own, cluster) = (self.own_sinks(), self.cluster.clone());
+        Box::pin(async move { if of_cluster { sinks::of_cluster(own, &cluster).await } else { own } })
+    }
+
+    fn act_on_sink(&self, name: &str, action: SinkAction) -> Later<Option<SinkActedView>> {
+        let (all, cluster, order) = (self.sinks.clone(), self.cluster.clone(), (name.to_owned(), action));
+        Box::pin(async move { sinks::act(&all, &cluster, order).await })
     }
 
     fn note_losses_seen(&self) -> u64 {
@@ -350,7 +383,7 @@ impl NodeView for View {
     }
 
     fn metrics(&self) -> String {
-        metrics::render(&self.broker, &self.cluster, &self.tls_files)
+        metrics::render(&self.broker, &self.cluster, &self.own_sinks(), &self.tls_files)
     }
 
     fn targets(&self) -> Vec<TargetGroup> {

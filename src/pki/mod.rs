@@ -9,11 +9,13 @@ pub mod public_key;
 pub mod revocation;
 
 mod chain;
+mod client;
 mod handshake_failure;
 mod pem;
 
 use std::sync::Arc;
 
+pub use client::{ClientTlsError, client_config};
 pub use files::FileError;
 pub use handshake_failure::explain;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};

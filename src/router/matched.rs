@@ -12,6 +12,7 @@ use super::stamp::CacheStamp;
 use super::subscribers::SubscriberMap;
 use super::{MatchOptions, SubscriberKey};
 use crate::codec::packet::QoS;
+use crate::rules::Rule;
 
 /// All receivers of a publish to a topic.
 #[derive(Clone, Debug)]
@@ -22,14 +23,16 @@ pub struct Match<S> {
     pub peers: PeerSet,
     /// The groups of matching shared subscriptions, in no order. Each group gets one copy.
     pub groups: Box<[Arc<ShareGroup<S>>]>,
+    /// The rules that run on the topic.
+    pub rules: Box<[Arc<Rule>]>,
     pub(super) stamp: CacheStamp,
 }
 
 impl<S> Match<S> {
-    /// Returns whether the topic has no subscriber on any node.
+    /// Returns whether the topic has no subscriber on any node, and no rule.
     #[inline]
     pub fn is_empty(&self) -> bool {
-        self.locals.is_empty() && self.peers.is_empty() && self.groups.is_empty()
+        self.locals.is_empty() && self.peers.is_empty() && self.groups.is_empty() && self.rules.is_empty()
     }
 }
 
@@ -98,6 +101,7 @@ impl<S> Match<S> {
             |local: &Local<S>| if local.identifiers.spilled() { local.identifiers.len() * 4 } else { 0 };
         let lists = size_of_val(&*self.locals)
             + size_of_val(&*self.groups)
+            + size_of_val(&*self.rules)
             + self.peers.len() * size_of::<super::PeerIndex>();
         size_of::<Self>() + lists + self.locals.iter().map(spilled).sum::<usize>()
     }
@@ -147,7 +151,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
         }
     }
 
-    pub(super) fn finish(self, stamp: CacheStamp) -> Match<S> {
+    pub(super) fn finish(self, rules: Box<[Arc<Rule>]>, stamp: CacheStamp) -> Match<S> {
         let locals = self.locals.into_list().into_iter().map(|(subscriber, options)| Local {
             subscriber,
             qos: options.qos,
@@ -155,7 +159,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
             restricted: options.restricted,
             identifiers: options.identifiers,
         });
-        Match { locals: locals.collect(), peers: self.peers, groups: self.groups.into(), stamp }
+        Match { locals: locals.collect(), peers: self.peers, groups: self.groups.into(), rules, stamp }
     }
 }
 

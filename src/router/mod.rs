@@ -31,6 +31,7 @@ pub use retained::{RetainedSlot, RetainedTrie, Search};
 pub use share::{Choice, MemberCount, PeerMembers, ShareGroup, ShareMember, ShareTarget, Strategy};
 
 use crate::codec::packet::QoS;
+use crate::rules::RuleSet;
 use crate::topic::level_hash::{LevelHasher, Prefixes};
 use crate::topic::level_tree::NodeId;
 use crate::topic::{ShareName, Topic, TopicFilter};
@@ -71,6 +72,9 @@ pub struct Router<S> {
     shards: Box<[Shard<S>]>,
     /// Number of filters that begin with `$`.
     system_filters: AtomicUsize,
+    rules: RwLock<Arc<RuleSet>>,
+    /// The number of the rules' filters, and of those that begin with `$`. They are written like a shard's number.
+    rule_filters: (AtomicUsize, AtomicUsize),
 }
 
 /// A part of the trie. Readers write to its lock word, so it has its own cache lines.
@@ -103,6 +107,8 @@ impl<S> Default for Router<S> {
             stamps: Stamps::default(),
             shards: (0..=LITERAL_SHARDS).map(|_| Shard::default()).collect(),
             system_filters: AtomicUsize::new(0),
+            rules: RwLock::default(),
+            rule_filters: Default::default(),
         }
     }
 }
@@ -249,7 +255,20 @@ impl<S: SubscriberKey> Router<S> {
         let stamp = self.stamps.stamp(&prefixes);
         let mut collector = Collector::new(publisher);
         self.visit_matching(topic, &prefixes, |_, _, entry| collector.add(entry));
-        collector.finish(stamp)
+        let has_rules = self.rule_filters.0.load(Ordering::Acquire) > 0;
+        collector.finish(if has_rules { self.rules.read().of_topic(topic) } else { Box::default() }, stamp)
+    }
+
+    /// Replaces the rules that matches name.
+    pub fn replace_rules(&self, set: Arc<RuleSet>) {
+        let mut rules = self.rules.write();
+        let filters = || set.all().iter().flat_map(|rule| &rule.statement.filters);
+        self.rule_filters.0.store(filters().count(), Ordering::Release);
+        self.rule_filters
+            .1
+            .store(filters().filter(|it| it.as_str().starts_with('$')).count(), Ordering::Release);
+        *rules = set;
+        self.stamps.raise(self.locate(&TopicFilter::everything()).prefix);
     }
 
     /// Returns the filters that match this topic, with their subscribers and peers, in no order.
@@ -280,10 +299,10 @@ impl<S: SubscriberKey> Router<S> {
         self.shards.iter().map(|shard| shard.filters.load(Ordering::Relaxed)).sum()
     }
 
-    /// Returns whether a subscriber or a peer wants topics that begin with `$`. This reads only one counter.
+    /// Returns whether a subscriber, a peer or a rule wants topics that begin with `$`. This reads only two counters.
     #[inline]
     pub fn has_system_filters(&self) -> bool {
-        self.system_filters.load(Ordering::Acquire) > 0
+        self.system_filters.load(Ordering::Acquire) > 0 || self.rule_filters.1.load(Ordering::Acquire) > 0
     }
 
     /// Visits the trie, the node and the entry of every filter that matches.

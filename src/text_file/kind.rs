@@ -60,6 +60,8 @@ impl Kind {
     pub const BACKUP_PAGE: Kind = Kind::new("a page of a backup", 512 * MIB).with("values", ",", 10_000_000);
     /// A password or a command on standard input, or the first line of a backup.
     pub const LINE: Kind = Kind::new("such a line", MIB);
+    /// The payload of a message.
+    pub const PAYLOAD: Kind = Kind::new("a payload", 16 * MIB);
 
     const fn new(name: &'static str, max_len: usize) -> Kind {
         Kind { name, max_len, max_line_len: usize::MAX, entries: None }

@@ -3,11 +3,12 @@
 mod broker;
 mod cluster;
 mod convergence;
+mod sinks;
 mod sites;
 
 /// All dashboards.
 pub const DASHBOARDS: &[Dashboard] =
-    &[convergence::DASHBOARD, cluster::DASHBOARD, broker::DASHBOARD, sites::DASHBOARD];
+    &[convergence::DASHBOARD, cluster::DASHBOARD, broker::DASHBOARD, sites::DASHBOARD, sinks::DASHBOARD];
 
 /// A page of panels.
 pub struct Dashboard {

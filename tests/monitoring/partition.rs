@@ -127,8 +127,11 @@ impl View {
 
     fn every_expression_has_data(&self) {
         let Moments { before, during, after, relayed, .. } = self.moments;
-        // This cluster has no sites.
-        for panel in DASHBOARDS.iter().filter(|it| it.name != "sites").flat_map(|dashboard| dashboard.panels)
+        // This cluster has no sites and no sinks.
+        for panel in DASHBOARDS
+            .iter()
+            .filter(|it| !["sites", "sinks"].contains(&it.name))
+            .flat_map(|dashboard| dashboard.panels)
         {
             for query in panel.queries {
                 let expression = self.fill_in(&query.expression());
@@ -239,8 +242,8 @@ impl View {
         for rule in &rules {
             assert_eq!(rule["health"], "ok", "{rule}");
             let expression = rule["query"].as_str().expect("a query");
-            if expression.contains("rumormq_site_backlog") {
-                continue; // This cluster has no sites.
+            if expression.contains("rumormq_site_backlog") || expression.contains("rumormq_sink_") {
+                continue; // This cluster has no sites and no sinks.
             }
             // Without the comparison, the expression always has a value.
             let bound = [" > ", " < ", " == ", " != "].iter().find_map(|sign| expression.split_once(sign));

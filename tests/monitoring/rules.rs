@@ -53,7 +53,12 @@ fn names(text: &str) -> BTreeSet<String> {
 fn the_metrics_of_panels_and_alerts_exist() {
     let authority = Authority::new();
     let identity = authority.server();
-    let nodes = processes::start_cluster_with(2, |launch| with_tls(launch, &identity));
+    let file = identity.key.with_file_name("sink.toml");
+    fs::write(&file, "[[sink]]\nname = 's'\ntopics = ['a']\nrepublish = 'b'\n")
+        .expect("a writable directory");
+    let config = file.to_string_lossy();
+    let nodes =
+        processes::start_cluster_with(2, |launch| with_tls(launch, &identity).flag("--config", &config));
     let _far = processes::Launch::new("far").flag("--site", "plant").join(nodes[0].cluster_addr()).start();
     processes::awaits("the site is known", processes::PATIENCE, || {
         nodes[0].page("/metrics").contains("rumormq_site_up")

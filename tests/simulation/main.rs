@@ -11,7 +11,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`rules`], [`sites`] and [`timers`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`rules`], [`sinks`], [`sites`] and [`timers`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -33,6 +33,7 @@ mod rules;
 mod scenario;
 mod script;
 mod search;
+mod sinks;
 mod sites;
 mod timers;
 mod world;

@@ -7,6 +7,7 @@ pub(super) mod clients;
 pub(super) mod confirmation;
 pub(super) mod leaving;
 pub(super) mod routes;
+pub(super) mod sinks;
 pub(super) mod stream;
 pub(super) mod top_topics;
 pub(super) mod trace;

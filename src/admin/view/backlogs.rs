@@ -58,6 +58,8 @@ pub enum ReceiverKind {
     Node,
     /// A shared subscription, with the messages that were published on the node.
     Group,
+    /// A sink, with the rows of the node or their dead letters.
+    Sink,
 }
 
 /// `DELETE /api/v1/backlogs/losses`.

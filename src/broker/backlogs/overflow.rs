@@ -194,7 +194,7 @@ impl Broker {
         paid
     }
 
-    fn with_groups<T: Default>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
+    pub(in crate::broker) fn with_groups<T: Default>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
         self.context.cluster.get().map(|cluster| cluster.shared.with_backlogs(work)).unwrap_or_default()
     }
 

@@ -245,13 +245,14 @@ impl Broker {
             clean_start: connect.clean_start,
             keep_alive_secs,
             since_ms: wall_clock_ms(),
+            number: 0,
+            epoch: 0,
         };
         let (will, former_claim) = (state.record.will.take(), client.claim());
         self.sessions.cancel_timers(&mut state);
         let former = state.record.connection.replace(Box::new(connection));
         if let Some(former) = former.filter(|_| state.attachment.is_some()) {
-            let epoch = state.epoch;
-            state.record.former_connections.allocate().push((epoch, former));
+            state.record.former_connections.allocate().push(*former);
         }
         state.take_over();
         let mounted = self.will(connect, &identity);
@@ -261,6 +262,7 @@ impl Broker {
         self.sessions.set_token_timer(client, &mut state);
         state.record.asked_at = attachment.waits_since.or(Some(batch.now));
         let epoch = state.attach(attachment);
+        state.record.connection.iter_mut().for_each(|connection| connection.epoch = epoch);
         if let Some(attachment) = state.attachment.as_ref().filter(|it| it.certificate.is_some()) {
             // It may have been revoked since the handshake.
             attachment.end_if_revoked(&self.permissions.revoked());
@@ -305,6 +307,10 @@ impl Broker {
             let may_lack_claims = !connect.clean_start && cluster.awaits_first_peer();
             let mut state = client.lock();
             let ClientState { record, session, .. } = &mut *state;
+            record
+                .connection_of(epoch)
+                .into_iter()
+                .for_each(|connection| connection.number = claimed.stamp.0);
             if expects_stale_session {
                 record.lineage.begin_notes(session);
             }
@@ -350,7 +356,7 @@ impl Broker {
         batch.count_written(&state.take_written());
         let identity = state.record.identity.clone();
         let is_former = state.epoch != epoch;
-        let connection = state.record.end_of(epoch, is_former);
+        let connection = state.record.end_of(epoch);
         let cause = if is_former && ending.cause != "kicked" { "takenover" } else { ending.cause };
         state.tell(|_| TraceEvent::of(Happening::Disconnected, client.id()).with("cause", cause));
         if is_former {

@@ -17,4 +17,5 @@ pub use disconnects::{DisconnectReason, Disconnected};
 pub(super) use losses::report;
 pub(super) use metrics::Metrics;
 pub use slow_subscribers::Lag;
-pub(super) use system::{ROOT, SystemTopics, is_own_bridge_state, is_system};
+pub(super) use system::{ROOT, SystemTopics, is_own_bridge_state, is_system, protocol};
+pub(super) use traces::TracedPublish;

@@ -29,6 +29,8 @@ pub(crate) struct TracedPublish {
     traces: Vec<Arc<Trace>>,
     /// Number of copies that the turn had delivered and dropped before.
     before: (u64, u64),
+    /// The results of the rules, if any has run.
+    pub rules: Option<String>,
 }
 
 impl Sessions {
@@ -176,7 +178,7 @@ impl BrokerContext {
     ) -> TracedPublish {
         let (traces, at_ms) = (self.tracer.of_topic(topic), wall_clock_ms());
         traces.iter().for_each(|trace| trace.push(at_ms, &told));
-        TracedPublish { traces, before: batch.outcome() }
+        TracedPublish { traces, before: batch.outcome(), rules: None }
     }
 
     /// Reports how the publish was routed. `peers` says whether this node sends it to other nodes.
@@ -220,6 +222,7 @@ impl BrokerContext {
                     .with_some("subscribers", locals.as_deref())
                     .with_some("groups", groups.as_deref())
                     .with_some("nodes", nodes.as_deref())
+                    .with_some("rules", traced.rules.as_deref())
             });
         }
     }

@@ -392,6 +392,7 @@ impl Storage {
         };
         self.lacks_disk()
             && (retain
+                || !matches.rules.is_empty()
                 || matches.locals.iter().any(|local| is_stored(&local.subscriber))
                 || matches.groups.iter().any(members))
     }

@@ -16,6 +16,7 @@ use crate::codec;
 use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
 use crate::machine::clock;
 use crate::message::Message;
+use crate::rules::RowOrigin;
 use crate::session::Session;
 
 /// Longest time to wait for the acknowledgement.
@@ -90,14 +91,31 @@ impl From<NotPublished> for Unpublished {
 impl Broker {
     /// Publishes a message for an operator. Waits until a client would get its acknowledgement.
     pub async fn publish_for_operator(&self, message: Message) -> Result<Published, NotPublished> {
-        self.check(&message)?;
+        self.check_message(&message)?;
+        self.publish_all(&[(&message, None)]).await.map(|(_, published)| published)
+    }
+
+    /// Publishes the messages of a sink, each with the origin of its row, up to the first that is refused. Returns how
+    /// many are safe.
+    pub async fn republish(&self, messages: &[(Message, RowOrigin)]) -> Result<usize, NotPublished> {
+        let messages: Vec<_> = messages.iter().map(|(message, cause)| (message, Some(cause))).collect();
+        self.publish_all(&messages)
+            .await
+            .map(|(count, published)| if published.acknowledged { count } else { 0 })
+    }
+
+    /// Publishes messages up to the first that is refused, and waits for their acknowledgements. Returns their number.
+    async fn publish_all(
+        &self,
+        messages: &[(&Message, Option<&RowOrigin>)],
+    ) -> Result<(usize, Published), NotPublished> {
         // This client belongs to no connection, and is not in the registry.
         let record = SessionRecord { identity: Identity::NODE, ..SessionRecord::default() };
         let client = Arc::new(Client::new("", Session::new(self.context.limits().session.clone()), record));
         let signal = Arc::new(Signal::default());
         let epoch = client.lock().attach(Attachment { signal: signal.clone(), ..Attachment::default() });
         let deadline = tokio::time::Instant::now() + PATIENCE;
-        if message.qos > QoS::AtMostOnce {
+        if messages.iter().any(|(message, _)| message.qos > QoS::AtMostOnce) {
             let caught_up = poll_fn(|cx| {
                 signal.waker.register(cx.waker());
                 if self.route_barrier.wait_until_caught_up(&signal) { Poll::Pending } else { Poll::Ready(()) }
@@ -105,7 +123,15 @@ impl Broker {
             // This takes at most as long as clients wait.
             let _ = tokio::time::timeout_at(deadline, caught_up).await;
         }
-        let matched = self.submit_as(&client, epoch, &message)?;
+        let (mut batch, mut count, mut matched) = (Batch::new(clock::now()), 0, false);
+        let submitted = messages.iter().try_for_each(|(message, cause)| {
+            matched |= self.submit_as(&client, epoch, message, *cause, &mut batch)?;
+            count += 1;
+            Ok(())
+        });
+        batch.finish(&self.context.metrics);
+        drop(batch);
+        submitted.or_else(|error: NotPublished| if count > 0 { Ok(()) } else { Err(error) })?;
         let acknowledged = poll_fn(|cx| {
             signal.waker.register(cx.waker());
             let mut state = client.lock();
@@ -119,11 +145,11 @@ impl Broker {
             }
         });
         let acknowledged = tokio::time::timeout_at(deadline, acknowledged).await.unwrap_or(false);
-        Ok(Published { matched, acknowledged })
+        Ok((count, Published { matched, acknowledged }))
     }
 
     /// Checks what would disconnect a client, or what a client could not send at all.
-    fn check(&self, message: &Message) -> Result<(), Unpublished> {
+    pub fn check_message(&self, message: &Message) -> Result<(), Unpublished> {
         let limits = self.context.limits();
         let capabilities = &limits.capabilities;
         if message.qos > capabilities.max_qos {
@@ -150,13 +176,18 @@ impl Broker {
     }
 
     /// Submits the message. Returns whether there is a subscriber.
-    fn submit_as(&self, client: &Arc<Client>, epoch: u64, message: &Message) -> Result<bool, NotPublished> {
-        let mut batch = Batch::new(clock::now());
+    fn submit_as(
+        &self,
+        client: &Arc<Client>,
+        epoch: u64,
+        message: &Message,
+        cause: Option<&RowOrigin>,
+        batch: &mut Batch,
+    ) -> Result<bool, NotPublished> {
         let publisher = Publisher { client, epoch, packet_id: PacketId::MIN };
-        let source =
-            Source::Operator { client, publisher: (message.qos > QoS::AtMostOnce).then_some(&publisher) };
-        let result = message.with_application(|application| self.submit(source, *application, &mut batch));
-        batch.finish(&self.context.metrics);
+        let publisher = (message.qos > QoS::AtMostOnce).then_some(&publisher);
+        let source = Source::Operator { client, publisher, cause };
+        let result = message.with_application(|application| self.submit(source, *application, batch));
         result.ok_or(Unpublished::Topic)?.map_err(|rejection| match rejection {
             Rejection::DiskFull => NotPublished::DiskFull,
             Rejection::ForwardFull => NotPublished::ForwardFull,

@@ -19,6 +19,7 @@ use crate::codec::packet::{QoS, ReasonCode};
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::{Match, MatchCache, Router};
+use crate::rules::{RowOrigin, RuleEvent};
 use crate::topic::Topic;
 
 /// Most delayed messages that are published at once, before other periodic work.
@@ -35,8 +36,13 @@ pub(crate) enum Source<'a> {
         authorizer: &'a mut Authorizer,
         recent: &'a mut RecentTopics,
     },
-    /// The HTTP API, or a program that embeds the node. Access rules do not apply.
-    Operator { client: &'a Arc<Client>, publisher: Option<&'a Publisher<'a>> },
+    /// The HTTP API, a program that embeds the node, or a sink. Access rules do not apply.
+    Operator {
+        client: &'a Arc<Client>,
+        publisher: Option<&'a Publisher<'a>>,
+        /// The origin of the row that a sink republishes.
+        cause: Option<&'a RowOrigin>,
+    },
     /// The will of a client. It was authorized when the client connected. If it is retained, it has this place.
     Will(&'a Arc<Client>, RetainAt),
     /// A delayed message that is due, with its publisher if that is still here. It was submitted once before, so its
@@ -67,7 +73,7 @@ pub(crate) enum Rejection {
 }
 
 impl Broker {
-    /// Renames, authorizes, delays, retains and distributes a message. Returns whether it has a subscriber now. The
+    /// Renames, authorizes, delays, retains and distributes a message, and runs its rules. Returns whether it has a subscriber now. The
     /// source's publisher gets its acknowledgement as soon as the message is safe. After an error, the caller answers.
     ///
     /// Inlined, so that each caller has only the steps of its source.
@@ -80,6 +86,7 @@ impl Broker {
     ) -> Result<bool, Rejection> {
         let (client, publisher) = source.client_and_publisher();
         let (from, router) = (client.map(|client| &**client), &*self.router);
+        let cause = if let Source::Operator { cause, .. } = source { cause } else { None };
         let mut cached = source.cache_position(message.topic);
         let resolved;
         let (mut message, mut delay) = (message, None);
@@ -121,7 +128,12 @@ impl Broker {
         // as a retained or as a live one.
         let matches = source.matches(router, message.topic, cached, &mut uncached);
         let is_watched = self.context.tracer.is_on_topics() | self.context.top_topics.is_on();
-        let traced = if is_watched { self.context.watch_published(&message, from, batch) } else { None };
+        let mut traced = if is_watched { self.context.watch_published(&message, from, batch) } else { None };
+        if !matches.rules.is_empty()
+            || self.context.rules.listen_to(RuleEvent::MessageDropped) && matches.is_empty()
+        {
+            self.run_rules(&message, matches, (from, cause), traced.as_mut(), batch);
+        }
         let is_matched = self.distribute(&message, matches, from, retained, publisher, batch);
         if let Some(traced) = traced {
             self.context.trace_routed(&traced, message.topic, matches, true, batch);
@@ -187,6 +199,11 @@ impl Broker {
         matches.locals.iter().any(|local| local.qos > QoS::AtMostOnce && is_behind(&local.subscriber))
             || matches.groups.iter().any(|group| group.connected.is_empty() && !group.offline.is_empty())
             || matches.groups.iter().any(|group| self.shares.has_backlog(&group.share))
+            || matches
+                .rules
+                .iter()
+                .flat_map(|rule| &rule.sinks)
+                .any(|keys| self.shares.has_backlog(&keys.rows))
             || peers.iter().flatten().any(|peer| !peer.is_reached())
     }
 
@@ -220,7 +237,7 @@ impl<'a> Source<'a> {
     #[inline(always)]
     fn client_and_publisher(&self) -> (Option<&'a Arc<Client>>, Option<&'a Publisher<'a>>) {
         match *self {
-            Source::Connection { client, publisher, .. } | Source::Operator { client, publisher } => {
+            Source::Connection { client, publisher, .. } | Source::Operator { client, publisher, .. } => {
                 (Some(client), publisher)
             }
             Source::Will(client, _) => (Some(client), None),

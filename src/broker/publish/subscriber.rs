@@ -15,6 +15,7 @@ use crate::broker::{Permissions, observe};
 use crate::codec::packet::QoS;
 use crate::message::{DeliveryToken, QueuedMessage};
 use crate::router::{CombinedOptions, Local, MatchOptions};
+use crate::rules::RuleEvent;
 use crate::session::DropReason;
 use crate::session::frames::Frames;
 use crate::session::pending_replays::MessageSource;
@@ -134,6 +135,11 @@ pub(crate) fn deliver_copy(
     drop(guard);
     if let Some(reason) = begins_to_lose {
         observe::report(client.id(), reason);
+    }
+    if let Delivered::Dropped(reason) = delivered
+        && permissions.context().rules.listen_to(RuleEvent::DeliveryDropped)
+    {
+        permissions.context().run_drop_rules(client, frames.application(), reason);
     }
     if crowded {
         batch.note_crowded(client);

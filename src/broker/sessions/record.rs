@@ -34,8 +34,8 @@ pub struct SessionRecord {
     pub asked_at: Option<Instant>,
     /// The current connection for operators, or the last one.
     pub connection: Option<Box<ConnectionRecord>>,
-    /// Connections that were taken over and have not ended yet, by their epoch.
-    pub former_connections: Sparse<Vec<(u64, Box<ConnectionRecord>)>>,
+    /// Connections that were taken over and have not ended yet.
+    pub former_connections: Sparse<Vec<ConnectionRecord>>,
     /// How long the session outlives its connection.
     pub expiry: Duration,
     /// The timers that are set.
@@ -88,6 +88,10 @@ pub struct ConnectionRecord {
     pub keep_alive_secs: u16,
     /// When the connection opened, or if it has ended, when it ended, in milliseconds since 1970.
     pub since_ms: u64,
+    /// The stamp of its claim on the session. A later connection of the client has a higher one, on any node.
+    pub number: u64,
+    /// The epoch of the client's state in which it was opened.
+    pub epoch: u64,
 }
 
 /// A will that may be published later.
@@ -146,13 +150,17 @@ impl SessionRecord {
         unshared.map(|filter| filter.filter.as_str().to_owned()).collect()
     }
 
-    /// Returns the record of a connection that ends: the current one, or a former one, which is then removed.
-    pub fn end_of(&mut self, epoch: u64, is_former: bool) -> Option<ConnectionRecord> {
-        if !is_former {
-            return self.connection.as_deref().cloned();
-        }
-        let at = self.former_connections.iter().position(|(former, _)| *former == epoch)?;
-        Some(*self.former_connections.allocate().swap_remove(at).1)
+    /// Returns the record of the connection with this epoch: the last one, or a former one that has not ended.
+    pub fn connection_of(&mut self, epoch: u64) -> Option<&mut ConnectionRecord> {
+        let former = self.former_connections.if_allocated().into_iter().flatten();
+        self.connection.as_deref_mut().into_iter().chain(former).find(|it| it.epoch == epoch)
+    }
+
+    /// Returns the record of a connection that ends. That of a former one is removed.
+    pub fn end_of(&mut self, epoch: u64) -> Option<ConnectionRecord> {
+        let record = self.connection_of(epoch).cloned();
+        self.former_connections.if_allocated().into_iter().for_each(|all| all.retain(|it| it.epoch != epoch));
+        record
     }
 
     /// Updates the record for a CONNECT that opens the session.

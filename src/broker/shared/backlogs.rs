@@ -19,6 +19,8 @@ impl Broker {
     /// Gives a part of a group's backlog to its members. Returns the run that is needed next: pass it to
     /// [`Broker::handle_group_loaded`] when it is read. Only one task calls this.
     pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<Run> {
+        // A sink takes its rows itself.
+        share.share.as_ref()?;
         // After a restart, the keeper may have taken the backlog over.
         let shared = &self.context.cluster.get().filter(|_| !self.context.is_returning())?.shared;
         let Some(group) = self.shares.group(share) else {

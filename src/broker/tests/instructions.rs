@@ -10,16 +10,20 @@ use rumormq_gossip::{
 use super::*;
 use crate::router::Router;
 use crate::router::tests::plain;
+use crate::rules::RuleConfig;
 use crate::topic::TopicFilter;
 
 /// The name of a path, its beginning, and the instructions that one round usually takes.
 type Path = (&'static str, fn() -> Round, u64);
 
-const PATHS: [Path; 8] = [
-    ("QoS 0", || pass_on(QoS::AtMostOnce, 0), 20_200),
-    ("QoS 1", || pass_on(QoS::AtLeastOnce, 0), 31_100),
-    ("QoS 1 for a session that is kept", || pass_on(QoS::AtLeastOnce, 60), 31_400),
-    ("QoS 2", || pass_on(QoS::ExactlyOnce, 0), 47_600),
+const BESIDE_RULES: &str = "QoS 0 beside 1,000 rules for other topics";
+
+const PATHS: [Path; 9] = [
+    ("QoS 0", || pass_on(broker(), QoS::AtMostOnce, 0), 20_200),
+    (BESIDE_RULES, beside_rules, 20_200),
+    ("QoS 1", || pass_on(broker(), QoS::AtLeastOnce, 0), 31_100),
+    ("QoS 1 for a session that is kept", || pass_on(broker(), QoS::AtLeastOnce, 60), 31_400),
+    ("QoS 2", || pass_on(broker(), QoS::ExactlyOnce, 0), 47_600),
     ("a message for 100 subscribers", fan_out, 368_000),
     ("a message from another node", receive_forward, 11_400),
     ("a match among 10,000 filters", find_match, 35_100),
@@ -80,6 +84,8 @@ fn hot_paths_get_no_longer() {
             said.lines().find_map(|line| line.split_once("Collected : ")?.1.trim().parse::<u64>().ok());
         total.filter(|total| *total > 0).unwrap_or_else(|| panic!("no count: {said}")) / ROUNDS.1
     };
+    let (without, beside) = (count(PATHS[0].0), count(BESIDE_RULES));
+    assert!(beside * 100 <= without * 103, "{beside} instructions beside rules, {without} without");
     let mut longer = Vec::new();
     for (name, _, usual) in PATHS {
         let is_longer = |counted: u64| counted * 100 > usual * (100 + TOLERANCE_PERCENT);
@@ -95,8 +101,7 @@ fn hot_paths_get_no_longer() {
 }
 
 /// A publisher and its subscriber, with all acknowledgements.
-fn pass_on(qos: QoS, session_expiry_secs: u32) -> Round {
-    let broker = broker();
+fn pass_on(broker: Arc<Broker>, qos: QoS, session_expiry_secs: u32) -> Round {
     let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
     let mut subscriber = connect(&broker, true, session_expiry_secs);
     handle(&broker, &mut subscriber, subscribe());
@@ -136,6 +141,14 @@ fn answer(broker: &Arc<Broker>, connection: &mut ClientConnection) -> bool {
         rest = &rest[length..];
     }
     !sent.is_empty()
+}
+
+fn beside_rules() -> Round {
+    let rule =
+        |number| RuleConfig::new(&format!("r{number}"), &format!("SELECT * FROM 'site/{number}/#'"), &["s"]);
+    let broker = broker();
+    broker.replace_rules((0..1000).map(|number| rule(number).expect("a rule")));
+    pass_on(broker, QoS::AtMostOnce, 0)
 }
 
 fn fan_out() -> Round {

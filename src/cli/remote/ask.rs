@@ -33,7 +33,12 @@ impl Status {
         print(&summary(
             &parse(&body)?,
             &sites::ask(&self.client),
-            backlogs.as_ref().and_then(losses),
+            backlogs
+                .as_ref()
+                .and_then(losses)
+                .into_iter()
+                .chain(super::sinks::troubles(&self.client))
+                .collect(),
             terminal_width(),
         ))
     }
@@ -77,7 +82,7 @@ pub(in crate::cli) fn tell(line: &str) {
 fn summary(
     cluster: &ClusterView,
     sites: &SitesView,
-    losses: Option<Vec<String>>,
+    troubles: Vec<Vec<String>>,
     width: Option<usize>,
 ) -> String {
     let mut states: BTreeMap<MemberState, usize> = BTreeMap::new();
@@ -104,7 +109,7 @@ fn summary(
     table.push(vec!["members".to_owned(), states.join(", ")]);
     table.push(vec!["converged".to_owned(), converged]);
     let is_alone = cluster.members.iter().all(|it| it.name == cluster.node || site_of(it, sites).is_some());
-    sites::rows(sites, is_alone).into_iter().chain(losses).for_each(|row| table.push(row));
+    sites::rows(sites, is_alone).into_iter().chain(troubles).for_each(|row| table.push(row));
     let lines = if sites.sites.is_empty() {
         String::new()
     } else {
@@ -176,7 +181,7 @@ mod tests {
     #[test]
     fn a_cluster_is_summed_up() {
         assert_eq!(
-            summary(&cluster(), &SitesView::default(), None, Some(80)),
+            summary(&cluster(), &SitesView::default(), vec![], Some(80)),
             "node       node1@h\n\
              members    1 alive, 1 suspect, 1 dead\n\
              converged  no, behind node2@h\n\

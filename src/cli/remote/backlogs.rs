@@ -83,6 +83,7 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
                 ReceiverKind::Client => "client",
                 ReceiverKind::Group => "group",
                 ReceiverKind::Node => "node",
+                ReceiverKind::Sink => "sink",
             }
             .to_owned(),
             if it.connected { "connected" } else { "away" }.to_owned(),

@@ -8,6 +8,7 @@ pub(super) mod forget;
 pub(super) mod kick;
 pub(super) mod leave;
 pub(super) mod lists;
+pub(super) mod sinks;
 pub(super) mod sites;
 pub(super) mod slow;
 pub(super) mod topics;

@@ -36,6 +36,8 @@ pub const ROUTED: u8 = 22;
 pub const FAR_GOSSIP: u8 = 23;
 /// Addresses of members that gossip does not tell. May be skipped.
 pub const INTRODUCTIONS: u8 = 26;
+/// A question to one node, with rows for a sink. [`ANSWER`] answers it. May be skipped.
+pub const CALL: u8 = 29;
 /// A question of an operator to all nodes. May be skipped.
 pub const QUESTION: u8 = 30;
 /// Answers [`QUESTION`]. May be skipped.

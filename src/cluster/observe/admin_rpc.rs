@@ -3,6 +3,8 @@
 //! A question travels on whichever way there is, over a link or through a relay, and is not repeated. A node that does
 //! not answer in time is reported as such. This module does not know what the questions are about.
 
+mod calls;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
@@ -18,6 +20,7 @@ use crate::cluster::forward::wire;
 use crate::cluster::link::kind;
 use crate::cluster::{Cluster, Peer};
 use crate::machine::{clock, spawn_blocking};
+pub use calls::IncomingCall;
 
 /// Longest time to wait for an answer.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -79,6 +82,7 @@ pub(crate) struct RpcAnswer {
 /// The open questions in both directions.
 pub struct AdminRpc {
     answerer: OnceLock<Weak<dyn Answerer>>,
+    calls: calls::Calls,
     next: AtomicU64,
     asking: Semaphore,
     answering: Arc<Semaphore>,
@@ -97,6 +101,7 @@ impl Default for AdminRpc {
     fn default() -> Self {
         AdminRpc {
             answerer: OnceLock::new(),
+            calls: Default::default(),
             next: AtomicU64::new(0),
             asking: Semaphore::new(ASKING_MAX),
             answering: Arc::new(Semaphore::new(ANSWERING_MAX)),
@@ -175,18 +180,14 @@ impl AdminRpc {
 
     /// Answers a question of another node.
     pub(crate) fn handle_question(&self, peer: &Arc<Peer>, from: &ReplicaId, question: RpcQuestion) {
-        let answer = |peer: &Peer, from: &ReplicaId, id: u64, body: Option<Vec<u8>>| {
-            let body = body.filter(|body| body.len() <= ANSWER_MAX).map(Into::into);
-            peer.send(from, |out| wire::append_skippable(out, kind::ANSWER, &RpcAnswer { id, body }));
-        };
         let answerer = self.answerer.get().and_then(Weak::upgrade);
         let turn = self.answering.clone().try_acquire_owned();
         let (Some(answerer), Ok(turn)) = (answerer, turn) else {
-            return answer(peer, from, question.id, None);
+            return send_answer(peer, from, question.id, None);
         };
         let (peer, from) = (peer.clone(), from.clone());
         spawn_blocking(move || {
-            answer(&peer, &from, question.id, Some(answerer.answer(&question.body, ANSWER_MAX)));
+            send_answer(&peer, &from, question.id, Some(answerer.answer(&question.body, ANSWER_MAX)));
             drop(turn);
         });
     }
@@ -202,4 +203,9 @@ impl AdminRpc {
             let _ = open.answers.send((from.clone(), body));
         }
     }
+}
+
+fn send_answer(peer: &Peer, to: &ReplicaId, id: u64, body: Option<Vec<u8>>) {
+    let body = body.filter(|body| body.len() <= ANSWER_MAX).map(Into::into);
+    peer.send(to, |out| wire::append_skippable(out, kind::ANSWER, &RpcAnswer { id, body }));
 }

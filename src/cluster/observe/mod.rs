@@ -7,7 +7,7 @@ mod counters;
 mod events;
 mod health_watch;
 
-pub use admin_rpc::{AdminRpc, Answered, Answerer, Unanswered};
+pub use admin_rpc::{AdminRpc, Answered, Answerer, IncomingCall, Unanswered};
 pub(super) use counters::{ClusterCounters, ForwardCounters};
 pub use events::{EventSubject, Newest, News, Occurrence};
 pub(super) use events::{Events, Move};

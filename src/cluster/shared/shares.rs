@@ -71,6 +71,8 @@ pub struct KeptShare {
     pub dropped: u64,
     /// Whether a run was sealed.
     pub has_sealed: bool,
+    /// Whether the message is the only one of its backlog.
+    pub is_first: bool,
 }
 
 impl SharedCopies {
@@ -86,6 +88,7 @@ impl SharedCopies {
         self.change(|Table { held, waiting, .. }| {
             let mut result = KeptShare::default();
             waiting.place(&mut kept);
+            result.is_first = waiting.backlog(&kept.share).is_none();
             match holder {
                 Some(holder) => result.copy = held.keep(kept, holder),
                 None => result.has_sealed = waiting.insert(kept),
@@ -118,7 +121,10 @@ impl SharedCopies {
 
     /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.
     pub fn unacknowledged_shares(&self) -> usize {
-        self.change(|table| table.held.count() + table.waiting.count())
+        self.change(|Table { held, waiting, .. }| {
+            let of_groups = waiting.backlogs().filter(|(share, _)| share.share.is_some());
+            held.count() + of_groups.map(|(_, backlog)| backlog.len()).sum::<usize>()
+        })
     }
 
     /// Returns the memory of the copies, in bytes.

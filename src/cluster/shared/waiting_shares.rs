@@ -1,5 +1,6 @@
 //! The backlogs of shared subscriptions: messages that wait until a member can be reached and has room. They are stored
-//! on the disk and on the keeper, so that they outlive the node.
+//! on the disk and on the keeper, so that they outlive the node. The backlogs of sinks are here, too, under filters
+//! that are not shared.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};

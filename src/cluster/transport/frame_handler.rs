@@ -119,6 +119,7 @@ impl FrameHandler {
                 None => cluster.handle_handover(&self.replica, read_body(frame)?),
             },
             kind::QUESTION => cluster.admin_rpc.handle_question(&self.peer, &self.replica, read_body(frame)?),
+            kind::CALL => cluster.admin_rpc.handle_call(&self.peer, &self.replica, read_body(frame)?),
             kind::ANSWER => cluster.admin_rpc.handle_answer(&self.replica, read_body(frame)?),
             kind::FAR_GOSSIP => {
                 let message = read_body(frame)?;

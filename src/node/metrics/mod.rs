@@ -7,6 +7,7 @@ mod forwards;
 mod members;
 mod page;
 mod process;
+mod sinks;
 mod sites;
 #[cfg(test)]
 mod tests;
@@ -19,12 +20,18 @@ use prometheus::TextEncoder;
 use prometheus::proto::MetricFamily;
 
 use super::tls_files::TlsFilesInUse;
+use crate::admin::view::SinksView;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::machine::clock;
 
 /// Returns all metrics in the text format of Prometheus.
-pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFilesInUse>) -> String {
+pub(super) fn render(
+    broker: &Broker,
+    cluster: &Cluster,
+    sinks: &SinksView,
+    tls_files: &Mutex<TlsFilesInUse>,
+) -> String {
     let mut page = Page::default();
     let now = clock::now();
     let snapshot = cluster.sets.status(now);
@@ -32,6 +39,7 @@ pub(super) fn render(broker: &Broker, cluster: &Cluster, tls_files: &Mutex<TlsFi
     page.members(&snapshot, cluster.sets.unheard_members().len());
     page.forwards(cluster, now);
     page.sites(cluster, &snapshot);
+    page.sinks(sinks);
     page.gossip(cluster);
     page.clock_skews(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);

@@ -42,7 +42,9 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
         let scraper = scope.spawn(|| {
             let scrape = |_| {
                 let began = cpu_time();
-                assert!(render(&broker, &cluster, &Default::default()).len() > 100 * PEERS);
+                assert!(
+                    render(&broker, &cluster, &Default::default(), &Default::default()).len() > 100 * PEERS
+                );
                 cpu_time() - began
             };
             (0..50).map(scrape).collect::<Vec<_>>()

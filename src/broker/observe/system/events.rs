@@ -12,9 +12,11 @@ use crate::access::client_id::{own_id, split_id};
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
+use crate::broker::rules::ClientFields;
 use crate::broker::sessions::ConnectionRecord;
 use crate::cluster::wall_clock_ms;
 use crate::codec::packet::{Connect, ProtocolVersion};
+use crate::rules::RuleEvent;
 use crate::topic::SubscriptionFilter;
 
 impl Broker {
@@ -26,6 +28,18 @@ impl Broker {
         connect: &Connect<'_>,
         batch: &mut Batch,
     ) {
+        if self.context.rules.listen_to(RuleEvent::Connected) {
+            let mut state = client.lock();
+            let (identity, expiry) = (state.record.identity.clone(), state.record.expiry.as_secs());
+            let connection = state.record.connection_of(epoch).cloned();
+            drop(state);
+            let fields = ClientFields(client.id(), &identity, connection.as_ref());
+            self.context.run_client_rules(
+                RuleEvent::Connected,
+                fields,
+                &[("expiry_interval", expiry.into())],
+            );
+        }
         self.announce(client.id(), "connected", batch, || {
             let state = client.lock();
             let connection = state.record.connection.as_deref().filter(|_| state.epoch == epoch);
@@ -47,6 +61,10 @@ impl Broker {
         reason: &str,
         batch: &mut Batch,
     ) {
+        if self.context.rules.listen_to(RuleEvent::Disconnected) {
+            let fields = ClientFields(client_id, identity, connection.as_ref());
+            self.context.run_client_rules(RuleEvent::Disconnected, fields, &[("reason", reason.into())]);
+        }
         self.announce(client_id, "disconnected", batch, || {
             let mut payload = describe(client_id, identity, connection.as_ref());
             payload["reason"] = reason.into();
@@ -62,16 +80,28 @@ impl Broker {
         filters: &[SubscriptionFilter],
         now: Instant,
     ) {
-        if self.system.interval.is_zero() || !self.router.has_system_filters() {
+        let has_rules =
+            [RuleEvent::Subscribed, RuleEvent::Unsubscribed].map(|it| self.context.rules.listen_to(it));
+        if has_rules == [false; 2] && (self.system.interval.is_zero() || !self.router.has_system_filters()) {
             return;
         }
         let mut batch = Batch::new(now);
         for filter in filters {
             let state = client.lock();
             let subscription = state.record.subscriptions.get(filter).copied();
-            let identity = state.record.identity.clone();
+            let (identity, connection) = (state.record.identity.clone(), state.record.connection.clone());
             drop(state);
-            let event = if subscription.is_some() { "subscribed" } else { "unsubscribed" };
+            let (event, of_rules) = match subscription {
+                Some(_) => ("subscribed", RuleEvent::Subscribed),
+                None => ("unsubscribed", RuleEvent::Unsubscribed),
+            };
+            let own =
+                [("topic", filter.to_string().into()), ("qos", subscription.map(|it| it.qos as u64).into())];
+            self.context.run_client_rules(
+                of_rules,
+                ClientFields(client.id(), &identity, connection.as_deref()),
+                &own,
+            );
             self.announce(client.id(), event, &mut batch, || {
                 let mut payload = json!({
                     "clientid": client.own_id(),
@@ -123,7 +153,8 @@ fn describe(client_id: &str, identity: &Identity, connection: Option<&Connection
     })
 }
 
-fn protocol(version: ProtocolVersion) -> (&'static str, u8) {
+/// Returns the name and the level of a protocol version.
+pub(in crate::broker) fn protocol(version: ProtocolVersion) -> (&'static str, u8) {
     let name = if version == ProtocolVersion::V310 { "MQIsdp" } else { "MQTT" };
     (name, version as u8)
 }

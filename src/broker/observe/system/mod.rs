@@ -32,6 +32,8 @@ use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 use load::Loads;
 use values::Values;
 
+pub(in crate::broker) use events::protocol;
+
 /// The first level of the broker's own topics.
 pub const ROOT: &str = "$SYS";
 

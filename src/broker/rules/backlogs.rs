@@ -1,0 +1,112 @@
+//! The backlogs of sinks. A row stays in its backlog until its target has it.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use crate::backlog::{BacklogSize, LossReason};
+use crate::broker::{Broker, BrokerContext};
+use crate::cluster::shared::SharedMessage;
+use crate::machine::clock::{self, Clocks};
+use crate::message::Message;
+use crate::rules::{Row, SinkKeys};
+use crate::topic::SubscriptionFilter;
+
+/// The longest reason of a dead letter, in bytes.
+const REASON_MAX: usize = 500;
+
+/// An encoded [`Row`] with its place in its backlog.
+pub type StoredRow = (u64, Bytes);
+
+impl BrokerContext {
+    /// Appends an encoded row to a backlog.
+    pub fn keep_row(&self, key: &Arc<SubscriptionFilter>, row: Bytes) {
+        let Some(cluster) = self.cluster.get() else { return };
+        let message = Arc::new(Message::of_row(row, clock::now()));
+        if cluster.shared.keep(SharedMessage::new(message, key.clone(), 0), None).is_first {
+            self.rules.begun.send_replace(());
+        }
+    }
+
+    /// Appends a row to the dead letters of a sink.
+    pub fn keep_dead_letter(&self, keys: &SinkKeys, row: Row, reason: &str) {
+        let reason = Some(reason[..reason.floor_char_boundary(REASON_MAX)].to_owned());
+        match (Row { reason, ..row }).encode() {
+            Ok(letter) => self.keep_row(&keys.dead, letter.into()),
+            Err(_) => self.blocks.losses.note(LossReason::Limit, &keys.dead.to_string(), 1),
+        }
+    }
+}
+
+impl Broker {
+    /// Returns the oldest rows of a backlog, up to this number and about these bytes. They stay in it. Only one task reads
+    /// a backlog, and does not drop the future.
+    pub async fn first_rows(
+        &self,
+        key: &Arc<SubscriptionFilter>,
+        count: usize,
+        bytes: usize,
+    ) -> Vec<StoredRow> {
+        self.rows_from(key, 0, count, bytes).await
+    }
+
+    /// Like [`Broker::first_rows`], from this place on.
+    pub async fn rows_from(
+        &self,
+        key: &Arc<SubscriptionFilter>,
+        from: u64,
+        count: usize,
+        bytes: usize,
+    ) -> Vec<StoredRow> {
+        // After a restart, the keeper may have taken the backlog over.
+        let Some(cluster) = self.context.cluster.get().filter(|_| !self.context.is_returning()) else {
+            return Vec::new();
+        };
+        let (blocks, window) = (&self.context.blocks, 3 * self.context.blocks.budget().run_bytes());
+        let next_run = |backlog: &mut crate::backlog::Backlog<_>| {
+            if from > 0 {
+                backlog.unload(|run| run.last() < from);
+            }
+            backlog.poll_load(from, window)
+        };
+        let wanted = || cluster.shared.with_backlogs(|it| it.change(key, next_run));
+        for _ in 0..3 {
+            let Some(run) = wanted() else { break };
+            self.handle_group_loaded(key, &blocks.load(run).await);
+        }
+        let mut taken = 0;
+        cluster.shared.with_backlogs(|waiting| {
+            let entries =
+                waiting.backlog(key).into_iter().flat_map(|backlog| backlog.loaded_from(from)).take(count);
+            let rows = entries.map(|entry| (entry.place, entry.message.payload().clone()));
+            let has_room = |(_, row): &StoredRow| {
+                taken += row.len();
+                taken <= bytes || taken == row.len()
+            };
+            rows.take_while(has_room).collect()
+        })
+    }
+
+    /// Removes the rows of a backlog up to this place. Returns their number.
+    pub fn remove_rows(&self, key: &Arc<SubscriptionFilter>, through: u64) -> usize {
+        let remove = |backlog: &mut crate::backlog::Backlog<_>| {
+            let before = backlog.len();
+            backlog.remove_through(through.min(u64::MAX - 1), drop);
+            before - backlog.len()
+        };
+        self.with_groups(|it| it.change(key, remove))
+    }
+
+    /// Returns the size of a backlog.
+    pub fn waiting_rows(&self, key: &SubscriptionFilter) -> BacklogSize {
+        self.with_groups(|it| it.backlog(key).map(|backlog| backlog.size(Clocks::read())).unwrap_or_default())
+    }
+
+    /// Returns the names of the sinks for which rows or dead letters wait on this node.
+    pub fn sinks_with_backlogs(&self) -> BTreeSet<String> {
+        self.with_groups(|it| {
+            it.backlogs().filter_map(|(key, _)| SinkKeys::sink_of(key)).map(Into::into).collect()
+        })
+    }
+}

@@ -1,0 +1,84 @@
+//! Runs the rules of events. An event without a rule costs one look at a bit.
+
+use crate::access::Identity;
+use crate::access::client_id::{own_id, split_id};
+use crate::broker::client::Client;
+use crate::broker::sessions::ConnectionRecord;
+use crate::broker::{BrokerContext, observe};
+use crate::machine::clock;
+use crate::message::ApplicationMessage;
+use crate::rules::{EVENT_MARK, Input, PublishFields, RuleEvent, Value};
+use crate::session::DropReason;
+
+/// The fields of a client: its identifier with its mountpoint, its identity, and its connection.
+pub(in crate::broker) struct ClientFields<'a>(
+    pub &'a str,
+    pub &'a Identity,
+    pub Option<&'a ConnectionRecord>,
+);
+
+impl ClientFields<'_> {
+    pub fn get(&self, name: &str) -> Value {
+        let ClientFields(id, identity, connection) = *self;
+        let peer = connection.and_then(|connection| connection.peer);
+        match (name, connection) {
+            ("clientid", _) => own_id(id).into(),
+            ("mountpoint", _) => split_id(id).map(|(mountpoint, _)| mountpoint).into(),
+            ("username", _) => identity.username().into(),
+            ("peerhost", _) => peer.map(|peer| peer.ip().to_canonical().to_string()).into(),
+            ("peername", _) => peer.map(|peer| peer.to_string()).into(),
+            ("connection", Some(connection)) => connection.number.into(),
+            ("connected_at", Some(connection)) => connection.since_ms.into(),
+            ("keepalive", Some(connection)) => u64::from(connection.keep_alive_secs).into(),
+            ("clean_start", Some(connection)) => connection.clean_start.into(),
+            ("proto_name", Some(connection)) => observe::protocol(connection.version).0.into(),
+            ("proto_ver", Some(connection)) => (connection.version as u64).into(),
+            _ => Value::Null,
+        }
+    }
+}
+
+impl BrokerContext {
+    /// Runs the rules of an event of a client. `own` has the fields that only this event has.
+    pub(in crate::broker) fn run_client_rules(
+        &self,
+        event: RuleEvent,
+        client: ClientFields<'_>,
+        own: &[(&str, Value)],
+    ) {
+        let field = |name: &str| match own.iter().find(|(own, _)| *own == name) {
+            Some((_, value)) => value.clone(),
+            None if name == "node" => self.node_name().into(),
+            None => client.get(name),
+        };
+        self.run_all(
+            self.rules.set().of_event(event),
+            &Input::new(event, &[], &field, clock::wall_ns()),
+            None,
+        );
+    }
+
+    /// Runs the rules of a message that a client does not get. The client's lock is not held.
+    #[cold]
+    pub(in crate::broker) fn run_drop_rules(
+        &self,
+        client: &Client,
+        message: &ApplicationMessage<'_>,
+        reason: DropReason,
+    ) {
+        // The message may come from a rule of another node, so only its mark can end a circle.
+        if message.properties.user_properties.iter().any(|(name, _)| *name == EVENT_MARK) {
+            return;
+        }
+        let field = |name: &str| match name {
+            "reason" => reason.label().into(),
+            _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(Some(client), name)),
+        };
+        let event = RuleEvent::DeliveryDropped;
+        self.run_all(
+            self.rules.set().of_event(event),
+            &Input::new(event, message.payload, &field, clock::wall_ns()),
+            None,
+        );
+    }
+}

@@ -1,0 +1,64 @@
+//! Runs [rules](crate::rules) on publishes and events, and keeps their rows for the sinks.
+//!
+//! A sink has two backlogs on each node, for rows and for dead letters. They are stored, copied, taken over and limited as
+//! those of shared subscriptions are. The folder does not know the targets of sinks.
+
+mod backlogs;
+mod events;
+mod running;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU8, Ordering};
+
+pub use backlogs::StoredRow;
+pub(super) use events::ClientFields;
+use parking_lot::{Mutex, RwLock};
+use tokio::sync::watch;
+
+use super::Broker;
+use crate::rules::{RowIds, RuleConfig, RuleEvent, RuleSet};
+
+/// The rules of a node. No other lock is taken under its own.
+pub struct RuleState {
+    set: RwLock<Arc<RuleSet>>,
+    /// A bit for each event that has a rule.
+    events: AtomicU8,
+    ids: Mutex<RowIds>,
+    /// It changes when an empty backlog of a sink gets a row.
+    begun: watch::Sender<()>,
+}
+
+impl RuleState {
+    pub(super) fn new() -> RuleState {
+        let ids = Mutex::new(RowIds::new(getrandom::u64().unwrap_or_default()));
+        RuleState { set: RwLock::default(), events: AtomicU8::new(0), ids, begun: watch::Sender::new(()) }
+    }
+
+    /// Returns the rules that are in force.
+    pub fn set(&self) -> Arc<RuleSet> {
+        self.set.read().clone()
+    }
+
+    /// Returns a receiver that wakes when an empty backlog of a sink gets a row.
+    pub fn watch_backlogs(&self) -> watch::Receiver<()> {
+        self.begun.subscribe()
+    }
+
+    /// Returns whether an event has a rule.
+    #[inline]
+    pub(super) fn listen_to(&self, event: RuleEvent) -> bool {
+        self.events.load(Ordering::Relaxed) & 1 << event as u8 != 0
+    }
+}
+
+impl Broker {
+    /// Puts these rules into force, in place of all others. Rows that wait stay.
+    pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>) {
+        let state = &self.context.rules;
+        let set = Arc::new(RuleSet::new(rules, &state.set()));
+        let heard = RuleEvent::NAMED.into_iter().filter(|event| !set.of_event(*event).is_empty());
+        state.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);
+        *state.set.write() = set.clone();
+        self.router.replace_rules(set);
+    }
+}

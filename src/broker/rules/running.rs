@@ -1,0 +1,169 @@
+//! Runs rules, and puts their rows into the backlogs of their sinks.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+
+use bytes::Bytes;
+use smallvec::SmallVec;
+
+use super::ClientFields;
+use crate::broker::batch::Batch;
+use crate::broker::client::Client;
+use crate::broker::observe::TracedPublish;
+use crate::broker::publish::Subscriber;
+use crate::broker::{Broker, BrokerContext};
+use crate::machine::clock;
+use crate::message::ApplicationMessage;
+use crate::observation::trace::{self, Happening};
+use crate::router::Match;
+use crate::rules::RowId;
+use crate::rules::{Input, PublishFields, Row, RowOrigin, Rule, RuleEvent, RuleFailure, Value};
+
+/// The most rows of one rule for one message, and their bytes.
+const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
+
+/// The number of rows that a rule has made, or the reason why it has made none.
+type Verdict = Result<usize, RuleFailure>;
+
+impl Broker {
+    /// Runs the rules of a new message, or those of a message without receivers. `cause` is the origin of the row that
+    /// a sink republishes with it. The publisher's acknowledgement then waits until the rows are safe.
+    #[inline(never)]
+    pub(in crate::broker) fn run_rules(
+        &self,
+        message: &ApplicationMessage<'_>,
+        matches: &Match<Subscriber>,
+        (from, cause): (Option<&Client>, Option<&RowOrigin>),
+        traced: Option<&mut TracedPublish>,
+        batch: &mut Batch,
+    ) {
+        let set;
+        let (event, rules) = if matches.is_empty() && !message.topic.as_str().starts_with("$SYS/") {
+            set = self.context.rules.set();
+            (RuleEvent::MessageDropped, set.of_event(RuleEvent::MessageDropped))
+        } else {
+            (RuleEvent::Publish, &*matches.rules)
+        };
+        let field = |name: &str| match name {
+            "reason" => "no_subscribers".into(),
+            _ => PublishFields(message).get(name).unwrap_or_else(|| self.context.field_of(from, name)),
+        };
+        let input = Input::new(event, message.payload, &field, clock::wall_ns());
+        let verdicts = self.context.run_all(rules, &input, cause);
+        if verdicts.iter().any(|verdict| *verdict != Ok(0)) {
+            batch.note_change(&self.storage.gate, true);
+        }
+        let summary = || {
+            let describe = |(rule, verdict): (&Arc<Rule>, &Verdict)| match verdict {
+                Ok(1) => format!("{}: 1 row", rule.name),
+                Ok(rows) => format!("{}: {rows} rows", rule.name),
+                Err(failure) => format!("{}: failed, {failure}", rule.name),
+            };
+            rules.iter().zip(&verdicts).map(describe).collect::<Vec<_>>().join("; ")
+        };
+        if let Some(client) = from.filter(|_| !rules.is_empty()) {
+            client.tell(|_| {
+                trace::message(Happening::Routed, Some(client.id()), message, 0).with("rules", summary())
+            });
+        }
+        traced.filter(|_| !rules.is_empty()).into_iter().for_each(|traced| traced.rules = Some(summary()));
+    }
+
+    /// Runs the present form of a rule again on a message or an event on which it has failed. Its rows go to this sink.
+    /// Returns `false` if the sink no longer has such a rule.
+    pub fn run_again(&self, letter: &Row, sink: &str) -> bool {
+        let set = self.context.rules.set();
+        let rule = set.all().iter().find(|rule| rule.name == letter.rule());
+        let Some((rule, event)) = rule.zip(letter.origin.failed_on) else { return false };
+        let sinks = rule.sinks.iter().filter(|keys| keys.sink() == sink).cloned().collect();
+        let rule = Rule {
+            name: rule.name.clone(),
+            statement: rule.statement.clone(),
+            sinks,
+            counts: rule.counts.clone(),
+        };
+        let field = |name: &str| letter.fields.get(name).cloned().unwrap_or_default();
+        let (payload, origin) = (field("payload"), RowOrigin { failed_on: None, ..letter.origin.clone() });
+        let input = Input::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns);
+        let mut ids = letter.id.derived();
+        let _ = self.context.run_one(&rule, &input, origin, || ids.next().unwrap_or_default());
+        !rule.sinks.is_empty()
+    }
+}
+
+impl BrokerContext {
+    /// Runs rules, but for those that have led to this input: so circles end.
+    pub(super) fn run_all(
+        &self,
+        rules: &[Arc<Rule>],
+        input: &Input<'_>,
+        cause: Option<&RowOrigin>,
+    ) -> SmallVec<[Verdict; 4]> {
+        let client = if let Value::Text(id) = input.field("clientid") { id } else { Default::default() };
+        let run = |rule: &Arc<Rule>| {
+            let mut origin = cause
+                .cloned()
+                .unwrap_or_else(|| RowOrigin { client: client.clone(), ..RowOrigin::default() });
+            if origin.rules.contains(&rule.name) {
+                rule.counts.circles.fetch_add(1, Relaxed);
+                return Err("it has caused this message itself".into());
+            }
+            origin.rules.push(rule.name.clone());
+            (origin.is_of_event, origin.failed_on) =
+                (origin.is_of_event || input.event != RuleEvent::Publish, None);
+            self.run_one(rule, input, origin, || self.rules.ids.lock().next(input.now_ns))
+        };
+        rules.iter().map(run).collect()
+    }
+
+    /// Keeps all rows of a rule. If it fails, its sinks get a dead letter with the input instead.
+    fn run_one(
+        &self,
+        rule: &Rule,
+        input: &Input<'_>,
+        origin: RowOrigin,
+        mut next_id: impl FnMut() -> RowId,
+    ) -> Verdict {
+        rule.counts.matched.fetch_add(1, Relaxed);
+        let (mut rows, mut bytes) = (SmallVec::<[Bytes; 1]>::new(), 0);
+        let mut row = Row { id: Default::default(), origin, fields: Default::default(), reason: None };
+        let result = rule.statement.run(input, &mut next_id, &mut |id, fields| {
+            (row.id, row.fields) = (id, fields);
+            let encoded = row.encode()?;
+            bytes += encoded.len();
+            rows.push(Bytes::copy_from_slice(&encoded));
+            match rows.len() > ROWS_MAX.0 || bytes > ROWS_MAX.1 {
+                true => Err(RuleFailure(format!(
+                    "it makes more than {} rows or {} MiB",
+                    ROWS_MAX.0,
+                    ROWS_MAX.1 >> 20
+                ))),
+                false => Ok(()),
+            }
+        });
+        if let Err(failure) = result {
+            rule.counts.failed.fetch_add(1, Relaxed);
+            (row.id, row.fields, row.origin.failed_on) = (next_id(), input.fields(), Some(input.event));
+            rule.sinks.iter().for_each(|keys| self.keep_dead_letter(keys, row.clone(), &failure.0));
+            return Err(failure);
+        }
+        rule.counts.rows.fetch_add(rows.len() as u64, Relaxed);
+        for keys in &rule.sinks {
+            rows.iter().for_each(|row| self.keep_row(&keys.rows, row.clone()));
+        }
+        Ok(rows.len())
+    }
+
+    /// Returns a field that is not one of a message.
+    pub(super) fn field_of(&self, client: Option<&Client>, name: &str) -> Value {
+        match client {
+            _ if name == "node" => self.node_name().into(),
+            Some(client) if name == "clientid" => Some(client.own_id()).filter(|id| !id.is_empty()).into(),
+            Some(client) => {
+                let record = &client.lock().record;
+                ClientFields(client.id(), &record.identity, record.connection.as_deref()).get(name)
+            }
+            None => Value::Null,
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! `rumormq sinks`: lists the sinks and the rules, and deals with dead letters.
+
+use clap::Args;
+
+use super::ask::{print, tell};
+use super::lists::name_missing;
+use super::slow::shown;
+use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkRequest, SinkView, SinksView};
+use crate::cli::client::{ApiClient, AskedNodes, parse, percent_encoded, unparse};
+use crate::cli::failure::Failure;
+use crate::cli::table::{TextTable, printable, terminal_width};
+use crate::cluster::wall_clock_ms;
+
+const SINKS: &str = "/api/v1/sinks";
+
+/// Arguments of `rumormq sinks`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct SinksArgs {
+    /// Print the oldest dead letters of a sink, which stay
+    #[arg(long, value_name = "SINK", group = "action")]
+    show: Option<String>,
+    /// Give the dead letters of a sink to it again, on all nodes
+    #[arg(long, value_name = "SINK", group = "action")]
+    retry: Option<String>,
+    /// Drop the dead letters of a sink on all nodes, and its rows if it is no longer configured
+    #[arg(long, value_name = "SINK", group = "action")]
+    discard: Option<String>,
+    /// Whose numbers to list
+    #[arg(long, value_enum, default_value = "cluster", conflicts_with = "action")]
+    scope: AskedNodes,
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl SinksArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        let orders = [
+            (&self.show, SinkAction::Show),
+            (&self.retry, SinkAction::Retry),
+            (&self.discard, SinkAction::Discard),
+        ];
+        if let Some((sink, action)) =
+            orders.into_iter().find_map(|(sink, action)| Some((sink.as_ref()?, action)))
+        {
+            return self.act(sink, action);
+        }
+        let body = self.client.ask(SINKS, &[("scope", self.scope.name())])?;
+        if self.client.json {
+            return print(&body);
+        }
+        let view: SinksView = parse(&body)?;
+        match view.sinks.is_empty() {
+            true => print("there is no sink")?,
+            false => {
+                print(&format!("{}\n{}{}", sinks(&view.sinks), rules(&view.rules), errors(&view.sinks)))?
+            }
+        }
+        name_missing(&view.missing);
+        Ok(())
+    }
+
+    fn act(&self, sink: &str, action: SinkAction) -> Result<(), Failure> {
+        let path = format!("{SINKS}/{}", percent_encoded(sink));
+        let body = self.client.target.post(&path, &unparse(&SinkRequest { action })?)?;
+        if self.client.json {
+            return print(&body);
+        }
+        let SinkActedView { count, letters, missing } = parse(&body)?;
+        letters.iter().try_for_each(|letter| print(&printable(&letter.to_string())))?;
+        match action {
+            SinkAction::Show => tell(&format!("{} of {count} dead letters", letters.len())),
+            SinkAction::Retry => print(&format!("{count} dead letters are tried again"))?,
+            SinkAction::Discard => print(&format!("{count} dead letters and rows are dropped"))?,
+        }
+        name_missing(&missing);
+        Ok(())
+    }
+}
+
+/// Returns the rows that `status` has for the sinks of a node that are in trouble. A node of release a0e3e2a has none.
+pub(super) fn troubles(client: &ApiClient) -> Vec<Vec<String>> {
+    let view: SinksView = client.ask(SINKS, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
+    let row = |it: &SinkView| {
+        let text = format!(
+            "{}: {} rows and {} dead letters wait; see `rumormq sinks`",
+            it.name, it.waiting, it.dead_letters
+        );
+        vec!["SINK".to_owned(), text]
+    };
+    view.sinks.iter().filter(|sink| !sink.failing.is_empty() || sink.dead_letters > 0).map(row).collect()
+}
+
+fn sinks(sinks: &[SinkView]) -> TextTable {
+    let mut table = TextTable::new(&[
+        "SINK",
+        "TARGET",
+        "STATE",
+        "WRITTEN",
+        "WAITING",
+        "OLDEST",
+        "ERRORS",
+        "REFUSED",
+        "DEAD LETTERS",
+    ]);
+    for sink in sinks {
+        table.push(vec![
+            sink.name.clone(),
+            sink.kind.clone().unwrap_or_else(|| "not configured".to_owned()),
+            if sink.failing.is_empty() { "ok" } else { "failing" }.to_owned(),
+            sink.written.to_string(),
+            sink.waiting.to_string(),
+            if sink.waiting > 0 { shown(sink.oldest_ms) } else { "-".to_owned() },
+            sink.errors.to_string(),
+            sink.refused.to_string(),
+            sink.dead_letters.to_string(),
+        ]);
+    }
+    table.within(terminal_width())
+}
+
+fn rules(rules: &[RuleView]) -> TextTable {
+    let mut table = TextTable::new(&["RULE", "TO", "MATCHED", "ROWS", "FAILED", "CIRCLES"]);
+    for rule in rules {
+        let counts = [rule.matched, rule.rows, rule.failed, rule.circles].map(|count| count.to_string());
+        table.push([rule.name.clone(), rule.to.join(", ")].into_iter().chain(counts).collect());
+    }
+    table.within(terminal_width())
+}
+
+fn errors(sinks: &[SinkView]) -> String {
+    let line = |sink: &SinkView| {
+        let error = sink.last_error.as_ref()?;
+        let ago = shown(wall_clock_ms().saturating_sub(error.at_ms));
+        Some(format!(
+            "\nlast error of {}, {ago} ago on {}: {}",
+            sink.name,
+            error.node,
+            printable(&error.text)
+        ))
+    };
+    sinks.iter().filter_map(line).collect()
+}

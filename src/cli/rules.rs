@@ -1,0 +1,93 @@
+//! `rumormq rules test`: prints the rows that a statement makes of a message, without a node.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt;
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+
+use super::client::unparse;
+use super::failure::Failure;
+use super::remote::ask::{print, tell};
+use super::table::printable;
+use crate::machine::clock;
+use crate::rules::{TrialError, TrialMessage};
+use crate::text_file::{self, Kind};
+
+/// Arguments of `rumormq rules`.
+#[derive(Debug, Args)]
+pub(super) struct RulesArgs {
+    #[command(subcommand)]
+    command: RulesCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum RulesCommand {
+    /// Print the rows that a statement makes of a message, without a node
+    Test(RuleTest),
+}
+
+#[derive(Debug, Args)]
+struct RuleTest {
+    /// The statement
+    #[arg(long, allow_hyphen_values = true)]
+    sql: String,
+    /// The topic of the message; not needed for a statement that has only events
+    #[arg(long)]
+    topic: Option<String>,
+    /// The identifier of the publisher
+    #[arg(long, value_name = "ID", allow_hyphen_values = true)]
+    client: Option<String>,
+    /// The user name of the publisher
+    #[arg(long, value_name = "NAME")]
+    username: Option<String>,
+    /// The QoS of the message
+    #[arg(long, default_value_t = 0)]
+    qos: u8,
+    /// The payload
+    #[arg(long, allow_hyphen_values = true)]
+    payload: Option<OsString>,
+    /// A file with the payload
+    #[arg(long, value_name = "FILE", conflicts_with = "payload")]
+    payload_file: Option<PathBuf>,
+    /// Print the rows as one array, and not one on each line
+    #[arg(long)]
+    json: bool,
+}
+
+impl RulesArgs {
+    pub(super) fn execute(self) -> Result<(), Failure> {
+        let RulesCommand::Test(test) = self.command;
+        let payload = match test.payload_file {
+            Some(path) => {
+                text_file::read_bytes(&path, Kind::PAYLOAD).map_err(|error| Failure::File { path, error })?
+            }
+            None => test.payload.unwrap_or_default().as_bytes().to_vec(),
+        };
+        let (topic, client, username) = (test.topic.unwrap_or_default(), test.client, test.username);
+        let rows = TrialMessage { topic, client, username, qos: test.qos }.run(
+            &test.sql,
+            &payload,
+            clock::wall_ns(),
+        );
+        let rows = rows.map_err(|error| match &error {
+            TrialError::Sql(mistake) => {
+                let line = test.sql.lines().nth(mistake.line - 1).unwrap_or_default().replace('\t', " ");
+                Failure::Usage(format!("{error}\n{}\n{}^", printable(&line), " ".repeat(mistake.column - 1)))
+            }
+            TrialError::Message(_) => Failure::Usage(format!("{error}: check --topic and --qos")),
+            TrialError::Failed(_) => Failure::Answer(error.to_string()),
+        })?;
+        match &rows {
+            None => tell("no filter in FROM matches the topic"),
+            Some(rows) if rows.is_empty() && !test.json => tell("the message gives no row"),
+            Some(_) => {}
+        }
+        let rows = rows.unwrap_or_default();
+        if test.json {
+            print(&unparse(&rows)?)
+        } else {
+            rows.iter().try_for_each(|row| print(&unparse(row)?))
+        }
+    }
+}

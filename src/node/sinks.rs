@@ -1,0 +1,131 @@
+//! The sinks and rules of all nodes, as the HTTP API shows them.
+
+use std::sync::atomic::Ordering::Relaxed;
+
+use serde::de::DeserializeOwned;
+
+use crate::admin::view::{Missing, RuleView, SinkActedView, SinkAction, SinkErrorView, SinkView, SinksView};
+use crate::broker::Broker;
+use crate::cluster::Cluster;
+use crate::sink::{SinkStatus, Sinks};
+
+/// The question for a node's own part, and the beginning of an order. No other question begins with this byte.
+pub(super) const QUESTION: &[u8] = b"\xffsinks";
+pub(super) const ORDER: &[u8] = b"\xfforder";
+/// The most dead letters in an answer.
+const LETTERS_MAX: usize = 100;
+
+/// Returns the sinks and the rules of this node.
+pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
+    let sink = |status: SinkStatus| SinkView {
+        name: status.name,
+        kind: status.kind.map(str::to_owned),
+        failing: status.is_failing.then(|| node.to_owned()).into_iter().collect(),
+        written: status.written,
+        refused: status.refused,
+        errors: status.errors,
+        waiting: status.waiting.messages as u64,
+        waiting_bytes: status.waiting.bytes as u64,
+        oldest_ms: status.waiting.oldest.as_millis() as u64,
+        dead_letters: status.dead_letters as u64,
+        last_error: status.last_error.map(|(at_ms, text)| SinkErrorView {
+            at_ms,
+            node: node.to_owned(),
+            text,
+        }),
+    };
+    let set = broker.context.rules.set();
+    let rules = set.all().iter().map(|rule| RuleView {
+        name: rule.name.to_string(),
+        to: rule.sinks.iter().map(|keys| keys.sink().to_owned()).collect(),
+        matched: rule.counts.matched.load(Relaxed),
+        rows: rule.counts.rows.load(Relaxed),
+        failed: rule.counts.failed.load(Relaxed),
+        circles: rule.counts.circles.load(Relaxed),
+    });
+    SinksView {
+        sinks: sinks.statuses().into_iter().map(sink).collect(),
+        rules: rules.collect(),
+        missing: Vec::new(),
+    }
+}
+
+/// Adds the numbers of all other nodes to those of this one.
+pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksView {
+    for part in ask::<SinksView>(cluster, QUESTION, &mut view.missing).await {
+        view.sinks.extend(part.sinks);
+        view.rules.extend(part.rules);
+    }
+    view.sinks.sort_by(|one, other| one.name.cmp(&other.name));
+    view.sinks.dedup_by(|part, sum| part.name == sum.name && add_sink(sum, std::mem::take(part)));
+    view.rules.sort_by(|one, other| one.name.cmp(&other.name));
+    view.rules.dedup_by(|part, sum| part.name == sum.name && add_rule(sum, part));
+    view
+}
+
+/// Carries out an order on this node. Returns `None` if it has no such sink.
+pub(super) async fn act_here(sinks: &Sinks, (name, action): &(String, SinkAction)) -> Option<SinkActedView> {
+    let acted = sinks.act(name, *action).await?;
+    let letters = acted.letters.iter().filter_map(|letter| serde_json::to_value(letter).ok()).collect();
+    Some(SinkActedView { count: acted.count, letters, missing: Vec::new() })
+}
+
+/// Carries out an order on all nodes. Returns `None` if none has such a sink.
+pub(super) async fn act(
+    sinks: &Sinks,
+    cluster: &Cluster,
+    order: (String, SinkAction),
+) -> Option<SinkActedView> {
+    let (question, mut missing) = ([ORDER, &serde_json::to_vec(&order).ok()?].concat(), Vec::new());
+    let (here, others) =
+        tokio::join!(act_here(sinks, &order), ask::<Option<SinkActedView>>(cluster, &question, &mut missing));
+    let mut parts = here.into_iter().chain(others.into_iter().flatten());
+    let mut sum = SinkActedView { missing, ..parts.next()? };
+    for part in parts {
+        sum.count = sum.count.saturating_add(part.count);
+        sum.letters.extend(part.letters.into_iter().take(LETTERS_MAX.saturating_sub(sum.letters.len())));
+    }
+    Some(sum)
+}
+
+async fn ask<T: DeserializeOwned>(cluster: &Cluster, question: &[u8], missing: &mut Vec<Missing>) -> Vec<T> {
+    let mut parts = Vec::new();
+    for answer in cluster.ask_members(question).await {
+        let read =
+            |body: Vec<u8>| serde_json::from_slice(&body).map_err(|_| "its version has no sinks".to_owned());
+        match answer.result.map_err(|unanswered| unanswered.to_string()).and_then(read) {
+            Ok(part) => parts.push(part),
+            Err(reason) => missing.push(Missing { node: answer.node.to_string(), reason }),
+        }
+    }
+    parts
+}
+
+fn add_sink(sum: &mut SinkView, part: SinkView) -> bool {
+    add([
+        (&mut sum.written, part.written),
+        (&mut sum.refused, part.refused),
+        (&mut sum.errors, part.errors),
+        (&mut sum.waiting, part.waiting),
+        (&mut sum.waiting_bytes, part.waiting_bytes),
+        (&mut sum.dead_letters, part.dead_letters),
+    ]);
+    (sum.kind, sum.oldest_ms) = (sum.kind.take().or(part.kind), sum.oldest_ms.max(part.oldest_ms));
+    sum.failing.extend(part.failing);
+    sum.last_error = sum.last_error.take().into_iter().chain(part.last_error).max_by_key(|error| error.at_ms);
+    true
+}
+
+fn add_rule(sum: &mut RuleView, part: &RuleView) -> bool {
+    add([
+        (&mut sum.matched, part.matched),
+        (&mut sum.rows, part.rows),
+        (&mut sum.failed, part.failed),
+        (&mut sum.circles, part.circles),
+    ]);
+    true
+}
+
+fn add<const N: usize>(pairs: [(&mut u64, u64); N]) {
+    pairs.into_iter().for_each(|(sum, more)| *sum = sum.saturating_add(more));
+}

@@ -1,0 +1,38 @@
+//! The certificates with which a node connects to other servers.
+
+use std::path::{Path, PathBuf};
+
+use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+
+use super::{FileError, files, tls_cryptography};
+
+/// The reason why the files of a client cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum ClientTlsError {
+    /// A file cannot be used.
+    #[error(transparent)]
+    File(#[from] FileError),
+    /// The certificate and the key do not fit.
+    #[error(transparent)]
+    Unfit(#[from] tokio_rustls::rustls::Error),
+}
+
+/// Reads the authorities, and the client's certificate and key if it has any. Without a file, the authorities are those of
+/// the system.
+pub fn client_config(
+    ca_file: Option<&Path>,
+    identity: Option<&(PathBuf, PathBuf)>,
+) -> Result<ClientConfig, ClientTlsError> {
+    let mut roots = RootCertStore::empty();
+    match ca_file {
+        Some(path) => roots = files::authorities(path, "tls_ca_file")?,
+        None => _ = roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs),
+    }
+    let builder =
+        ClientConfig::builder_with_provider(tls_cryptography()).with_safe_default_protocol_versions()?;
+    let builder = builder.with_root_certificates(roots);
+    let Some((certificate, key)) = identity else { return Ok(builder.with_no_client_auth()) };
+    let (chain, key) =
+        (files::chain(certificate, "tls_certificate_file")?, files::private_key(key, "tls_key_file")?);
+    Ok(builder.with_client_auth_cert(chain, key)?)
+}

@@ -1,0 +1,89 @@
+//! Functions of arrays and objects.
+
+use std::sync::Arc;
+
+use smol_str::SmolStr;
+
+use super::{Call, Outcome};
+use crate::rules::evaluation::put;
+use crate::rules::operators::are_equal;
+use crate::rules::syntax::DEPTH_MAX;
+use crate::rules::{Fields, RuleFailure, Value};
+
+/// Returns the value that a path enters: a text that is JSON stands for its content.
+pub fn entered(value: &Value) -> Value {
+    match value {
+        Value::Text(text) => Value::parse_json(text.as_bytes()).unwrap_or_else(|_| value.clone()),
+        other => other.clone(),
+    }
+}
+
+/// Returns the element with this index, counted from 1, or from -1 at the end. Beyond the array it is null.
+pub fn element(elements: &[Value], index: i128) -> Outcome {
+    let at = match index {
+        0 => return Err("arrays count from 1, and the index is 0".into()),
+        1.. => index - 1,
+        _ => index.saturating_add(elements.len() as i128),
+    };
+    Ok(usize::try_from(at).ok().and_then(|at| elements.get(at)).cloned().unwrap_or_default())
+}
+
+pub fn json_decode(call: &Call<'_>) -> Outcome {
+    let Some(json) = call.value(0).as_bytes() else { return Ok(call.value(0).clone()) };
+    Value::parse_json(json).map_err(|error| RuleFailure(format!("it is no JSON: {error}")))
+}
+
+pub fn length(call: &Call<'_>) -> Outcome {
+    let length = match call.value(0) {
+        Value::Array(elements) => elements.len(),
+        Value::Object(fields) => fields.len(),
+        Value::Text(text) => text.chars().count(),
+        Value::Binary(bytes) => bytes.len(),
+        other => return Err(other.is_no("an array")),
+    };
+    Ok((length as u64).into())
+}
+
+pub fn contains(call: &Call<'_>) -> Outcome {
+    Ok(call.array(1)?.iter().any(|element| are_equal(element, call.value(0))).into())
+}
+
+pub fn coalesce(call: &Call<'_>) -> Outcome {
+    let candidates = if let [Value::Array(elements)] = call.arguments { elements } else { call.arguments };
+    Ok(candidates.iter().find(|value| !value.is_null()).cloned().unwrap_or_default())
+}
+
+pub fn map_get(call: &Call<'_>) -> Outcome {
+    let step = |value: Value, key: &SmolStr| match entered(&value) {
+        Value::Object(fields) => fields.get(key).cloned(),
+        _ => None,
+    };
+    let found = path(call)?.iter().try_fold(call.value(1).clone(), step);
+    Ok(found.filter(|found| !found.is_null()).unwrap_or_else(|| call.value(2).clone()))
+}
+
+pub fn map_put(call: &Call<'_>) -> Outcome {
+    let mut fields = Arc::unwrap_or_clone(object(call.value(2))?);
+    put(&mut fields, &path(call)?, call.value(1).clone());
+    Ok(fields.into())
+}
+
+pub fn map_to_entries(call: &Call<'_>) -> Outcome {
+    let entry = |(key, value): (&SmolStr, &Value)| {
+        Value::object([("key", Value::Text(key.clone())), ("value", value.clone())])
+    };
+    Ok(object(call.value(0))?.iter().map(entry).collect())
+}
+
+fn object(value: &Value) -> Result<Arc<Fields>, RuleFailure> {
+    match entered(value) {
+        Value::Object(fields) => Ok(fields),
+        Value::Null => Ok(Arc::default()),
+        _ => Err(value.is_no("an object")),
+    }
+}
+
+/// Returns the names between the dots of the first argument.
+fn path(call: &Call<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
+    Ok(call.text(0)?.splitn(DEPTH_MAX, '.').map(SmolStr::from).collect())
+}

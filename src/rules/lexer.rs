@@ -1,0 +1,114 @@
+//! Splits a statement into tokens.
+
+use smol_str::SmolStr;
+
+use super::Value;
+use super::mistake::MistakeAt;
+
+/// Longer symbols come before their beginnings.
+const SYMBOLS: [&str; 21] = [
+    "..", "<=", ">=", "<>", "!=", "=~", "==", "<", ">", "=", "+", "-", "*", "/", "(", ")", "[", "]", ",",
+    ".", ";",
+];
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Token {
+    /// A keyword or a name.
+    Word(SmolStr),
+    /// A name in double quotes.
+    Quoted(SmolStr),
+    /// A text in single quotes.
+    Text(SmolStr),
+    Number(Value),
+    Symbol(&'static str),
+    End,
+}
+
+/// Returns the tokens, each with its first byte. The last one is [`Token::End`].
+pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, Token)>, MistakeAt> {
+    let (mut tokens, mut rest) = (Vec::new(), sql);
+    loop {
+        rest = rest.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
+        let at = sql.len() - rest.len();
+        let mistake = |reason: &str| MistakeAt(at, reason.to_owned());
+        let follows_dot = matches!(tokens.last(), Some((_, Token::Symbol("."))));
+        let (token, length) = match rest.chars().next() {
+            None => {
+                tokens.push((at, Token::End));
+                return Ok(tokens);
+            }
+            _ if rest.starts_with("--") => {
+                rest = rest.split_once('\n').map_or("", |(_, after)| after);
+                continue;
+            }
+            _ if rest.starts_with("/*") => {
+                rest =
+                    rest[2..].split_once("*/").ok_or_else(|| mistake("this comment has no end: add */"))?.1;
+                continue;
+            }
+            Some(quote @ ('\'' | '"')) => {
+                let (text, length) = quoted(rest, quote)
+                    .ok_or_else(|| mistake("this quote is not closed: add the second one"))?;
+                (if quote == '"' { Token::Quoted(text) } else { Token::Text(text) }, length)
+            }
+            Some('0'..='9') if !follows_dot => {
+                let length = number_length(rest.as_bytes());
+                let number = Value::from(&rest[..length]).to_number();
+                (Token::Number(number.ok_or_else(|| mistake("this number is too large"))?), length)
+            }
+            Some(first) if is_in_word(first) => {
+                let length = rest.find(|c| !is_in_word(c)).unwrap_or(rest.len());
+                (Token::Word(rest[..length].into()), length)
+            }
+            Some(other) => match SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
+                Some(symbol) => (Token::Symbol(symbol), symbol.len()),
+                None => return Err(mistake(&format!("{other:?} has no meaning here: {}", advice(other)))),
+            },
+        };
+        tokens.push((at, token));
+        rest = &rest[length..];
+    }
+}
+
+fn advice(character: char) -> &'static str {
+    match character {
+        '%' => "write mod for the remainder",
+        '|' => "write OR, or + to join texts",
+        '&' => "write AND, or bitand(a, b)",
+        '!' => "write NOT",
+        '#' | '$' => "write a topic filter in quotes, as in FROM \"farm/#\"",
+        _ => "write a text in 'single quotes', and a name with such a character in \"double quotes\"",
+    }
+}
+
+fn is_in_word(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
+}
+
+/// Returns the text between two quotes, in which a doubled quote stands for one, and the bytes that it takes.
+fn quoted(source: &str, quote: char) -> Option<(SmolStr, usize)> {
+    let (mut text, mut rest) = (String::new(), &source[1..]);
+    loop {
+        let (part, after) = rest.split_once(quote)?;
+        text.push_str(part);
+        match after.strip_prefix(quote) {
+            Some(after) => rest = after,
+            None => return Some((text.into(), source.len() - after.len())),
+        }
+        text.push(quote);
+    }
+}
+
+fn number_length(bytes: &[u8]) -> usize {
+    let after_digits =
+        |from: usize| from + bytes.iter().skip(from).take_while(|byte| byte.is_ascii_digit()).count();
+    let mut end = after_digits(0);
+    if bytes.get(end) == Some(&b'.') && after_digits(end + 1) > end + 1 {
+        end = after_digits(end + 1);
+    }
+    let exponent = end + 1 + usize::from(matches!(bytes.get(end + 1), Some(b'+' | b'-')));
+    match bytes.get(end) {
+        Some(b'e' | b'E') if after_digits(exponent) > exponent => after_digits(exponent),
+        _ => end,
+    }
+}

@@ -1,0 +1,407 @@
+//! Reads the tokens of a statement, by recursive descent.
+
+use regex_lite::Regex;
+use smol_str::SmolStr;
+
+use super::lexer::{Token, tokens};
+use super::mistake::{MistakeAt, nearest};
+use super::operators::Operator;
+use super::syntax::{Column, DEPTH_MAX, Expr, Statement, Step};
+use super::{RuleEvent, Value, functions};
+use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
+
+/// The most fields of a statement.
+const COLUMNS_MAX: usize = 1000;
+/// The words that are no names, unless they follow a dot or AS.
+const KEYWORDS: [&str; 19] = [
+    "select", "foreach", "do", "incase", "from", "where", "as", "and", "or", "not", "in", "is", "case",
+    "when", "then", "else", "end", "div", "mod",
+];
+/// The operators between two operands, the loosest first. NOT binds between the second and the third.
+const PRECEDENCE: [&[(&str, Operator)]; 5] = [
+    &[("or", Operator::Or)],
+    &[("and", Operator::And)],
+    &[
+        ("=", Operator::Equal),
+        ("==", Operator::Equal),
+        ("!=", Operator::Unequal),
+        ("<>", Operator::Unequal),
+        ("<", Operator::Less),
+        ("<=", Operator::AtMost),
+        (">", Operator::Greater),
+        (">=", Operator::AtLeast),
+        ("=~", Operator::Matches),
+    ],
+    &[("+", Operator::Add), ("-", Operator::Subtract)],
+    &[
+        ("*", Operator::Multiply),
+        ("/", Operator::Divide),
+        ("div", Operator::Quotient),
+        ("mod", Operator::Remainder),
+    ],
+];
+const COMPARISON: usize = 2;
+
+type Parsed<T> = Result<T, MistakeAt>;
+
+/// Returns the statement, whose names are not looked up yet.
+pub(super) fn parse(sql: &str) -> Parsed<Statement> {
+    let mut parser = Parser { tokens: tokens(sql)?, next: 0, depth: 0 };
+    let mut statement = Statement::default();
+    if parser.takes("foreach") {
+        parser.foreach(&mut statement)?;
+    } else if parser.takes("select") {
+        statement.columns = parser.columns(false)?;
+    } else {
+        return Err(parser.expected("SELECT or FOREACH"));
+    }
+    if !parser.takes("from") {
+        return Err(parser.expected("a comma, AS or FROM"));
+    }
+    parser.list(|parser| parser.source(&mut statement))?;
+    statement.condition = parser.after("where")?;
+    parser.takes(";");
+    match (parser.peek(), &statement.condition) {
+        (Token::End, _) => Ok(statement),
+        (_, None) => Err(parser.expected("WHERE or the end")),
+        (_, Some(_)) => Err(parser.expected("AND, OR or the end")),
+    }
+}
+
+struct Parser {
+    tokens: Vec<(usize, Token)>,
+    next: usize,
+    depth: usize,
+}
+
+impl Parser {
+    // ---- Clauses ----
+
+    fn foreach(&mut self, statement: &mut Statement) -> Parsed<()> {
+        let (at, mut columns) = (self.at(), self.columns(true)?);
+        let Some(array) = columns.last_mut().filter(|it| !it.path.is_empty()) else {
+            return Err(MistakeAt(at, "FOREACH needs an array, such as payload.sensors".to_owned()));
+        };
+        if !std::mem::replace(&mut array.is_alias, true) {
+            array.path = vec!["item".into()];
+        }
+        let item = Column { path: array.path.clone(), is_alias: false, expr: Expr::Item };
+        statement.outer = columns.len();
+        columns.extend(if self.takes("do") { self.columns(false)? } else { vec![Column::star(), item] });
+        (statement.columns, statement.incase) = (columns, self.after("incase")?);
+        Ok(())
+    }
+
+    /// Reads fields. Those that are not `in_foreach` need a name.
+    fn columns(&mut self, in_foreach: bool) -> Parsed<Vec<Column>> {
+        let columns = self.list(|parser| parser.column(in_foreach))?;
+        match columns.len() > COLUMNS_MAX {
+            true => Err(MistakeAt(
+                self.at(),
+                format!("there are more than {COLUMNS_MAX} fields: select an object"),
+            )),
+            false => Ok(columns),
+        }
+    }
+
+    fn column(&mut self, in_foreach: bool) -> Parsed<Column> {
+        if self.takes("*") {
+            return Ok(Column::star());
+        }
+        let (at, expr) = (self.at(), self.expression()?);
+        if self.takes("as") {
+            let mut path = vec![self.name()?];
+            while path.len() < DEPTH_MAX && self.takes(".") {
+                path.push(self.name()?);
+            }
+            return Ok(Column { path, is_alias: true, expr });
+        }
+        let key = |step: &Step| if let Step::Key(key) = step { Some(key.clone()) } else { None };
+        let path = match &expr {
+            Expr::Name(_, name, _) => Some(vec![name.clone()]),
+            Expr::Path(root, steps)
+                if let Expr::Name(_, name, _) = &**root
+                    && steps.len() < DEPTH_MAX =>
+            {
+                [Some(name.clone())].into_iter().chain(steps.iter().map(key)).collect()
+            }
+            Expr::Call(function, ..) => Some(vec![function.name.into()]),
+            _ => None,
+        };
+        let path = path.or(in_foreach.then(|| vec!["item".into()]));
+        let path =
+            path.ok_or_else(|| MistakeAt(at, "this field has no name: add AS and a name".to_owned()))?;
+        Ok(Column { path, is_alias: false, expr })
+    }
+
+    fn source(&mut self, statement: &mut Statement) -> Parsed<()> {
+        let (at, Token::Quoted(text) | Token::Text(text)) = (self.at(), self.peek().clone()) else {
+            return Err(self.expected("a topic filter in quotes, such as \"farm/#\","));
+        };
+        self.next += 1;
+        let filter = match SubscriptionFilter::parse(&text) {
+            Ok(SubscriptionFilter { share: None, filter }) => filter,
+            Ok(shared) => {
+                return Err(MistakeAt(
+                    at,
+                    format!("a rule runs once in the cluster: write \"{}\"", shared.filter),
+                ));
+            }
+            Err(error) => return Err(MistakeAt(at, format!("{text:?} is no topic filter: {error}"))),
+        };
+        if filter.literal_prefix().next() != Some("$events") {
+            statement.filters.push(filter);
+            return Ok(());
+        }
+        let matches = |topic: &str| Topic::new(topic).is_ok_and(|topic| filter.matches(topic));
+        let is_meant = |event: &RuleEvent| matches(event.names().1) || matches(&event.newer_topic());
+        let events: Vec<_> = RuleEvent::NAMED.into_iter().filter(is_meant).collect();
+        if events.is_empty() {
+            let known = nearest(&text, RuleEvent::NAMED.map(|event| event.names().1)).unwrap_or_default();
+            return Err(MistakeAt(at, format!("there is no event {text:?}: did you mean {known:?}?")));
+        }
+        statement.events.retain(|event| !events.contains(event));
+        statement.events.extend(events);
+        Ok(())
+    }
+
+    // ---- Expressions ----
+
+    fn after(&mut self, keyword: &str) -> Parsed<Option<Expr>> {
+        self.takes(keyword).then(|| self.expression()).transpose()
+    }
+
+    fn expression(&mut self) -> Parsed<Expr> {
+        self.nested(|parser| parser.chain(0))
+    }
+
+    fn nested(&mut self, read: impl FnOnce(&mut Parser) -> Parsed<Expr>) -> Parsed<Expr> {
+        if self.depth == DEPTH_MAX {
+            return Err(MistakeAt(self.at(), format!("this is nested more than {DEPTH_MAX} levels deep")));
+        }
+        self.depth += 1;
+        let expr = read(self);
+        self.depth -= 1;
+        expr
+    }
+
+    fn chain(&mut self, level: usize) -> Parsed<Expr> {
+        let Some(operators) = PRECEDENCE.get(level) else { return self.signed() };
+        if level == COMPARISON && self.takes("not") {
+            return Ok(Expr::Not(Box::new(self.nested(|parser| parser.chain(level))?)));
+        }
+        let (first, mut rest) = (self.chain(level + 1)?, Vec::new());
+        while let Some((_, operator)) = operators.iter().find(|(text, _)| self.takes(text)) {
+            let (at, operand) = (self.at(), self.chain(level + 1)?);
+            if level == COMPARISON {
+                check_comparison(*operator, &operand, rest.is_empty())
+                    .map_err(|reason| MistakeAt(at, reason))?;
+            }
+            rest.push((*operator, operand));
+        }
+        match rest.is_empty() {
+            true if level == COMPARISON => self.test_of(first),
+            true => Ok(first),
+            false => Ok(Expr::Chain(Box::new(first), rest)),
+        }
+    }
+
+    /// Reads `[NOT] IN (...)` or `IS [NOT] NULL`, if one follows.
+    fn test_of(&mut self, operand: Expr) -> Parsed<Expr> {
+        let (is_null_test, is_negated) = (self.takes("is"), self.takes("not"));
+        let test = if is_null_test {
+            self.expect("null")?;
+            Expr::Call(&functions::IS_NULL, vec![operand], None)
+        } else if self.takes("in") {
+            self.expect("(")?;
+            Expr::In(Box::new(operand), self.arguments(")")?)
+        } else if is_negated {
+            return Err(self.expected("IN"));
+        } else {
+            operand
+        };
+        Ok(if is_negated { Expr::Not(Box::new(test)) } else { test })
+    }
+
+    fn signed(&mut self) -> Parsed<Expr> {
+        if !self.takes("-") {
+            self.takes("+");
+            return self.path();
+        }
+        Ok(match self.nested(Parser::signed)? {
+            Expr::Constant(Value::Int(number)) => Expr::Constant(Value::Int(-number)),
+            other => Expr::Chain(Box::new(Expr::Constant(Value::Int(0))), vec![(Operator::Subtract, other)]),
+        })
+    }
+
+    fn path(&mut self) -> Parsed<Expr> {
+        let (root, mut steps) = (self.operand()?, Vec::new());
+        loop {
+            if self.takes(".") {
+                steps.push(Step::Key(self.name()?));
+            } else if self.takes("[") {
+                steps.push(self.index()?);
+                self.expect("]")?;
+            } else {
+                return Ok(if steps.is_empty() { root } else { Expr::Path(Box::new(root), steps) });
+            }
+        }
+    }
+
+    fn index(&mut self) -> Parsed<Step> {
+        let at = self.at();
+        match (self.expression()?, self.after("..")?) {
+            (Expr::Constant(Value::Int(0)), _) | (_, Some(Expr::Constant(Value::Int(0)))) => {
+                Err(MistakeAt(at, "arrays count from 1: write [1] for the first element".to_owned()))
+            }
+            (Expr::Constant(Value::Int(from)), Some(Expr::Constant(Value::Int(to)))) => {
+                Ok(Step::Range(from, to))
+            }
+            (_, Some(_)) => Err(MistakeAt(at, "a range has two numbers, as in [1..3]".to_owned())),
+            (index, None) => Ok(Step::Index(index)),
+        }
+    }
+
+    fn operand(&mut self) -> Parsed<Expr> {
+        let (at, token) = (self.at(), self.peek().clone());
+        if self.takes("case") {
+            return self.case();
+        }
+        if matches!(token, Token::End) || KEYWORDS.iter().any(|keyword| self.is_at(keyword)) {
+            return Err(self.expected("a field or a value"));
+        }
+        self.next += 1;
+        match token {
+            Token::Number(number) => Ok(Expr::Constant(number)),
+            Token::Text(text) => Ok(Expr::Constant(Value::Text(text))),
+            Token::Quoted(name) => Ok(Expr::Name(at, name, true)),
+            Token::Word(name) if self.takes("(") => self.call(at, &name),
+            Token::Word(name) => Ok(match &*name.to_ascii_lowercase() {
+                "null" => Expr::Constant(Value::Null),
+                truth @ ("true" | "false") => Expr::Constant((truth == "true").into()),
+                _ => Expr::Name(at, name, false),
+            }),
+            Token::Symbol("[") => Ok(Expr::Array(self.arguments("]")?)),
+            Token::Symbol("(") => self.expression().and_then(|inner| self.expect(")").map(|()| inner)),
+            Token::Symbol(_) | Token::End => {
+                self.next -= 1;
+                Err(self.expected("a field or a value"))
+            }
+        }
+    }
+
+    fn case(&mut self) -> Parsed<Expr> {
+        let subject = (!self.is_at("when")).then(|| self.expression().map(Box::new)).transpose()?;
+        let mut branches = Vec::new();
+        while branches.is_empty() || self.is_at("when") {
+            self.expect("when")?;
+            let when = self.expression()?;
+            self.expect("then")?;
+            branches.push((when, self.expression()?));
+        }
+        let otherwise = Box::new(self.after("else")?.unwrap_or(Expr::Constant(Value::Null)));
+        self.expect("end")?;
+        Ok(Expr::Case { subject, branches, otherwise })
+    }
+
+    fn call(&mut self, at: usize, name: &str) -> Parsed<Expr> {
+        let arguments = self.arguments(")")?;
+        let function = functions::find(name, arguments.len()).map_err(|reason| MistakeAt(at, reason))?;
+        let regex = match arguments.get(1) {
+            _ if !function.takes_regex() => None,
+            Some(Expr::Constant(Value::Text(pattern))) => Some(
+                Regex::new(pattern)
+                    .map_err(|error| MistakeAt(at, format!("the pattern of {name}: {error}")))?,
+            ),
+            _ => {
+                return Err(MistakeAt(
+                    at,
+                    format!("write the pattern of {name} as a text in 'single quotes'"),
+                ));
+            }
+        };
+        Ok(Expr::Call(function, arguments, regex))
+    }
+
+    /// Reads expressions between commas, and the symbol after them.
+    fn arguments(&mut self, end: &str) -> Parsed<Vec<Expr>> {
+        let arguments = if self.is_at(end) { Vec::new() } else { self.list(Parser::expression)? };
+        self.expect(end).map(|()| arguments)
+    }
+
+    // ---- Tokens ----
+
+    fn list<T>(&mut self, mut read: impl FnMut(&mut Parser) -> Parsed<T>) -> Parsed<Vec<T>> {
+        let mut list = vec![read(self)?];
+        while self.takes(",") {
+            list.push(read(self)?);
+        }
+        Ok(list)
+    }
+
+    fn name(&mut self) -> Parsed<SmolStr> {
+        let (Token::Word(name) | Token::Quoted(name) | Token::Text(name)) = self.peek().clone() else {
+            return Err(self.expected("a name"));
+        };
+        self.next += 1;
+        Ok(name)
+    }
+
+    fn peek(&self) -> &Token {
+        &self.tokens[self.next].1
+    }
+
+    fn at(&self) -> usize {
+        self.tokens[self.next].0
+    }
+
+    /// Returns whether this keyword or symbol is next.
+    fn is_at(&self, text: &str) -> bool {
+        match self.peek() {
+            Token::Word(word) => word.eq_ignore_ascii_case(text),
+            Token::Symbol(symbol) => *symbol == text,
+            _ => false,
+        }
+    }
+
+    fn takes(&mut self, text: &str) -> bool {
+        let is_next = self.is_at(text);
+        self.next += usize::from(is_next);
+        is_next
+    }
+
+    fn expect(&mut self, text: &str) -> Parsed<()> {
+        if self.takes(text) { Ok(()) } else { Err(self.expected(&text.to_ascii_uppercase())) }
+    }
+
+    fn expected(&self, what: &str) -> MistakeAt {
+        let found = match self.peek() {
+            Token::Word(text) | Token::Quoted(text) | Token::Text(text) => format!("{text:?}"),
+            Token::Symbol(symbol) => format!("{symbol:?}"),
+            Token::Number(_) => "a number".to_owned(),
+            Token::End => "the end".to_owned(),
+        };
+        let advice = match () {
+            () if self.is_at("like") => ": write regex_match(text, 'pattern'), or =~ for topics",
+            () if self.is_at("between") => ": write two comparisons with AND",
+            () if ["join", "group", "order", "limit"].iter().any(|word| self.is_at(word)) => {
+                ": a rule sees one message at a time"
+            }
+            () => "",
+        };
+        MistakeAt(self.at(), format!("expected {what} but found {found}{advice}"))
+    }
+}
+
+fn check_comparison(operator: Operator, operand: &Expr, is_first: bool) -> Result<(), String> {
+    match (operator, operand) {
+        _ if !is_first => Err("comparisons do not chain: join them with AND".to_owned()),
+        (_, Expr::Constant(Value::Null)) => {
+            Err("a comparison with null is never true: write is_null(...)".to_owned())
+        }
+        (Operator::Matches, Expr::Constant(Value::Text(filter))) => TopicFilter::parse(filter)
+            .map(drop)
+            .map_err(|error| format!("{filter:?} is no topic filter: {error}")),
+        _ => Ok(()),
+    }
+}

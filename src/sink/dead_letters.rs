@@ -1,0 +1,168 @@
+//! The dead letters of a sink. They wait until an operator has them tried again or dropped, and subscribers get copies. Only a
+//! topic that the operator has named takes them for good.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use tokio::sync::{mpsc, oneshot};
+
+use super::REVIEW_EVERY;
+use super::delivery::{BATCH_BYTES, Sink};
+use super::target::republish::message;
+use crate::backlog::LossReason;
+use crate::broker::StoredRow;
+use crate::codec::packet::QoS;
+use crate::rules::{Row, Value};
+use crate::topic::Topic;
+
+/// The first level of the default topic. The name of the sink follows.
+const TOPIC_ROOT: &str = "$dead_letters";
+/// The most letters that are handled at a time, and that are shown.
+const BATCH: usize = 256;
+const SHOWN: (usize, usize) = (20, 256 << 10);
+
+/// An operator's order for the dead letters of a sink.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum SinkAction {
+    /// Returns the oldest ones, which stay.
+    Show,
+    /// Gives them to the sink again. A message on which a rule has failed goes through the present rule of that name.
+    Retry,
+    /// Drops them. Of a sink that is no longer configured, it drops the rows, too.
+    Discard,
+}
+
+/// The result of an order on one node.
+#[derive(Debug, Default)]
+pub struct SinkActed {
+    /// The number of letters and rows that it concerns.
+    pub count: u64,
+    /// The letters that are shown.
+    pub letters: Vec<Value>,
+}
+
+pub(super) type Order = (SinkAction, oneshot::Sender<SinkActed>);
+
+/// Publishes the dead letters of a sink, and carries out the orders for them, for ever.
+pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<Order>) {
+    let mut unpublished = 0;
+    loop {
+        let pause =
+            if sink.publish_letters(&mut unpublished).await { Default::default() } else { REVIEW_EVERY };
+        let Ok(Some((action, done))) = tokio::time::timeout(pause, orders.recv()).await else { continue };
+        let (dead, rows) = (&sink.keys.dead, &sink.keys.rows);
+        let mut acted =
+            SinkActed { count: sink.broker.waiting_rows(dead).messages as u64, letters: Vec::new() };
+        match action {
+            SinkAction::Show => {
+                let stored = sink.broker.first_rows(dead, SHOWN.0, SHOWN.1).await;
+                acted.letters =
+                    sink.decode(dead, &stored).iter().map(|row| sink.letter(row, SHOWN.1)).collect();
+            }
+            SinkAction::Discard => {
+                let keys = [Some(dead), sink.config.borrow().is_none().then_some(rows)].into_iter().flatten();
+                acted.count = keys.map(|key| sink.broker.remove_rows(key, u64::MAX) as u64).sum();
+            }
+            SinkAction::Retry => {}
+        }
+        let count = acted.count as usize;
+        let _ = done.send(acted);
+        if action == SinkAction::Retry {
+            sink.retry(count).await;
+        }
+        if action != SinkAction::Show {
+            unpublished = 0;
+        }
+    }
+}
+
+impl Sink {
+    pub async fn act(&self, action: SinkAction) -> Option<SinkActed> {
+        let (done, acted) = oneshot::channel();
+        self.orders.send((action, done)).await.ok()?;
+        acted.await.ok()
+    }
+
+    /// Publishes letters from the place `unpublished` on, if they have a receiver. Returns whether there may be more to do at once.
+    async fn publish_letters(&self, unpublished: &mut u64) -> bool {
+        if self.broker.waiting_rows(&self.keys.dead).messages == 0 {
+            *unpublished = 0;
+            return false;
+        }
+        let configured = self.config.borrow().as_ref().and_then(|config| config.dead_letters.clone());
+        let hands_over = configured.is_some();
+        let from = if hands_over { 0 } else { *unpublished };
+        let topic = configured.unwrap_or_else(|| format!("{TOPIC_ROOT}/{}", self.keys.sink()));
+        let Ok(topic) = Topic::new(&topic) else { return false };
+        let matches = self.broker.router.matches(topic, None);
+        if matches.is_empty() {
+            return false;
+        }
+        let mut locals = matches.locals.iter();
+        let is_wanted = locals
+            .any(|it| it.qos > QoS::AtMostOnce || it.subscriber.summary().is_some_and(|it| it.connected))
+            || !(matches.peers.is_empty() && matches.groups.is_empty());
+        let has_receiver =
+            |row: &Row| is_wanted || matches.rules.iter().any(|rule| !row.origin.rules.contains(&rule.name));
+        let stored = self.broker.rows_from(&self.keys.dead, from, BATCH, BATCH_BYTES).await;
+        let publishable = |row: Row| {
+            let payload = self.letter(&row, usize::MAX).to_json().or_else(|_| {
+                if hands_over {
+                    self.broker.context.blocks.losses.note(LossReason::Limit, &self.keys.dead.to_string(), 1);
+                }
+                self.letter(&row, 0).to_json()
+            });
+            (message(topic, &payload.unwrap_or_default(), QoS::AtLeastOnce, false, &row), row.origin)
+        };
+        // A letter that cannot be read is removed with those before it.
+        let rows = match from {
+            0 => self.decode(&self.keys.dead, &stored),
+            _ => stored.iter().map_while(|(_, bytes)| Row::decode(bytes)).collect(),
+        };
+        let messages: Vec<_> = rows.into_iter().take_while(has_receiver).map(publishable).collect();
+        let published = self.broker.republish(&messages).await.unwrap_or(0);
+        match stored[..published].last() {
+            Some((place, _)) if !hands_over => *unpublished = place + 1,
+            _ => self.remove_letters(&stored[..published]),
+        }
+        published > 0
+    }
+
+    /// Gives so many of the oldest letters to the sink again.
+    async fn retry(&self, mut count: usize) {
+        while count > 0 {
+            let stored = self.broker.first_rows(&self.keys.dead, count.min(BATCH), BATCH_BYTES).await;
+            let letters = self.decode(&self.keys.dead, &stored);
+            for (letter, (_, bytes)) in letters.iter().zip(&stored) {
+                match letter.origin.failed_on {
+                    None => self.broker.context.keep_row(&self.keys.rows, bytes.clone()),
+                    Some(_) if self.broker.run_again(letter, self.keys.sink()) => {}
+                    Some(_) => self.broker.context.keep_row(&self.keys.dead, bytes.clone()),
+                }
+            }
+            self.remove_letters(&stored[..letters.len()]);
+            count = if stored.is_empty() { 0 } else { count - letters.len() };
+            tokio::task::yield_now().await;
+        }
+    }
+
+    fn remove_letters(&self, stored: &[StoredRow]) {
+        stored.last().inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.dead, *place));
+    }
+
+    /// Returns a letter as its receivers get it. Its content is left out if that has more than `bytes_max` bytes.
+    fn letter(&self, row: &Row, bytes_max: usize) -> Value {
+        let content = Value::from(row.fields.clone());
+        let fits = bytes_max == usize::MAX || content.to_json().is_ok_and(|json| json.len() <= bytes_max);
+        Value::object([
+            ("sink", self.keys.sink().into()),
+            ("rule", row.rule().into()),
+            ("id", row.id.to_string().into()),
+            ("timestamp", (row.id.at_ns / 1_000_000).into()),
+            ("reason", row.reason.as_deref().into()),
+            (if row.origin.failed_on.is_some() { "message" } else { "row" }, fits.then_some(content).into()),
+        ])
+    }
+}

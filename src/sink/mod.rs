@@ -1,0 +1,166 @@
+//! Sinks: they take rows from their backlogs to databases, services and topics.
+//!
+//! A row leaves its backlog only when the target has it, or when it is a dead letter. One batch is under way at a time, so
+//! rows keep their order. The module does not know how rows are made, stored or copied.
+//!
+//! | file | job |
+//! |---|---|
+//! | `config`, `credentials` | a table `[[sink]]`; its secrets and certificates |
+//! | `delivery` | the task that empties a backlog |
+//! | `writing` | finds the rows that a target refuses |
+//! | `target` | encodes and sends rows |
+//! | `courier` | has another node write rows, if the target is in another site |
+//! | `dead_letters` | the task that publishes dead letters, or tries them again |
+
+mod config;
+mod courier;
+mod credentials;
+mod dead_letters;
+mod delivery;
+mod target;
+#[cfg(test)]
+mod tests;
+mod writing;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+pub use config::SinkConfig;
+pub use dead_letters::{SinkActed, SinkAction};
+use delivery::Sink;
+pub use delivery::SinkStatus;
+use parking_lot::Mutex;
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+
+use crate::broker::Broker;
+use crate::cluster::{Cluster, IncomingCall};
+use crate::machine::clock;
+use crate::rules::{RuleConfig, SinkKeys};
+use crate::topic::SubscriptionFilter;
+
+/// The time between two searches for backlogs that this node has taken over.
+const REVIEW_EVERY: Duration = Duration::from_secs(1);
+/// The time in which sinks may empty their backlogs when the node stops.
+const STOP_MAX: Duration = Duration::from_secs(2);
+/// The most batches of other nodes that are being written, and that wait for it.
+const CALLS_MAX: usize = 256;
+
+/// The sinks of a node: those that are configured, and those for which rows wait. They end when this is dropped.
+pub struct Sinks {
+    broker: Arc<Broker>,
+    cluster: Arc<Cluster>,
+    /// Each sink with its tasks; `None` when the node stops.
+    running: Mutex<Option<BTreeMap<String, Running>>>,
+}
+
+type Running = (Arc<Sink>, JoinSet<()>);
+
+impl Sinks {
+    /// Creates the sinks of a node, which has none yet. The future serves them for as long as they exist.
+    pub fn new(broker: Arc<Broker>, cluster: Arc<Cluster>) -> (Arc<Sinks>, impl Future<Output = ()> + use<>) {
+        let (calls, incoming) = mpsc::channel(CALLS_MAX);
+        cluster.admin_rpc.take_calls(calls);
+        let sinks = Arc::new(Sinks { broker, cluster, running: Mutex::new(Some(BTreeMap::new())) });
+        let serving = serve(Arc::downgrade(&sinks), incoming);
+        (sinks, serving)
+    }
+
+    /// Puts these rules and sinks into force, in place of all others. Each sink connects anew, and keeps its backlog.
+    pub fn replace(&self, rules: &[RuleConfig], sinks: &[SinkConfig]) {
+        if let Some(running) = &mut *self.running.lock() {
+            sinks.iter().for_each(|config| self.start(running, &config.name));
+            for (name, (sink, _)) in running {
+                sink.config
+                    .send_replace(sinks.iter().find(|config| config.name == *name).cloned().map(Arc::new));
+            }
+        }
+        self.broker.replace_rules(rules.iter().cloned().chain(sinks.iter().filter_map(SinkConfig::own_rule)));
+    }
+
+    /// Returns the state of each sink on this node, by name.
+    pub fn statuses(&self) -> Vec<SinkStatus> {
+        self.all().iter().map(|sink| sink.status()).collect()
+    }
+
+    /// Returns whether this is the backlog of a sink whose target takes rows.
+    pub fn is_taking(&self, key: &SubscriptionFilter) -> bool {
+        let sink = SinkKeys::sink_of(key).and_then(|name| self.find(name));
+        sink.is_some_and(|sink| *sink.keys.rows == *key && !sink.status().is_failing)
+    }
+
+    /// Does what an operator asks of a sink's backlogs on this node. Returns `None` if it has no such sink.
+    pub async fn act(&self, name: &str, action: SinkAction) -> Option<SinkActed> {
+        self.find(name)?.act(action).await
+    }
+
+    /// Ends the sinks. Those whose targets take rows get a moment to empty their backlogs.
+    pub async fn stop(&self) {
+        let (began, is_busy) =
+            (clock::now(), |sink: &SinkStatus| sink.waiting.messages > 0 && !sink.is_failing);
+        while self.statuses().iter().any(is_busy) && clock::since(began) < STOP_MAX {
+            tokio::time::sleep(STOP_MAX / 200).await;
+        }
+        self.abort();
+    }
+
+    /// Ends the sinks at once.
+    pub fn abort(&self) {
+        self.running.lock().take();
+    }
+
+    fn all(&self) -> Vec<Arc<Sink>> {
+        self.running.lock().iter().flat_map(BTreeMap::values).map(|(sink, _)| sink.clone()).collect()
+    }
+
+    fn find(&self, name: &str) -> Option<Arc<Sink>> {
+        Some(self.running.lock().as_ref()?.get(name)?.0.clone())
+    }
+
+    fn start(&self, running: &mut BTreeMap<String, Running>, name: &str) {
+        let Some(keys) = SinkKeys::of(name).filter(|_| !running.contains_key(name)) else { return };
+        let (sink, orders) = Sink::new(keys, self.broker.clone(), self.cluster.clone());
+        let mut tasks = JoinSet::new();
+        tasks.spawn(delivery::run(sink.clone()));
+        tasks.spawn(dead_letters::run(sink.clone(), orders));
+        running.insert(name.to_owned(), (sink, tasks));
+    }
+
+    /// Starts and ends the sinks that are not configured, as their backlogs come and go.
+    fn review(&self) {
+        let waiting = self.broker.sinks_with_backlogs();
+        if let Some(running) = &mut *self.running.lock() {
+            running.retain(|name, (sink, _)| sink.config.borrow().is_some() || waiting.contains(name));
+            waiting.iter().for_each(|name| self.start(running, name));
+        }
+    }
+}
+
+async fn serve(sinks: Weak<Sinks>, mut calls: mpsc::Receiver<IncomingCall>) {
+    let mut answering = JoinSet::new();
+    let mut reviews = tokio::time::interval(REVIEW_EVERY);
+    reviews.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    loop {
+        let call = tokio::select! {
+            Some(call) = calls.recv(), if answering.len() < CALLS_MAX => Some(call),
+            Some(_) = answering.join_next() => continue,
+            _ = reviews.tick() => None,
+        };
+        let Some(sinks) = sinks.upgrade() else { return };
+        match call {
+            Some(call) => _ = answering.spawn(courier::answer(sinks, call)),
+            None => sinks.review(),
+        }
+    }
+}
+
+/// Checks that the secrets and certificates of a sink can be read. It blocks.
+pub fn check_files(config: &SinkConfig) -> Result<(), String> {
+    config.credentials.read().map(drop).map_err(|reason| format!("sink {}: {reason}", config.name))
+}
+
+/// Connects to the target of a sink, and asks it what can be asked without writing a row.
+pub async fn try_target(config: &SinkConfig) -> Result<(), String> {
+    target::Connection::try_out(config).await.map_err(|away| format!("sink {}: {}", config.name, away.reason))
+}

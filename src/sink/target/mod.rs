@@ -1,0 +1,148 @@
+//! The targets. Each encodes typed values in its own way, so nothing that a device sends can change the shape of a request.
+
+mod http;
+mod influxdb;
+#[cfg(feature = "kafka")]
+mod kafka;
+#[cfg(feature = "postgres")]
+mod postgres;
+pub(super) mod republish;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::SinkConfig;
+use super::config::SinkTable;
+use super::credentials::Secrets;
+use super::writing::{Away, Progress, write};
+use crate::broker::Broker;
+use crate::machine::spawn_blocking;
+use crate::rules::{Row, RowTemplate, RuleFailure, Value};
+
+/// The target of a sink.
+#[derive(Clone)]
+pub(super) enum TargetConfig {
+    Http(http::HttpConfig),
+    InfluxDb(influxdb::InfluxConfig),
+    #[cfg(feature = "kafka")]
+    Kafka(kafka::KafkaConfig),
+    #[cfg(feature = "postgres")]
+    Postgres(Box<postgres::PostgresConfig>),
+    Republish(republish::RepublishConfig),
+}
+
+/// A connection to a target.
+pub(super) enum Connection {
+    Http(http::Webhook),
+    InfluxDb(influxdb::InfluxDb),
+    #[cfg(feature = "kafka")]
+    Kafka(kafka::KafkaProducer),
+    #[cfg(feature = "postgres")]
+    Postgres(postgres::PostgresTable),
+    Republish(republish::Republisher),
+}
+
+impl TargetConfig {
+    pub fn of(kind: &str, table: &SinkTable) -> Result<TargetConfig, String> {
+        match kind {
+            "http" => http::HttpConfig::of(table).map(TargetConfig::Http),
+            "influxdb" => influxdb::InfluxConfig::of(table).map(TargetConfig::InfluxDb),
+            #[cfg(feature = "kafka")]
+            "kafka" => kafka::KafkaConfig::of(table).map(TargetConfig::Kafka),
+            #[cfg(feature = "postgres")]
+            "postgres" => postgres::PostgresConfig::of(table).map(Box::new).map(TargetConfig::Postgres),
+            "republish" => republish::RepublishConfig::of(table).map(TargetConfig::Republish),
+            _ => Err(format!("this program is built without {kind}: build it with --features {kind}")),
+        }
+    }
+}
+
+impl Connection {
+    pub async fn open(config: &SinkConfig, broker: &Arc<Broker>) -> Result<Connection, Away> {
+        within(config.timeout, Connection::open_with(config, Some(broker))).await
+    }
+
+    /// Connects, and asks what the target can say without a row.
+    pub async fn try_out(config: &SinkConfig) -> Result<(), Away> {
+        let trial = async {
+            match &config.target {
+                TargetConfig::Republish(_) => Ok(()),
+                _ => match Connection::open_with(config, None).await? {
+                    Connection::Http(webhook) => webhook.probe().await,
+                    Connection::InfluxDb(database) => database.probe().await,
+                    #[cfg(feature = "postgres")]
+                    Connection::Postgres(mut table) => table.probe().await,
+                    _ => Ok(()),
+                },
+            }
+        };
+        within(config.timeout, trial).await
+    }
+
+    pub async fn write(&mut self, rows: &[Row], timeout: Duration) -> Progress {
+        match self {
+            Connection::Http(target) => write(target, rows, timeout).await,
+            Connection::InfluxDb(target) => write(target, rows, timeout).await,
+            #[cfg(feature = "kafka")]
+            Connection::Kafka(target) => write(target, rows, timeout).await,
+            #[cfg(feature = "postgres")]
+            Connection::Postgres(target) => match within(timeout, target.refresh()).await {
+                Ok(()) => write(target, rows, timeout).await,
+                Err(away) => away.into(),
+            },
+            Connection::Republish(target) => write(target, rows, timeout).await,
+        }
+    }
+
+    async fn open_with(config: &SinkConfig, broker: Option<&Arc<Broker>>) -> Result<Connection, Away> {
+        Ok(match &config.target {
+            TargetConfig::Http(http) => Connection::Http(http::Webhook::new(http, secrets(config).await?)?),
+            TargetConfig::InfluxDb(influx) => {
+                Connection::InfluxDb(influxdb::InfluxDb::new(influx, secrets(config).await?)?)
+            }
+            #[cfg(feature = "kafka")]
+            TargetConfig::Kafka(kafka) => {
+                Connection::Kafka(kafka::KafkaProducer::open(kafka, config, secrets(config).await?).await?)
+            }
+            #[cfg(feature = "postgres")]
+            TargetConfig::Postgres(postgres) => Connection::Postgres(
+                postgres::PostgresTable::open(postgres, config, secrets(config).await?).await?,
+            ),
+            TargetConfig::Republish(republish) => {
+                let broker = broker.cloned().ok_or_else(|| Away::because("only a node can publish"))?;
+                Connection::Republish(republish::Republisher { config: republish.clone(), broker })
+            }
+        })
+    }
+}
+
+async fn within<T>(timeout: Duration, work: impl Future<Output = Result<T, Away>>) -> Result<T, Away> {
+    tokio::time::timeout(timeout, Box::pin(work)).await.unwrap_or_else(|_| Err(Away::late(timeout)))
+}
+
+async fn secrets(config: &SinkConfig) -> Result<Secrets, Away> {
+    let credentials = config.credentials.clone();
+    spawn_blocking(move || credentials.read()).await.map_err(Away::because)?.map_err(Away::because)
+}
+
+/// Returns the field that `value` names as it is, or else the row as JSON.
+fn content(row: &Row, value: Option<&RowTemplate>) -> Result<Vec<u8>, RuleFailure> {
+    match value.and_then(|value| value.whole(&row.fields)) {
+        Some(field) => Ok(field?.to_bytes()?.into_owned()),
+        None => serde_json::to_vec(&row.fields).map_err(|error| RuleFailure(error.to_string())),
+    }
+}
+
+/// Returns the nanoseconds since 1970 of a number. Its size tells seconds from milli-, micro- and nanoseconds, for the
+/// times from 1973 to 5138.
+fn nanoseconds(time: &Value) -> Option<i128> {
+    let size = time.as_float()?.abs();
+    let factor =
+        [(1e11, 1_000_000_000), (1e14, 1_000_000), (1e17, 1000)].into_iter().find(|(below, _)| size < *below);
+    let factor = factor.map_or(1, |(_, factor)| factor);
+    match time {
+        Value::Int(time) => time.checked_mul(factor),
+        // A float has no more digits than those of microseconds.
+        _ => ((time.as_float()? * factor as f64 / 1e3).round() as i128).checked_mul(1000),
+    }
+}
