@@ -38,7 +38,7 @@
 //   fuzz         everything that reads the bytes of others, for tests and the fuzzer
 //   cli          the command: runs nodes, and sends them requests
 //   node         a whole node: starts and stops the modules below, and shows its state to `admin`
-//   config       the settings of a node               admin    HTTP API, metrics and status page, over a view of a node
+//   config       the settings of a node               admin    HTTP API, metrics and console, over a view of a node
 //   bridge       a client of this node and of another broker        bench    clients that measure a broker
 //   sink         takes rows from their backlogs to databases, services and topics
 //   net          sockets: one accept loop, one driver for each connection

@@ -219,6 +219,33 @@ tests:
               summary: "More is published for the site plant than its line carries"
               description: Raise line_rate, or keep topics within their site with local_topics.
 
+  - name: one node has other access rules, and lacks a secret
+    interval: 1m
+    input_series:
+      - {series: 'rumormq_setting_checksum{cluster="c", node="n1@h", site="s", setting="acl_file"}', values: "7x20"}
+      - {series: 'rumormq_setting_checksum{cluster="c", node="n2@h", site="s", setting="acl_file"}', values: "7x20"}
+      - {series: 'rumormq_setting_checksum{cluster="c", node="n3@h", site="s", setting="acl_file"}', values: "9x20"}
+      - {series: 'rumormq_setting_checksum{cluster="c", node="n4@h", site="t", setting="acl_file"}', values: "1x20"}
+      - {series: 'rumormq_config_faults{cluster="c", node="n3@h"}', values: "0x10 1x10"}
+      - {series: 'rumormq_config_lost_revisions{cluster="c", node="n3@h"}', values: "0x20"}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: RumorMQSettingDiffers}
+      - {eval_time: 5m, alertname: RumorMQConfigNotInForce}
+      - eval_time: 15m
+        alertname: RumorMQSettingDiffers
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, node: n3@h, site: s, setting: acl_file}
+            exp_annotations:
+              summary: "acl_file on n3@h differs from other nodes of its site"
+              description: Make their files equal, or set it once with `rumormq apply`. `rumormq status` has the values.
+      - eval_time: 15m
+        alertname: RumorMQConfigNotInForce
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, node: n3@h}
+            exp_annotations:
+              summary: "A change of the cluster's configuration is not in force on n3@h"
+              description: A part does not work there, or it has lost against a later one. `rumormq status` says which.
+
   - name: a target is away, and then refuses rows
     interval: 1m
     input_series:

@@ -127,6 +127,26 @@ groups:
           summary: "The sink {{ $labels.sink }} has dead letters"
           description: Look at them with `rumormq sinks --show`, and then retry or discard them.
 
+      - alert: RumorMQSettingDiffers
+        expr: >-
+          rumormq_setting_checksum != on (cluster, site, setting) group_left
+          quantile by (cluster, site, setting) (0.5, rumormq_setting_checksum)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.setting }} on {{ $labels.node }} differs from other nodes of its site"
+          description: Make their files equal, or set it once with `rumormq apply`. `rumormq status` has the values.
+
+      - alert: RumorMQConfigNotInForce
+        expr: rumormq_config_faults + rumormq_config_lost_revisions > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A change of the cluster's configuration is not in force on {{ $labels.node }}"
+          description: A part does not work there, or it has lost against a later one. `rumormq status` says which.
+
       - alert: RumorMQGossipRestarted
         expr: increase(rumormq_gossip_restarts_total[15m]) > 0
         labels:

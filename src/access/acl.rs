@@ -128,6 +128,11 @@ impl Acl {
         read.ok().and(first)
     }
 
+    /// Returns the hash of the text that the rules were read from.
+    pub(crate) fn digest(&self) -> &[u8] {
+        self.digest.as_ref().map_or(&[], AsRef::as_ref)
+    }
+
     /// Returns whether there is no rule at all.
     pub fn is_empty(&self) -> bool {
         let has_none = |roots: &Roots| roots.allows.is_none() && roots.denies.is_none();

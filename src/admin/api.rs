@@ -10,9 +10,13 @@ use axum::response::{IntoResponse, Response};
 
 use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
-use super::handlers::sinks;
 use super::handlers::{backlogs, backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
+use super::handlers::{configuration, diagnosis, sinks};
 use super::parameters::LimitParameter;
+use super::parameters::{
+    AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, RetainedMessagesParameters,
+    SearchParameters,
+};
 use super::parameters::{
     BanParameters, ClientsParameters, EventsParameters, KickParameters, MatchParameters, PageParameters,
     RetainedParameters, RoutesParameters, ScopeParameter, SlowParameters, SubscriptionsParameters,
@@ -20,6 +24,10 @@ use super::parameters::{
 };
 use super::refusal::ApiError;
 use super::shared::{ApiView, Shared, Watchers};
+use super::view::{
+    AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoryView, MessagesView,
+    OverviewView, RightsView, RuleTestRequest, RuleTestView, SearchView,
+};
 use super::view::{BacklogsView, SeenLossesView, SitesView};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
@@ -30,12 +38,12 @@ use super::view::{
 };
 use super::view::{ForgetRequest, ForgottenView};
 use super::view::{SinkActedView, SinkRequest, SinksView};
-use super::{LeaveRequest, NodeView, Readiness, status_page};
+use super::{LeaveRequest, NodeView, Readiness, console};
 use crate::machine::spawn_blocking;
 
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.
 pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
-    let endpoints = endpoints();
+    let endpoints: Vec<_> = endpoints().into_iter().chain(console_endpoints()).collect();
     let document = document(&endpoints).to_string().into();
     let mut router = axum::Router::new();
     for ApiEndpoint { path, changes, handler, .. } in endpoints {
@@ -48,8 +56,8 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
     router
         .method_not_allowed_fallback(wrong_method)
         .fallback(unknown_path)
-        .layer(from_fn_with_state(guard, guard::guard_reading))
-        .with_state(Shared { view, watchers: Watchers::default(), document })
+        .layer(from_fn_with_state(guard.clone(), guard::guard_reading))
+        .with_state(Shared { view, guard, watchers: Watchers::default(), document })
 }
 
 /// Returns the table of paths.
@@ -57,7 +65,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
     const OK: StatusCode = StatusCode::OK;
     const NOT_FOUND: StatusCode = StatusCode::NOT_FOUND;
     vec![
-        ApiEndpoint::get("/", "statusPage", "The status page, for people.", status_page::show)
+        ApiEndpoint::get("/", "statusPage", "The console, for people.", console::show)
             .answers_text("text/html", "The page; it asks for what it shows."),
         ApiEndpoint::get("/metrics", "metrics", "All metrics, for Prometheus.", metrics)
             .answers_text("text/plain", "In the text format of Prometheus."),
@@ -226,6 +234,98 @@ fn endpoints() -> Vec<ApiEndpoint> {
         .answers::<Vec<TargetGroup>>(OK, "The members that others reach over HTTP, sorted by name."),
         ApiEndpoint::get("/api/v1/openapi.json", "openapi", "This description.", openapi)
             .answers::<serde_json::Map<String, serde_json::Value>>(OK, "OpenAPI 3.1."),
+    ]
+}
+
+/// Returns the paths that the console needs beside those.
+fn console_endpoints() -> Vec<ApiEndpoint> {
+    const OK: StatusCode = StatusCode::OK;
+    const ID: &str = "The client identifier, percent-encoded.";
+    vec![
+        ApiEndpoint::get(
+            "/api/v1/overview",
+            "overview",
+            "Whether all is well, with a report of each node.",
+            diagnosis::overview,
+        )
+        .query::<OverviewParameter>()
+        .answers::<OverviewView>(OK, "The state of the cluster."),
+        ApiEndpoint::get(
+            "/api/v1/history",
+            "history",
+            "The last hour, in steps of 10 s.",
+            diagnosis::history,
+        )
+        .query::<HistoryParameters>()
+        .answers::<HistoryView>(OK, "The samples."),
+        ApiEndpoint::get("/api/v1/search", "search", "Finds clients on all nodes.", diagnosis::search)
+            .query::<SearchParameters>()
+            .answers::<SearchView>(OK, "The first that match."),
+        ApiEndpoint::get(
+            "/api/v1/clients/{id}/diagnosis",
+            "diagnose",
+            "All that the nodes know of a client.",
+            diagnosis::diagnose,
+        )
+        .in_path("id", ID)
+        .query::<DiagnosisParameter>()
+        .answers::<DiagnosisView>(OK, "Its session, if it has one, and its latest disconnects."),
+        ApiEndpoint::get(
+            "/api/v1/clients/{id}/messages",
+            "waiting",
+            "The oldest messages for a client.",
+            diagnosis::waiting_messages,
+        )
+        .private()
+        .in_path("id", ID)
+        .answers::<MessagesView>(OK, "At most 20."),
+        ApiEndpoint::get(
+            "/api/v1/retained/messages",
+            "retainedMessages",
+            "Retained payloads.",
+            diagnosis::retained_messages,
+        )
+        .private()
+        .query::<RetainedMessagesParameters>()
+        .answers::<MessagesView>(OK, "The first by topic."),
+        ApiEndpoint::get(
+            "/api/v1/access",
+            "access",
+            "What the node's access rules allow a client, and why.",
+            diagnosis::access,
+        )
+        .query::<AccessParameters>()
+        .answers::<AccessView>(OK, "The decisions."),
+        ApiEndpoint::get(
+            "/api/v1/rights",
+            "rights",
+            "Whether the caller may make changes.",
+            diagnosis::rights,
+        )
+        .answers::<RightsView>(OK, "The answer."),
+        ApiEndpoint::post(
+            "/api/v1/rules/test",
+            "testRule",
+            "Runs a statement on given messages.",
+            diagnosis::test_rule,
+        )
+        .body::<RuleTestRequest>()
+        .answers::<RuleTestView>(OK, "The rows, or the mistake."),
+        ApiEndpoint::get("/api/v1/config", "config", "The configuration of the cluster.", configuration::get)
+            .private()
+            .answers::<ConfigView>(OK, "The revisions."),
+        ApiEndpoint::post(
+            "/api/v1/config",
+            "apply",
+            "Replaces the configuration of the cluster.",
+            configuration::apply,
+        )
+        .body::<ApplyRequest>()
+        .answers::<AppliedView>(
+            OK,
+            "It is in force on all nodes but the missing ones, unless it was a dry run.",
+        )
+        .refuses(StatusCode::CONFLICT, "The revision in force is not the base."),
     ]
 }
 

@@ -84,6 +84,11 @@ impl ApiEndpoint {
         ApiEndpoint { path, method, changes: false, handler, name, summary, in_path, query, body, answers }
     }
 
+    /// Gives a GET request the conditions for changes, because its answer has payloads or the configuration.
+    pub(super) fn private(self) -> ApiEndpoint {
+        ApiEndpoint { changes: true, ..self }
+    }
+
     /// Adds a parameter in the path.
     pub(super) fn in_path(self, name: &'static str, what: &'static str) -> ApiEndpoint {
         ApiEndpoint { in_path: Some((name, what)), ..self }

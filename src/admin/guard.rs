@@ -87,6 +87,15 @@ impl Guard {
         Guard { refused: Some(refused), ..self }
     }
 
+    /// Returns the reason why a request with these headers may not make changes.
+    pub(super) fn refusal_of_changes(
+        &self,
+        caller: Option<IpAddr>,
+        headers: &HeaderMap,
+    ) -> Option<&'static str> {
+        self.check(caller, headers).err().map(|refused| refused.reason().1)
+    }
+
     /// Checks a request that only reads.
     fn check_read(&self, caller: Option<Caller>, headers: &HeaderMap) -> Result<(), Refused> {
         let tokens = self.tokens.read();
@@ -168,7 +177,7 @@ fn bearer(headers: &HeaderMap) -> Option<&[u8]> {
 /// The middleware of all paths. Paths that make changes have an additional one.
 pub(super) async fn guard_reading(State(guard): State<Guard>, request: Request, next: Next) -> Response {
     let is_read = matches!(*request.method(), Method::GET | Method::HEAD);
-    // Health checks have no token, and get no data. The same is true of the status page, which asks its user for the
+    // Health checks have no token, and get no data. The same is true of the console, which asks its user for the
     // token.
     let tells_nothing = matches!(request.uri().path(), "/healthz" | "/readyz" | "/");
     if is_read && !tells_nothing {
@@ -192,6 +201,8 @@ pub(super) async fn guard_changing(State(guard): State<Guard>, request: Request,
         false => guard.check(caller, request.headers()),
     };
     match checked {
+        // A page of another origin can send a GET, but cannot read its answer.
+        Err(Refused::NotJson) if request.method() == Method::GET => next.run(request).await,
         Ok(()) => next.run(request).await,
         Err(refused) => guard.refuse(refused, caller, &request),
     }
@@ -199,7 +210,9 @@ pub(super) async fn guard_changing(State(guard): State<Guard>, request: Request,
 
 /// Returns whether a request keeps nodes busy, or takes one of the few places for watchers.
 fn is_work(path: &str) -> bool {
-    path.ends_with("/top-topics") || path.ends_with("/events/stream")
+    ["/top-topics", "/events/stream", "/search", "/overview", "/history"]
+        .iter()
+        .any(|end| path.ends_with(end))
 }
 
 /// Returns whether a browser states that a page of another origin sends the request.

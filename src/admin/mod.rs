@@ -1,20 +1,22 @@
-//! The HTTP API, the metrics page and the status page. They show any node that implements [`NodeView`].
+//! The HTTP API, the metrics page and the console. They show any node that implements [`NodeView`].
 //!
 //! [`NodeView`] provides the data, [`router`] translates requests, and [`HttpServer`] limits connections, sizes and
 //! times. Nothing in a request is trusted before it is parsed. A [`Guard`] decides who may read and who may make
 //! changes. This module knows no sessions, sockets or links.
 //!
-//! One table of paths both answers and describes them. Events are streamed to a few watchers, for example the status
-//! page. Data that each node has only of itself is a `question`, which can be sent to all nodes.
+//! One table of paths both answers and describes them. Events are streamed to a few watchers.
+//! Data that each node has only of itself is a `question`, which can be sent to all nodes.
 
 mod api;
 mod body;
+mod console;
 mod cursor;
 mod endpoint;
 #[cfg(test)]
 pub(crate) mod fake;
 mod guard;
 mod handlers;
+mod inspection;
 mod page;
 pub(crate) mod parameters;
 mod question;
@@ -23,7 +25,6 @@ mod refusal;
 mod schema_check;
 mod server;
 mod shared;
-mod status_page;
 #[cfg(test)]
 mod tests;
 mod topic_count;
@@ -34,6 +35,8 @@ pub mod view;
 pub use api::router;
 #[doc(hidden)]
 pub use guard::Guard;
+#[doc(hidden)]
+pub use inspection::Inspection;
 pub(crate) use page::ListPage;
 pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
@@ -198,6 +201,11 @@ pub trait NodeView: Send + Sync + 'static {
     fn publish_for_api(&self, message: Message) -> Later<Result<Published, NotPublished>> {
         let published = self.publish(message);
         Box::pin(async move { Ok(published.await?) })
+    }
+    /// Returns the data for the console, if the node has it.
+    #[doc(hidden)]
+    fn inspection(&self) -> Option<std::sync::Arc<dyn Inspection>> {
+        None
     }
     /// Sends a question to all other nodes, which [`answer`] answers there.
     #[doc(hidden)]

@@ -193,6 +193,59 @@ parameters! {
         limit: Option<usize>,
     }
 
+    /// Of `/overview`.
+    OverviewParameter {
+        /// The longest wait for the nodes, in milliseconds. With it, the data of a node may be some seconds old, or still be missing.
+        wait_ms: Option<u64>,
+    }
+
+    /// Of `/history`.
+    HistoryParameters {
+        /// Only samples after this time, in seconds since 1970.
+        after: Option<u64>,
+        /// Whether only this node answers, or all nodes.
+        #[serde(default)]
+        scope: Scope,
+    }
+
+    /// Of `/search`.
+    SearchParameters {
+        /// A part of an identifier or a user name, the beginning of an address or a filter, or a topic.
+        text: Option<String>,
+        /// Most clients: 1 to 1000, by default 100.
+        limit: Option<usize>,
+    }
+
+    /// Of `/clients/ID/diagnosis`.
+    DiagnosisParameter {
+        /// A topic that the client should get.
+        topic: Option<String>,
+    }
+
+    /// Of `/retained/messages`.
+    RetainedMessagesParameters {
+        /// Only topics that this filter matches.
+        filter: String,
+        /// Most messages: 1 to 1000, by default 100.
+        limit: Option<usize>,
+    }
+
+    /// Of `/access`.
+    AccessParameters {
+        /// The topic or the filter.
+        topic: String,
+        /// The client identifier.
+        client: Option<String>,
+        /// The user name.
+        username: Option<String>,
+        /// The address of the client.
+        address: Option<std::net::IpAddr>,
+        /// The QoS, by default 0.
+        qos: Option<u8>,
+        /// Whether a publish is to be retained.
+        retain: Option<bool>,
+    }
+
     /// Of `/top-topics`.
     TopTopicsParameters {
         /// How many seconds to count, from the request on: 1 to 60, by default 5.

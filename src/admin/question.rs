@@ -6,13 +6,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::Cursor;
+use super::inspection::InspectionQuestion;
 use super::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
 use super::parameters::Scope;
 use super::topic_count::CountedReply;
 use super::trace_question::{TraceQuestion, TraceReply};
 use super::view::{
-    ClientView, ClientsPage, Missing, NodeStats, SlowSubscriberView, SlowSubscribersPage, StatsView,
-    SubscriptionView, SubscriptionsPage,
+    ClientView, ClientsPage, DiagnosisView, MessageView, Missing, NodeStats, Sample, SlowSubscriberView,
+    SlowSubscribersPage, StatsView, SubscriptionView, SubscriptionsPage,
 };
 use super::{Kick, NodeView};
 use crate::cluster::AccessWatermark;
@@ -32,6 +33,7 @@ pub(super) enum Question {
     TopTopics { count: String },
     Trace(TraceQuestion),
     EnforceAccess(AccessWatermark),
+    Inspect(InspectionQuestion),
 }
 
 /// The answer to a question.
@@ -50,6 +52,11 @@ pub(super) enum Reply {
     Trace(TraceReply),
     /// Whether the users and bans up to the watermark are in force.
     Enforced(bool),
+    History(Vec<Sample>),
+    Diagnosis(Box<DiagnosisView>),
+    Messages(Vec<MessageView>),
+    /// The reasons why the node would not run with a configuration.
+    Faults(Vec<String>),
     /// The node does not know the question.
     Unknown,
 }
@@ -79,6 +86,9 @@ impl Question {
             }
             Question::Trace(question) => Reply::Trace(question.answer(view)),
             Question::EnforceAccess(watermark) => Reply::Enforced(view.enforce_access(watermark)),
+            Question::Inspect(question) => {
+                view.inspection().map_or(Reply::Unknown, |node| question.answer(&*node))
+            }
         }
     }
 
@@ -89,7 +99,12 @@ impl Question {
             Question::Subscriptions(query) => &mut query.part,
             Question::Slow(query) => &mut query.part,
             Question::Trace(question) => return question.ask_for_less(),
-            Question::Client { .. }
+            Question::Inspect(InspectionQuestion::Search { limit, .. }) => {
+                *limit /= 2;
+                return *limit > 0;
+            }
+            Question::Inspect(_)
+            | Question::Client { .. }
             | Question::Kick { .. }
             | Question::EnforceAccess(_)
             | Question::Stats {}

@@ -14,6 +14,7 @@ pub(super) const MAX_WATCHERS: usize = 16;
 #[derive(Clone)]
 pub(super) struct Shared {
     pub view: Arc<dyn NodeView>,
+    pub guard: super::Guard,
     pub watchers: Watchers,
     /// The description of the paths, as text.
     pub document: Arc<str>,

@@ -124,7 +124,7 @@ async fn metrics_are_text() {
 }
 
 #[tokio::test]
-async fn the_status_page_may_run_its_own_script_and_nothing_else() {
+async fn the_console_may_run_its_own_script_and_nothing_else() {
     let answer = Server::start().await.get("/").await;
     assert_eq!(answer.status, 200);
     assert!(answer.head.contains("content-type: text/html; charset=utf-8"), "{}", answer.head);
@@ -760,7 +760,15 @@ async fn answers_match_the_openapi_description() {
             {
                 continue;
             }
+            // Only a real node answers these: see `tests/monitoring/console.rs` and `tests/cluster/configuration.rs`.
+            let inspects = ["overview", "history", "search", "diagnosis", "messages", "access", "config"];
+            if inspects.iter().any(|end| path.ends_with(end)) {
+                continue;
+            }
             let (query, body) = match (method.as_str(), path.as_str()) {
+                ("post", "/api/v1/rules/test") => {
+                    ("", r#"{"sql": "SELECT qos FROM 't'", "messages": [{"topic": "t"}]}"#)
+                }
                 ("get", "/api/v1/match") => ("?topic=t/a", ""),
                 ("delete", "/api/v1/retained") => ("?topic=b/x", ""),
                 ("delete", "/api/v1/clients/{id}") => ("?scope=cluster&session=keep", ""),

@@ -9,9 +9,12 @@ mod backlogs;
 mod backup;
 mod bans;
 mod clients;
+mod configuration;
 mod confirmed;
+mod diagnosis;
 mod events;
 mod leaving;
+mod overview;
 mod publish;
 mod sinks;
 mod sites;
@@ -28,11 +31,18 @@ pub use backup::{
 };
 pub use bans::{BanRequest, BanView, BansPage, UnbannedView};
 pub use clients::{ClientView, ClientsPage, KickedView, Missing, SubscriptionView, SubscriptionsPage};
+pub use configuration::{AppliedView, ApplyRequest, ConfigView, RevisionView};
 pub use confirmed::Confirmed;
+pub use diagnosis::{
+    AccessView, CheckedSubscription, DecisionView, DiagnosisView, IncidentKind, IncidentView, MessageView,
+    MessagesView, RightsView, RuleTestRequest, RuleTestView, SearchView, TestMessage, TestResult,
+    TopicAction,
+};
 pub use events::{EventKind, EventView, EventsView};
 pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
+pub use overview::{Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample};
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
 pub use sinks::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkRequest, SinkView, SinksView};
 pub use sites::{LineView, SiteView, SitesView};

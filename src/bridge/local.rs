@@ -115,6 +115,11 @@ impl LocalSession {
         }
     }
 
+    /// Returns whether the session is on this node.
+    pub fn is_here(&self) -> bool {
+        self.broker.sessions.client(&self.id).is_some_and(|client| client.summary().is_some())
+    }
+
     /// Returns the topics that have a retained message and match a filter. It blocks if there are many.
     pub fn retained_topics(&self) -> Vec<String> {
         let mut topics = Vec::new();
@@ -128,7 +133,7 @@ impl LocalSession {
 
     /// Ends the subscriptions of a bridge that is no longer configured. Its messages stay until the session expires,
     /// because the bridge may be missing by mistake.
-    async fn retire(&self, name: &str) -> Result<(), LocalError> {
+    pub async fn retire(&self, name: &str) -> Result<(), LocalError> {
         // The session may be on another node. A connection brings it here, but its expiry begins again.
         if self.broker.sessions.client(&self.id).is_none() {
             self.connect(NonZeroU16::MIN).await?;

@@ -9,8 +9,9 @@
 //!
 //! `run` is the task of a bridge. `exchange` joins the pure parts that it feeds, and has their picture.
 //!
-//! Each node that has a bridge in its configuration runs it. This module knows no routing and no cluster.
+//! Each node that has a bridge in its own configuration runs it. `common` runs those of the cluster that it is given. This module knows no routing and no cluster.
 
+mod common;
 mod config;
 mod exchange;
 mod gate;
@@ -26,14 +27,16 @@ mod subscriptions;
 mod suspects;
 mod topics;
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGaugeVec, Opts};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
+pub use common::CommonBridges;
 pub use config::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use remote::RemoteError;
 
@@ -50,8 +53,7 @@ const RETIRE_PAUSES_SECS: [u64; 6] = [2, 4, 8, 16, 64, 256];
 /// The bridges of a node. They end when this is dropped.
 #[derive(Default)]
 pub struct Bridges {
-    /// The broker and the node's name.
-    node: Option<(Arc<Broker>, String)>,
+    node: Option<Node>,
     dir: Option<Arc<DataDir>>,
     prepared: Vec<run::Bridge>,
     /// Closed when all sessions on this node agree with the configuration.
@@ -68,8 +70,13 @@ struct Node {
     name: String,
     /// The name of the cluster, which marks messages that have left it.
     cluster: String,
+    /// Whether the bridges are those of the cluster, whose sessions other nodes may take.
+    is_common: bool,
     metrics: Metrics,
 }
+
+/// Tells which bridges run on a node.
+pub struct BridgeStates(IntGaugeVec);
 
 #[derive(Clone)]
 struct Metrics {
@@ -79,7 +86,7 @@ struct Metrics {
 }
 
 impl Bridges {
-    /// Prepares the bridges of a node. `name` is the node's name and `cluster` the name of its cluster.
+    /// Prepares the own bridges of a node, and the place for those of its cluster. `name` is the node's name and `cluster` the name of its cluster.
     ///
     /// # Errors
     /// If the files of a bridge cannot be used.
@@ -88,18 +95,15 @@ impl Bridges {
         configs: &[BridgeConfig],
         name: &str,
         cluster: &str,
-    ) -> Result<Bridges, RemoteError> {
-        let mut bridges = Bridges::default();
-        bridges.node = Some((broker.clone(), name.to_owned()));
-        if configs.is_empty() {
-            return Ok(bridges);
-        }
+    ) -> Result<(Bridges, CommonBridges, BridgeStates), RemoteError> {
         let metrics = Metrics::new(&broker.context.metrics.registry);
-        let (name, cluster) = (name.to_owned(), cluster.to_owned());
-        let node = Node { broker: broker.clone(), name, cluster, metrics };
+        let (name, cluster, states) = (name.to_owned(), cluster.to_owned(), BridgeStates(metrics.up.clone()));
+        let node = Node { broker: broker.clone(), name, cluster, is_common: false, metrics };
         let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), node.clone());
+        let (mut bridges, common) = (Bridges::default(), CommonBridges::new(&node));
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
-        Ok(bridges)
+        bridges.node = Some(node);
+        Ok((bridges, common, states))
     }
 
     /// Lets the bridges keep their files in the node's data directory, if it has one.
@@ -111,7 +115,7 @@ impl Bridges {
 
     /// Starts the bridges, and retires those that this node had at an earlier start and has no longer.
     pub fn start(&mut self) {
-        let Some((broker, node)) = self.node.take() else { return };
+        let Some(Node { broker, name: node, .. }) = self.node.take() else { return };
         let (preparing, receiver) = mpsc::channel(1);
         self.preparing = Some(receiver);
         let names: Vec<String> = self.prepared.iter().map(|bridge| bridge.name().to_owned()).collect();
@@ -158,6 +162,19 @@ impl Bridges {
 pub fn check(config: &BridgeConfig) -> Result<(), RemoteError> {
     run::password(config)?;
     remote::Remote::new(config).map(drop)
+}
+
+impl BridgeStates {
+    /// Returns the bridges that have tried to connect, and whether each is connected.
+    pub fn connected(&self) -> BTreeMap<String, bool> {
+        let families = self.0.collect();
+        let gauges = families.iter().flat_map(|family| family.get_metric());
+        gauges
+            .filter_map(|it| {
+                Some((it.get_label().first()?.value().to_owned(), it.get_gauge().get_value() > 0.0))
+            })
+            .collect()
+    }
 }
 
 impl Drop for Bridges {

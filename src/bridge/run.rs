@@ -218,7 +218,8 @@ impl Bridge {
 
     async fn keep_connected(&mut self) {
         let name = self.config.name.clone();
-        loop {
+        // A connection would take the session back from the node that runs the bridge now.
+        while !self.node.is_common || self.local.is_here() {
             let began = clock::now();
             let Err(error) = self.connect_and_relay().await;
             self.node.metrics.up.with_label_values(&[&name]).set(0);

@@ -33,6 +33,8 @@ pub struct BrokerContext {
     pub slow: SlowSubscribers,
     /// The topics with the most messages, if they are counted.
     pub top_topics: TopTopics,
+    /// The latest disconnects and refusals.
+    pub incidents: super::observe::Incidents,
     /// The blocks and the budgets of all backlogs.
     pub blocks: Arc<Blocks>,
     /// The runs that clients wait for.
@@ -54,6 +56,7 @@ impl BrokerContext {
             tracer: Tracer::default(),
             slow,
             top_topics: TopTopics::default(),
+            incidents: Default::default(),
             blocks: Arc::default(),
             loads: LoadRequests::default(),
             rules: super::RuleState::new(),

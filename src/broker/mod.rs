@@ -46,7 +46,7 @@ pub(crate) mod tests;
 use std::sync::Arc;
 use std::time::Instant;
 
-pub use auth::{AccessNotRestored, BansFull, Permissions, UserRefused};
+pub use auth::{AccessNotRestored, BansFull, Permissions, Revision, UserRefused};
 use batch::Batch;
 pub use client::DurabilityGate;
 pub use connect::{
@@ -56,7 +56,7 @@ pub use connect::{
 pub use context::BrokerContext;
 pub use extras::Extras;
 pub use limits::{Limits, RateLimits};
-pub use observe::{Census, DisconnectReason, Disconnected, Lag};
+pub use observe::{Census, DisconnectReason, Disconnected, Incident, IncidentKind, Lag};
 pub use persistence::{
     FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, write_blocks,
     write_changes,

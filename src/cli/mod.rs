@@ -49,6 +49,8 @@ fn execute() -> ExitCode {
         Command::Match(matches) => matches.execute(),
         Command::Clients(clients) => clients.execute(),
         Command::Subscriptions(subscriptions) => subscriptions.execute(),
+        Command::Apply(apply) => apply.execute(),
+        Command::Get(get) => get.execute(),
         Command::Sites(sites) => sites.execute(),
         Command::Backlogs(backlogs) => backlogs.execute(),
         Command::Sinks(sinks) => sinks.execute(),
@@ -113,6 +115,10 @@ enum Command {
     Clients(remote::lists::ClientsArgs),
     /// List the clients' subscriptions
     Subscriptions(remote::lists::SubscriptionsArgs),
+    /// Set access rules, rules, sinks, bridges and limits once, for all nodes
+    Apply(remote::configuration::Apply),
+    /// Print the configuration that was applied
+    Get(remote::configuration::Get),
     /// List the other sites, and the lines to them
     Sites(remote::sites::Sites),
     /// List who has how many messages waiting on a node

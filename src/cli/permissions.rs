@@ -9,14 +9,12 @@ use serde::Serialize;
 
 use super::failure::Failure;
 use super::table::TextTable;
-use crate::access::Identity;
-use crate::access::acl::{Acl, Refusal};
-use crate::access::actions::Actions;
+use crate::access::acl::Acl;
+use crate::access::explanation::{Attempt, Explanation, RuleSource, TopicAction};
 use crate::access::origin::ClientOrigin;
-use crate::access::rules::Rules;
 use crate::config::Resolution;
 use crate::text_file::{self, Kind};
-use crate::topic::{Topic, TopicFilter};
+use crate::topic::TopicFilter;
 
 /// The client, the topic and the action to explain.
 #[derive(Debug, Args)]
@@ -97,64 +95,49 @@ impl PermissionQuestion {
         let filter =
             TopicFilter::parse(topic).map_err(|error| Failure::Usage(format!("--topic: {error}")))?;
         let Source { acl, path, asks_service } = self.source(resolution)?;
-        let but = if asks_service { "; the service at acl_url may deny it" } else { "" };
         let Some(acl) = &acl else {
-            let (action, reason) =
-                (self.action.unwrap_or(Action::Everything), format!("there is no ACL file{but}"));
+            let reason =
+                format!("there is no ACL file{}", if asks_service { RuleSource::BUT_SERVICE } else { "" });
+            let action = self.action.unwrap_or(Action::Everything);
             return Ok(Some(vec![ExplainedPermission { action, allowed: true, reason, rule: None }]));
         };
         let content = text_file::read(Path::new(&path), Kind::ACL)
             .map_err(|error| Failure::File { path: path.clone().into(), error })?;
-        let topic = Topic::new(topic).ok();
-        let actions: &[Action] = match (&self.action, topic) {
-            (Some(Action::Publish | Action::Receive), None) => {
-                let fault = "--topic: only a subscription can have a filter with wildcards";
-                return Err(Failure::Usage(fault.to_owned()));
-            }
-            (Some(action), _) => std::slice::from_ref(action),
-            (None, Some(_)) => &[Action::Publish, Action::Receive, Action::Subscribe],
-            (None, None) => &[Action::Subscribe],
+        let attempt = Attempt {
+            client_id: &self.client_id,
+            username: self.username.as_deref(),
+            origin: ClientOrigin {
+                address: self.address,
+                certificate: self.certificate.as_deref().map(Into::into),
+            },
+            filter: &filter,
+            qos: self.qos,
+            retain: self.retain,
         };
-        let explain = |action: &Action| {
-            let check = |acl: &Arc<Acl>| self.check(acl, *action, topic, &filter);
-            let checked = check(acl);
-            let line_if = |ignores_conditions| {
-                Acl::allowing_line(&content, ignores_conditions, |acl| check(acl).is_ok())
+        let refuses_wide = resolution.config.refuse_wide_subscriptions;
+        let source = RuleSource { acl, text: Some(&content), refuses_wide, asks_service };
+        let explain = |&asked: &TopicAction| {
+            let Explanation { allowed, reason, line } = source.explain(&attempt, asked);
+            let action = match asked {
+                TopicAction::Publish => Action::Publish,
+                TopicAction::Receive => Action::Receive,
+                TopicAction::Subscribe => Action::Subscribe,
             };
-            let (line, mut reason) = match checked {
-                Ok(()) => match line_if(false) {
-                    Some(line) => (Some(line), format!("line {line} of the ACL file allows it")),
-                    None => (None, "the rules of the ACL file allow it together".to_owned()),
-                },
-                Err(
-                    refusal @ (Refusal::Denied(line)
-                    | Refusal::FilterDenied(line)
-                    | Refusal::Disconnected(line)),
-                ) => (usize::try_from(line).ok(), refusal.to_string()),
-                Err(refusal) => (None, refusal.to_string()),
-            };
-            if checked == Err(Refusal::NotAllowed)
-                && let Some(line) = line_if(true)
-            {
-                reason += &format!("; line {line} would, if its conditions were met");
+            ExplainedPermission {
+                action,
+                allowed,
+                reason,
+                rule: line.map(|(line, text)| RulePlace { file: path.clone(), line, text }),
             }
-            let mut allowed = checked.is_ok();
-            let is_filtered = *action == Action::Subscribe && !resolution.config.refuse_wide_subscriptions;
-            if !allowed && is_filtered && !checked.is_err_and(Refusal::refuses_subscription) {
-                allowed = true;
-                reason = format!("only what it may receive is delivered, for {reason}");
-            }
-            if allowed && *action != Action::Receive {
-                reason += but;
-            }
-            let rule = line.map(|line| RulePlace {
-                file: path.clone(),
-                line,
-                text: content.lines().nth(line - 1).unwrap_or_default().trim().to_owned(),
-            });
-            ExplainedPermission { action: *action, allowed, reason, rule }
         };
-        Ok(Some(actions.iter().map(explain).collect()))
+        let mut permissions: Vec<_> = attempt.actions().iter().map(explain).collect();
+        permissions.retain(|permission| self.action.is_none_or(|action| action == permission.action));
+        match permissions.is_empty() {
+            true => Err(Failure::Usage(
+                "--topic: only a subscription can have a filter with wildcards".to_owned(),
+            )),
+            false => Ok(Some(permissions)),
+        }
     }
 
     /// Returns the rules that apply on the client's listener.
@@ -176,29 +159,6 @@ impl PermissionQuestion {
             path: own_path.or_else(node_path).unwrap_or_default(),
             asks_service: config.acl_url.is_some(),
         })
-    }
-
-    /// Decides as a node does.
-    fn check(
-        &self,
-        acl: &Arc<Acl>,
-        action: Action,
-        topic: Option<Topic<'_>>,
-        filter: &TopicFilter,
-    ) -> Result<(), Refusal> {
-        let user = self.username.as_deref();
-        let mut identity = user.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
-        let certificate = self.certificate.as_deref().map(Into::into);
-        let origin = ClientOrigin { address: self.address, certificate };
-        identity.meet_conditions(Some(acl), &self.client_id, || Some(origin));
-        let Some(rules) = Rules::of(Some(acl), &identity) else { return Ok(()) };
-        match (action, topic) {
-            (Action::Publish, Some(topic)) => {
-                rules.check_publish(&self.client_id, topic, Actions::publish(self.qos, self.retain))
-            }
-            (Action::Receive, Some(topic)) => rules.check_delivery(&self.client_id, topic, filter, self.qos),
-            _ => rules.check_subscribe(&self.client_id, filter, self.qos, usize::MAX),
-        }
     }
 
     /// Returns the error for scripts that ask about one action, if it is denied.

@@ -7,8 +7,10 @@
 //! opens no sockets, and does not know how the values are used.
 
 mod advertise;
+mod agreement;
 mod change;
 mod client_listeners;
+mod common;
 mod default_file;
 mod doubts;
 mod element;
@@ -40,6 +42,7 @@ use tracing::level_filters::LevelFilter;
 pub use advertise::advertised;
 pub use change::{Change, Counts};
 pub use client_listeners::ClientListener;
+pub(crate) use common::{CommonConfig, TEXT_MAX as COMMON_TEXT_MAX};
 pub use default_file::default_file;
 pub use error::{ConfigError, ConfigErrors, Origin, Place};
 pub use host_port::{HostPort, InvalidHostPort};

@@ -26,9 +26,12 @@ impl AuthenticationServices {
     }
 
     /// Waits until the keys for tokens are there, but not for long.
-    pub async fn ready(&self) {
-        if let Some(fetcher) = &self.key_fetcher {
-            fetcher.ready().await;
+    pub fn ready(&self) -> impl Future<Output = ()> + use<> {
+        let keys = self.key_fetcher.as_ref().map(KeyFetcher::ready);
+        async move {
+            if let Some(keys) = keys {
+                keys.await;
+            }
         }
     }
 

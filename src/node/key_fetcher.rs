@@ -45,8 +45,9 @@ impl KeyFetcher {
     }
 
     /// Waits until the keys are there, but not for long.
-    pub async fn ready(&self) {
-        let _ = timeout(START_MAX, self.keys.answer()).await;
+    pub fn ready(&self) -> impl Future<Output = ()> + use<> {
+        let keys = self.keys.clone();
+        async move { _ = timeout(START_MAX, keys.answer()).await }
     }
 }
 

@@ -6,10 +6,12 @@ mod backup;
 mod blocking;
 mod budget;
 mod clients;
+mod configuration;
 mod departure;
 mod disk;
 mod drain;
 mod identity_file;
+mod inspection;
 mod key_fetcher;
 mod listeners;
 mod members;
@@ -17,7 +19,6 @@ mod metrics;
 mod paging;
 mod pause;
 mod preflight;
-mod reload;
 mod saver;
 mod sinks;
 mod slow;
@@ -32,7 +33,6 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
 use rumormq_gossip::{LaneLimits, NodeName, ReplicaId};
 use tokio::task::JoinHandle;
@@ -59,9 +59,11 @@ use crate::sink::Sinks;
 use crate::store::{Fsync, StoreError, StoredIdentity};
 use crate::topic::Topic;
 use authentication::AuthenticationServices;
+use configuration::{BridgePlacement, Configuration};
 use departure::{DrainPlan, NodeExit};
 use drain::DrainDriver;
 use identity_file::{IdentityWriter, Start};
+use inspection::{Inspected, Inspector};
 use listeners::ListenerTls;
 use pause::pause;
 #[doc(hidden)]
@@ -193,9 +195,10 @@ pub struct Node {
     name: NodeName,
     /// The listeners for clients, each with its name and its address. The first one is MQTT over plain TCP.
     listeners: Vec<(&'static str, SocketAddr)>,
-    /// The current configuration. The lock lets only one reload run at a time.
-    in_force: tokio::sync::Mutex<Config>,
-    authentication: Mutex<AuthenticationServices>,
+    /// The lock lets only one reload run at a time.
+    reloading: tokio::sync::Mutex<()>,
+    configuration: Arc<Configuration>,
+    placement: Arc<BridgePlacement>,
     guard: Guard,
     tls: ListenerTls,
     http: SocketAddr,
@@ -220,7 +223,6 @@ impl Node {
     pub async fn start(config: Config) -> Result<Node, StartError> {
         config.validate()?;
         preflight::check_sinks(&config)?;
-        let in_force = tokio::sync::Mutex::new(config.clone());
         let name = config.node_name()?;
         let bind =
             |listener: &'static str, address| move |error| StartError::Bind { listener, address, error };
@@ -270,14 +272,24 @@ impl Node {
         let scope = if config.session_copies > 1 { CopyScope::Sessions } else { CopyScope::Wills };
         let saver = Saver::start(directory, scope, budget::of(&config), broker.clone(), cluster.clone());
         let saver = Some(saver.await?);
-        let mut bridges = Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?
-            .with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
+        let (bridges, common_bridges, bridge_states) =
+            Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
+        let mut bridges = bridges.with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
         let departure = Arc::new(NodeExit::new(plan));
         let (sinks, serving) = Sinks::new(broker.clone(), cluster.clone());
-        sinks.replace(&config.rule, &config.sink);
-        let view =
-            Arc::new(View::new(broker.clone(), cluster.clone(), sinks.clone(), departure.clone(), tls_files));
+        let configuration = Configuration::new(config.clone(), authentication, broker.clone(), sinks.clone());
+        configuration.catch_up().await;
+        let placement = BridgePlacement::new(configuration.clone(), cluster.clone(), common_bridges);
+        let inspector = Inspector::new(Inspected {
+            broker: broker.clone(),
+            cluster: cluster.clone(),
+            sinks: sinks.clone(),
+            configuration: configuration.clone(),
+            placement: placement.clone(),
+            bridges: bridge_states,
+        });
+        let view = Arc::new(View::new(inspector.clone(), departure.clone(), tls_files));
         let drain = DrainDriver {
             broker: broker.clone(),
             cluster: cluster.clone(),
@@ -291,9 +303,11 @@ impl Node {
             .with_hosts(hosts)
             .with_counter(broker.context.metrics.http_refused.clone());
         let http_server = http.spawn(view.clone(), guard.clone());
-        let tasks = vec![
+        let mut tasks = vec![
             tokio::spawn(tick(broker.clone())),
             tokio::spawn(serving),
+            tokio::spawn(configuration.clone().follow()),
+            tokio::spawn(inspector.record()),
             tokio::spawn(paging::load_runs(broker.clone())),
             tokio::spawn(paging::serve_groups(broker.clone(), cluster.clone())),
             tokio::spawn({
@@ -307,12 +321,14 @@ impl Node {
         cluster.transport.ready().await?;
         cluster.await_return().await;
         broker.permissions.apply_users();
-        preflight::warn_of_doubts(&config, &broker);
+        configuration.catch_up().await;
+        preflight::warn_of_doubts(&configuration.in_force().config, &broker);
         view.set_ready();
         note(&cluster, "ready for clients");
         bridges.start();
         bridges.ready().await;
-        authentication.ready().await;
+        tasks.push(tokio::spawn(placement.clone().run()));
+        configuration.ready().await;
         let admission = Admission::new(broker.clone(), TrustedProxies::new(config.trusted_proxies));
         let listening =
             clients.into_iter().map(|(_, listener)| tokio::spawn(listener.run(admission.clone()))).collect();
@@ -320,8 +336,9 @@ impl Node {
         Ok(Node {
             name,
             listeners,
-            in_force,
-            authentication: Mutex::new(authentication),
+            reloading: tokio::sync::Mutex::default(),
+            configuration,
+            placement,
             guard,
             tls,
             http: http_addr,
@@ -517,6 +534,7 @@ impl Node {
         self.drain.abort();
         self.cluster.context.events.end();
         std::mem::take(&mut self.bridges).stop().await;
+        self.placement.stop().await;
         self.listening.iter().for_each(JoinHandle::abort);
         self.cluster.transport.announce_stop();
         self.cluster.copies.note_stopping();
@@ -534,6 +552,7 @@ impl Drop for Node {
         self.listening.iter().for_each(JoinHandle::abort);
         self.tasks.iter().chain([&self.drain]).for_each(JoinHandle::abort);
         self.sinks.abort();
+        self.placement.abort();
         self.cluster.transport.abort();
     }
 }

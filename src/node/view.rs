@@ -11,9 +11,9 @@ use tokio::sync::watch;
 
 use super::clients::{self, ClientPages};
 use super::departure::NodeExit;
+use super::inspection::{self, Inspected, Inspector};
 use super::members::{link_of, sites, state_of};
 use super::sinks;
-use super::stats::Stats;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
 use crate::access::bans::{Ban, BanTarget};
@@ -53,7 +53,7 @@ pub struct View {
     sinks: Arc<Sinks>,
     ready: AtomicBool,
     departure: Arc<NodeExit>,
-    stats: Stats,
+    inspector: Arc<Inspector>,
     client_pages: ClientPages,
     /// The files for TLS. The node replaces them when it reads them again.
     pub(super) tls_files: Mutex<TlsFilesInUse>,
@@ -61,21 +61,17 @@ pub struct View {
 
 impl View {
     /// Creates the view of a node that is not ready yet.
-    pub(super) fn new(
-        broker: Arc<Broker>,
-        cluster: Arc<Cluster>,
-        sinks: Arc<Sinks>,
-        departure: Arc<NodeExit>,
-        tls_files: TlsFilesInUse,
-    ) -> View {
-        let (ready, stats, client_pages) = (AtomicBool::new(false), Stats::new(), ClientPages::default());
+    pub(super) fn new(inspector: Arc<Inspector>, departure: Arc<NodeExit>, tls_files: TlsFilesInUse) -> View {
+        let Inspected { broker, cluster, sinks, .. } = &inspector.node;
+        let (broker, cluster, sinks) = (broker.clone(), cluster.clone(), sinks.clone());
+        let (ready, client_pages) = Default::default();
         View {
             broker,
             cluster,
             sinks,
             ready,
             departure,
-            stats,
+            inspector,
             client_pages,
             tls_files: Mutex::new(tls_files),
         }
@@ -107,6 +103,9 @@ impl Answerer for View {
             _ if let Some(Ok(order)) = question.strip_prefix(sinks::ORDER).map(serde_json::from_slice) => {
                 let acted = tokio::runtime::Handle::current().block_on(sinks::act_here(&self.sinks, &order));
                 serde_json::to_vec(&acted).unwrap_or_default()
+            }
+            _ if let Some(checksum) = question.strip_prefix(inspection::QUESTION) => {
+                self.inspector.answer(checksum)
             }
             _ => answer(self, question, max),
         }
@@ -279,7 +278,12 @@ impl NodeView for View {
         let has_all = self.cluster.sets.has_access_up_to(watermark);
         self.broker.permissions.apply_users();
         self.broker.enforce_bans();
+        self.inspector.node.configuration.update(None);
         has_all
+    }
+
+    fn inspection(&self) -> Option<Arc<dyn crate::admin::Inspection>> {
+        Some(self.inspector.clone())
     }
 
     fn subscriptions(&self, query: &SubscriptionsQuery) -> SubscriptionsPage {
@@ -325,7 +329,7 @@ impl NodeView for View {
     }
 
     fn stats(&self) -> NodeStats {
-        self.stats.look(&self.broker, &self.cluster, self.readiness() == Readiness::Ready)
+        self.inspector.stats.look(&self.broker, &self.cluster, self.readiness() == Readiness::Ready)
     }
 
     fn events(&self, after: u64) -> Vec<EventView> {
@@ -383,7 +387,16 @@ impl NodeView for View {
     }
 
     fn metrics(&self) -> String {
-        metrics::render(&self.broker, &self.cluster, &self.own_sinks(), &self.tls_files)
+        let Inspected { configuration, placement, .. } = &self.inspector.node;
+        let in_force = configuration.in_force();
+        let faults = in_force.faults.len() + placement.faults().len();
+        metrics::render(
+            &self.broker,
+            &self.cluster,
+            &self.own_sinks(),
+            (&in_force.agreed, faults),
+            &self.tls_files,
+        )
     }
 
     fn targets(&self) -> Vec<TargetGroup> {

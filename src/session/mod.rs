@@ -477,8 +477,12 @@ impl Session {
 
     /// Returns the oldest message that the client has not acknowledged, sent or not.
     pub fn oldest(&self) -> Option<&Message> {
-        let sent = self.window.iter().find_map(|(_, entry)| entry.published());
-        sent.or_else(|| self.queue.iter().next()).map(|queued| &*queued.message)
+        self.sent().chain(self.queue.iter()).next().map(|queued| &*queued.message)
+    }
+
+    /// Returns the messages that were sent and not acknowledged, the oldest first.
+    pub fn sent(&self) -> impl Iterator<Item = &QueuedMessage> {
+        self.window.iter().filter_map(|(_, entry)| entry.published())
     }
 
     /// Returns the number of messages that were sent and not acknowledged.

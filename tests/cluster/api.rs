@@ -212,7 +212,7 @@ fn reads_need_a_token_where_one_is_configured() {
     let ask = |token| get("/api/v1/cluster", token);
     assert_eq!((ask(None), ask(Some("0123456789abcdef")), ask(Some("0123456789abcdeX"))), (401, 200, 401));
     assert_eq!(node.call("GET", "/readyz", "").0, 200);
-    // The status page asks for the token. Its data needs it.
+    // The console asks for the token. Its data needs it.
     let paths = ["/", "/api/v1/events", "/api/v1/events/stream", "/api/v1/stats"];
     assert_eq!(paths.map(|path| get(path, None)), [200, 401, 401, 401]);
     std::fs::remove_file(file).expect("it is there");

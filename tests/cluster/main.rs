@@ -8,6 +8,7 @@ mod api;
 mod bans;
 mod buffers;
 mod clients;
+mod configuration;
 mod conflict;
 mod cookies;
 mod detection;

@@ -1,8 +1,9 @@
 //! Tests the view of a monitoring system: the metrics of real nodes, Grafana's dashboards and Prometheus' alerts. Also
-//! tests the status page in a browser.
+//! tests the console in a browser.
 
 mod browser;
 mod compose;
+mod console;
 mod dashboards;
 mod exposition;
 mod load;
@@ -22,7 +23,6 @@ mod support {
 }
 mod prometheus;
 mod rules;
-mod status_page;
 mod tool;
 
 /// Gives a node a listener with TLS, so that it has the metrics of certificates.

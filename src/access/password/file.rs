@@ -124,6 +124,11 @@ impl PasswordFile {
         self.users.get_key_value(name)
     }
 
+    /// Returns the names of the users, in no order.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &Arc<str>> {
+        self.users.keys()
+    }
+
     /// Returns what distinguishes these users from former ones. It is unknown outside of the cluster.
     pub fn fingerprint(&self) -> &[u8; KEY_LEN] {
         &self.fingerprint

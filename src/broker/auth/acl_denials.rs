@@ -4,8 +4,8 @@ use std::net::SocketAddr;
 
 use crate::access::Identity;
 use crate::access::acl::Refusal;
-use crate::broker::Permissions;
 use crate::broker::client::Client;
+use crate::broker::{IncidentKind, Permissions};
 use crate::machine::clock;
 use crate::topic::Topic;
 
@@ -15,6 +15,9 @@ impl Permissions {
     #[cold]
     pub(crate) fn report_denied(&self, client: &Client, action: &str, topic: &str, refusal: Refusal) {
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the {action}: {refusal}"));
+        if action == "subscribe" {
+            self.context.incidents.note(client.id(), IncidentKind::Denied, format!("{topic}: {refusal}"));
+        }
         let (identity, address) = {
             let record = &client.lock().record;
             (record.identity.clone(), record.connection.as_ref().and_then(|connection| connection.peer))
@@ -33,6 +36,11 @@ impl Permissions {
         refusal: Refusal,
     ) {
         self.context.trace_denied(client_id, format!("the ACL denies the will to {topic}: {refusal}"));
+        self.context.incidents.note(
+            client_id,
+            IncidentKind::Refused,
+            format!("its will to {topic}: {refusal}"),
+        );
         log_denied(client_id, identity, address, "will", topic, refusal);
     }
 

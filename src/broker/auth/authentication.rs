@@ -7,6 +7,7 @@ use crate::access::jwt::looks_like_token;
 use crate::access::method::{AuthStep, Exchange};
 use crate::access::password::hashing::Verification;
 use crate::access::{Credentials, Denial, Identity, Verdict};
+use crate::broker::IncidentKind;
 use crate::broker::Permissions;
 use crate::broker::client::Attachment;
 use crate::broker::connect::Refused;
@@ -101,6 +102,7 @@ impl Permissions {
     pub(crate) fn deny(&self, denial: Denial, connect: &Connect<'_>, peer: Option<SocketAddr>) -> Refused {
         self.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
         self.context.trace_denied(connect.client_id, denial);
+        self.context.incidents.note(connect.client_id, IncidentKind::Refused, denial.to_string());
         self.note_denied(denial, peer);
         if let Some(suppressed) = self.denials.may_log(denial, clock::now()) {
             let (client, username) = (connect.client_id, connect.username.unwrap_or_default());

@@ -14,6 +14,7 @@ mod enforcement;
 mod reauthentication;
 mod recent_counts;
 mod replicated_access;
+mod revisions;
 mod tokens;
 mod users;
 
@@ -32,6 +33,7 @@ pub(super) use reauthentication::ReAuthentication;
 pub(super) use recent_counts::RecentCounts;
 use replicated_access::ReplicatedAccess;
 pub use replicated_access::{AccessNotRestored, BansFull, UserRefused};
+pub use revisions::Revision;
 
 /// The permissions of clients.
 pub struct Permissions {

@@ -1,7 +1,7 @@
 //! Decisions of operators about clients while the nodes run. They are in a replicated set, so all nodes have them.
 //!
-//! A key of the set says what its value is: `ban/TARGET` has a [`Ban`] in JSON, and `user/NAME` a [`SavedUser`]. An
-//! empty value takes the decision back. Other keys, and fields that are not known here, belong to later versions: they
+//! A key of the set says what its value is: `ban/TARGET` has a [`Ban`] in JSON, `user/NAME` a [`SavedUser`], and
+//! `config/ID` a [`Revision`]. An empty value takes the decision back. Other keys, and fields that are not known here, belong to later versions: they
 //! are kept and have no effect.
 
 use std::collections::HashMap;
@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
+use super::revisions::{REVISION, Revision, Revisions};
 use crate::access::AddedUsers;
 use crate::access::bans::{Ban, BanTarget, Bans};
 use crate::access::password::file::{Fault, User};
@@ -44,6 +45,8 @@ pub(crate) struct ReplicatedAccess {
     users: Mutex<Users>,
     /// Held while changed users are given to the access control. Taken before any other lock.
     pub applying_users: Mutex<()>,
+    /// The revisions of the cluster's configuration.
+    pub(super) revisions: Revisions,
     /// The entries of the set that end by themselves.
     ending: Mutex<Ending>,
 }
@@ -101,7 +104,7 @@ pub struct BansFull(pub usize);
 /// The reason why a user or a ban is not taken from a backup.
 #[derive(Debug, thiserror::Error)]
 pub enum AccessNotRestored {
-    /// It is neither a user nor a ban.
+    /// It is neither a user, a ban nor a configuration.
     #[error("the backup has something that this version does not know: upgrade the nodes first")]
     Unknown,
     /// The value cannot be read.
@@ -164,6 +167,7 @@ impl ReplicatedAccess {
             let saved = serde_json::from_slice::<SavedUser>(value).ok();
             self.set_user(name, saved.and_then(|saved| User::parse(name, &saved.verifiers).ok()));
         }
+        self.revisions.show(key, value);
         let mut ending = self.ending.lock();
         match due_ms {
             Some(due_ms) => drop(ending.entries.insert(key.into(), EndingEntry { stamp, due_ms, withdraws })),
@@ -173,6 +177,7 @@ impl ReplicatedAccess {
 
     fn hide(&self, key: &[u8]) {
         self.ending.lock().entries.remove(key);
+        self.revisions.show(key, &[]);
         if let Some(target) = ban_target(key) {
             self.bans.remove(&target);
         }
@@ -229,6 +234,7 @@ impl Permissions {
     pub fn access_keys(&self) -> Vec<String> {
         let mut keys: Vec<_> = self.replicated.users().keys().map(|name| format!("{USER}{name}")).collect();
         self.for_each_ban(|target, _| keys.push(format!("{BAN}{target}")));
+        keys.extend(self.revisions().first().map(|revision| format!("{REVISION}{}", revision.id())));
         keys
     }
 
@@ -248,6 +254,14 @@ impl Permissions {
             let is_new = self.replicated.bans.get(&target).is_none() && !ban.has_ended(wall_clock_ms());
             if is_new {
                 self.ban(&target, &ban)?;
+            }
+            return Ok(is_new);
+        }
+        if key.starts_with(REVISION) {
+            let Revision { text, by, .. } = serde_json::from_str(value)?;
+            let is_new = self.revisions().is_empty();
+            if is_new {
+                self.revise(text, by);
             }
             return Ok(is_new);
         }

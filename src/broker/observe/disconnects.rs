@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::SocketAddr;
 
 use crate::broker::client::Close;
-use crate::broker::{Broker, BrokerContext};
+use crate::broker::{Broker, BrokerContext, IncidentKind};
 use crate::codec::packet::ReasonCode;
 use crate::machine::clock;
 
@@ -139,6 +139,15 @@ impl DisconnectReason {
         }
     }
 
+    /// Returns what happened, as a part of a sentence.
+    fn cause(self) -> &'static str {
+        match self {
+            ByClient => "it sent DISCONNECT",
+            ShuttingDown => "its node stopped, or moved its clients",
+            _ => self.explanation().map_or("it or the network closed the connection", |(what, _)| what),
+        }
+    }
+
     /// Returns what happened and what would help, if the broker has ended the connection for a reason that its operator
     /// may not know.
     fn explanation(self) -> Option<(&'static str, &'static str)> {
@@ -219,6 +228,7 @@ impl Broker {
     pub fn note_disconnected(&self, ended: &Disconnected<'_>) {
         let &Disconnected { reason, client, peer, detail } = ended;
         self.context.count_disconnect(reason);
+        self.context.incidents.note(client, IncidentKind::Disconnected, reason.cause());
         let Some((what, advice)) = reason.explanation() else { return };
         let (cause, address) = (reason.label(), peer.map(tracing::field::display));
         let detail = detail.map(tracing::field::display);
@@ -263,6 +273,7 @@ impl Broker {
             }
             _ => return,
         };
+        self.context.incidents.note(client, IncidentKind::Refused, advice);
         let (address, cause) = (peer.map(tracing::field::display), format!("{code:?}"));
         tracing::info!(client, remote_address = address, cause, "client refused: {advice}");
     }

@@ -132,6 +132,22 @@ impl Metrics {
         sum(&self.messages_dropped)
     }
 
+    /// Returns the dropped messages by reason.
+    pub fn dropped_by_reason(&self) -> std::collections::BTreeMap<String, u64> {
+        let families = self.messages_dropped.collect();
+        let metrics = families.iter().flat_map(|family| family.get_metric());
+        metrics
+            .filter_map(|it| {
+                Some((it.get_label().first()?.value().to_owned(), it.get_counter().get_value() as u64))
+            })
+            .collect()
+    }
+
+    /// Returns the number of acknowledged messages that are lost.
+    pub fn lost(&self) -> u64 {
+        sum(&self.messages_lost)
+    }
+
     /// Returns the number of packets that were read from clients, of all types.
     pub fn packets_received(&self) -> u64 {
         // All invalid ones have one counter.

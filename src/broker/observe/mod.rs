@@ -5,6 +5,7 @@
 mod census;
 mod delivery_time;
 mod disconnects;
+mod incidents;
 mod losses;
 mod metrics;
 mod slow_subscribers;
@@ -14,6 +15,7 @@ mod traces;
 pub use census::Census;
 pub(super) use delivery_time::{ReadAt, is_due, time};
 pub use disconnects::{DisconnectReason, Disconnected};
+pub use incidents::{Incident, IncidentKind, Incidents};
 pub(super) use losses::report;
 pub(super) use metrics::Metrics;
 pub use slow_subscribers::Lag;

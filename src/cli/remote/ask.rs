@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::backlogs::{BACKLOGS, losses};
 use super::sites;
+use crate::admin::view::OverviewView;
 use crate::admin::view::SitesView;
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView};
 use crate::cli::client::{ApiClient, parse};
@@ -38,10 +39,20 @@ impl Status {
                 .and_then(losses)
                 .into_iter()
                 .chain(super::sinks::troubles(&self.client))
+                .chain(configuration_troubles(&self.client))
                 .collect(),
             terminal_width(),
         ))
     }
+}
+
+/// Returns a row for each fault and each difference in the configuration of the nodes. A node of release a0e3e2a has none.
+fn configuration_troubles(client: &ApiClient) -> impl Iterator<Item = Vec<String>> {
+    let view: OverviewView =
+        client.ask("/api/v1/overview", &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
+    let findings = view.findings.into_iter().filter(|finding| finding.subject == "config");
+    findings
+        .flat_map(|finding| [vec!["CONFIG".to_owned(), finding.text], vec![String::new(), finding.advice]])
 }
 
 /// Arguments of `rumormq nodes`.

@@ -19,7 +19,7 @@ const MEASURED_FOR: Duration = Duration::from_secs(1);
 /// Arguments of `rumormq backlogs`.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Backlogs {
-    /// Say that you have seen the node's losses, so that `status` and the status page no longer show them
+    /// Say that you have seen the node's losses, so that `status` and the console no longer show them
     #[arg(long)]
     seen: bool,
     #[command(flatten)]

@@ -3,6 +3,7 @@
 pub(super) mod ask;
 pub(super) mod backlogs;
 pub(super) mod ban;
+pub(super) mod configuration;
 pub(super) mod confirmed;
 pub(super) mod forget;
 pub(super) mod kick;

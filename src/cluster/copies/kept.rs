@@ -97,7 +97,7 @@ impl Copies {
 
 impl Cluster {
     /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.
-    fn is_minority(&self, now: Instant) -> bool {
+    pub fn is_minority(&self, now: Instant) -> bool {
         let mut others = self.sets.askable(self.transport.recent_members(now));
         others.retain(|name, _| !self.context.is_far(name));
         let seen = others.values().flatten().filter(|replica| self.context.answers(replica)).count();

@@ -292,6 +292,21 @@ impl Sets {
         claims.iter().map(|claim| String::from_utf8_lossy(claim.entry.key()).into_owned()).collect()
     }
 
+    /// Returns those of the first claimed sessions with this beginning whose nodes are away, each with its node. It reads all
+    /// claims if a member is away.
+    pub fn sessions_of_absent_nodes(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
+        let live = self.live_names();
+        let node = self.node();
+        if node.replicas().all(|replica| live.contains(&replica.name)) {
+            return Vec::new();
+        }
+        let claims = node.winners_page(SESSIONS, prefix.as_bytes(), None, limit).into_iter();
+        let owned = claims.map(|claim| {
+            (String::from_utf8_lossy(claim.entry.key()).into_owned(), Claim::of(&claim).owner.name)
+        });
+        owned.filter(|(_, owner)| !live.contains(owner)).map(|(id, owner)| (id, owner.to_string())).collect()
+    }
+
     /// Returns the node whose claim on a session counts. Do not call this while a client is locked.
     pub fn session_node(&self, id: &str) -> Option<NodeName> {
         self.session_owner(id).map(|claim| claim.owner.name)

@@ -77,6 +77,12 @@ impl Sets {
         }
     }
 
+    /// Returns the names of the live members, including this node.
+    pub fn live_names(&self) -> BTreeSet<NodeName> {
+        let node = self.node();
+        node.members_in(MemberState::is_live).chain([node.me()]).map(|replica| replica.name.clone()).collect()
+    }
+
     /// Returns the HTTP addresses of the members that have not left, including this node, by name. If a node has
     /// several incarnations, the newest counts.
     pub fn http_addresses(&self) -> Vec<(NodeName, String)> {

@@ -2,6 +2,7 @@
 
 mod broker;
 mod certificates;
+mod configuration;
 mod convergence;
 mod forwards;
 mod members;
@@ -25,11 +26,13 @@ use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::machine::clock;
 
-/// Returns all metrics in the text format of Prometheus.
+/// Returns all metrics in the text format of Prometheus. `agreed` has the settings that should be the same in a site, and
+/// `faults` counts the parts of the cluster's configuration that do not work.
 pub(super) fn render(
     broker: &Broker,
     cluster: &Cluster,
     sinks: &SinksView,
+    (agreed, faults): (&BTreeMap<String, String>, usize),
     tls_files: &Mutex<TlsFilesInUse>,
 ) -> String {
     let mut page = Page::default();
@@ -40,6 +43,12 @@ pub(super) fn render(
     page.forwards(cluster, now);
     page.sites(cluster, &snapshot);
     page.sinks(sinks);
+    page.configuration(
+        cluster.context.site().name(),
+        agreed,
+        faults,
+        broker.permissions.revisions().len().saturating_sub(1),
+    );
     page.gossip(cluster);
     page.clock_skews(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);

@@ -43,7 +43,15 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
             let scrape = |_| {
                 let began = cpu_time();
                 assert!(
-                    render(&broker, &cluster, &Default::default(), &Default::default()).len() > 100 * PEERS
+                    render(
+                        &broker,
+                        &cluster,
+                        &Default::default(),
+                        (&Default::default(), 0),
+                        &Default::default()
+                    )
+                    .len()
+                        > 100 * PEERS
                 );
                 cpu_time() - began
             };

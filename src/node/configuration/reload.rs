@@ -2,22 +2,24 @@
 
 use std::sync::Arc;
 
-use super::listeners::{self, ListenerTls};
-use super::tls_files::TlsFilesInUse;
-use super::{Node, ReloadError, StartError, keys, preflight};
 use crate::cluster::link::LinkTls;
 use crate::config::{Change, Config};
 use crate::machine::spawn_blocking;
+use crate::node::listeners::ListenerTls;
+use crate::node::tls_files::TlsFilesInUse;
+use crate::node::{Node, ReloadError, StartError, keys, preflight};
 
 impl Node {
     /// Applies all settings of a configuration that may change on a running node: certificates, cookies, users and
     /// rules, limits, sinks with their rules, and the tokens of the HTTP API. Files are read again even if their names are the same. Returns
-    /// all differences from the previous configuration, including those that need a restart.
+    /// all differences from the previous configuration, including those that need a restart. Values of the cluster's
+    /// configuration go on to beat these.
     ///
     /// # Errors
     /// If the node would not run with the new settings. Then nothing has changed.
     pub async fn reload(&self, config: &Config) -> Result<Vec<Change>, ReloadError> {
-        let mut in_force = self.in_force.lock().await;
+        let _alone = self.reloading.lock().await;
+        let in_force = &self.configuration.in_force().own;
         let mut changes = in_force.changes(config);
         // A setting that waits for a restart must not be the one that makes the others safe.
         let next = in_force.adopting(config);
@@ -54,30 +56,9 @@ impl Node {
                  nodes the new cookie as the second one before it is the only one"
             );
         }
-        self.sinks.replace(&next.rule, &next.sink);
         self.guard.replace(next.http_token.clone(), next.http_read_token.clone());
-        self.broker.context.replace_limits(next.limits.clone());
-        self.broker.context.replace_listener_limits(listeners::limits(&next));
-        let has_other_rules = {
-            let mut services = self.authentication.lock();
-            let former = services.access(&in_force);
-            services.replace(&in_force, &next);
-            let access = services.access(&next);
-            let has_other_rules = !access.has_rules_of(&former);
-            if access != former {
-                self.broker.permissions.replace_access(access);
-            }
-            has_other_rules
-        };
-        if has_other_rules {
-            let broker = self.broker.clone();
-            let ended = spawn_blocking(move || broker.apply_rules());
-            let ended = ended.await.map_err(|_| ReloadError::Panicked)?;
-            if ended > 0 {
-                tracing::info!(ended, "subscriptions that the rules do not allow any more have ended");
-            }
-        }
-        *in_force = next;
+        let configuration = self.configuration.clone();
+        spawn_blocking(move || configuration.update(Some(next))).await.map_err(|_| ReloadError::Panicked)?;
         Ok(changes)
     }
 }

@@ -1,0 +1,212 @@
+// The answers of the HTTP API, as far as the console reads them. `/api/v1/openapi.json` describes all fields.
+
+export type MemberState = "alive" | "suspect" | "dead" | "stopped" | "left";
+
+export interface Missing {
+  node: string;
+  reason: string;
+}
+
+export interface Peer {
+  node: string;
+  state: MemberState;
+  link: string;
+  via: string | null;
+  rtt_ms: number | null;
+  lag_ops: number;
+  unacked: number;
+  oldest_seconds: number;
+  sent_total: number;
+}
+
+export interface Stats {
+  version: string;
+  incarnation: number;
+  uptime_seconds: number;
+  routes_hash: string | null;
+  connections: number;
+  sessions: number;
+  queued: number;
+  filters: number;
+  retained: number;
+  received_total: number[];
+  delivered_total: number[];
+  peers: Peer[];
+}
+
+export interface Site {
+  name: string;
+  line: { holder: string; round_trip_ms: number } | null;
+  backlog_messages: number;
+  backlog_oldest_ms: number;
+  sent_bytes: number;
+  received_bytes: number;
+}
+
+export interface Report {
+  stats: Stats;
+  changes: number;
+  copy: string | null;
+  sites: Site[];
+  budget_used: number;
+  dropped: Record<string, number>;
+  bridges: Record<string, boolean>;
+  revision: string | null;
+  faults: string[];
+}
+
+export interface Member {
+  name: string;
+  site: string;
+  state: MemberState;
+  report: Report | null;
+  silent: string | null;
+}
+
+export interface Finding {
+  critical: boolean;
+  subject: string;
+  text: string;
+  advice: string;
+}
+
+export interface Overview {
+  node: string;
+  cluster: string;
+  summary: string;
+  findings: Finding[];
+  nodes: Member[];
+  differences: { setting: string; values: [string, string[]][] }[];
+}
+
+export type Sample = [
+  at: number,
+  received: number,
+  delivered: number,
+  dropped: number,
+  lost: number,
+  clients: number,
+  waiting: number,
+  propagation: number | null,
+];
+
+export interface ClusterEvent {
+  number: number;
+  at_ms: number;
+  kind: string;
+  node: string | null;
+  text: string;
+}
+
+export interface Client {
+  client: string;
+  node: string;
+  username: string | null;
+  connected: boolean;
+  address: string | null;
+  listener: string | null;
+  protocol: string | null;
+  keep_alive_secs: number | null;
+  connected_ms: number | null;
+  disconnected_ms: number | null;
+  session_expiry_secs: number;
+  subscriptions: number;
+  inflight: number;
+  queued: number;
+  copy: string | null;
+}
+
+export interface Search {
+  clients: Client[];
+  more: boolean;
+  away: [string, string][];
+  missing: Missing[];
+}
+
+export interface Incident {
+  at_ms: number;
+  node: string;
+  kind: "disconnected" | "refused" | "denied";
+  reason: string;
+}
+
+export interface Diagnosis {
+  client: Client | null;
+  away: string | null;
+  subscriptions: { filter: string; qos: number; denied: string | null }[];
+  topic_denied: string | null;
+  oldest_ms: number;
+  incidents: Incident[];
+  missing: Missing[];
+}
+
+export interface Message {
+  topic: string;
+  qos: number;
+  payload_size: number;
+  payload: string;
+  age_ms: number | null;
+}
+
+export interface TraceEvent {
+  node: string;
+  number: number;
+  at_ms: number;
+  event: string;
+  client?: string;
+  packet?: string;
+  topic?: string;
+  qos?: number;
+  retain?: boolean;
+  payload?: string;
+  payload_size?: number;
+  reasons?: string[];
+  filters?: string[];
+  details?: Record<string, string>;
+}
+
+export interface Route {
+  filter: string;
+  nodes: string[];
+}
+
+export interface Sink {
+  name: string;
+  kind: string | null;
+  failing: string[];
+  written: number;
+  waiting: number;
+  oldest_ms: number;
+  dead_letters: number;
+  last_error: { at_ms: number; text: string } | null;
+}
+
+export interface Sinks {
+  sinks: Sink[];
+  rules: { name: string; to: string[]; matched: number; rows: number; failed: number }[];
+}
+
+export interface Revision {
+  id: string;
+  at_ms: number;
+  by: string;
+  node: string;
+  text: string;
+}
+
+export interface Config {
+  revision: Revision | null;
+  lost: Revision[];
+  overridden: string[];
+}
+
+export interface Applied {
+  revision: string | null;
+  difference: string;
+  missing: Missing[];
+}
+
+export interface Rights {
+  may_change: boolean;
+  reason: string | null;
+}

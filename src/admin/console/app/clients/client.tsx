@@ -1,0 +1,169 @@
+// One client: why it does or does not get messages, its session, and what happens to it.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Client, Diagnosis, Message, TraceEvent } from "../answers";
+import { call, path } from "../api";
+import { ago, bytes, clock, duration, number } from "../format";
+import { link, usePolled, useSettled, useTrace } from "../hooks";
+import { useLive } from "../live";
+import { Action, Badge, Card, Facts, Field, NodeLink, Private, Problem, Table, Unanswered, Verdict } from "../parts";
+import { useKnownTopics } from "../topics/known";
+import { reasons } from "./reasons";
+import { Connection } from "./search";
+
+const address = (id: string): string => `clients/${encodeURIComponent(id)}`;
+
+export function ClientPage({ id }: { id: string }): JSX.Element {
+  const { overview } = useLive();
+  const [typed, setTyped] = useState("");
+  const topic = useSettled(typed);
+  const { data, error, refresh } = usePolled<Diagnosis>(path(`${address(id)}/diagnosis`, { topic }));
+  const { topics, isCounted } = useKnownTopics(data?.subscriptions.length ? "#" : null, false);
+  if (!data)
+    return (
+      <Card title={id}>
+        <Problem text={error?.message} />
+      </Card>
+    );
+  const { client } = data;
+  const change = (method: "POST" | "DELETE", to: string, body?: unknown) => async (): Promise<string> => {
+    await call(method, to, body);
+    refresh();
+    return "Done";
+  };
+  const subscriptions = data.subscriptions.map((it) => [
+    <code>{it.filter}</code>,
+    it.qos,
+    it.denied ? <Badge tone="bad">limited</Badge> : <Badge tone="good">allowed</Badge>,
+  ]);
+  const incidents = data.incidents.map((it) => [
+    <time>{clock(it.at_ms)}</time>,
+    <>
+      <b>{it.kind}:</b> {it.reason}
+    </>,
+    <NodeLink name={it.node} />,
+  ]);
+  return (
+    <>
+      <Card
+        title={id}
+        aside={
+          <div class="row actions">
+            {client && <Connection client={client} />}
+            <Action disabled={!client?.connected} run={change("DELETE", `${address(id)}?scope=cluster&session=keep`)}>
+              Disconnect
+            </Action>
+            <Action
+              disabled={!client}
+              confirm={`End the session of ${id}? Its messages are dropped.`}
+              run={change("DELETE", `${address(id)}?scope=cluster`)}
+            >
+              End the session
+            </Action>
+            <Action confirm={`Ban ${id} on all nodes?`} run={change("POST", "bans", { client: id })}>
+              Ban
+            </Action>
+          </div>
+        }
+      >
+        <ul class="verdicts">
+          {reasons(data, overview, topic, isCounted ? [...topics.keys()] : undefined).map(({ tone, text, advice }) => (
+            <Verdict key={text} tone={tone} text={text}>
+              {advice}
+            </Verdict>
+          ))}
+        </ul>
+        {client && <Session client={client} />}
+        <div class="row">
+          <Field label="Should it get this topic?" value={typed} set={setTyped} hint="farm/barn/air" />
+        </div>
+        <Unanswered missing={data.missing} />
+      </Card>
+      <div class="columns">
+        <div class="page">
+          <Card title="Subscriptions">
+            <Table columns={["Filter", "QoS", "Access"]} rows={subscriptions} empty="None is known." />
+          </Card>
+          <Card
+            title="Backlog"
+            aside={
+              client && (
+                <small>
+                  {number(client.inflight)} sent, {number(client.queued)} queued
+                </small>
+              )
+            }
+          >
+            <Private>
+              <Backlog id={id} />
+            </Private>
+          </Card>
+        </div>
+        <div class="page">
+          <Card title="Disconnects and refusals">
+            <Table columns={["Time", "Reason", "Node"]} rows={incidents} empty="None lately." />
+          </Card>
+          <Trace id={id} />
+        </div>
+      </div>
+    </>
+  );
+}
+
+function Session({ client }: { client: Client }): JSX.Element {
+  return (
+    <Facts
+      of={[
+        ["Node", <NodeLink name={client.node} />],
+        ["User", client.username ?? "anonymous"],
+        ["Address", client.address],
+        ["Protocol", client.protocol && `MQTT ${client.protocol}`],
+        [
+          client.connected ? "Connected" : "Disconnected",
+          (client.connected_ms ?? client.disconnected_ms) && ago(client.connected_ms ?? client.disconnected_ms ?? 0),
+        ],
+        ["Session lasts", client.session_expiry_secs ? duration(1000 * client.session_expiry_secs) : "while connected"],
+        ["Copy on", client.copy && <NodeLink name={client.copy} />],
+      ]}
+    />
+  );
+}
+
+function Backlog({ id }: { id: string }): JSX.Element {
+  const messages = usePolled<{ messages: Message[] }>(`${address(id)}/messages`, 3000).data?.messages ?? [];
+  const rows = messages.map((it) => [
+    <a href={link("topics", it.topic)}>{it.topic}</a>,
+    <code title={bytes(it.payload_size)}>{it.payload.slice(0, 200)}</code>,
+    it.age_ms === null ? undefined : duration(it.age_ms),
+  ]);
+  return <Table columns={["Topic", "Payload", "#Age"]} rows={rows} empty="No message waits." />;
+}
+
+function Trace({ id }: { id: string }): JSX.Element {
+  const [events, setEvents] = useState<TraceEvent[]>([]);
+  const [isPaused, setPaused] = useState(false);
+  const error = useTrace(isPaused || !useLive().rights.may_change ? null : { client: id }, (more) =>
+    setEvents((former) => [...more.filter((it) => it.event !== "found").reverse(), ...former].slice(0, 20)),
+  );
+  const details = (it: TraceEvent): string =>
+    [it.topic, it.payload?.slice(0, 200), it.filters, it.reasons, it.details?.why].flat().filter(Boolean).join(" ");
+  const rows = events.map((it) => [
+    <time>{clock(it.at_ms)}</time>,
+    <b class="word">
+      {it.event.replace("_", " ")} {it.packet}
+    </b>,
+    <code>{details(it)}</code>,
+  ]);
+  return (
+    <Card
+      title="Live trace"
+      aside={<Action run={async () => setPaused(!isPaused)}>{isPaused ? "Go on" : "Pause"}</Action>}
+    >
+      <Private>
+        <Problem text={error} />
+        <Table columns={["Time", "Event", "Details"]} rows={rows} empty="Nothing has happened yet." />
+      </Private>
+    </Card>
+  );
+}

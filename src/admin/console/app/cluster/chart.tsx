@@ -1,0 +1,100 @@
+// A chart of values over time.
+
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import uPlot from "uplot";
+import { useWidth } from "../hooks";
+
+export interface Series {
+  name: string;
+  colour: "accent" | "second" | "warn" | "bad";
+  values: (number | null)[];
+  /** Whether many steps have no value, so that each one gets a dot. */
+  isSparse?: boolean;
+}
+
+interface ChartProps {
+  title: string;
+  times: number[];
+  series: Series[];
+  format: (value: number) => string;
+}
+
+const HEIGHT = 104;
+const token = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
+
+export function Chart({ title, times, series, format }: ChartProps): JSX.Element {
+  const [frame, width] = useWidth();
+  const plot = useRef<uPlot>(undefined);
+  const [pointed, setPointed] = useState<number | null>(null);
+  const data: uPlot.AlignedData = [times, ...series.map(({ values }) => values)];
+  useEffect(() => {
+    if (!frame.current || width === 0) return;
+    const axis = { stroke: () => token("muted"), font: `11px ${token("font")}`, ticks: { show: false } };
+    const minutes = (at: number): string => new Date(1000 * at).toLocaleTimeString("en-GB", { timeStyle: "short" });
+    const chart = new uPlot(
+      {
+        width,
+        height: HEIGHT,
+        legend: { show: false },
+        padding: [8, 12, 0, 0],
+        cursor: { y: false, drag: { x: false }, points: { show: false } },
+        scales: {
+          x: { range: (_, first, last) => [Math.min(first, last - 60), last] },
+          y: { range: (_, __, most) => [0, Math.max(4, most * 1.15)] },
+        },
+        axes: [
+          {
+            ...axis,
+            size: 22,
+            space: 60,
+            incrs: [60, 120, 300, 600, 900, 1800, 3600],
+            grid: { show: false },
+            values: (_, ticks) => ticks.map(minutes),
+          },
+          {
+            ...axis,
+            size: 40,
+            space: 28,
+            grid: { stroke: () => token("line"), width: 1 },
+            values: (_, ticks) => ticks.map(format),
+          },
+        ],
+        series: [
+          {},
+          ...series.map(({ colour, isSparse }) => ({
+            stroke: () => token(colour),
+            fill: () => `color-mix(in srgb, ${token(colour)} 10%, transparent)`,
+            width: 1.75,
+            spanGaps: true,
+            points: { show: isSparse === true, size: 5, fill: () => token(colour) },
+          })),
+        ],
+        hooks: { setCursor: [({ cursor }) => setPointed(cursor.idx ?? null)] },
+      },
+      data,
+      frame.current,
+    );
+    plot.current = chart;
+    return () => chart.destroy();
+  }, [width]);
+  useEffect(() => plot.current?.setData(data));
+  const shown = ({ values }: Series): string => {
+    const value = pointed === null ? values.findLast((value) => value !== null) : values[pointed];
+    return value === null || value === undefined ? "–" : format(value);
+  };
+  const highest = series.map(({ name, values }) => `${name} at most ${format(Math.max(0, ...values.map(Number)))}`);
+  return (
+    <figure class="chart">
+      <figcaption>
+        <h3>{title}</h3>
+        {series.map((one) => (
+          <span key={one.name} class={`key ${one.colour}`}>
+            <b>{shown(one)}</b> {one.name}
+          </span>
+        ))}
+      </figcaption>
+      <div ref={frame} role="img" aria-label={highest.join(", ")} />
+    </figure>
+  );
+}

@@ -1,0 +1,89 @@
+// The first page: the cluster now, its last hour, its nodes and its events.
+
+import type { JSX } from "preact";
+import type { ClusterEvent, Member } from "../answers";
+import { brief, clock, number, shortName, sum } from "../format";
+import { usePolled } from "../hooks";
+import { isAway, reports, siteNames, useLive } from "../live";
+import { Badge, Card, Facts, NodeLink, Table } from "../parts";
+import { History } from "./history";
+import { Picture } from "./picture";
+
+export function ClusterPage(): JSX.Element {
+  const { overview, rates } = useLive();
+  const stats = reports(overview.nodes).map((report) => report.stats);
+  const all = [...rates.values()];
+  const waiting = stats.map((it) => it.queued + sum(it.peers.map((peer) => peer.unacked)));
+  return (
+    <>
+      <Facts
+        large
+        of={[
+          ["Nodes reached", `${overview.nodes.filter((node) => !isAway(node)).length} of ${overview.nodes.length}`],
+          ["Clients", number(sum(stats.map((it) => it.connections)))],
+          ["Received a second", brief(sum(all.map((it) => it.received)))],
+          ["Delivered a second", brief(sum(all.map((it) => it.delivered)))],
+          ["Messages waiting", number(sum(waiting))],
+        ]}
+      />
+      <Picture />
+      <History />
+      <div class="columns">
+        <Nodes />
+        <Events />
+      </div>
+    </>
+  );
+}
+
+export function State({ member }: { member: Member }): JSX.Element {
+  const tone = isAway(member) ? "bad" : member.state === "alive" ? "good" : "warn";
+  return <Badge tone={tone}>{member.state === "dead" ? "no contact" : member.state}</Badge>;
+}
+
+function Nodes(): JSX.Element {
+  const { overview, rates } = useLive();
+  const hasSites = siteNames(overview).length > 1;
+  const order = (one: Member, other: Member): number =>
+    Number(isAway(other)) - Number(isAway(one)) || one.name.localeCompare(other.name, "en", { numeric: true });
+  const row = (member: Member): (JSX.Element | string | undefined)[] => {
+    const [stats, own] = [member.report?.stats, rates.get(member.name)];
+    return [
+      <>
+        <NodeLink name={member.name} /> {hasSites && <small>{member.site}</small>}
+      </>,
+      <State member={member} />,
+      stats && number(stats.connections),
+      own && brief(own.received),
+      own && brief(own.delivered),
+      stats && number(stats.queued),
+    ];
+  };
+  return (
+    <Card title="Nodes">
+      <Table
+        columns={["Node", "State", "#Clients", "#In/s", "#Out/s", "#Queued"]}
+        rows={overview.nodes.toSorted(order).map(row)}
+        empty=""
+      />
+    </Card>
+  );
+}
+
+function Events(): JSX.Element {
+  const events = usePolled<{ events: ClusterEvent[] }>("events").data?.events ?? [];
+  const rows = events
+    .slice(-10)
+    .reverse()
+    .map((it) => [
+      <time>{clock(it.at_ms)}</time>,
+      <>
+        {it.node && <b>{shortName(it.node)}</b>} {it.text}
+      </>,
+    ]);
+  return (
+    <Card title="Events">
+      <Table columns={["Time", "Event"]} rows={rows} empty="Nothing has happened yet." />
+    </Card>
+  );
+}

@@ -1,0 +1,43 @@
+// Numbers, times and names as people read them.
+
+const whole = new Intl.NumberFormat("en");
+const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+
+export const sum = (numbers: number[]): number => numbers.reduce((total, number) => total + number, 0);
+export const number = (value: number): string => whole.format(Math.round(value));
+export const brief = (value: number): string =>
+  compact.format(value < 10 ? Math.round(value * 10) / 10 : Math.round(value));
+export const counted = (count: number, noun: string): string => `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
+export const bytes = (count: number): string =>
+  count < 1000
+    ? `${Math.round(count)} B`
+    : `${brief(count).replace(/[A-Z]/, (unit) => ` ${{ K: "k", B: "G" }[unit] ?? unit}`)}B`;
+export const clock = (ms: number): string => new Date(ms).toLocaleTimeString("en-GB");
+export const ago = (ms: number): string => `${duration(Math.max(1000, Date.now() - ms))} ago`;
+
+export function duration(ms: number): string {
+  const units: [number, string][] = [
+    [86_400_000, "days"],
+    [3_600_000, "h"],
+    [60_000, "min"],
+    [500, "s"],
+  ];
+  const [size, unit] = units.find(([size]) => ms >= 2 * size) ?? [1, "ms"];
+  return `${brief(unit === "s" ? Math.round(ms / 1000) : unit === "ms" ? ms : Math.round(ms / size))} ${unit}`;
+}
+
+/** Returns the name of a node without its host, or its host if all nodes have the default name. */
+export function shortName(node: string): string {
+  const [name = node, host = node] = node.split("@");
+  return name === "rumormq" ? host : name;
+}
+
+/** Returns a payload with indented lines if it is a JSON object. Numbers keep their digits. */
+export function indented(payload: string): string {
+  try {
+    const isExact = !/\d{16}/.test(payload);
+    return payload.startsWith("{") && isExact ? JSON.stringify(JSON.parse(payload), null, 2) : payload;
+  } catch {
+    return payload;
+  }
+}

@@ -1,0 +1,68 @@
+// The state of the cluster, with the rates between two of its reports. All pages share it.
+
+import { createContext } from "preact";
+import { useContext } from "preact/hooks";
+import type { Member, Overview, Report, Rights } from "./answers";
+import { sum } from "./format";
+
+/** The rates of a node, each in a second. */
+export interface Rates {
+  received: number;
+  delivered: number;
+  /** Publishes by the node to which they go. */
+  sent: Map<string, number>;
+  /** Bytes in both directions by the site at the other end. */
+  lines: Map<string, number>;
+  /** The growth of the used share of the budget for backlogs. */
+  filling: number;
+}
+
+export interface Live {
+  overview: Overview;
+  rates: Map<string, Rates>;
+}
+
+export const LiveContext = createContext<(Live & { rights: Rights }) | null>(null);
+
+export function useLive(): Live & { rights: Rights } {
+  const live = useContext(LiveContext);
+  if (!live) throw new Error("a page is shown before the first answer");
+  return live;
+}
+
+export const isAway = (member: Member): boolean => member.state === "dead" || member.state === "stopped";
+export const reports = (members: Member[]): Report[] => members.flatMap((member) => member.report ?? []);
+export const siteNames = (overview: Overview): string[] => [...new Set(overview.nodes.map((node) => node.site))].sort();
+
+/** Returns the state after a new answer. A node whose report is the same keeps its rates. */
+export function advance(former: Live | undefined, overview: Overview): Live {
+  const earlier = new Map(former?.overview.nodes.map((node) => [node.name, node.report]));
+  const rates = new Map<string, Rates>();
+  for (const { name, report } of overview.nodes) {
+    const before = earlier.get(name);
+    if (!report || before?.stats.incarnation !== report.stats.incarnation) continue;
+    const own =
+      report.stats.uptime_seconds > before.stats.uptime_seconds ? between(before, report) : former?.rates.get(name);
+    if (own) rates.set(name, own);
+  }
+  return { overview, rates };
+}
+
+function between(before: Report, now: Report): Rates {
+  const seconds = now.stats.uptime_seconds - before.stats.uptime_seconds;
+  const rate = (total: (report: Report) => number | undefined): number =>
+    Math.max(0, (total(now) ?? 0) - (total(before) ?? Infinity)) / seconds;
+  const sent = (to: string): number =>
+    rate((report) => report.stats.peers.find((peer) => peer.node === to)?.sent_total);
+  const line = (to: string): number =>
+    rate((report) =>
+      sum(report.sites.filter((site) => site.name === to).map((site) => site.sent_bytes + site.received_bytes)),
+    );
+  return {
+    received: rate((report) => sum(report.stats.received_total)),
+    delivered: rate((report) => sum(report.stats.delivered_total)),
+    sent: new Map(now.stats.peers.map((peer) => [peer.node, sent(peer.node)])),
+    lines: new Map(now.sites.map((site) => [site.name, line(site.name)])),
+    filling: rate((report) => report.budget_used),
+  };
+}

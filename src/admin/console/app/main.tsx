@@ -1,0 +1,192 @@
+// The frame of the console: the way to its pages, and the sentence that says whether all is well.
+
+import { type JSX, render } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { Finding, Overview, Rights } from "./answers";
+import { call, type Refusal, token } from "./api";
+import { ClientPage } from "./clients/client";
+import { SearchPage } from "./clients/search";
+import { NodePage } from "./cluster/node";
+import { ClusterPage } from "./cluster/page";
+import { shortName } from "./format";
+import { link, usePolled, useRepeated, useRoute } from "./hooks";
+import { advance, type Live, LiveContext } from "./live";
+import { Card, Field, Note, Problem, Verdict } from "./parts";
+import { AccessPage } from "./settings/access";
+import { ConfigPage } from "./settings/config";
+import { RulesPage } from "./settings/rules";
+import { TopicsPage } from "./topics/page";
+
+/** Each page of the menu with its title and the path of its icon. */
+const MENU: [string, string, string][] = [
+  [
+    "",
+    "Cluster",
+    "M12 3a3 3 0 100 6 3 3 0 000-6M5 15a3 3 0 100 6 3 3 0 000-6M19 15a3 3 0 100 6 3 3 0 000-6M10.500 8.700l-4 6.600M13.500 8.700l4 6.600M8 18h8",
+  ],
+  ["clients", "Clients", "M7 7h10v10H7zM10 3v4M14 3v4M10 17v4M14 17v4M3 10h4M3 14h4M17 10h4M17 14h4"],
+  ["topics", "Topics", "M4 5h10M7 5v14h4M7 12h4M14 12h6M14 19h6"],
+  ["rules", "Rules", "M4 5h16l-6 7v7l-4-2v-5z"],
+  ["access", "Access", "M6 11h12v9H6zM9 11V7a3 3 0 016 0v4"],
+  ["config", "Config", "M4 7h9M17 7h3M4 17h3M11 17h9M15 5a2 2 0 100 4 2 2 0 000-4M9 15a2 2 0 100 4 2 2 0 000-4"],
+];
+/** The page that deals with a subject of findings. */
+const PAGE_OF: Record<string, string> = { sinks: "rules", config: "config", bridges: "config" };
+
+function Console(): JSX.Element {
+  const [page, subject] = useRoute();
+  const last = useRef<Live>(undefined);
+  const main = useRef<HTMLElement>(null);
+  const {
+    data: live,
+    error,
+    refresh,
+  } = useRepeated("overview", 1000, async () => {
+    last.current = advance(last.current, await call<Overview>("GET", "overview?wait_ms=100"));
+    return last.current;
+  });
+  const rights = usePolled<Rights>(live ? "rights" : null, 30_000);
+  useEffect(() => {
+    if (live) main.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [page, page === "topics" ? "" : subject]);
+  useEffect(() => {
+    document.title = `${error || live?.overview.findings.length ? "⚠ " : ""}${live?.overview.cluster ?? ""} · RumorMQ`;
+  }, [live, error]);
+  const asksForToken = page === "token" || error?.status === 401;
+  return (
+    <>
+      <nav aria-label="Pages">
+        <a class="brand" href="#/">
+          RumorMQ{live && <small>seen from {shortName(live.overview.node)}</small>}
+        </a>
+        {MENU.map(([name, title, icon]) => (
+          <a key={name} href={link(name)} aria-current={name === (page === "nodes" ? "" : page) ? "page" : undefined}>
+            <svg viewBox="0 0 24 24" aria-hidden="true">
+              <path d={icon} />
+            </svg>
+            {title}
+          </a>
+        ))}
+        {rights.data && (
+          <a class="rights" href={link("token")}>
+            {rights.data.may_change ? "You may change" : "Guest: give a token"}
+          </a>
+        )}
+      </nav>
+      <main ref={main} tabIndex={-1}>
+        <Banner overview={live?.overview} error={error} isWhole={page === ""} />
+        {asksForToken && (
+          <TokenForm
+            rights={rights.data}
+            error={error}
+            changed={() => {
+              refresh();
+              rights.refresh();
+            }}
+          />
+        )}
+        {!asksForToken && live && rights.data && (
+          <LiveContext.Provider value={{ ...live, rights: rights.data }}>
+            <div class={error ? "page stale" : "page"}>
+              <Page page={page} subject={subject} />
+            </div>
+          </LiveContext.Provider>
+        )}
+      </main>
+    </>
+  );
+}
+
+function Page({ page, subject }: { page: string; subject: string }): JSX.Element {
+  switch (page) {
+    case "nodes":
+      return <NodePage key={subject} name={subject} />;
+    case "clients":
+      return subject ? <ClientPage key={subject} id={subject} /> : <SearchPage />;
+    case "topics":
+      return <TopicsPage topic={subject} />;
+    case "rules":
+      return <RulesPage />;
+    case "access":
+      return <AccessPage />;
+    case "config":
+      return <ConfigPage />;
+    default:
+      return <ClusterPage />;
+  }
+}
+
+function Banner({ overview, error, isWhole }: { overview?: Overview; error?: Refusal; isWhole: boolean }): JSX.Element {
+  const [worst, ...others] = error ? [] : (overview?.findings ?? []);
+  const isWell = !error && !worst && overview?.nodes.every((node) => node.report);
+  const tone = worst?.critical || error?.status === 0 ? "bad" : worst ? "warn" : isWell ? "good" : "plain";
+  const sentence =
+    error?.status === 401
+      ? "This cluster asks for a token."
+      : (error?.message ?? overview?.summary ?? "Asking the node…");
+  const advice = (finding: Finding): JSX.Element => (
+    <>
+      {finding.advice.split("`").map((part, at) => (at % 2 ? <code>{part}</code> : part))}{" "}
+      {PAGE_OF[finding.subject] && <a href={link(PAGE_OF[finding.subject] ?? "")}>Look into it</a>}
+    </>
+  );
+  return (
+    <header class={`banner ${tone} ${isWhole ? "" : "small"}`}>
+      <h1 aria-live="polite">{sentence}</h1>
+      {error?.status === 0 && <p>The data below is from before. Check the node, or open the console of another one.</p>}
+      {worst && isWhole && <p>{advice(worst)}</p>}
+      {others.length > 0 && isWhole && (
+        <details>
+          <summary>{others.length} more</summary>
+          <ul class="verdicts">
+            {others.map((it) => (
+              <Verdict tone={it.critical ? "bad" : "warn"} text={it.text}>
+                {advice(it)}
+              </Verdict>
+            ))}
+          </ul>
+        </details>
+      )}
+    </header>
+  );
+}
+
+function TokenForm({ rights, error, changed }: { rights?: Rights; error?: Refusal; changed: () => void }): JSX.Element {
+  const [text, setText] = useState("");
+  const give = (value: string): void => {
+    token.set(value);
+    setText("");
+    changed();
+  };
+  return (
+    <Card title="Token">
+      <Note>
+        {rights?.may_change
+          ? "You may make changes."
+          : "A guest sees the cluster. Payloads and changes need the admin token."}{" "}
+        A token stays in this tab.
+      </Note>
+      <form
+        class="row"
+        onSubmit={(event) => {
+          event.preventDefault();
+          give(text);
+        }}
+      >
+        <Field label="Token" type="password" value={text} set={setText} />
+        <button type="submit" class="primary">
+          Use it
+        </button>
+        {token.get() && (
+          <button type="button" onClick={() => give("")}>
+            Forget it
+          </button>
+        )}
+      </form>
+      <Problem text={token.get() && (error?.message ?? rights?.reason)} />
+    </Card>
+  );
+}
+
+render(<Console />, document.getElementById("console") ?? document.body);

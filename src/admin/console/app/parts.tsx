@@ -1,0 +1,214 @@
+// The parts that all pages are made of.
+
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Missing } from "./answers";
+import { shortName } from "./format";
+import { link } from "./hooks";
+import { useLive } from "./live";
+
+export type Tone = "good" | "warn" | "bad" | "plain";
+type Children = { children: ComponentChildren };
+
+export function Card({ title, aside, children }: { title: string; aside?: ComponentChildren } & Children): JSX.Element {
+  return (
+    <section class="card">
+      <header>
+        <h2>{title}</h2>
+        {aside}
+      </header>
+      {children}
+    </section>
+  );
+}
+
+export function Badge({ tone, children }: { tone: Tone } & Children): JSX.Element {
+  return <span class={`badge ${tone}`}>{children}</span>;
+}
+
+export function Note({ children }: Children): JSX.Element {
+  return <p class="note">{children}</p>;
+}
+
+export function Problem({ text }: { text?: string | null }): JSX.Element | null {
+  return text ? (
+    <p class="problem" role="alert">
+      {text}
+    </p>
+  ) : null;
+}
+
+/** A fact with the next step. */
+export function Verdict({
+  tone,
+  text,
+  children,
+}: {
+  tone: Tone;
+  text: string;
+  children?: ComponentChildren;
+}): JSX.Element {
+  return (
+    <li class={`verdict ${tone}`}>
+      <strong>{text}</strong> {children}
+    </li>
+  );
+}
+
+export function Facts({ large, of }: { large?: boolean; of: [string, ComponentChildren][] }): JSX.Element {
+  return (
+    <dl class={large ? "figures" : "facts"}>
+      {of.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value ?? "–"}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** A table that becomes a list on a narrow screen. The title of a column of numbers begins with `#`. */
+export function Table({
+  columns,
+  rows,
+  empty,
+}: {
+  columns: string[];
+  rows: ComponentChildren[][];
+  empty: string;
+}): JSX.Element {
+  if (rows.length === 0) return <Note>{empty}</Note>;
+  const heads = columns.map((column) => ({
+    title: column.replace(/^#/, ""),
+    kind: column.startsWith("#") ? "number" : undefined,
+  }));
+  return (
+    <table>
+      <thead>
+        <tr>
+          {heads.map(({ title, kind }) => (
+            <th key={title} class={kind}>
+              {title}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row) => (
+          <tr>
+            {heads.map(({ title, kind }, at) => (
+              <td key={title} class={kind} data-title={title}>
+                <span>{row[at] ?? "–"}</span>
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+interface FieldProps {
+  label: string;
+  value: string;
+  set: (value: string) => void;
+  hint?: string;
+  type?: "password";
+  lines?: number;
+}
+
+export function Field({ label, value, set, hint, type, lines }: FieldProps): JSX.Element {
+  const id = `field-${label.toLowerCase().replace(/\W+/g, "-")}`;
+  const common = {
+    id,
+    value,
+    placeholder: hint,
+    spellcheck: false,
+    autocapitalize: "off",
+    autocomplete: "off",
+  } as const;
+  const onInput = (event: Event): void => set((event.target as HTMLInputElement).value);
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {lines ? (
+        <textarea {...common} rows={lines} onInput={onInput} />
+      ) : type ? (
+        <input {...common} type="password" onInput={onInput} />
+      ) : (
+        <input {...common} onInput={onInput} />
+      )}
+    </div>
+  );
+}
+
+interface ActionProps extends Children {
+  /** Makes the change. Its result is shown if it is a text. */
+  run: () => Promise<unknown>;
+  /** The question before a change that cannot be taken back. */
+  confirm?: string;
+  primary?: boolean;
+  disabled?: boolean;
+}
+
+/** A button that changes something. A guest cannot press it. */
+export function Action({ run, confirm, primary, disabled, children }: ActionProps): JSX.Element {
+  const { rights } = useLive();
+  const [state, setState] = useState<{ busy?: boolean; said?: string; error?: string }>({});
+  const act = (): void => {
+    if (confirm && !window.confirm(confirm)) return;
+    setState({ busy: true });
+    run().then(
+      (said) => setState(typeof said === "string" ? { said } : {}),
+      (error: Error) => setState({ error: error.message }),
+    );
+  };
+  return (
+    <>
+      <button
+        type="button"
+        class={primary ? "primary" : confirm && "danger"}
+        disabled={disabled || state.busy || !rights.may_change}
+        onClick={act}
+      >
+        {children}
+      </button>
+      {state.said && <output>{state.said}</output>}
+      <Problem text={state.error} />
+    </>
+  );
+}
+
+/** Shows its content only to those who may make changes, because it has payloads or the configuration. */
+export function Private({ children }: Children): ComponentChildren {
+  return useLive().rights.may_change ? (
+    children
+  ) : (
+    <Note>
+      <a href={link("token")}>Give the admin token</a> to see this.
+    </Note>
+  );
+}
+
+export function NodeLink({ name }: { name: string }): JSX.Element {
+  return (
+    <a href={link("nodes", name)} title={name}>
+      {shortName(name)}
+    </a>
+  );
+}
+
+export function Unanswered({ missing }: { missing?: Missing[] }): JSX.Element | null {
+  if (!missing?.length) return null;
+  const names = missing
+    .slice(0, 5)
+    .map(({ node }) => shortName(node))
+    .join(", ");
+  return (
+    <Note>
+      No answer from {names}
+      {missing.length > 5 && ` and ${missing.length - 5} others`}.
+    </Note>
+  );
+}

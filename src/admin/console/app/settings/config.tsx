@@ -1,0 +1,111 @@
+// The configuration of the cluster, and the places where nodes differ.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Config } from "../answers";
+import { ago } from "../format";
+import { usePolled } from "../hooks";
+import { useLive } from "../live";
+import { Badge, Card, Field, NodeLink, Note, Private, Problem, Table, Verdict } from "../parts";
+import { Change } from "./change";
+
+const EXAMPLE = `[limits]
+max_packet_size = "1MiB"
+
+[access]
+acl = '''
+pattern readwrite devices/%c/#
+'''
+
+[[sink]]
+name = "archive"
+http = "https://example.org/readings"
+topics = ["devices/#"]`;
+
+export function ConfigPage(): JSX.Element {
+  const { overview } = useLive();
+  const names = (nodes: string[]): JSX.Element => (
+    <span class="names">
+      {nodes.map((name) => (
+        <NodeLink key={name} name={name} />
+      ))}
+    </span>
+  );
+  const differences = overview.differences.flatMap(({ setting, values }) =>
+    values.map(([value, nodes]) => [<code>{setting}</code>, value, names(nodes)]),
+  );
+  const bridges = overview.nodes.flatMap(({ name, report }) =>
+    Object.entries(report?.bridges ?? {}).map(([bridge, isUp]) => [
+      bridge,
+      <Badge tone={isUp ? "good" : "warn"}>{isUp ? "connected" : "not connected"}</Badge>,
+      <NodeLink name={name} />,
+    ]),
+  );
+  const faults = overview.nodes.flatMap(
+    ({ name, report }) =>
+      report?.faults.map((fault) => (
+        <Verdict tone="bad" text={`${name}:`}>
+          {fault}
+        </Verdict>
+      )) ?? [],
+  );
+  return (
+    <>
+      {faults.length > 0 && <ul class="verdicts">{faults}</ul>}
+      <div class="columns">
+        <Card title="Differences between nodes">
+          <Table columns={["Setting", "Value", "Nodes"]} rows={differences} empty="The nodes of each site agree." />
+        </Card>
+        <Card title="Bridges">
+          <Table columns={["Bridge", "State", "Runs on"]} rows={bridges} empty="No bridge runs." />
+        </Card>
+      </div>
+      <Card title="One configuration for all nodes">
+        <Private>
+          <Editor />
+        </Private>
+      </Card>
+    </>
+  );
+}
+
+function Editor(): JSX.Element {
+  const { data, error, refresh } = usePolled<Config>("config", 5000);
+  const [draft, setDraft] = useState<{ text: string; base: string }>();
+  if (!data) return <Problem text={error?.message} />;
+  const { revision, lost, overridden } = data;
+  const { text, base } = draft ?? { text: revision?.text ?? "", base: revision?.id ?? "" };
+  return (
+    <>
+      <Note>
+        {revision
+          ? `Revision ${revision.id} by ${revision.by}, ${ago(revision.at_ms)}.`
+          : "Nothing has been applied yet."}{" "}
+        It beats the files of the nodes{overridden.length > 0 && `, here ${overridden.join(", ")}`}.
+      </Note>
+      {lost.map((it) => (
+        <details key={it.id}>
+          <summary>
+            The change by {it.by}, {ago(it.at_ms)}, has lost against it
+          </summary>
+          <pre>{it.text}</pre>
+        </details>
+      ))}
+      <Field
+        label="Access rules, rules, sinks, bridges and limits, in TOML"
+        value={text}
+        set={(text) => setDraft({ text, base })}
+        hint={EXAMPLE}
+        lines={18}
+      />
+      <Change
+        text={text}
+        base={base}
+        applied={() => {
+          setDraft(undefined);
+          refresh();
+        }}
+      />
+    </>
+  );
+}

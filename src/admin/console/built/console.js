@@ -1,0 +1,596 @@
+/*! This script includes Preact and uPlot.
+
+The MIT License (MIT)
+
+Copyright (c) 2015-present Jason Miller
+
+Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the "Software"), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in all
+copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE
+SOFTWARE.
+The MIT License (MIT)
+
+Copyright (c) 2022 Leon Sorokin
+
+Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the "Software"), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in
+all copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
+THE SOFTWARE. */
+var ce,Lr,Cc,yn,ol,oo,Nr,eo,Rr,il,ll,Dr,Ns=Symbol.for("pv"),lo={},ro=[],Ac=/^m(i|n|o|s|text|space)$/,$r=Array.isArray,Or=ro.slice,Dn=Object.assign;function Rn(e){e&&e.parentNode&&e.remove()}function to(e,t,n,s,o){var l={type:e,props:t,key:n,ref:s,__k:null,__:null,__b:0,__e:null,__c:null,constructor:Ns,__v:o||++Lr,__i:-1,__u:0};return!o&&ce.vnode&&ce.vnode(l),l}function ee(e){return e.children}function no(e,t){this.props=e,this.context=t,this.__g=0}function $n(e,t){if(t!=null){for(var n;t<e.__k.length;t++)if((n=e.__k[t])&&n.__e)return n.__e;if(typeof e.type!=
+"function"||e.props.__P)return null}return e.__&&$n(e.__,e.__i+1)}function rl(e){(8&e.__g||(e.__g|=8,yn.push(e),oo++))&&ol==ce.debounceRendering||((ol=ce.debounceRendering)||queueMicrotask)(Fr)}function Fr(){
+try{for(var e,t,n,s,o,l,r,a=1;yn.length;)if(ce.__k&&ce.__k(),yn.length>a&&yn.sort(Nr),e=yn.shift(),a=yn.length,e&&8&e.__g&&(o=e.__P)&&(s=(t=e.__v).__e,l=[],r=[],(n=Dn({constructor:Ns},t)).__v=t.__v+1,
+ce.vnode&&ce.vnode(n),al(o,n,t,e.__n,o.namespaceURI,32&t.__u?[s]:null,l,s||$n(t),32&t.__u,r),n.__v=t.__v,n.__.__k[n.__i]=n,Jr(l,n,r),t.__=t.__e=null,n.__e!=s))for(;(n=n.__)&&n.__c&&!n.props.__P;)n.__e=
+null,n.__k.some(function(u){return u&&(n.__e=u.__e)})}finally{(oo=yn.length)&&(ol||queueMicrotask)(Fr)}}function Ir(e,t,n,s,o,l,r,a,u,p,m){var g,_,y,S,k,P,M,b=s.__k||ro;for($r(t)||(t=[t]),u=Lc(n,t,b,u,
+P=t.length),g=0;g<P;g++)(y=n.__k[g])!=null&&(_=~y.__i&&b[y.__i]||lo,y.__i=g,M=al(e,y,_,o,l,r,a,u,p,m),S=y.__e,(_.ref!=y.ref||8&_.__u)&&(_.ref&&cl(_.ref,null,y,_),y.ref&&m.push(y.ref,y.__c||S,y)),k=k||
+S,!(4&y.__u)||y.__v&&u&&u==_.__e&&typeof y.type=="function"?typeof y.type=="function"&&M!==void 0?u=M:S&&(u=S.nextSibling):u=Br(y,u,e,!_.__v),_.__&&(_.__=_.__e=null),y.__u&=-21);return n.__e=k,u}function Lc(e,t,n,s,o){
+var l,r,a,u,p,m,g,_,y,S=n.length,k=S,P=0,M=0,b=e.__k=Array(o);for(l=0;l<o;l++)(r=t[l])!=null&&typeof r!="boolean"&&typeof r!="function"?(typeof r!="object"||r.constructor===String?r=b[l]=to(null,r):$r(
+r)?r=b[l]=to(ee,{children:r}):r.constructor===Ns&&r.__b?r=b[l]=to(r.type,r.props,r.key,r.ref,r.__v):b[l]=r,u=l+P,r.__=e,r.__b=e.__b+1,a=null,~(p=r.__i=Nc(r,n,u,k))&&(k--,(a=n[p])&&(a.__u|=2)),a&&a.__v?
+(r.__u|=16,p==u-1?P--:p==u+1?P++:p!=u&&(p>u?P--:P++,M=1)):(~p||(o>S?P--:o<S&&P++),typeof r.type!="function"&&(r.__u|=4))):b[l]=null;if(M){for(m=[],g=[],l=0;l<o;l++)if((r=b[l])&&16&r.__u){for(P=0,_=m.length;P<
+_;)m[y=P+_>>1]<r.__i?P=y+1:_=y;m[P]=r.__i,g[l]=P+1}for(P=m.length;l--;)g[l]&&(g[l]==P?P--:b[l].__u|=4)}if(k)for(l=0;l<S;l++)!(a=n[l])||2&a.__u||(a.__e==s&&(s=$n(a)),ul(a,a));return s}function Br(e,t,n,s){
+var o,l,r,a,u;if(typeof e.type=="function"){if(e.props.__P)return t;if(o=e.__k)for(l=0;l<o.length;l++)(r=o[l])&&(r.__=e,t=Br(r,t,n,!1));return t}for(t&&!t.parentNode&&(t=$n(e))&&!t.parentNode&&(t=null),
+a=e.__e,u=t;u&&u.nodeType==8;)u=u.nextSibling;for(a!=u&&(!s&&n.moveBefore&&a.parentNode?n.moveBefore(a,t):n.insertBefore(a,t||null)),t=a;(t=t&&t.nextSibling)&&t.nodeType==8&&!t.data.startsWith("$s");)
+;return t}function Nc(e,t,n,s){var o,l=e.key,r=e.type,a=t[n],u=a&&!(2&a.__u);if(a===null&&l==null||u&&l==a.key&&r==a.type)return n;if(s>(u?1:0)){for(o=n-1;o>=0;o--)if((a=t[o])&&!(2&a.__u)&&l==a.key&&r==a.type)return o;
+for(o=n+1;o<t.length;o++)if((a=t[o])&&!(2&a.__u)&&l==a.key&&r==a.type)return o}return-1}function Ar(e,t,n){n==null&&(n=""),t[0]=="-"?e.setProperty(t,n):e[t]=n}function Zs(e,t,n,s,o){var l,r;if(t=="sty\
+le")if(typeof n=="string")e.style.cssText=n;else{if(typeof s=="string"&&(e.style.cssText=s=""),s)for(t in s)n&&t in n||Ar(e.style,t);if(n)for(t in n)s&&n[t]===s[t]||Ar(e.style,t,n[t])}else if(t[0]=="o"&&
+t[1]=="n")typeof n!="function"&&(n=null),(e.__e||(e.__e={}))[t]=n,n&&typeof s=="function"||(r=ll[t]||(ll[t]=Rc(t)),(e.__a||(e.__a={}))[t]=il,l=t!=(t=t.replace(Rr,"$1")),(t=t.slice(2))[0]<"a"&&(t=t.toLowerCase()),
+n?e.addEventListener(t,r,l):e.removeEventListener(t,r,l));else{if(o=="http://www.w3.org/2000/svg")t=t.replace(/xlink(H|:h)/,"h").replace(/sName$/,"s");else if(t!="width"&&t!="height"&&t!="href"&&t!="l\
+ist"&&t!="form"&&t!="tabIndex"&&t!="download"&&t!="rowSpan"&&t!="colSpan"&&t!="role"&&t!="popover"&&t in e)try{return void(e[t]=n??"")}catch{}if(typeof n=="function")return;n==null||n===!1&&t[4]!="-"?
+e.removeAttribute(t):e.setAttribute(t,t=="popover"&&n==1?"":n)}}function Rc(e){return function(t){var n=this.__e;if(n){if(n=n[e],t[eo]==null)t[eo]=il++;else if(t[eo]<this.__a[e])return;return n(ce.event?
+ce.event(t):t)}}}function al(e,t,n,s,o,l,r,a,u,p){var m,g,_,y,S,k,P,M,b,C,T,j,O,K,V,Q,z,L,W=t.type;if(t.constructor!==Ns)return null;128&n.__u&&(u=32&n.__u,m=n.__c.__z)&&(t.__u|=u,g=l=[],m.nodeType==8?
+a=so(m,l):l.push(m),a=l[0]||a),(m=ce.__b)&&m(t);e:if(typeof W=="function"){_=r.length;try{if(M=t.props,b=(m=W.prototype)&&m.render,C=(m=W.contextType)&&s[m.__c],T=m?C?C.props.value:m.__:s,(y=n.__c)?(t.
+__c=y,2&y.__g&&(y.__g|=1)):(b?t.__c=y=new W(M,T):(t.__c=y=new no(M,T),y.constructor=W,y.render=$c),C&&C.sub(y),y.state||(y.state={}),y.__n=s,y.__g|=8,y.__h=[],y.__k=[]),b&&(y.__s||(y.__s=y.state),W.getDerivedStateFromProps&&
+(y.__s==y.state&&(y.__s=Dn({},y.__s)),Dn(y.__s,W.getDerivedStateFromProps(M,y.__s)))),S=y.props,k=y.state,y.__v=t,n.__c){if(M!==S&&b&&!W.getDerivedStateFromProps&&y.componentWillReceiveProps&&y.componentWillReceiveProps(
+M,T),t.__v==n.__v&&!(8&y.__g)||!(4&y.__g)&&y.shouldComponentUpdate&&y.shouldComponentUpdate(M,y.__s,T)===!1){t.__v!=n.__v&&(y.props=M,y.state=y.__s,y.__g&=-9),t.__e=n.__e,t.__k=n.__k,t.__k.some(function(R){
+R&&(R.__=t)}),ro.push.apply(y.__h,y.__k),y.__k=[],y.__h.length&&r.push(y),a=$n(n);break e}y.componentWillUpdate&&y.componentWillUpdate(M,y.__s,T),b&&y.componentDidUpdate&&y.__h.push(function(){y.componentDidUpdate(
+S,k,P)})}else b&&!W.getDerivedStateFromProps&&y.componentWillMount&&y.componentWillMount(),b&&y.componentDidMount&&y.__h.push(y.componentDidMount);y.context=T,y.props=M,y.__P=e,y.__g&=-5,j=ce.__r,O=b?
+1:25;do y.__g&=-9,j&&j(t),m=y.render(y.props,y.state=y.__s,y.context);while(8&y.__g&&--O);b&&(ro.push.apply(y.__h,y.__k),y.__k=[]),y.state=y.__s,y.getChildContext&&(s=Dn({},s,y.getChildContext())),b&&
+n.__c&&y.getSnapshotBeforeUpdate&&(P=y.getSnapshotBeforeUpdate(S,k)),K=m&&m.type===ee&&m.key==null?m.props.children:m,M.__P&&(m=a,o=(e=M.__P).namespaceURI,u=l=null,n.props&&n.props.__P!=e&&(n.__k.some(
+function(R){R&&ul(R,R)}),n.__k=null),a=n.__k&&$n(n,0)),a=Ir(e,K,t,n,s,o,l,r,a,u,p),M.__P&&(t.__e=null,a=m),t.__u&=-161,g&&g.some(Rn),y.__h.length&&r.push(y),1&y.__g&&(y.__g&=-4)}catch(R){if(r.length=_,
+t.__v=null,u||l)if(R&&R.then){if(t.__u|=128|u,l){for(~(z=l.indexOf(a||void 0))||(z=l.length);(L=l[z-1])&&L.nodeType==8;)z--;for(;z<l.length;z++)if(L=l[z])if(l[z]=null,V){if(L==Q)break}else{if(L.nodeType!=
+8)break;L.data.startsWith("$s")&&(Q=so(V=L))}}if(!V){for(;a&&a.nodeType==8&&a.nextSibling;)a=a.nextSibling;V=a}(m=so(V=t.__c.__z||(t.__c.__z=V)))?(t.__e=V,a=m):t.__e=a,a=a&&a.nextSibling}else l&&l.some(
+Rn);else t.__e=n.__e;t.__k||(t.__k=n.__k||[]),t.__k.some(function(X){X&&(X.__=t)}),R&&R.then||Hr(t),(m=n.__c)&&m.__v!=t&&((t.__c=m).__v=t),ce.__e(R,t,n)}}else a=t.__e=Dc(n.__e,t,n,s,o,l,r,u,p,e);return(m=
+ce.diffed)&&m(t),a}function so(e,t){if(e&&e.nodeType==8&&e.data.startsWith("$s"))for(var n=1;e=e.nextSibling;){if(e.nodeType==8){if(e.data.startsWith("$s"))n++;else if(e.data.startsWith("/$s")&&!--n)return e}
+t&&t.push(e)}}function Hr(e){e&&(e.__c&&(e.__c.__g|=4),e.__k&&e.__k.some(Hr))}function Jr(e,t,n){for(var s=0;s<n.length;)cl(n[s++],n[s++],n[s++]);ce.__c&&ce.__c(t,e),e.some(function(o){try{e=o.__h,o.__h=
+[],e.some(function(l){l.call(o)})}catch(l){ce.__e(l,o.__v)}})}function Dc(e,t,n,s,o,l,r,a,u,p){var m,g,_,y,S,k,P,M,b=n.props||lo,C=t.props,T=t.type;if(T=="svg"?o="http://www.w3.org/2000/svg":T=="math"?
+o="http://www.w3.org/1998/Math/MathML":o||(o="http://www.w3.org/1999/xhtml"),l){for(m=0;m<l.length;m++)if((S=l[m])&&(T?S.localName==T:S.nodeType==3)){e=S,l[m]=null;break}}if(!e){if(M=p.ownerDocument||
+document,!T)return M.createTextNode(C);e=M.createElementNS(o,T,C.is?C:p),a&&(ce.__m&&ce.__m(t,l),a=!1),l=null}if(T){if(p=T=="template"&&e.content||e,l=T=="textarea"&&C.defaultValue!=null?null:l&&Or.call(
+p.childNodes),!a&&l)for(b={},m=0;m<e.attributes.length;m++)b[(S=e.attributes[m]).name]=S.value;for(m in b)S=b[m],m=="dangerouslySetInnerHTML"?_=S:m=="children"||m in C||m=="value"&&"defaultValue"in C||
+m=="checked"&&"defaultChecked"in C||Zs(e,m,null,S,o);for(m in C)S=C[m],m=="children"?y=S:m=="dangerouslySetInnerHTML"?g=S:m=="value"?k=S:m=="checked"?P=S:a&&typeof S!="function"||b[m]===S||Zs(e,m,S,b[m],
+o);g?(a||_&&(g.__html==_.__html||g.__html==e.innerHTML)||(e.innerHTML=g.__html),t.__k=[]):(_&&(e.textContent=""),(T=="foreignObject"||o=="http://www.w3.org/1998/Math/MathML"&&Ac.test(T))&&(o="http://w\
+ww.w3.org/1999/xhtml"),Ir(p,y,t,n,s,o,l,r,l?l[0]:n.__k&&$n(n,0),a,u),l&&l.some(Rn)),a&&T!="textarea"||(m="value",T=="progress"&&k==null?e.removeAttribute(m):k==null||k===e[m]&&(T!="progress"||k)||Zs(e,
+m,k,b[m],o),m="checked",P!=null&&P!=e[m]&&Zs(e,m,P,b[m],o))}else b===C||a&&e.data==C||(e.data=C);return e}function cl(e,t,n,s){try{typeof e=="function"?t?t.__x=e(t)||1:s&&(s=s.__c||s.__e)&&(t=s.__x)&&
+(s.__x=null,typeof t=="function"?t():e(null)):e.current=t}catch(o){ce.__e(o,n)}}function ul(e,t,n){var s,o,l,r;if(ce.unmount&&ce.unmount(e),!(s=e.ref)||s.current&&s.current!=e.__e||cl(s,null,t,e),s=e.
+__c){if(s.componentWillUnmount)try{s.componentWillUnmount()}catch(a){ce.__e(a,t)}s.__P=s.__n=null}if(s=e.__k)for(r=0;r<s.length;r++)s[r]&&ul(s[r],t,typeof e.type!="function"||n&&!e.props.__P);n||((s=e.
+__c)&&(s=s.__z)&&(o=so(s,l=[]))&&(s==e.__e&&l.some(Rn),Rn(o),Rn(s)),Rn(e.__e)),e.__e=e.__c=e.__=null}function $c(e,t,n){return this.constructor(e,n)}function zr(e,t){var n,s,o,l;ce.__&&ce.__(e,t),t.nodeType==
+9&&(t=t.documentElement),s=(n=e&&32&e.__u)?null:t.__k,t.__k=to(ee,{children:[e]}),o=[],l=[],al(t,t.__k,s||lo,lo,t.namespaceURI,s?null:t.firstChild?Or.call(t.childNodes):null,o,s?s.__e:t.firstChild,n,l),
+Jr(o,t.__k,l),t.__k.props.children=null}function Vr(e){function t(n){var s,o;return this.getChildContext||(s=new Set,(o={})[t.__c]=this,this.getChildContext=function(){return o},this.shouldComponentUpdate=function(l){this.props.value!=l.value&&
+s.forEach(function(r){r.__g|=4,rl(r)})},this.sub=function(l){s.add(l);var r=l.componentWillUnmount;l.componentWillUnmount=function(){s.delete(l),r&&r.call(l)}}),n.children}return t.__c="__cC"+Dr++,t.__=
+e,t.Provider=(t.Consumer=function(n,s){return n.children(s)}).contextType=t,t}ce={__e:function(e,t,n,s){for(var o,l,r;t=t.__;)if((o=t.__c)&&(t=o.__v)&&!(1&o.__g)){o.__g|=4;try{if((r=(l=o.constructor)&&l.getDerivedStateFromError)&&o.setState(l.getDerivedStateFromError(e)),o.componentDidCatch&&
+(o.componentDidCatch(e,s||{}),r=1),r&&8&o.__g)return void(o.__g|=2)}catch(a){e=a}}throw oo=0,e}},Lr=0,Cc=function(e){return e!=null&&e.constructor===Ns},no.prototype.setState=function(e,t){var n=this.
+__s;n&&n!=this.state||(n=this.__s=Dn({},this.state)),typeof e=="function"&&(e=e(Dn({},n),this.props)),e&&(Dn(n,e),this.__v&&(t&&this.__k.push(t),rl(this)))},no.prototype.forceUpdate=function(e){this.__v&&
+(this.__g|=4,e&&this.__h.push(e),rl(this))},no.prototype.render=ee,yn=[],oo=0,Nr=function(e,t){return e.__v.__b-t.__v.__b},eo=Symbol(),Rr=/(PointerCapture)$|Capture$/i,il=0,ll={},Dr=0;var Yr,ft,Wr,fl=Object.is,io=0,Qr=[],ao=[],Ye=ce,Ur=Ye.__r,Gr=Ye.diffed,Xr=Ye.__c,qr=Ye.unmount;function Ds(e){var t=Yr++;Ye.__h&&Ye.__h(ft,t,io||e),io=0;var n=ft.__H||(ft.__H={__:[],__h:[]});return n.
+__[t]||(n.__[t]={})}function G(e){return io=1,Oc(ni,e)}function Oc(e,t,n){var s,o=Ds(2);return o.t=e,o.__c||(o.__=[n?n(t):ni(void 0,t),function(l){var r=(o.__N||o.__)[0],a=o.t(r,l);fl(r,a)||(o.__N=[a,
+o.__[1]],o.__c.setState({}))}],o.__c=ft,ft.__f||(ft.__f=!0,ft.shouldComponentUpdate=(s=ft.shouldComponentUpdate,function(l,r,a){var u=this.__H;if(!u)return!0;var p=!1,m=this.props!=l;if(u.__.some(function(_){
+_.__N&&(p=!0,fl(_.__[0],_.__N[0])||(m=!0))}),s){var g=s.call(this,l,r,a);return p?g||m:g}return!p||m}))),o.__}function pt(e,t){var n=Ds(3);!Ye.__s&&dl(n.__H,t)&&(n.__P=!0,n.__=e,n.u=t,ft.__H.__h.push(
+n))}function Zr(e,t){var n=Ds(4);!Ye.__s&&dl(n.__H,t)&&(n.__P=!1,n.__=e,n.u=t,ft.__h.push(n))}function dt(e){return io=5,Fc(function(){return{current:e}},[])}function Fc(e,t){var n=Ds(7);return dl(n.__H,t)&&(n.__=e(),n.__H=t),n.__}function ei(e){var t=ft.context[e.__c],n=Ds(9);return n.c=e,t?(n.__==null&&(n.__=!0,t.sub(ft)),t.props.value):e.__}function ti(e){for(var t,n=[],s=function(){try{Rs(t)}catch(o){e?Ye.__e(o,{__:(t=t.__P)&&t.__v}):(t.__c=function(){throw o},n.push(t))}};t=ao.shift();)s();ao=n}function Ic(){var e;do for(ti(1);e=Qr.shift();){
+var t=e.__H;if(e.__P&&t)try{t.__h.some(Rs),t.__h.some(pl),t.__h=[]}catch(n){t.__h=[],Ye.__e(n,e.__v)}}while(ao.length)}Ye.__k=ti,Ye.__r=function(e){Ur&&Ur(e);var t=e.__c,n=t.__H;n&&(ft==t?t.__h=[]:(n.
+__h.some(Rs),n.__h.some(pl)),n.__h=[],n.__.some(function(s){s.__N&&(s.__=s.__N),s.u=s.__N=void 0})),ft=t,Yr=0},Ye.diffed=function(e){Gr&&Gr(e);var t=e.__c;t&&t.__H&&(t.__H.__h.length&&Kr(Qr.push(t)),t.
+__H.__.some(function(n){n.u&&(n.__H=n.u)})),ft=null},Ye.__c=function(e,t){t.some(function(n){try{n.__h.some(Rs),n.__h=n.__h.filter(function(s){return!s.__||pl(s)})}catch(s){n.__h=[function(){throw s}]}}),
+Xr&&Xr(e,t)},Ye.unmount=function(e){qr&&qr(e);var t,n,s=e.__c;s&&s.__H&&(s.__H.__.some(function(o){try{if(o.__P&&o.__c){if(n===void 0){for(n=e.__;n&&(!n.__c||!n.__c.__P);)n=n.__;n=n&&n.__c}o.__P=n,Kr(
+ao.push(o))}else Rs(o)}catch(l){t=l}}),s.__H=void 0,t&&Ye.__e(t,s.__v))};var jr=typeof requestAnimationFrame=="function";function Bc(e){var t=function(){clearTimeout(n),jr&&cancelAnimationFrame(s),setTimeout(
+e)},n=setTimeout(t,35),s=jr&&requestAnimationFrame(t)}function Kr(e){e!=1&&Wr==Ye.requestAnimationFrame||((Wr=Ye.requestAnimationFrame)||Bc)(Ic)}function Rs(e){var t=e.__c;typeof t=="function"&&(e.__c=
+void 0,t())}function pl(e){e.__c=e.__()}function dl(e,t){return!e||e.length!=t.length||t.some(function(n,s){return!fl(n,e[s])})}function ni(e,t){return typeof t=="function"?t(e):t}var co=class extends Error{constructor(n,s){super(s);this.status=n}status},as={get:()=>sessionStorage.getItem("token")??"",set:e=>sessionStorage.setItem("token",e.trim())};function yt(e,t){let n=Object.
+entries(t).filter(([,s])=>s!==void 0&&s!=="");return`${e}?${new URLSearchParams(n.map(([s,o])=>[s,String(o)]))}`}async function si(e,t,n,s){let o={"Content-Type":"application/json"};as.get()&&(o.Authorization=
+`Bearer ${as.get()}`);let l={method:e,headers:o,body:JSON.stringify(n),signal:s??AbortSignal.timeout(3e4)},r=await fetch(`api/v1/${t}`,l).catch(()=>{throw new co(0,"The node does not answer.")});if(r.
+ok)return r;let a=await r.json().catch(()=>({error:r.statusText}));throw new co(r.status,a.error)}async function we(e,t,n){return(await si(e,t,n)).json()}async function oi(e,t,n,s){let o=(await si("PO\
+ST",e,t,n)).body?.pipeThrough(new TextDecoderStream).getReader(),l="";for(let r=await o?.read();r&&!r.done;r=await o?.read()){let a=(l+r.value).split(`
+
+`);l=a.pop()??"";for(let u of a){let[,p,m]=/^event: (\w+)\ndata: (.*)$/s.exec(u)??[];p&&m&&s(p,JSON.parse(m))}}}var Hc=new Intl.NumberFormat("en"),Jc=new Intl.NumberFormat("en",{notation:"compact",maximumSignificantDigits:3}),ze=e=>e.reduce((t,n)=>t+n,0),ke=e=>Hc.format(Math.round(e)),Qe=e=>Jc.format(e<10?Math.
+round(e*10)/10:Math.round(e)),vt=(e,t)=>`${ke(e)} ${t}${e===1?"":"s"}`,uo=e=>e<1e3?`${Math.round(e)} B`:`${Qe(e).replace(/[A-Z]/,t=>` ${{K:"k",B:"G"}[t]??t}`)}B`,On=e=>new Date(e).toLocaleTimeString("\
+en-GB"),Mt=e=>`${Ie(Math.max(1e3,Date.now()-e))} ago`;function Ie(e){let t=[[864e5,"days"],[36e5,"h"],[6e4,"min"],[500,"s"]],[n,s]=t.find(([o])=>e>=2*o)??[1,"ms"];return`${Qe(s==="s"?Math.round(e/1e3):
+s==="ms"?e:Math.round(e/n))} ${s}`}function Et(e){let[t=e,n=e]=e.split("@");return t==="rumormq"?n:t}function li(e){try{let t=!/\d{16}/.test(e);return e.startsWith("{")&&t?JSON.stringify(JSON.parse(e),
+null,2):e}catch{return e}}var ml=e=>new Promise(t=>setTimeout(t,e));function tn(e,t,n){let[s,o]=G({}),[l,r]=G(0);return pt(()=>{let a=e!==null;return(async()=>{for(;a;)document.hidden||await n().then(u=>a&&o({data:u}),u=>a&&o(
+p=>({data:u.status?void 0:p.data,error:u}))),await ml(document.hidden?500:t)})(),()=>{a=!1}},[e,l]),{...e===null?{}:s,refresh:()=>r(a=>a+1)}}function Ce(e,t=2e3){return tn(e,t,()=>we("GET",e??""))}function Wt(e){
+let[t,n]=G(e);return pt(()=>{let s=setTimeout(()=>n(e),250);return()=>clearTimeout(s)},[e]),t}function fo(e,t){let[n,s]=G("");return pt(()=>{if(s(""),!e)return;let o=new AbortController,l=[],r=setInterval(
+()=>l.length>0&&t(l.splice(0)),250),a=(u,p)=>{u==="trace"&&s(""),u==="event"&&l.length<5e3&&l.push(p)};return(async()=>{for(;!o.signal.aborted;)document.hidden||await oi("trace?scope=cluster",{...e,payload:1e3,
+seconds:120},o.signal,a).catch(async u=>{o.signal.aborted||s(u.message),await ml(3e3)}),await ml(200)})(),()=>{o.abort(),clearInterval(r)}},[JSON.stringify(e)]),n}function ri(){let[e,t]=G(location.hash);
+Zr(()=>addEventListener("hashchange",()=>t(location.hash)),[]);let[,n="",s=""]=/^#\/([a-z]*)\/?(.*)$/s.exec(e)??[];try{return[n,decodeURIComponent(s)]}catch{return[n,s]}}var $e=(e,t="")=>`#/${e}${t&&`\
+/${encodeURIComponent(t)}`}`;function po(){let e=dt(null),[t,n]=G(0);return pt(()=>{let s=new ResizeObserver(([o])=>n(Math.floor(o?.contentRect.width??0)));return e.current&&s.observe(e.current),()=>s.
+disconnect()},[]),[e,t]}var hl=Vr(null);function Ae(){let e=ei(hl);if(!e)throw new Error("a page is shown before the first answer");return e}var wt=e=>e.state==="dead"||e.state==="stopped",cs=e=>e.flatMap(t=>t.report??[]),nn=e=>[
+...new Set(e.nodes.map(t=>t.site))].sort();function ii(e,t){let n=new Map(e?.overview.nodes.map(o=>[o.name,o.report])),s=new Map;for(let{name:o,report:l}of t.nodes){let r=n.get(o);if(!l||r?.stats.incarnation!==
+l.stats.incarnation)continue;let a=l.stats.uptime_seconds>r.stats.uptime_seconds?zc(r,l):e?.rates.get(o);a&&s.set(o,a)}return{overview:t,rates:s}}function zc(e,t){let n=t.stats.uptime_seconds-e.stats.
+uptime_seconds,s=r=>Math.max(0,(r(t)??0)-(r(e)??1/0))/n,o=r=>s(a=>a.stats.peers.find(u=>u.node===r)?.sent_total),l=r=>s(a=>ze(a.sites.filter(u=>u.name===r).map(u=>u.sent_bytes+u.received_bytes)));return{
+received:s(r=>ze(r.stats.received_total)),delivered:s(r=>ze(r.stats.delivered_total)),sent:new Map(t.stats.peers.map(r=>[r.node,o(r.node)])),lines:new Map(t.sites.map(r=>[r.name,l(r.name)])),filling:s(
+r=>r.budget_used)}}var Vc=Symbol.for("pv"),Wc=0;function c(e,t,n,s,o,l){t||(t={});var r,a,u=t;if("ref"in u&&typeof e!="function")for(a in u={},t)a=="ref"?r=t[a]:u[a]=t[a];var p={type:e,props:u,key:n,ref:r,__k:null,__:null,__b:0,__e:null,__c:null,constructor:Vc,
+__v:--Wc,__i:-1,__u:0};return(o||l)&&(p.__source=o,p.__self=l),ce.vnode&&ce.vnode(p),p}function ne({title:e,aside:t,children:n}){return c("section",{class:"card",children:[c("header",{children:[c("h2",{children:e}),t]}),n]})}function Ze({tone:e,children:t}){return c("span",{class:`badge\
+ ${e}`,children:t})}function he({children:e}){return c("p",{class:"note",children:e})}function st({text:e}){return e?c("p",{class:"problem",role:"alert",children:e}):null}function vn({tone:e,text:t,children:n}){
+return c("li",{class:`verdict ${e}`,children:[c("strong",{children:t})," ",n]})}function wn({large:e,of:t}){return c("dl",{class:e?"figures":"facts",children:t.map(([n,s])=>c("div",{children:[c("dt",{
+children:n}),c("dd",{children:s??"\u2013"})]},n))})}function ge({columns:e,rows:t,empty:n}){if(t.length===0)return c(he,{children:n});let s=e.map(o=>({title:o.replace(/^#/,""),kind:o.startsWith("#")?"\
+number":void 0}));return c("table",{children:[c("thead",{children:c("tr",{children:s.map(({title:o,kind:l})=>c("th",{class:l,children:o},o))})}),c("tbody",{children:t.map(o=>c("tr",{children:s.map(({title:l,
+kind:r},a)=>c("td",{class:r,"data-title":l,children:c("span",{children:o[a]??"\u2013"})},l))}))})]})}function Oe({label:e,value:t,set:n,hint:s,type:o,lines:l}){let r=`field-${e.toLowerCase().replace(/\W+/g,
+"-")}`,a={id:r,value:t,placeholder:s,spellcheck:!1,autocapitalize:"off",autocomplete:"off"},u=p=>n(p.target.value);return c("div",{class:"field",children:[c("label",{for:r,children:e}),l?c("textarea",
+{...a,rows:l,onInput:u}):o?c("input",{...a,type:"password",onInput:u}):c("input",{...a,onInput:u})]})}function Ne({run:e,confirm:t,primary:n,disabled:s,children:o}){let{rights:l}=Ae(),[r,a]=G({}),u=()=>{
+t&&!window.confirm(t)||(a({busy:!0}),e().then(p=>a(typeof p=="string"?{said:p}:{}),p=>a({error:p.message})))};return c(ee,{children:[c("button",{type:"button",class:n?"primary":t&&"danger",disabled:s||
+r.busy||!l.may_change,onClick:u,children:o}),r.said&&c("output",{children:r.said}),c(st,{text:r.error})]})}function cn({children:e}){return Ae().rights.may_change?e:c(he,{children:[c("a",{href:$e("tok\
+en"),children:"Give the admin token"})," to see this."]})}function et({name:e}){return c("a",{href:$e("nodes",e),title:e,children:Et(e)})}function us({missing:e}){if(!e?.length)return null;let t=e.slice(
+0,5).map(({node:n})=>Et(n)).join(", ");return c(he,{children:["No answer from ",t,e.length>5&&` and ${e.length-5} others`,"."]})}var ai=e=>e.replace(/^\$(share\/[^/]+|queue|exclusive)\//,"").split("/");function mo(e,t){let[n,s]=[ai(e),t.split("/")];if(t.startsWith("$")&&/^[+#]/.test(n[0]??""))return!1;let o=n.indexOf("#"),l=o<0?
+n:n.slice(0,o);return(o<0?s.length===l.length:s.length>=l.length)&&l.every((r,a)=>r==="+"||r===s[a])}function ci(e,t){let n=o=>{let l=o.split("/"),r=ai(e).map((a,u)=>a==="#"?l.slice(u).join("/"):a==="\
++"?l[u]??"":a);return Uc(r.join("/").toLowerCase().slice(0,100),o.toLowerCase().slice(0,100))},[s]=t.map(o=>({topic:o,edits:n(o)})).sort((o,l)=>o.edits-l.edits);return s&&s.edits<=Math.max(2,e.length/
+2)?s.topic:void 0}function Uc(e,t){let n=Array.from({length:t.length+1},(s,o)=>o);for(let s=0;s<e.length;s++){let o=[s+1];for(let l=0;l<t.length;l++)o.push(Math.min((n[l]??0)+ +(e[s]!==t[l]),(n[l+1]??
+0)+1,(o[l]??0)+1));n=o}return n.at(-1)??0}var Gc=3e3;function fs(e,t){let{rights:n}=Ae(),s=dt({filter:e,topics:new Map,latest:[]});s.current.filter!==e&&(s.current={filter:e,topics:new Map,latest:[]});let o=s.current,[,l]=G(0),r=m=>{let g=o.topics.
+get(m)??{count:0,isRetained:!1};return o.topics.set(m,g).size>Gc&&o.topics.delete(o.topics.keys().next().value??""),g},a=tn(e,3e4,async()=>{let m={filter:e??"",limit:1e3},g=n.may_change?(await we("GET",
+yt("retained/messages",m))).messages:(await we("GET",yt("retained",m))).retained;for(let{topic:_="",payload:y,age_ms:S}of g){let k=Object.assign(r(_),{isRetained:!0});(k.count===0||!t)&&Object.assign(
+k,{payload:y,atMs:typeof S=="number"?Date.now()-S:void 0})}}),u=tn(t?null:e,5e3,async()=>{let{by_messages:m}=await we("GET","top-topics?scope=cluster&seconds=2&limit=1000");for(let{topic:g,count:_}of m.
+topics)mo(e??"",g)&&(r(g).count+=_);return!0}),p=fo(t&&e?{topic:e}:null,m=>{let g=m.filter(_=>_.event==="published");for(let{topic:_="",payload:y="",retain:S}of g){let k=r(_);Object.assign(k,{payload:y,
+atMs:Date.now(),count:k.count+1,isRetained:S?y!=="":k.isRetained})}o.latest=[...g.slice(-20).reverse(),...o.latest].slice(0,20),l(_=>_+1)});return{...o,isCounted:u.data===!0,error:a.error?.message??p}}var Xc=3e3;function ui(e,t,n,s){let{client:o,away:l,subscriptions:r,incidents:a}=e,u=a.find(b=>b.kind!=="denied"),p=u?`It was ${u.kind} ${Mt(u.at_ms)}: ${u.reason}.`:"";if(!o&&l)return[{tone:"bad",text:"\
+It is beyond a cut.",advice:`Its session is on ${Et(l)}, which cannot be reached from here. Messages with QoS 1 and 2 wait for it.`}];if(!o)return[{tone:"bad",text:"It has no session.",advice:p||"No n\
+ode that answers has seen it lately: check its identifier and its network."}];let m=[],g=(b,C,T)=>m.push({tone:b,text:C,advice:T}),_=vt(o.queued+o.inflight,"message");o.connected?e.oldest_ms>Xc&&g("wa\
+rn","It is far behind.",`It has not acknowledged ${_}, the oldest for ${Ie(e.oldest_ms)}. It reads too slowly, or hangs.`):g("warn","It is not connected.",`${p} Its session keeps ${_}.`);let y=a.find(
+b=>b.kind==="denied"&&b.at_ms>=(o.connected_ms??0)-1e3&&!r.some(({filter:C})=>b.reason.startsWith(`${C}: `)));y?g("bad","The access rules have denied a subscription.",`${y.reason}.`):r.length===0&&g("\
+warn","It has no subscription.","It has to subscribe, and to do so again after each clean start."),e.topic_denied&&g("bad",`The access rules deny it ${n}.`,`The reason: ${e.topic_denied}.`);for(let{filter:b,
+denied:C}of n?[]:r.filter(T=>T.denied).slice(0,3))g("bad",`The access rules deny it ${/[+#]/.test(b)?"all or a part of ":""}${b}.`,`The reason: ${C}.`);let S=t.nodes.filter(wt).map(b=>Et(b.name));S.length>
+0&&g("warn","Some publishers may be beyond a cut.",`Messages from ${S.slice(0,5).join(", ")} come when the cluster is whole again.`);let k=n?[n]:s,P=r.length>0&&r.length===o.subscriptions,M=r.filter(({
+filter:b})=>k?.every(C=>!mo(b,C)));n&&P&&M.length===r.length&&g("bad",`None of its filters matches ${n}.`,"Letter case and each slash count.");for(let{filter:b}of n?[]:M.filter(C=>!C.denied&&!C.filter.
+startsWith("$SYS")).slice(0,3)){let C=ci(b,s??[]);(C||M.length===r.length)&&g("warn",`Its filter ${b} matches no topic in use.`,C?`The nearest one is ${C}. Letter case and each slash count.`:"Nothing \
+that it matches is retained, or was published while this page looked.")}return m.length===0&&!k&&g("plain","It is connected and keeps up.","Its filters are being compared with the topics in use\u2026"),
+m.length===0&&g("good","Nothing is in its way.",`It is connected, keeps up, and may read ${n||"what its filters match"}.`),m}var fi=50,pi="";function di(){let[e,t]=G(pi);pi=e;let n=Wt(e),{data:s,error:o}=Ce(yt("search",{text:n,limit:fi}),5e3),l=u=>c("a",{href:$e("clients",u),children:u}),r=s?.clients.map(u=>[l(u.client),c(gl,
+{client:u}),u.username,u.address,c(et,{name:u.node}),ke(u.subscriptions),ke(u.queued+u.inflight)]),a=s?.away.map(([u,p])=>[l(u),c(Ze,{tone:"bad",children:"beyond a cut"}),void 0,void 0,c(et,{name:p})]);
+return c(ne,{title:"Clients",children:[c(Oe,{label:"Search",value:e,set:t,hint:"An identifier, a user, an address or a topic"}),c(st,{text:o?.message}),s&&c(ge,{columns:["Client","State","User","Addre\
+ss","Node","#Filters","#Waiting"],rows:[...a??[],...r??[]],empty:n?"No session matches.":"No client has a session."}),s?.more&&c(he,{children:["These are the first ",fi,". Type more to find others."]}),
+n&&!s?.clients.some(u=>u.client===n)&&c(he,{children:["A client that is refused or gone has no session:"," ",c("a",{href:$e("clients",n),children:["see what is known of \u201C",n,"\u201D"]}),"."]}),c(
+us,{missing:s?.missing})]})}function gl({client:e}){return c(Ze,{tone:e.connected?"good":"plain",children:e.connected?"connected":"away"})}var ho=e=>`clients/${encodeURIComponent(e)}`;function mi({id:e}){let{overview:t}=Ae(),[n,s]=G(""),o=Wt(n),{data:l,error:r,refresh:a}=Ce(yt(`${ho(e)}/diagnosis`,{topic:o})),{topics:u,isCounted:p}=fs(l?.
+subscriptions.length?"#":null,!1);if(!l)return c(ne,{title:e,children:c(st,{text:r?.message})});let{client:m}=l,g=(S,k,P)=>async()=>(await we(S,k,P),a(),"Done"),_=l.subscriptions.map(S=>[c("code",{children:S.
+filter}),S.qos,S.denied?c(Ze,{tone:"bad",children:"limited"}):c(Ze,{tone:"good",children:"allowed"})]),y=l.incidents.map(S=>[c("time",{children:On(S.at_ms)}),c(ee,{children:[c("b",{children:[S.kind,":"]}),
+" ",S.reason]}),c(et,{name:S.node})]);return c(ee,{children:[c(ne,{title:e,aside:c("div",{class:"row actions",children:[m&&c(gl,{client:m}),c(Ne,{disabled:!m?.connected,run:g("DELETE",`${ho(e)}?scope=\
+cluster&session=keep`),children:"Disconnect"}),c(Ne,{disabled:!m,confirm:`End the session of ${e}? Its messages are dropped.`,run:g("DELETE",`${ho(e)}?scope=cluster`),children:"End the session"}),c(Ne,
+{confirm:`Ban ${e} on all nodes?`,run:g("POST","bans",{client:e}),children:"Ban"})]}),children:[c("ul",{class:"verdicts",children:ui(l,t,o,p?[...u.keys()]:void 0).map(({tone:S,text:k,advice:P})=>c(vn,
+{tone:S,text:k,children:P},k))}),m&&c(qc,{client:m}),c("div",{class:"row",children:c(Oe,{label:"Should it get this topic?",value:n,set:s,hint:"farm/barn/air"})}),c(us,{missing:l.missing})]}),c("div",{
+class:"columns",children:[c("div",{class:"page",children:[c(ne,{title:"Subscriptions",children:c(ge,{columns:["Filter","QoS","Access"],rows:_,empty:"None is known."})}),c(ne,{title:"Backlog",aside:m&&
+c("small",{children:[ke(m.inflight)," sent, ",ke(m.queued)," queued"]}),children:c(cn,{children:c(jc,{id:e})})})]}),c("div",{class:"page",children:[c(ne,{title:"Disconnects and refusals",children:c(ge,
+{columns:["Time","Reason","Node"],rows:y,empty:"None lately."})}),c(Kc,{id:e})]})]})]})}function qc({client:e}){return c(wn,{of:[["Node",c(et,{name:e.node})],["User",e.username??"anonymous"],["Address",
+e.address],["Protocol",e.protocol&&`MQTT ${e.protocol}`],[e.connected?"Connected":"Disconnected",(e.connected_ms??e.disconnected_ms)&&Mt(e.connected_ms??e.disconnected_ms??0)],["Session lasts",e.session_expiry_secs?
+Ie(1e3*e.session_expiry_secs):"while connected"],["Copy on",e.copy&&c(et,{name:e.copy})]]})}function jc({id:e}){let n=(Ce(`${ho(e)}/messages`,3e3).data?.messages??[]).map(s=>[c("a",{href:$e("topics",s.
+topic),children:s.topic}),c("code",{title:uo(s.payload_size),children:s.payload.slice(0,200)}),s.age_ms===null?void 0:Ie(s.age_ms)]);return c(ge,{columns:["Topic","Payload","#Age"],rows:n,empty:"No me\
+ssage waits."})}function Kc({id:e}){let[t,n]=G([]),[s,o]=G(!1),l=fo(s||!Ae().rights.may_change?null:{client:e},u=>n(p=>[...u.filter(m=>m.event!=="found").reverse(),...p].slice(0,20))),r=u=>[u.topic,u.
+payload?.slice(0,200),u.filters,u.reasons,u.details?.why].flat().filter(Boolean).join(" "),a=t.map(u=>[c("time",{children:On(u.at_ms)}),c("b",{class:"word",children:[u.event.replace("_"," ")," ",u.packet]}),
+c("code",{children:r(u)})]);return c(ne,{title:"Live trace",aside:c(Ne,{run:async()=>o(!s),children:s?"Go on":"Pause"}),children:c(cn,{children:[c(st,{text:l}),c(ge,{columns:["Time","Event","Details"],
+rows:a,empty:"Nothing has happened yet."})]})})}var Yc="uplot",Qc="u-hz",Zc="u-vt",eu="u-title",tu="u-wrap",nu="u-under",su="u-over",ou="u-axis",Bn="u-off",lu="u-select",ru="u-cursor-x",iu="u-cursor-y",au="u-cursor-pt",cu="u-legend",uu="u-live",fu="\
+u-inline",pu="u-series",du="u-marker",hi="u-label",mu="u-value",Os="width",Fs="height";var gi="bottom",ps="left",_l="right",Dl="#000",_i=Dl+"0",yl="mousemove",yi="mousedown",vl="mouseup",vi="mouseenter",wi="mouseleave",bi="dblclick",hu="resize",gu="scroll",Si="change",wo="dppxchange",$l="\
+--",vs=typeof window<"u",kl=vs?document:null,ms=vs?window:null,_u=vs?navigator:null,ue,go;function Tl(){let e=devicePixelRatio;ue!=e&&(ue=e,go&&El(Si,go,Tl),go=matchMedia(`(min-resolution: ${ue-.001}d\
+ppx) and (max-resolution: ${ue+.001}dppx)`),Hn(Si,go,Tl),ms.dispatchEvent(new CustomEvent(wo)))}function Pt(e,t){if(t!=null){let n=e.classList;!n.contains(t)&&n.add(t)}}function Ml(e,t){let n=e.classList;
+n.contains(t)&&n.remove(t)}function Te(e,t,n){e.style[t]=n+"px"}function Ut(e,t,n,s){let o=kl.createElement(e);return t!=null&&Pt(o,t),n?.insertBefore(o,s),o}function Ft(e,t){return Ut("div",e,t)}var xi=new WeakMap;
+function sn(e,t,n,s,o){let l="translate("+t+"px,"+n+"px)",r=xi.get(e);l!=r&&(e.style.transform=l,xi.set(e,l),t<0||n<0||t>s||n>o?Pt(e,Bn):Ml(e,Bn))}var ki=new WeakMap;function Ti(e,t,n){let s=t+n,o=ki.
+get(e);s!=o&&(ki.set(e,s),e.style.background=t,e.style.borderColor=n)}var Mi=new WeakMap;function Ei(e,t,n,s){let o=t+""+n,l=Mi.get(e);o!=l&&(Mi.set(e,o),e.style.height=n+"px",e.style.width=t+"px",e.style.
+marginLeft=s?-t/2+"px":0,e.style.marginTop=s?-n/2+"px":0)}var Ol={passive:!0},yu={...Ol,capture:!0};function Hn(e,t,n,s){t.addEventListener(e,n,s?yu:Ol)}function El(e,t,n,s){t.removeEventListener(e,n,
+Ol)}vs&&Tl();function Gt(e,t,n,s){let o;n=n||0,s=s||t.length-1;let l=s<=2147483647;for(;s-n>1;)o=l?n+s>>1:Ct((n+s)/2),t[o]<e?n=o:s=o;return e-t[n]<=t[s]-e?n:s}function ta(e){return(n,s,o)=>{let l=-1,r=-1;
+for(let a=s;a<=o;a++)if(e(n[a])){l=a;break}for(let a=o;a>=s;a--)if(e(n[a])){r=a;break}return[l,r]}}var na=e=>e!=null,sa=e=>e!=null&&e>0,xo=ta(na),vu=ta(sa);function wu(e,t,n,s=0,o=!1){let l=o?vu:xo,r=o?
+sa:na;[t,n]=l(e,t,n);let a=e[t],u=e[t];if(t>-1)if(s==1)a=e[t],u=e[n];else if(s==-1)a=e[n],u=e[t];else for(let p=t;p<=n;p++){let m=e[p];r(m)&&(m<a?a=m:m>u&&(u=m))}return[a??_e,u??-_e]}function ko(e,t,n,s){
+let o=Ai(e),l=Ai(t);e==t&&(o==-1?(e*=n,t/=n):(e/=n,t*=n));let r=n==10?un:oa,a=o==1?Ct:It,u=l==1?It:Ct,p=a(r(We(e))),m=u(r(We(t))),g=hs(n,p),_=hs(n,m);return n==10&&(p<0&&(g=ye(g,-p)),m<0&&(_=ye(_,-m))),
+s||n==2?(e=g*o,t=_*l):(e=aa(e,g),t=To(t,_)),[e,t]}function Fl(e,t,n,s){let o=ko(e,t,n,s);return e==0&&(o[0]=0),t==0&&(o[1]=0),o}var Il=.1,Pi={mode:3,pad:Il},Bs={pad:0,soft:null,mode:0},bu={min:Bs,max:Bs};
+function bo(e,t,n,s){return Mo(n)?Ci(e,t,n):(Bs.pad=n,Bs.soft=s?0:null,Bs.mode=s?3:0,Ci(e,t,bu))}function ie(e,t){return e??t}function Su(e,t,n){for(t=ie(t,0),n=ie(n,e.length-1);t<=n;){if(e[t]!=null)return!0;
+t++}return!1}function Ci(e,t,n){let s=n.min,o=n.max,l=ie(s.pad,0),r=ie(o.pad,0),a=ie(s.hard,-_e),u=ie(o.hard,_e),p=ie(s.soft,_e),m=ie(o.soft,-_e),g=ie(s.mode,0),_=ie(o.mode,0),y=t-e,S=un(y),k=mt(We(e),
+We(t)),P=un(k),M=We(P-S);(y<1e-24||M>10)&&(y=0,(e==0||t==0)&&(y=1e-24,g==2&&p!=_e&&(l=0),_==2&&m!=-_e&&(r=0)));let b=y||k||1e3,C=un(b),T=hs(10,Ct(C)),j=b*(y==0?e==0?.1:1:l),O=ye(aa(e-j,T/10),24),K=e>=
+p&&(g==1||g==3&&O<=p||g==2&&O>=p)?p:_e,V=mt(a,O<K&&e>=K?K:Xt(K,O)),Q=b*(y==0?t==0?.1:1:r),z=ye(To(t+Q,T/10),24),L=t<=m&&(_==1||_==3&&z>=m||_==2&&z<=m)?m:-_e,W=Xt(u,z>L&&t<=L?L:mt(L,z));return V==W&&V==
+0&&(W=100),[V,W]}var xu=new Intl.NumberFormat(vs?_u.language:"en-US"),Bl=e=>xu.format(e),At=Math,vo=At.PI,We=At.abs,Ct=At.floor,Ve=At.round,It=At.ceil,Xt=At.min,mt=At.max,hs=At.pow,Ai=At.sign,un=At.log10,
+oa=At.log2,ku=(e,t=1)=>At.sinh(e)*t,wl=(e,t=1)=>At.asinh(e/t),_e=1/0;function Li(e){return(un((e^e>>31)-(e>>31))|0)+1}function Pl(e,t,n){return Xt(mt(e,t),n)}function la(e){return typeof e=="function"}
+function se(e){return la(e)?e:()=>e}var Tu=()=>{},ra=e=>e,ia=(e,t)=>t,Mu=e=>null,Ni=e=>!0,Ri=(e,t)=>e==t,Eu=/\.\d*?(?=9{6,}|0{6,})/gm,Jn=e=>{if(ua(e)||Sn.has(e))return e;let t=`${e}`,n=t.match(Eu);if(n==
+null)return e;let s=n[0].length-1;if(t.indexOf("e-")!=-1){let[o,l]=t.split("e");return+`${Jn(o)}e${l}`}return ye(e,s)};function Fn(e,t){return Jn(ye(Jn(e/t))*t)}function To(e,t){return Jn(It(Jn(e/t))*
+t)}function aa(e,t){return Jn(Ct(Jn(e/t))*t)}function ye(e,t=0){if(ua(e))return e;let n=10**t,s=e*n*(1+Number.EPSILON);return Ve(s)/n}var Sn=new Map;function ca(e){return((""+e).split(".")[1]||"").length}
+function Js(e,t,n,s){let o=[],l=s.map(ca);for(let r=t;r<n;r++){let a=We(r),u=ye(hs(e,r),a);for(let p=0;p<s.length;p++){let m=e==10?+`${s[p]}e${r}`:s[p]*u,g=(r>=0?0:a)+(r>=l[p]?0:l[p]),_=e==10?m:ye(m,g);
+o.push(_),Sn.set(_,g)}}return o}var Hs={},Hl=[],gs=[null,null],bn=Array.isArray,ua=Number.isInteger,Pu=e=>e===void 0;function Di(e){return typeof e=="string"}function Mo(e){let t=!1;if(e!=null){let n=e.
+constructor;t=n==null||n==Object}return t}function Cu(e){return e!=null&&typeof e=="object"}var Au=Object.getPrototypeOf(Uint8Array),fa="__proto__";function _s(e,t=Mo){let n;if(bn(e)){let s=e.find(o=>o!=
+null);if(bn(s)||t(s)){n=Array(e.length);for(let o=0;o<e.length;o++)n[o]=_s(e[o],t)}else n=e.slice()}else if(e instanceof Au)n=e.slice();else if(t(e)){n={};for(let s in e)s!=fa&&(n[s]=_s(e[s],t))}else n=
+e;return n}function Be(e){let t=arguments;for(let n=1;n<t.length;n++){let s=t[n];for(let o in s)o!=fa&&(Mo(e[o])?Be(e[o],_s(s[o])):e[o]=_s(s[o]))}return e}var Lu=0,Nu=1,Ru=2;function Du(e,t,n){for(let s=0,
+o,l=-1;s<t.length;s++){let r=t[s];if(r>l){for(o=r-1;o>=0&&e[o]==null;)e[o--]=null;for(o=r+1;o<n&&e[o]==null;)e[l=o++]=null}}}function $u(e,t){if(Iu(e)){let r=e[0].slice();for(let a=1;a<e.length;a++)r.
+push(...e[a].slice(1));return Bu(r[0])||(r=Fu(r)),r}let n=new Set;for(let r=0;r<e.length;r++){let u=e[r][0],p=u.length;for(let m=0;m<p;m++)n.add(u[m])}let s=[Array.from(n).sort((r,a)=>r-a)],o=s[0].length,
+l=new Map;for(let r=0;r<o;r++)l.set(s[0][r],r);for(let r=0;r<e.length;r++){let a=e[r],u=a[0];for(let p=1;p<a.length;p++){let m=a[p],g=Array(o).fill(void 0),_=t?t[r][p]:Nu,y=[];for(let S=0;S<m.length;S++){
+let k=m[S],P=l.get(u[S]);k===null?_!=Lu&&(g[P]=k,_==Ru&&y.push(P)):g[P]=k}Du(g,y,o),s.push(g)}}return s}var Ou=typeof queueMicrotask>"u"?e=>Promise.resolve().then(e):queueMicrotask;function Fu(e){let t=e[0],
+n=t.length,s=Array(n);for(let l=0;l<s.length;l++)s[l]=l;s.sort((l,r)=>t[l]-t[r]);let o=[];for(let l=0;l<e.length;l++){let r=e[l],a=Array(n);for(let u=0;u<n;u++)a[u]=r[s[u]];o.push(a)}return o}function Iu(e){
+let t=e[0][0],n=t.length;for(let s=1;s<e.length;s++){let o=e[s][0];if(o.length!=n)return!1;if(o!=t){for(let l=0;l<n;l++)if(o[l]!=t[l])return!1}}return!0}function Bu(e,t=100){let n=e.length;if(n<=1)return!0;
+let s=0,o=n-1;for(;s<=o&&e[s]==null;)s++;for(;o>=s&&e[o]==null;)o--;if(o<=s)return!0;let l=mt(1,Ct((o-s+1)/t));for(let r=e[s],a=s+l;a<=o;a+=l){let u=e[a];if(u!=null){if(u<=r)return!1;r=u}}return!0}var pa=[
+"January","February","March","April","May","June","July","August","September","October","November","December"],da=["Sunday","Monday","Tuesday","Wednesday","Thursday","Friday","Saturday"];function ma(e){
+return e.slice(0,3)}var Hu=da.map(ma),Ju=pa.map(ma),zu={MMMM:pa,MMM:Ju,WWWW:da,WWW:Hu};function $s(e){return(e<10?"0":"")+e}function Vu(e){return(e<10?"00":e<100?"0":"")+e}var Wu={YYYY:e=>e.getFullYear(),
+YY:e=>(e.getFullYear()+"").slice(2),MMMM:(e,t)=>t.MMMM[e.getMonth()],MMM:(e,t)=>t.MMM[e.getMonth()],MM:e=>$s(e.getMonth()+1),M:e=>e.getMonth()+1,DD:e=>$s(e.getDate()),D:e=>e.getDate(),WWWW:(e,t)=>t.WWWW[e.
+getDay()],WWW:(e,t)=>t.WWW[e.getDay()],HH:e=>$s(e.getHours()),H:e=>e.getHours(),h:e=>{let t=e.getHours();return t==0?12:t>12?t-12:t},AA:e=>e.getHours()>=12?"PM":"AM",aa:e=>e.getHours()>=12?"pm":"am",a:e=>e.
+getHours()>=12?"p":"a",mm:e=>$s(e.getMinutes()),m:e=>e.getMinutes(),ss:e=>$s(e.getSeconds()),s:e=>e.getSeconds(),fff:e=>Vu(e.getMilliseconds())};function Jl(e,t){t=t||zu;let n=[],s=/\{([a-z]+)\}|[^{]+/gi,
+o;for(;o=s.exec(e);)n.push(o[0][0]=="{"?Wu[o[1]]:o[0]);return l=>{let r="";for(let a=0;a<n.length;a++)r+=typeof n[a]=="string"?n[a]:n[a](l,t);return r}}var Uu=new Intl.DateTimeFormat().resolvedOptions().
+timeZone;function Gu(e,t){let n;return t=="UTC"||t=="Etc/UTC"?n=new Date(+e+e.getTimezoneOffset()*6e4):t==Uu?n=e:(n=new Date(e.toLocaleString("en-US",{timeZone:t})),n.setMilliseconds(e.getMilliseconds())),
+n}var ha=e=>e%1==0,So=[1,2,2.5,5],Xu=Js(10,-32,0,So),ga=Js(10,0,32,So),qu=ga.filter(ha),In=Xu.concat(ga),zl=`
+`,_a="{YYYY}",$i=zl+_a,ya="{M}/{D}",Is=zl+ya,_o=Is+"/{YY}",va="{aa}",ju="{h}:{mm}",ds=ju+va,Oi=zl+ds,Fi=":{ss}",pe=null;function wa(e){let t=e*1e3,n=t*60,s=n*60,o=s*24,l=o*30,r=o*365,u=(e==1?Js(10,0,3,
+So).filter(ha):Js(10,-3,0,So)).concat([t,t*5,t*10,t*15,t*30,n,n*5,n*10,n*15,n*30,s,s*2,s*3,s*4,s*6,s*8,s*12,o,o*2,o*3,o*4,o*5,o*6,o*7,o*8,o*9,o*10,o*15,l,l*2,l*3,l*4,l*6,r,r*2,r*5,r*10,r*25,r*50,r*100]),
+p=[[r,_a,pe,pe,pe,pe,pe,pe,1],[o*28,"{MMM}",$i,pe,pe,pe,pe,pe,1],[o,ya,$i,pe,pe,pe,pe,pe,1],[s,"{h}"+va,_o,pe,Is,pe,pe,pe,1],[n,ds,_o,pe,Is,pe,pe,pe,1],[t,Fi,_o+" "+ds,pe,Is+" "+ds,pe,Oi,pe,1],[e,Fi+"\
+.{fff}",_o+" "+ds,pe,Is+" "+ds,pe,Oi,pe,1]];function m(g){return(_,y,S,k,P,M)=>{let b=[],C=P>=r,T=P>=l&&P<r,j=g(S),O=ye(j*e,3),K=bl(j.getFullYear(),C?0:j.getMonth(),T||C?1:j.getDate()),V=ye(K*e,3);if(T||
+C){let Q=T?P/l:0,z=C?P/r:0,L=O==V?O:ye(bl(K.getFullYear()+z,K.getMonth()+Q,1)*e,3),W=new Date(Ve(L/e)),R=W.getFullYear(),X=W.getMonth();for(let J=0;L<=k;J++){let oe=bl(R+z*J,X+Q*J,1),H=oe-g(ye(oe*e,3));
+L=ye((+oe+H)*e,3),L<=k&&b.push(L)}}else{let Q=P>=o?o:P,z=Ct(S)-Ct(O),L=V+z+To(O-V,Q);b.push(L);let W=g(L),R=W.getHours()+W.getMinutes()/n+W.getSeconds()/s,X=P/s,J=_.axes[y]._space,oe=M/J;for(;L=ye(L+P,
+e==1?0:3),!(L>k);)if(X>1){let H=Ct(ye(R+X,6))%24,le=g(L).getHours()-H;le>1&&(le=-1),L-=le*s,R=(R+X)%24;let de=b[b.length-1];ye((L-de)/P,3)*oe>=.7&&b.push(L)}else b.push(L)}return b}}return[u,p,m]}var[
+Ku,Yu,Qu]=wa(1),[Zu,ef,tf]=wa(.001);Js(2,-53,53,[1]);function Ii(e,t){return e.map(n=>n.map((s,o)=>o==0||o==8||s==null?s:t(o==1||n[8]==0?s:n[1]+s)))}function Bi(e,t){return(n,s,o,l,r)=>{let a=t.find(S=>r>=
+S[0])||t[t.length-1],u,p,m,g,_,y;return s.map(S=>{let k=e(S),P=k.getFullYear(),M=k.getMonth(),b=k.getDate(),C=k.getHours(),T=k.getMinutes(),j=k.getSeconds(),O=P!=u&&a[2]||M!=p&&a[3]||b!=m&&a[4]||C!=g&&
+a[5]||T!=_&&a[6]||j!=y&&a[7]||a[1];return u=P,p=M,m=b,g=C,_=T,y=j,O(k)})}}function nf(e,t){let n=Jl(t);return(s,o,l,r,a)=>o.map(u=>n(e(u)))}function bl(e,t,n){return new Date(e,t,n)}function Hi(e,t){return t(
+e)}var sf="{YYYY}-{MM}-{DD} {h}:{mm}{aa}";function Ji(e,t){return(n,s,o,l)=>l==null?$l:t(e(s))}function of(e,t){let n=e.series[t];return n.width?n.stroke(e,t):n.points.width?n.points.stroke(e,t):null}
+function lf(e,t){return e.series[t].fill(e,t)}var rf={show:!0,live:!0,isolate:!1,mount:Tu,markers:{show:!0,width:2,stroke:of,fill:lf,dash:"solid"},idx:null,idxs:null,values:[]};function af(e,t){let n=e.
+cursor.points,s=Ft(),o=n.size(e,t);Te(s,Os,o),Te(s,Fs,o);let l=o/-2;Te(s,"marginLeft",l),Te(s,"marginTop",l);let r=n.width(e,t,o);return r&&Te(s,"borderWidth",r),s}function cf(e,t){let n=e.series[t].points;
+return n._fill||n._stroke}function uf(e,t){let n=e.series[t].points;return n._stroke||n._fill}function ff(e,t){return e.series[t].points.size}var Sl=[0,0];function pf(e,t,n){return Sl[0]=t,Sl[1]=n,Sl}
+function yo(e,t,n,s=!0){return o=>{o.button==0&&(!s||o.target==t)&&n(o)}}function xl(e,t,n,s=!0){return o=>{(!s||o.target==t)&&n(o)}}var df={show:!0,x:!0,y:!0,lock:!1,move:pf,points:{one:!1,show:af,size:ff,
+width:0,stroke:uf,fill:cf},bind:{mousedown:yo,mouseup:yo,click:yo,dblclick:yo,mousemove:xl,mouseleave:xl,mouseenter:xl},drag:{setScale:!0,x:!0,y:!1,dist:0,uni:null,click:(e,t)=>{t.stopPropagation(),t.
+stopImmediatePropagation()},_x:!1,_y:!1},focus:{dist:(e,t,n,s,o)=>s-o,prox:-1,bias:0},hover:{skip:[void 0],prox:null,bias:0},left:-10,top:-10,idx:null,dataIdx:null,idxs:null,event:null},ba={show:!0,stroke:"\
+rgba(0,0,0,0.07)",width:2},Vl=Be({},ba,{filter:ia}),Sa=Be({},Vl,{size:10}),xa=Be({},ba,{show:!1}),Wl='12px system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, "Noto Sans", sans-seri\
+f, "Apple Color Emoji", "Segoe UI Emoji", "Segoe UI Symbol", "Noto Color Emoji"',ka="bold "+Wl,Ta=1.5,zi={show:!0,scale:"x",stroke:Dl,space:50,gap:5,alignTo:1,size:50,labelGap:0,labelSize:30,labelFont:ka,
+side:2,grid:Vl,ticks:Sa,border:xa,font:Wl,lineGap:Ta,rotate:0},mf="Value",hf="Time",Vi={show:!0,scale:"x",auto:!1,sorted:1,min:_e,max:-_e,idxs:[]};function gf(e,t,n,s,o){return t.map(l=>l==null?"":Bl(
+l))}function _f(e,t,n,s,o,l,r){let a=[],u=Sn.get(o)||0;n=r?n:ye(To(n,o),u);for(let p=n;p<=s;p=ye(p+o,u))a.push(Object.is(p,-0)?0:p);return a}function Cl(e,t,n,s,o,l,r){let a=[],u=e.scales[e.axes[t].scale].
+log,p=u==10?un:oa,m=Ct(p(n));o=hs(u,m),u==10&&(o=In[Gt(o,In)]);let g=n,_=o*u;u==10&&(_=In[Gt(_,In)]);do a.push(g),g=g+o,u==10&&!Sn.has(g)&&(g=ye(g,Sn.get(o))),g>=_&&(o=g,_=o*u,u==10&&(_=In[Gt(_,In)]));while(g<=
+s);return a}function yf(e,t,n,s,o,l,r){let u=e.scales[e.axes[t].scale].asinh,p=s>u?Cl(e,t,mt(u,n),s,o):[u],m=s>=0&&n<=0?[0]:[];return(n<-u?Cl(e,t,mt(u,-s),-n,o):[u]).reverse().map(_=>-_).concat(m,p)}var Ma=/./,
+vf=/[12357]/,wf=/[125]/,Wi=/1/,Al=(e,t,n,s)=>e.map((o,l)=>t==4&&o==0||l%s==0&&n.test(o.toExponential()[o<0?1:0])?o:null);function bf(e,t,n,s,o){let l=e.axes[n],r=l.scale,a=e.scales[r],u=e.valToPos,p=l.
+_space,m=u(10,r),g=u(9,r)-m>=p?Ma:u(7,r)-m>=p?vf:u(5,r)-m>=p?wf:Wi;if(g==Wi){let _=We(u(1,r)-m);if(_<p)return Al(t.slice().reverse(),a.distr,g,It(p/_)).reverse()}return Al(t,a.distr,g,1)}function Sf(e,t,n,s,o){
+let l=e.axes[n],r=l.scale,a=l._space,u=e.valToPos,p=We(u(1,r)-u(2,r));return p<a?Al(t.slice().reverse(),3,Ma,It(a/p)).reverse():t}function xf(e,t,n,s){return s==null?$l:t==null?"":Bl(t)}var Ui={show:!0,
+scale:"y",stroke:Dl,space:30,gap:5,alignTo:1,size:50,labelGap:0,labelSize:30,labelFont:ka,side:3,grid:Vl,ticks:Sa,border:xa,font:Wl,lineGap:Ta,rotate:0};function kf(e,t){let n=3+(e||1)*2;return ye(n*t,
+3)}function Tf(e,t){let{scale:n,idxs:s}=e.series[0],o=e._data[0],l=e.valToPos(o[s[0]],n,!0),r=e.valToPos(o[s[1]],n,!0),a=We(r-l),u=e.series[t],p=a/(u.points.space*ue);return s[1]-s[0]<=p}var Gi={scale:null,
+auto:!0,sorted:0,min:_e,max:-_e},Ea=(e,t,n,s,o)=>o,Xi={show:!0,auto:!0,sorted:0,gaps:Ea,alpha:1,facets:[Be({},Gi,{scale:"x"}),Be({},Gi,{scale:"y"})]},qi={scale:"y",auto:!0,sorted:0,show:!0,spanGaps:!1,
+gaps:Ea,alpha:1,points:{show:Tf,filter:null},values:null,min:_e,max:-_e,idxs:[],path:null,clip:null};function Mf(e,t,n,s,o){return n/10}var Pa={time:!0,auto:!0,distr:1,log:10,asinh:1,min:null,max:null,
+dir:1,ori:0},Ef=Be({},Pa,{time:!1,ori:1}),ji={};function Ca(e,t){let n=ji[e];return n||(n={key:e,plots:[],sub(s){n.plots.push(s)},unsub(s){n.plots=n.plots.filter(o=>o!=s)},pub(s,o,l,r,a,u,p){for(let m=0;m<
+n.plots.length;m++)n.plots[m]!=o&&n.plots[m].pub(s,o,l,r,a,u,p)}},e!=null&&(ji[e]=n)),n}var ys=1,Ll=2;function zn(e,t,n){let s=e.mode,o=e.series[t],l=s==2?e._data[t]:e._data,r=e.scales,a=e.bbox,u=l[0],
+p=s==2?l[1]:l[t],m=s==2?r[o.facets[0].scale]:r[e.series[0].scale],g=s==2?r[o.facets[1].scale]:r[o.scale],_=a.left,y=a.top,S=a.width,k=a.height,P=e.valToPosH,M=e.valToPosV;return m.ori==0?n(o,u,p,m,g,P,
+M,_,y,S,k,Po,ws,Ao,La,Ra):n(o,u,p,m,g,M,P,y,_,k,S,Co,bs,Xl,Na,Da)}function Ul(e,t){let n=0,s=0,o=ie(e.bands,Hl);for(let l=0;l<o.length;l++){let r=o[l];r.series[0]==t?n=r.dir:r.series[1]==t&&(r.dir==1?
+s|=1:s|=2)}return[n,s==1?-1:s==2?1:s==3?2:0]}function Pf(e,t,n,s,o){let l=e.mode,r=e.series[t],a=l==2?r.facets[1].scale:r.scale,u=e.scales[a];return o==-1?u.min:o==1?u.max:u.distr==3?u.dir==1?u.min:u.
+max:0}function fn(e,t,n,s,o,l){return zn(e,t,(r,a,u,p,m,g,_,y,S,k,P)=>{let M=r.pxRound,b=p.dir*(p.ori==0?1:-1),C=p.ori==0?ws:bs,T,j;b==1?(T=n,j=s):(T=s,j=n);let O=M(g(a[T],p,k,y)),K=M(_(u[T],m,P,S)),V=M(
+g(a[j],p,k,y)),Q=M(_(l==1?m.max:m.min,m,P,S)),z=new Path2D(o);return C(z,V,Q),C(z,O,Q),C(z,O,K),z})}function Eo(e,t,n,s,o,l){let r=null;if(e.length>0){r=new Path2D;let a=t==0?Ao:Xl,u=n;for(let g=0;g<e.
+length;g++){let _=e[g];if(_[1]>_[0]){let y=_[0]-u;y>0&&a(r,u,s,y,s+l),u=_[1]}}let p=n+o-u,m=10;p>0&&a(r,u,s-m/2,p,s+l+m)}return r}function Cf(e,t,n){let s=e[e.length-1];s&&s[0]==t?s[1]=n:e.push([t,n])}
+function Gl(e,t,n,s,o,l,r){let a=[],u=e.length;for(let p=o==1?n:s;p>=n&&p<=s;p+=o)if(t[p]===null){let g=p,_=p;if(o==1)for(;++p<=s&&t[p]===null;)_=p;else for(;--p>=n&&t[p]===null;)_=p;let y=l(e[g]),S=_==
+g?y:l(e[_]),k=g-o;y=r<=0&&k>=0&&k<u?l(e[k]):y;let M=_+o;S=r>=0&&M>=0&&M<u?l(e[M]):S,S>=y&&a.push([y,S])}return a}function Ki(e){return e==0?ra:e==1?Ve:t=>Fn(t,e)}function Aa(e){let t=e==0?Po:Co,n=e==0?
+(o,l,r,a,u,p)=>{o.arcTo(l,r,a,u,p)}:(o,l,r,a,u,p)=>{o.arcTo(r,l,u,a,p)},s=e==0?(o,l,r,a,u)=>{o.rect(l,r,a,u)}:(o,l,r,a,u)=>{o.rect(r,l,u,a)};return(o,l,r,a,u,p=0,m=0)=>{p==0&&m==0?s(o,l,r,a,u):(p=Xt(p,
+a/2,u/2),m=Xt(m,a/2,u/2),t(o,l+p,r),n(o,l+a,r,l+a,r+u,p),n(o,l+a,r+u,l,r+u,m),n(o,l,r+u,l,r,m),n(o,l,r,l+a,r,p),o.closePath())}}var Po=(e,t,n)=>{e.moveTo(t,n)},Co=(e,t,n)=>{e.moveTo(n,t)},ws=(e,t,n)=>{
+e.lineTo(t,n)},bs=(e,t,n)=>{e.lineTo(n,t)},Ao=Aa(0),Xl=Aa(1),La=(e,t,n,s,o,l)=>{e.arc(t,n,s,o,l)},Na=(e,t,n,s,o,l)=>{e.arc(n,t,s,o,l)},Ra=(e,t,n,s,o,l,r)=>{e.bezierCurveTo(t,n,s,o,l,r)},Da=(e,t,n,s,o,l,r)=>{
+e.bezierCurveTo(n,t,o,s,r,l)};function $a(e){return(t,n,s,o,l)=>zn(t,n,(r,a,u,p,m,g,_,y,S,k,P)=>{let{pxRound:M,points:b}=r,C,T;p.ori==0?(C=Po,T=La):(C=Co,T=Na);let j=ye(b.width*ue,3),O=(b.size-b.width)/
+2*ue,K=ye(O*2,3),V=new Path2D,Q=new Path2D,{left:z,top:L,width:W,height:R}=t.bbox;Ao(Q,z-K,L-K,W+K*2,R+K*2);let X=J=>{if(u[J]!=null){let oe=M(g(a[J],p,k,y)),H=M(_(u[J],m,P,S));C(V,oe+O,H),T(V,oe,H,O,0,
+vo*2)}};if(l)l.forEach(X);else for(let J=s;J<=o;J++)X(J);return{stroke:j>0?V:null,fill:V,clip:Q,flags:ys|Ll}})}function Oa(e){return(t,n,s,o,l,r)=>{s!=o&&(l!=s&&r!=s&&e(t,n,s),l!=o&&r!=o&&e(t,n,o),e(t,
+n,r))}}var Af=Oa(ws),Lf=Oa(bs);function Fa(e){let t=ie(e?.alignGaps,0);return(n,s,o,l)=>zn(n,s,(r,a,u,p,m,g,_,y,S,k,P)=>{[o,l]=xo(u,o,l);let M=r.pxRound,b=R=>M(g(R,p,k,y)),C=R=>M(_(R,m,P,S)),T,j;p.ori==
+0?(T=ws,j=Af):(T=bs,j=Lf);let O=p.dir*(p.ori==0?1:-1),K={stroke:new Path2D,fill:null,clip:null,band:null,gaps:null,flags:ys},V=K.stroke,Q=!1;if(l-o>=k*4){let R=I=>n.posToVal(I,p.key,!0),X=null,J=null,
+oe,H,ht,Me=b(a[O==1?o:l]),le=b(a[o]),de=b(a[l]),Z=R(O==1?le+1:de-1);for(let I=O==1?o:l;I>=o&&I<=l;I+=O){let He=a[I],Ee=(O==1?He<Z:He>Z)?Me:b(He),fe=u[I];Ee==Me?fe!=null?(H=fe,X==null?(T(V,Ee,C(H)),oe=
+X=J=H):H<X?X=H:H>J&&(J=H)):fe===null&&(Q=!0):(X!=null&&j(V,Me,C(X),C(J),C(oe),C(H)),fe!=null?(H=fe,T(V,Ee,C(H)),X=J=oe=H):(X=J=null,fe===null&&(Q=!0)),Me=Ee,Z=R(Me+O))}X!=null&&X!=J&&ht!=Me&&j(V,Me,C(
+X),C(J),C(oe),C(H))}else for(let R=O==1?o:l;R>=o&&R<=l;R+=O){let X=u[R];X===null?Q=!0:X!=null&&T(V,b(a[R]),C(X))}let[L,W]=Ul(n,s);if(r.fill!=null||L!=0){let R=K.fill=new Path2D(V),X=r.fillTo(n,s,r.min,
+r.max,L),J=C(X),oe=b(a[o]),H=b(a[l]);O==-1&&([H,oe]=[oe,H]),T(R,H,J),T(R,oe,J)}if(!r.spanGaps){let R=[];Q&&R.push(...Gl(a,u,o,l,O,b,t)),K.gaps=R=r.gaps(n,s,o,l,R),K.clip=Eo(R,p.ori,y,S,k,P)}return W!=
+0&&(K.band=W==2?[fn(n,s,o,l,V,-1),fn(n,s,o,l,V,1)]:fn(n,s,o,l,V,W)),K})}function Nf(e){let t=ie(e.align,1),n=ie(e.ascDesc,!1),s=ie(e.alignGaps,0),o=ie(e.extend,!1);return(l,r,a,u)=>zn(l,r,(p,m,g,_,y,S,k,P,M,b,C)=>{
+[a,u]=xo(g,a,u);let T=p.pxRound,{left:j,width:O}=l.bbox,K=le=>T(S(le,_,b,P)),V=le=>T(k(le,y,C,M)),Q=_.ori==0?ws:bs,z={stroke:new Path2D,fill:null,clip:null,band:null,gaps:null,flags:ys},L=z.stroke,W=_.
+dir*(_.ori==0?1:-1),R=V(g[W==1?a:u]),X=K(m[W==1?a:u]),J=X,oe=X;o&&t==-1&&(oe=j,Q(L,oe,R)),Q(L,X,R);for(let le=W==1?a:u;le>=a&&le<=u;le+=W){let de=g[le];if(de==null)continue;let Z=K(m[le]),I=V(de);t==1?
+Q(L,Z,R):Q(L,J,I),Q(L,Z,I),R=I,J=Z}let H=J;o&&t==1&&(H=j+O,Q(L,H,R));let[ht,Me]=Ul(l,r);if(p.fill!=null||ht!=0){let le=z.fill=new Path2D(L),de=p.fillTo(l,r,p.min,p.max,ht),Z=V(de);Q(le,H,Z),Q(le,oe,Z)}
+if(!p.spanGaps){let le=[];le.push(...Gl(m,g,a,u,W,K,s));let de=p.width*ue/2,Z=n||t==1?de:-de,I=n||t==-1?-de:de;le.forEach(He=>{He[0]+=Z,He[1]+=I}),z.gaps=le=p.gaps(l,r,a,u,le),z.clip=Eo(le,_.ori,P,M,b,
+C)}return Me!=0&&(z.band=Me==2?[fn(l,r,a,u,L,-1),fn(l,r,a,u,L,1)]:fn(l,r,a,u,L,Me)),z})}function Yi(e,t,n,s,o,l,r=_e){if(e.length>1){let a=null;for(let u=0,p=1/0;u<e.length;u++)if(t[u]!==void 0){if(a!=
+null){let m=We(e[u]-e[a]);m<p&&(p=m,r=We(n(e[u],s,o,l)-n(e[a],s,o,l)))}a=u}}return r}function Rf(e){e=e||Hs;let t=ie(e.size,[.6,_e,1]),n=e.align||0,s=e.gap||0,o=e.radius;o=o==null?[0,0]:typeof o=="num\
+ber"?[o,0]:o;let l=se(o),r=1-t[0],a=ie(t[1],_e),u=ie(t[2],1),p=ie(e.disp,Hs),m=ie(e.each,y=>{}),{fill:g,stroke:_}=p;return(y,S,k,P)=>zn(y,S,(M,b,C,T,j,O,K,V,Q,z,L)=>{let W=M.pxRound,R=n,X=s*ue,J=a*ue,
+oe=u*ue,H,ht;T.ori==0?[H,ht]=l(y,S):[ht,H]=l(y,S);let Me=T.dir*(T.ori==0?1:-1),le=T.ori==0?Ao:Xl,de=T.ori==0?m:($,ve,Je,Gn,Tn,jt,Mn)=>{m($,ve,Je,Tn,Gn,Mn,jt)},Z=ie(y.bands,Hl).find($=>$.series[0]==S),
+I=Z!=null?Z.dir:0,He=M.fillTo(y,S,M.min,M.max,I),rt=W(K(He,j,L,Q)),Ee,fe,Bt,bt=z,Le=W(M.width*ue),qt=!1,ln=null,Lt=null,pn=null,Vn=null;g!=null&&(Le==0||_!=null)&&(qt=!0,ln=g.values(y,S,k,P),Lt=new Map,
+new Set(ln).forEach($=>{$!=null&&Lt.set($,new Path2D)}),Le>0&&(pn=_.values(y,S,k,P),Vn=new Map,new Set(pn).forEach($=>{$!=null&&Vn.set($,new Path2D)})));let{x0:Wn,size:ks}=p;if(Wn!=null&&ks!=null){R=1,
+b=Wn.values(y,S,k,P),Wn.unit==2&&(b=b.map(Je=>y.posToVal(V+Je*z,T.key,!0)));let $=ks.values(y,S,k,P);ks.unit==2?fe=$[0]*z:fe=O($[0],T,z,V)-O(0,T,z,V),bt=Yi(b,C,O,T,z,V,bt),Bt=bt-fe+X}else bt=Yi(b,C,O,
+T,z,V,bt),Bt=bt*r+X,fe=bt-Bt;Bt<1&&(Bt=0),Le>=fe/2&&(Le=0),Bt<5&&(W=ra);let Vs=Bt>0,xn=bt-Bt-(Vs?Le:0);fe=W(Pl(xn,oe,J)),Ee=(R==0?fe/2:R==Me?0:fe)-R*Me*((R==0?X/2:0)+(Vs?Le/2:0));let it={stroke:null,fill:null,
+clip:null,band:null,gaps:null,flags:0},Un=qt?null:new Path2D,rn=null;if(Z!=null)rn=y.data[Z.series[1]];else{let{y0:$,y1:ve}=p;$!=null&&ve!=null&&(C=ve.values(y,S,k,P),rn=$.values(y,S,k,P))}let kn=H*fe,
+Y=ht*fe;for(let $=Me==1?k:P;$>=k&&$<=P;$+=Me){let ve=C[$];if(ve==null)continue;if(rn!=null){let gt=rn[$]??0;if(ve-gt==0)continue;rt=K(gt,j,L,Q)}let Je=T.distr!=2||p!=null?b[$]:$,Gn=O(Je,T,z,V),Tn=K(ie(
+ve,He),j,L,Q),jt=W(Gn-Ee),Mn=W(mt(Tn,rt)),St=W(Xt(Tn,rt)),Nt=Mn-St;if(ve!=null){let gt=ve<0?Y:kn,Ht=ve<0?kn:Y;qt?(Le>0&&pn[$]!=null&&le(Vn.get(pn[$]),jt,St+Ct(Le/2),fe,mt(0,Nt-Le),gt,Ht),ln[$]!=null&&
+le(Lt.get(ln[$]),jt,St+Ct(Le/2),fe,mt(0,Nt-Le),gt,Ht)):le(Un,jt,St+Ct(Le/2),fe,mt(0,Nt-Le),gt,Ht),de(y,S,$,jt-Le/2,St,fe+Le,Nt)}}return Le>0?it.stroke=qt?Vn:Un:qt||(it._fill=M.width==0?M._fill:M._stroke??
+M._fill,it.width=0),it.fill=qt?Lt:Un,it})}function Df(e,t){let n=ie(t?.alignGaps,0);return(s,o,l,r)=>zn(s,o,(a,u,p,m,g,_,y,S,k,P,M)=>{[l,r]=xo(p,l,r);let b=a.pxRound,C=H=>b(_(H,m,P,S)),T=H=>b(y(H,g,M,
+k)),j,O,K;m.ori==0?(j=Po,K=ws,O=Ra):(j=Co,K=bs,O=Da);let V=m.dir*(m.ori==0?1:-1),Q=C(u[V==1?l:r]),z=Q,L=[],W=[];for(let H=V==1?l:r;H>=l&&H<=r;H+=V)if(p[H]!=null){let Me=u[H],le=C(Me);L.push(z=le),W.push(
+T(p[H]))}let R={stroke:e(L,W,j,K,O,b),fill:null,clip:null,band:null,gaps:null,flags:ys},X=R.stroke,[J,oe]=Ul(s,o);if(a.fill!=null||J!=0){let H=R.fill=new Path2D(X),ht=a.fillTo(s,o,a.min,a.max,J),Me=T(
+ht);K(H,z,Me),K(H,Q,Me)}if(!a.spanGaps){let H=[];H.push(...Gl(u,p,l,r,V,C,n)),R.gaps=H=a.gaps(s,o,l,r,H),R.clip=Eo(H,m.ori,S,k,P,M)}return oe!=0&&(R.band=oe==2?[fn(s,o,l,r,X,-1),fn(s,o,l,r,X,1)]:fn(s,
+o,l,r,X,oe)),R})}function $f(e){return Df(Of,e)}function Of(e,t,n,s,o,l){let r=e.length;if(r<2)return null;let a=new Path2D;if(n(a,e[0],t[0]),r==2)s(a,e[1],t[1]);else{let u=Array(r),p=Array(r-1),m=Array(
+r-1),g=Array(r-1);for(let _=0;_<r-1;_++)m[_]=t[_+1]-t[_],g[_]=e[_+1]-e[_],p[_]=m[_]/g[_];u[0]=p[0];for(let _=1;_<r-1;_++)p[_]===0||p[_-1]===0||p[_-1]>0!=p[_]>0?u[_]=0:(u[_]=3*(g[_-1]+g[_])/((2*g[_]+g[_-
+1])/p[_-1]+(g[_]+2*g[_-1])/p[_]),isFinite(u[_])||(u[_]=0));u[r-1]=p[r-2];for(let _=0;_<r-1;_++)o(a,e[_]+g[_]/3,t[_]+u[_]*g[_]/3,e[_+1]-g[_]/3,t[_+1]-u[_+1]*g[_]/3,e[_+1],t[_+1])}return a}var Nl=new Set;
+function Qi(){for(let e of Nl)e.syncRect(!0)}vs&&(Hn(hu,ms,Qi),Hn(gu,ms,Qi,!0),Hn(wo,ms,()=>{ot.pxRatio=ue}));var Ff=Fa(),If=$a();function Zi(e,t,n,s){return(s?[e[0],e[1]].concat(e.slice(2)):[e[0]].concat(
+e.slice(1))).map((l,r)=>Rl(l,r,t,n))}function Bf(e,t){return e.map((n,s)=>s==0?{}:Be({},t,n))}function Rl(e,t,n,s){return Be({},t==0?n:s,e)}function Ia(e,t,n){return t==null?gs:[t,n]}var Hf=Ia;function Jf(e,t,n){
+return t==null?gs:bo(t,n,Il,!0)}function Ba(e,t,n,s){return t==null?gs:ko(t,n,e.scales[s].log,!1)}var zf=Ba;function Ha(e,t,n,s){return t==null?gs:Fl(t,n,e.scales[s].log,!1)}var Vf=Ha;function Wf(e,t,n,s,o){
+let l=mt(Li(e),Li(t)),r=t-e,a=Gt(o/s*r,n);do{let u=n[a],p=s*u/r;if(p>=o&&l+(u<5?Sn.get(u):0)<=17)return[u,p]}while(++a<n.length);return[0,0]}function ea(e){let t,n;return e=e.replace(/(\d+)px/,(s,o)=>(t=
+Ve((n=+o)*ue))+"px"),[e,t,n]}function Uf(e){e.show&&[e.font,e.labelFont].forEach(t=>{let n=ye(t[2]*ue,1);t[0]=t[0].replace(/[0-9.]+px/,n+"px"),t[1]=n})}function ot(e,t,n){let s={mode:ie(e.mode,1)},o=s.
+mode;function l(i,f,d,h){let v=f.valToPct(i);return h+d*(f.dir==-1?1-v:v)}function r(i,f,d,h){let v=f.valToPct(i);return h+d*(f.dir==-1?v:1-v)}function a(i,f,d,h){return f.ori==0?l(i,f,d,h):r(i,f,d,h)}
+s.valToPosH=l,s.valToPosV=r;let u=!1;s.status=0;let p=s.root=Ft(Yc);if(e.id!=null&&(p.id=e.id),Pt(p,e.class),e.title){let i=Ft(eu,p);i.textContent=e.title}let m=Ut("canvas"),g=s.ctx=m.getContext("2d"),
+_=Ft(tu,p);Hn("click",_,i=>{i.target===S&&(be!=ss||Pe!=os)&&nt.click(s,i)},!0);let y=s.under=Ft(nu,_);_.appendChild(m);let S=s.over=Ft(su,_);e=_s(e);let k=+ie(e.pxAlign,1),P=Ki(k);(e.plugins||[]).forEach(
+i=>{i.opts&&(e=i.opts(s,e)||e)});let M=e.ms||.001,b=s.series=o==1?Zi(e.series||[],Vi,qi,!1):Bf(e.series||[null],Xi),C=s.axes=Zi(e.axes||[],zi,Ui,!0),T=s.scales={},j=s.bands=e.bands||[];j.forEach(i=>{i.
+fill=se(i.fill||null),i.dir=ie(i.dir,-1)});let O=o==2?b[1].facets[0].scale:b[0].scale,K={axes:mc,series:cc},V=(e.drawOrder||["axes","series"]).map(i=>K[i]);function Q(i){let f=i.distr==3?d=>un(d>0?d:i.
+clamp(s,d,i.min,i.max,i.key)):i.distr==4?d=>wl(d,i.asinh):i.distr==100?d=>i.fwd(d):d=>d;return d=>{let h=f(d),{_min:v,_max:w}=i,x=w-v;return(h-v)/x}}function z(i){let f=T[i];if(f==null){let d=(e.scales||
+Hs)[i]||Hs;if(d.from!=null){z(d.from);let h=Be({},T[d.from],d,{key:i});h.valToPct=Q(h),T[i]=h}else{f=T[i]=Be({},i==O?Pa:Ef,d),f.key=i;let h=f.time,v=f.range,w=bn(v);if((i!=O||o==2&&!h)&&(w&&(v[0]==null||
+v[1]==null)&&(v={min:v[0]==null?Pi:{mode:1,hard:v[0],soft:v[0]},max:v[1]==null?Pi:{mode:1,hard:v[1],soft:v[1]}},w=!1),!w&&Mo(v))){let x=v;v=(E,A,N)=>A==null?gs:bo(A,N,x)}f.range=se(v||(h?Hf:i==O?f.distr==
+3?zf:f.distr==4?Vf:Ia:f.distr==3?Ba:f.distr==4?Ha:Jf)),f.auto=se(w?!1:f.auto),f.clamp=se(f.clamp||Mf),f._min=f._max=null,f.valToPct=Q(f)}}}z("x"),z("y"),o==1&&b.forEach(i=>{z(i.scale)}),C.forEach(i=>{
+z(i.scale)});for(let i in e.scales)z(i);let L=T[O],W=L.distr,R,X;L.ori==0?(Pt(p,Qc),R=l,X=r):(Pt(p,Zc),R=r,X=l);let J={};for(let i in T){let f=T[i];(f.min!=null||f.max!=null)&&(J[i]={min:f.min,max:f.max},
+f.min=f.max=null)}let oe=e.tzDate||(i=>new Date(Ve(i/M))),H=e.fmtDate||Jl,ht=M==1?Qu(oe):tf(oe),Me=Bi(oe,Ii(M==1?Yu:ef,H)),le=Ji(oe,Hi(sf,H)),de=[],Z=s.legend=Be({},rf,e.legend),I=s.cursor=Be({},df,{drag:{
+y:o==2}},e.cursor),He=Z.show,rt=I.show,Ee=Z.markers;Z.idxs=de,Ee.width=se(Ee.width),Ee.dash=se(Ee.dash),Ee.stroke=se(Ee.stroke),Ee.fill=se(Ee.fill);let fe,Bt,bt,Le=[],qt=[],ln,Lt=!1,pn={};if(Z.live){let i=b[1]?
+b[1].values:null;Lt=i!=null,ln=Lt?i(s,1,0):{_:0};for(let f in ln)pn[f]=$l}if(He)if(fe=Ut("table",cu,p),bt=Ut("tbody",null,fe),Z.mount(s,fe),Lt){Bt=Ut("thead",null,fe,bt);let i=Ut("tr",null,Bt);Ut("th",
+null,i);for(var Vn in ln)Ut("th",hi,i).textContent=Vn}else Pt(fe,fu),Z.live&&Pt(fe,uu);let Wn={show:!0},ks={show:!1};function Vs(i,f){if(f==0&&(Lt||!Z.live||o==2))return gs;let d=[],h=Ut("tr",pu,bt,bt.
+childNodes[f]);Pt(h,i.class),i.show||Pt(h,Bn);let v=Ut("th",null,h);if(Ee.show){let E=Ft(du,v);if(f>0){let A=Ee.width(s,f);A&&(E.style.border=A+"px "+Ee.dash(s,f)+" "+Ee.stroke(s,f)),E.style.background=
+Ee.fill(s,f)}}let w=Ft(hi,v);i.label instanceof HTMLElement?w.appendChild(i.label):w.textContent=i.label,f>0&&(Ee.show||(w.style.color=i.width>0?Ee.stroke(s,f):Ee.fill(s,f)),it("click",v,E=>{if(I._lock)
+return;Pn(E);let A=b.indexOf(i);if((E.ctrlKey||E.metaKey)!=Z.isolate){let N=b.some((D,F)=>F>0&&F!=A&&D.show);b.forEach((D,F)=>{F>0&&Yt(F,N?F==A?Wn:ks:Wn,!0,Fe.setSeries)})}else Yt(A,{show:!i.show},!0,
+Fe.setSeries)},!1),qn&&it(vi,v,E=>{I._lock||(Pn(E),Yt(b.indexOf(i),rs,!0,Fe.setSeries))},!1));for(var x in ln){let E=Ut("td",mu,h);E.textContent="--",d.push(E)}return[h,d]}let xn=new Map;function it(i,f,d,h=!0){
+let v=xn.get(f)||{},w=I.bind[i](s,f,d,h);w&&(Hn(i,f,v[i]=w),xn.set(f,v))}function Un(i,f,d){let h=xn.get(f)||{};for(let v in h)(i==null||v==i)&&(El(v,f,h[v]),delete h[v]);i==null&&xn.delete(f)}let rn=0,
+kn=0,Y=0,$=0,ve=0,Je=0,Gn=ve,Tn=Je,jt=Y,Mn=$,St=0,Nt=0,gt=0,Ht=0;s.bbox={};let $o=!1,Ws=!1,Xn=!1,En=!1,Us=!1,Rt=!1;function Oo(i,f,d){(d||i!=s.width||f!=s.height)&&er(i,f),Zn(!1),Xn=!0,Ws=!0,es()}function er(i,f){
+s.width=rn=Y=i,s.height=kn=$=f,ve=Je=0,nc(),sc();let d=s.bbox;St=d.left=Fn(ve*ue,.5),Nt=d.top=Fn(Je*ue,.5),gt=d.width=Fn(Y*ue,.5),Ht=d.height=Fn($*ue,.5)}let Za=3;function ec(){let i=!1,f=0;for(;!i;){
+f++;let d=pc(f),h=dc(f);i=f==Za||d&&h,i||(er(s.width,s.height),Ws=!0)}}function tc({width:i,height:f}){Oo(i,f)}s.setSize=tc;function nc(){let i=!1,f=!1,d=!1,h=!1;C.forEach((v,w)=>{if(v.show&&v._show){
+let{side:x,_size:E}=v,A=x%2,N=v.label!=null?v.labelSize:0,D=E+N;D>0&&(A?(Y-=D,x==3?(ve+=D,h=!0):d=!0):($-=D,x==0?(Je+=D,i=!0):f=!0))}}),Cn[0]=i,Cn[1]=d,Cn[2]=f,Cn[3]=h,Y-=dn[1]+dn[3],ve+=dn[3],$-=dn[2]+
+dn[0],Je+=dn[0]}function sc(){let i=ve+Y,f=Je+$,d=ve,h=Je;function v(w,x){switch(w){case 1:return i+=x,i-x;case 2:return f+=x,f-x;case 3:return d-=x,d+x;case 0:return h-=x,h+x}}C.forEach((w,x)=>{if(w.
+show&&w._show){let E=w.side;w._pos=v(E,w._size),w.label!=null&&(w._lpos=v(E,w.labelSize))}})}if(I.dataIdx==null){let i=I.hover,f=i.skip=new Set(i.skip??[]);f.add(void 0);let d=i.prox=se(i.prox),h=i.bias??=
+0;I.dataIdx=(v,w,x,E)=>{if(w==0)return x;let A=x,N=d(v,w,x,E)??_e,D=N>=0&&N<_e,F=L.ori==0?Y:$,q=I.left,ae=t[0],re=t[w];if(f.has(re[x])){A=null;let te=null,U=null,B;if(h==0||h==-1)for(B=x;te==null&&B-- >
+0;)f.has(re[B])||(te=B);if(h==0||h==1)for(B=x;U==null&&B++<re.length;)f.has(re[B])||(U=B);if(te!=null||U!=null)if(D){let xe=te==null?-1/0:R(ae[te],L,F,0),Re=U==null?1/0:R(ae[U],L,F,0),Ke=q-xe,me=Re-q;
+Ke<=me?Ke<=N&&(A=te):me<=N&&(A=U)}else A=U==null?te:te==null?U:x-te<=U-x?te:U}else D&&We(q-R(ae[x],L,F,0))>N&&(A=null);return A}}let Pn=i=>{I.event=i};I.idxs=de,I._lock=!1;let lt=I.points;lt.show=se(lt.
+show),lt.size=se(lt.size),lt.stroke=se(lt.stroke),lt.width=se(lt.width),lt.fill=se(lt.fill);let Kt=s.focus=Be({},e.focus||{alpha:.3},I.focus),qn=Kt.prox>=0,jn=qn&&lt.one,Dt=[],Kn=[],Yn=[];function tr(i,f){
+let d=lt.show(s,f);if(d instanceof HTMLElement)return Pt(d,au),Pt(d,i.class),sn(d,-10,-10,Y,$),S.insertBefore(d,Dt[f]),d}function nr(i,f){if(o==1||f>0){let d=o==1&&T[i.scale].time,h=i.value;i.value=d?
+Di(h)?Ji(oe,Hi(h,H)):h||le:h||xf,i.label=i.label||(d?hf:mf)}if(jn||f>0){i.width=i.width==null?1:i.width,i.paths=i.paths||Ff||Mu,i.fillTo=se(i.fillTo||Pf),i.pxAlign=+ie(i.pxAlign,k),i.pxRound=Ki(i.pxAlign),
+i.stroke=se(i.stroke||null),i.fill=se(i.fill||null),i._stroke=i._fill=i._paths=i._focus=null;let d=kf(mt(1,i.width),1),h=i.points=Be({},{size:d,width:mt(1,d*.2),stroke:i.stroke,space:d*2,paths:If,_stroke:null,
+_fill:null},i.points);h.show=se(h.show),h.filter=se(h.filter),h.fill=se(h.fill),h.stroke=se(h.stroke),h.paths=se(h.paths),h.pxAlign=i.pxAlign}if(He){let d=Vs(i,f);Le.splice(f,0,d[0]),qt.splice(f,0,d[1]),
+Z.values.push(null)}if(rt){de.splice(f,0,null);let d=null;jn?f==0&&(d=tr(i,f)):f>0&&(d=tr(i,f)),Dt.splice(f,0,d),Kn.splice(f,0,0),Yn.splice(f,0,0)}je("addSeries",f)}function oc(i,f){f=f??b.length,i=o==
+1?Rl(i,f,Vi,qi):Rl(i,f,{},Xi),b.splice(f,0,i),nr(b[f],f)}s.addSeries=oc;function lc(i){if(b.splice(i,1),He){Z.values.splice(i,1),qt.splice(i,1);let f=Le.splice(i,1)[0];Un(null,f.firstChild),f.remove()}
+rt&&(de.splice(i,1),Dt.splice(i,1)[0].remove(),Kn.splice(i,1),Yn.splice(i,1)),je("delSeries",i)}s.delSeries=lc;let Cn=[!1,!1,!1,!1];function rc(i,f){if(i._show=i.show,i.show){let d=i.side%2,h=T[i.scale];
+h==null&&(i.scale=d?b[1].scale:O,h=T[i.scale]);let v=h.time;i.size=se(i.size),i.space=se(i.space),i.rotate=se(i.rotate),bn(i.incrs)&&i.incrs.forEach(x=>{!Sn.has(x)&&Sn.set(x,ca(x))}),i.incrs=se(i.incrs||
+(h.distr==2?qu:v?M==1?Ku:Zu:In)),i.splits=se(i.splits||(v&&h.distr==1?ht:h.distr==3?Cl:h.distr==4?yf:_f)),i.stroke=se(i.stroke),i.grid.stroke=se(i.grid.stroke),i.ticks.stroke=se(i.ticks.stroke),i.border.
+stroke=se(i.border.stroke);let w=i.values;i.values=bn(w)&&!bn(w[0])?se(w):v?bn(w)?Bi(oe,Ii(w,H)):Di(w)?nf(oe,w):w||Me:w||gf,i.filter=se(i.filter||(h.distr>=3&&h.log==10?bf:h.distr==3&&h.log==2?Sf:ia)),
+i.font=ea(i.font),i.labelFont=ea(i.labelFont),i._size=i.size(s,null,f,0),i._space=i._rotate=i._incrs=i._found=i._splits=i._values=null,i._size>0&&(Cn[f]=!0,i._el=Ft(ou,_))}}function Ts(i,f,d,h){let[v,
+w,x,E]=d,A=f%2,N=0;return A==0&&(E||w)&&(N=f==0&&!v||f==2&&!x?Ve(zi.size/3):0),A==1&&(v||x)&&(N=f==1&&!w||f==3&&!E?Ve(Ui.size/2):0),N}let sr=s.padding=(e.padding||[Ts,Ts,Ts,Ts]).map(i=>se(ie(i,Ts))),dn=s.
+_padding=sr.map((i,f)=>i(s,f,Cn,0)),tt,Ue=null,Ge=null,Gs=o==1?b[0].idxs:null,Jt=null,Ms=!1;function or(i,f){if(t=i??[],s.data=s._data=t,o==2){tt=0;for(let d=1;d<b.length;d++)tt+=t[d][0].length}else{t.
+length==0&&(s.data=s._data=t=[[]]),Jt=t[0],tt=Jt.length;let d=t;if(W==2){d=t.slice();let h=d[0]=Array(tt);for(let v=0;v<tt;v++)h[v]=v}s._data=t=d}if(Zn(!0),je("setData"),W==2&&(Xn=!0),f!==!1){let d=L;
+d.auto(s,Ms)?Fo():hn(O,d.min,d.max),En=En||I.left>=0,Rt=!0,es()}}s.setData=or;function Fo(){Ms=!0;let i,f;o==1&&(tt>0?(Ue=Gs[0]=0,Ge=Gs[1]=tt-1,i=t[0][Ue],f=t[0][Ge],W==2?(i=Ue,f=Ge):i==f&&(W==3?[i,f]=
+ko(i,i,L.log,!1):W==4?[i,f]=Fl(i,i,L.log,!1):L.time?f=i+Ve(86400/M):[i,f]=bo(i,f,Il,!0))):(Ue=Gs[0]=i=null,Ge=Gs[1]=f=null)),hn(O,i,f)}let Xs,Qn,Io,Bo,Ho,Jo,zo,Vo,Wo,_t;function lr(i,f,d,h,v,w){i??=_i,
+d??=Hl,h??="butt",v??=_i,w??="round",i!=Xs&&(g.strokeStyle=Xs=i),v!=Qn&&(g.fillStyle=Qn=v),f!=Io&&(g.lineWidth=Io=f),w!=Ho&&(g.lineJoin=Ho=w),h!=Jo&&(g.lineCap=Jo=h),d!=Bo&&g.setLineDash(Bo=d)}function rr(i,f,d,h){
+f!=Qn&&(g.fillStyle=Qn=f),i!=zo&&(g.font=zo=i),d!=Vo&&(g.textAlign=Vo=d),h!=Wo&&(g.textBaseline=Wo=h)}function Uo(i,f,d,h,v=0){if(h.length>0&&i.auto(s,Ms)&&(f==null||f.min==null)){let w=ie(Ue,0),x=ie(
+Ge,h.length-1),E=d.min==null?wu(h,w,x,v,i.distr==3):[d.min,d.max];i.min=Xt(i.min,d.min=E[0]),i.max=mt(i.max,d.max=E[1])}}let ir={min:null,max:null};function ic(){for(let h in T){let v=T[h];J[h]==null&&
+(v.min==null||J[O]!=null&&v.auto(s,Ms))&&(J[h]=ir)}for(let h in T){let v=T[h];J[h]==null&&v.from!=null&&J[v.from]!=null&&(J[h]=ir)}J[O]!=null&&Zn(!0);let i={};for(let h in J){let v=J[h];if(v!=null){let w=i[h]=
+_s(T[h],Cu);if(v.min!=null)Be(w,v);else if(h!=O||o==2)if(tt==0&&w.from==null){let x=w.range(s,null,null,h);w.min=x[0],w.max=x[1]}else w.min=_e,w.max=-_e}}if(tt>0){b.forEach((h,v)=>{if(o==1){let w=h.scale,
+x=J[w];if(x==null)return;let E=i[w];if(v==0){let A=E.range(s,E.min,E.max,w);E.min=A[0],E.max=A[1],Ue=Gt(E.min,t[0]),Ge=Gt(E.max,t[0]),Ge-Ue>1&&(t[0][Ue]<E.min&&Ue++,t[0][Ge]>E.max&&Ge--),h.min=Jt[Ue],
+h.max=Jt[Ge]}else h.show&&h.auto&&Uo(E,x,h,t[v],h.sorted);h.idxs[0]=Ue,h.idxs[1]=Ge}else if(v>0&&h.show&&h.auto){let[w,x]=h.facets,E=w.scale,A=x.scale,[N,D]=t[v],F=i[E],q=i[A];F!=null&&Uo(F,J[E],w,N,w.
+sorted),q!=null&&Uo(q,J[A],x,D,x.sorted),h.min=x.min,h.max=x.max}});for(let h in i){let v=i[h],w=J[h];if(v.from==null&&(w==null||w.min==null)){let x=v.range(s,v.min==_e?null:v.min,v.max==-_e?null:v.max,
+h);v.min=x[0],v.max=x[1]}}}for(let h in i){let v=i[h];if(v.from!=null){let w=i[v.from];if(w.min==null)v.min=v.max=null;else{let x=v.range(s,w.min,w.max,h);v.min=x[0],v.max=x[1]}}}let f={},d=!1;for(let h in i){
+let v=i[h],w=T[h];if(w.min!=v.min||w.max!=v.max){w.min=v.min,w.max=v.max;let x=w.distr;w._min=x==3?un(w.min):x==4?wl(w.min,w.asinh):x==100?w.fwd(w.min):w.min,w._max=x==3?un(w.max):x==4?wl(w.max,w.asinh):
+x==100?w.fwd(w.max):w.max,f[h]=d=!0}}if(d){b.forEach((h,v)=>{o==2?v>0&&f.y&&(h._paths=null):f[h.scale]&&(h._paths=null)});for(let h in f)Xn=!0,je("setScale",h);rt&&I.left>=0&&(En=Rt=!0)}for(let h in J)
+J[h]=null}function ac(i){let f=Pl(Ue-1,0,tt-1),d=Pl(Ge+1,0,tt-1);for(;i[f]==null&&f>0;)f--;for(;i[d]==null&&d<tt-1;)d++;return[f,d]}function cc(){if(tt>0){let i=b.some(f=>f._focus)&&_t!=Kt.alpha;i&&(g.
+globalAlpha=_t=Kt.alpha),b.forEach((f,d)=>{if(d>0&&f.show&&(ar(d,!1),ar(d,!0),f._paths==null)){let h=_t;_t!=f.alpha&&(g.globalAlpha=_t=f.alpha);let v=o==2?[0,t[d][0].length-1]:ac(t[d]);f._paths=f.paths(
+s,d,v[0],v[1]),_t!=h&&(g.globalAlpha=_t=h)}}),b.forEach((f,d)=>{if(d>0&&f.show){let h=_t;_t!=f.alpha&&(g.globalAlpha=_t=f.alpha),f._paths!=null&&cr(d,!1);{let v=f._paths!=null?f._paths.gaps:null,w=f.points.
+show(s,d,Ue,Ge,v),x=f.points.filter(s,d,w,v);(w||x)&&(f.points._paths=f.points.paths(s,d,Ue,Ge,x),cr(d,!0))}_t!=h&&(g.globalAlpha=_t=h),je("drawSeries",d)}}),i&&(g.globalAlpha=_t=1)}}function ar(i,f){
+let d=f?b[i].points:b[i];d._stroke=d.stroke(s,i),d._fill=d.fill(s,i)}function cr(i,f){let d=f?b[i].points:b[i],{stroke:h,fill:v,clip:w,flags:x,_stroke:E=d._stroke,_fill:A=d._fill,_width:N=d.width}=d._paths;
+N=ye(N*ue,3);let D=null,F=N%2/2;f&&A==null&&(A=N>0?"#fff":E);let q=d.pxAlign==1&&F>0;if(q&&g.translate(F,F),!f){let ae=St-N/2,re=Nt-N/2,te=gt+N,U=Ht+N;D=new Path2D,D.rect(ae,re,te,U)}f?Go(E,N,d.dash,d.
+cap,A,h,v,x,w):uc(i,E,N,d.dash,d.cap,A,h,v,x,D,w),q&&g.translate(-F,-F)}function uc(i,f,d,h,v,w,x,E,A,N,D){let F=!1;A!=0&&j.forEach((q,ae)=>{if(q.series[0]==i){let re=b[q.series[1]],te=t[q.series[1]],
+U=(re._paths||Hs).band;bn(U)&&(U=q.dir==1?U[0]:U[1]);let B,xe=null;re.show&&U&&Su(te,Ue,Ge)?(xe=q.fill(s,ae)||w,B=re._paths.clip):U=null,Go(f,d,h,v,xe,x,E,A,N,D,B,U),F=!0}}),F||Go(f,d,h,v,w,x,E,A,N,D)}
+let ur=ys|Ll;function Go(i,f,d,h,v,w,x,E,A,N,D,F){lr(i,f,d,h,v),(A||N||F)&&(g.save(),A&&g.clip(A),N&&g.clip(N)),F?(E&ur)==ur?(g.clip(F),D&&g.clip(D),js(v,x),qs(i,w,f)):E&Ll?(js(v,x),g.clip(F),qs(i,w,f)):
+E&ys&&(g.save(),g.clip(F),D&&g.clip(D),js(v,x),g.restore(),qs(i,w,f)):(js(v,x),qs(i,w,f)),(A||N||F)&&g.restore()}function qs(i,f,d){d>0&&(f instanceof Map?f.forEach((h,v)=>{g.strokeStyle=Xs=v,g.stroke(
+h)}):f!=null&&i&&g.stroke(f))}function js(i,f){f instanceof Map?f.forEach((d,h)=>{g.fillStyle=Qn=h,g.fill(d)}):f!=null&&i&&g.fill(f)}function fc(i,f,d,h){let v=C[i],w;if(h<=0)w=[0,0];else{let x=v._space=
+v.space(s,i,f,d,h),E=v._incrs=v.incrs(s,i,f,d,h,x);w=Wf(f,d,E,h,x)}return v._found=w}function Xo(i,f,d,h,v,w,x,E,A,N){let D=x%2/2;k==1&&g.translate(D,D),lr(E,x,A,N,E),g.beginPath();let F,q,ae,re,te=v+
+(h==0||h==3?-w:w);d==0?(q=v,re=te):(F=v,ae=te);for(let U=0;U<i.length;U++)f[U]!=null&&(d==0?F=ae=i[U]:q=re=i[U],g.moveTo(F,q),g.lineTo(ae,re));g.stroke(),k==1&&g.translate(-D,-D)}function pc(i){let f=!0;
+return C.forEach((d,h)=>{if(!d.show)return;let v=T[d.scale];if(v.min==null){d._show&&(f=!1,d._show=!1,Zn(!1));return}else d._show||(f=!1,d._show=!0,Zn(!1));let w=d.side,x=w%2,{min:E,max:A}=v,[N,D]=fc(
+h,E,A,x==0?Y:$);if(D==0)return;let F=v.distr==2,q=d._splits=d.splits(s,h,E,A,N,D,F),ae=v.distr==2?q.map(B=>Jt[B]):q,re=v.distr==2?Jt[q[1]]-Jt[q[0]]:N,te=d._values=d.values(s,d.filter(s,ae,h,D,re),h,D,
+re);d._rotate=w==2?d.rotate(s,te,h,D):0;let U=d._size;d._size=It(d.size(s,te,h,i)),U!=null&&d._size!=U&&(f=!1)}),f}function dc(i){let f=!0;return sr.forEach((d,h)=>{let v=d(s,h,Cn,i);v!=dn[h]&&(f=!1),
+dn[h]=v}),f}function mc(){for(let i=0;i<C.length;i++){let f=C[i];if(!f.show||!f._show)continue;let d=f.side,h=d%2,v,w,x=f.stroke(s,i),E=d==0||d==3?-1:1,[A,N]=f._found;if(f.label!=null){let ct=f.labelGap*
+E,Tt=Ve((f._lpos+ct)*ue);rr(f.labelFont[0],x,"center",d==2?"top":gi),g.save(),h==1?(v=w=0,g.translate(Tt,Ve(Nt+Ht/2)),g.rotate((d==3?-vo:vo)/2)):(v=Ve(St+gt/2),w=Tt);let Nn=la(f.label)?f.label(s,i,A,N):
+f.label;g.fillText(Nn,v,w),g.restore()}if(N==0)continue;let D=T[f.scale],F=h==0?gt:Ht,q=h==0?St:Nt,ae=f._splits,re=D.distr==2?ae.map(ct=>Jt[ct]):ae,te=D.distr==2?Jt[ae[1]]-Jt[ae[0]]:A,U=f.ticks,B=f.border,
+xe=U.show?U.size:0,Re=Ve(xe*ue),Ke=Ve((f.alignTo==2?f._size-xe-f.gap:f.gap)*ue),me=f._rotate*-vo/180,De=P(f._pos*ue),xt=(Re+Ke)*E,at=De+xt;w=h==0?at:0,v=h==1?at:0;let $t=f.font[0],zt=f.align==1?ps:f.align==
+2?_l:me>0?ps:me<0?_l:h==0?"center":d==3?_l:ps,Zt=me||h==1?"middle":d==2?"top":gi;rr($t,x,zt,Zt);let kt=f.font[1]*f.lineGap,Ot=ae.map(ct=>P(a(ct,D,F,q))),Vt=f._values;for(let ct=0;ct<Vt.length;ct++){let Tt=Vt[ct];
+if(Tt!=null){h==0?v=Ot[ct]:w=Ot[ct],Tt=""+Tt;let Nn=Tt.indexOf(`
+`)==-1?[Tt]:Tt.split(/\n/gm);for(let ut=0;ut<Nn.length;ut++){let Cr=Nn[ut];me?(g.save(),g.translate(v,w+ut*kt),g.rotate(me),g.fillText(Cr,0,0),g.restore()):g.fillText(Cr,v,w+ut*kt)}}}U.show&&Xo(Ot,U.filter(
+s,re,i,N,te),h,d,De,Re,ye(U.width*ue,3),U.stroke(s,i),U.dash,U.cap);let en=f.grid;en.show&&Xo(Ot,en.filter(s,re,i,N,te),h,h==0?2:1,h==0?Nt:St,h==0?Ht:gt,ye(en.width*ue,3),en.stroke(s,i),en.dash,en.cap),
+B.show&&Xo([De],[1],h==0?1:0,h==0?1:2,h==1?Nt:St,h==1?Ht:gt,ye(B.width*ue,3),B.stroke(s,i),B.dash,B.cap)}je("drawAxes")}function Zn(i){b.forEach((f,d)=>{d>0&&(f._paths=null,i&&(o==1?(f.min=null,f.max=
+null):f.facets.forEach(h=>{h.min=null,h.max=null})))})}let Ks=!1,qo=!1,Es=[];function hc(){qo=!1;for(let i=0;i<Es.length;i++)je(...Es[i]);Es.length=0}function es(){Ks||(Ou(fr),Ks=!0)}function gc(i,f=!1){
+Ks=!0,qo=f,i(s),fr(),f&&Es.length>0&&queueMicrotask(hc)}s.batch=gc;function fr(){if($o&&(ic(),$o=!1),Xn&&(ec(),Xn=!1),Ws){if(Te(y,ps,ve),Te(y,"top",Je),Te(y,Os,Y),Te(y,Fs,$),Te(S,ps,ve),Te(S,"top",Je),
+Te(S,Os,Y),Te(S,Fs,$),Te(_,Os,rn),Te(_,Fs,kn),m.width=Ve(rn*ue),m.height=Ve(kn*ue),C.forEach(({_el:i,_show:f,_size:d,_pos:h,side:v})=>{if(i!=null)if(f){let w=v===3||v===0?d:0,x=v%2==1;Te(i,x?"left":"t\
+op",h-w),Te(i,x?"width":"height",d),Te(i,x?"top":"left",x?Je:ve),Te(i,x?"height":"width",x?$:Y),Ml(i,Bn)}else Pt(i,Bn)}),Xs=Qn=Io=Ho=Jo=zo=Vo=Wo=Bo=null,_t=1,As(!0),ve!=Gn||Je!=Tn||Y!=jt||$!=Mn){Zn(!1);
+let i=Y/jt,f=$/Mn;if(rt&&!En&&I.left>=0){I.left*=i,I.top*=f,ts&&sn(ts,Ve(I.left),0,Y,$),ns&&sn(ns,0,Ve(I.top),Y,$);for(let d=0;d<Dt.length;d++){let h=Dt[d];h!=null&&(Kn[d]*=i,Yn[d]*=f,sn(h,It(Kn[d]),It(
+Yn[d]),Y,$))}}if(Se.show&&!Us&&Se.left>=0&&Se.width>0){Se.left*=i,Se.width*=i,Se.top*=f,Se.height*=f;for(let d in el)Te(ls,d,Se[d])}Gn=ve,Tn=Je,jt=Y,Mn=$}je("setSize"),Ws=!1}rn>0&&kn>0&&(g.clearRect(0,
+0,m.width,m.height),je("drawClear"),V.forEach(i=>i()),je("draw")),Se.show&&Us&&(Ys(Se),Us=!1),rt&&En&&(Ln(null,!0,!1),En=!1),Z.show&&Z.live&&Rt&&(Qo(),Rt=!1),u||(u=!0,s.status=1,je("ready")),Ms=!1,Ks=
+!1}s.redraw=(i,f)=>{Xn=f||!1,i!==!1?hn(O,L.min,L.max):es()};function jo(i,f){let d=T[i];if(d.from==null){if(tt==0){let h=d.range(s,f.min,f.max,i);f.min=h[0],f.max=h[1]}if(f.min>f.max){let h=f.min;f.min=
+f.max,f.max=h}if(tt>1&&f.min!=null&&f.max!=null&&f.max-f.min<1e-16)return;i==O&&d.distr==2&&tt>0&&(f.min=Gt(f.min,t[0]),f.max=Gt(f.max,t[0]),f.min==f.max&&f.max++),J[i]=f,$o=!0,es()}}s.setScale=jo;let Ko,
+Yo,ts,ns,pr,dr,ss,os,mr,hr,be,Pe,mn=!1,nt=I.drag,Xe=nt.x,qe=nt.y;rt&&(I.x&&(Ko=Ft(ru,S)),I.y&&(Yo=Ft(iu,S)),L.ori==0?(ts=Ko,ns=Yo):(ts=Yo,ns=Ko),be=I.left,Pe=I.top);let Se=s.select=Be({show:!0,over:!0,
+left:0,width:0,top:0,height:0},e.select),ls=Se.show?Ft(lu,Se.over?S:y):null;function Ys(i,f){if(Se.show){for(let d in i)Se[d]=i[d],d in el&&Te(ls,d,i[d]);f!==!1&&je("setSelect")}}s.setSelect=Ys;function _c(i){
+if(b[i].show)He&&Ml(Le[i],Bn);else if(He&&Pt(Le[i],Bn),rt){let d=jn?Dt[0]:Dt[i];d!=null&&sn(d,-10,-10,Y,$)}}function hn(i,f,d){jo(i,{min:f,max:d})}function Yt(i,f,d,h){f.focus!=null&&Sc(i),f.show!=null&&
+b.forEach((v,w)=>{w>0&&(i==w||i==null)&&(v.show=f.show,_c(w),o==2?(hn(v.facets[0].scale,null,null),hn(v.facets[1].scale,null,null)):hn(v.scale,null,null),es())}),d!==!1&&je("setSeries",i,f),h&&Ls("set\
+Series",s,i,f)}s.setSeries=Yt;function yc(i,f){Be(j[i],f)}function vc(i,f){i.fill=se(i.fill||null),i.dir=ie(i.dir,-1),f=f??j.length,j.splice(f,0,i)}function wc(i){i==null?j.length=0:j.splice(i,1)}s.addBand=
+vc,s.setBand=yc,s.delBand=wc;function bc(i,f){b[i].alpha=f,rt&&Dt[i]!=null&&(Dt[i].style.opacity=f),He&&Le[i]&&(Le[i].style.opacity=f)}let an,gn,An,rs={focus:!0};function Sc(i){if(i!=An){let f=i==null,
+d=Kt.alpha!=1;b.forEach((h,v)=>{if(o==1||v>0){let w=f||v==0||v==i;h._focus=f?null:w,d&&bc(v,w?1:Kt.alpha)}}),An=i,d&&es()}}He&&qn&&it(wi,fe,i=>{I._lock||(Pn(i),An!=null&&Yt(null,rs,!0,Fe.setSeries))});
+function Qt(i,f,d){let h=T[f];d&&(i=i/ue-(h.ori==1?Je:ve));let v=Y;h.ori==1&&(v=$,i=v-i),h.dir==-1&&(i=v-i);let w=h._min,x=h._max,E=i/v,A=w+(x-w)*E,N=h.distr;return N==3?hs(10,A):N==4?ku(A,h.asinh):N==
+100?h.bwd(A):A}function xc(i,f){let d=Qt(i,O,f);return Gt(d,t[0],Ue,Ge)}s.valToIdx=i=>Gt(i,t[0]),s.posToIdx=xc,s.posToVal=Qt,s.valToPos=(i,f,d)=>T[f].ori==0?l(i,T[f],d?gt:Y,d?St:0):r(i,T[f],d?Ht:$,d?Nt:
+0),s.setCursor=(i,f,d)=>{be=i.left,Pe=i.top,Ln(null,f,d)};function gr(i,f){Te(ls,ps,Se.left=i),Te(ls,Os,Se.width=f)}function _r(i,f){Te(ls,"top",Se.top=i),Te(ls,Fs,Se.height=f)}let Ps=L.ori==0?gr:_r,Cs=L.
+ori==1?gr:_r;function kc(){if(He&&Z.live)for(let i=o==2?1:0;i<b.length;i++){if(i==0&&Lt)continue;let f=Z.values[i],d=0;for(let h in f)qt[i][d++].firstChild.nodeValue=f[h]}}function Qo(i,f){if(i!=null&&
+(i.idxs?i.idxs.forEach((d,h)=>{de[h]=d}):Pu(i.idx)||de.fill(i.idx),Z.idx=de[0]),He&&Z.live){for(let d=0;d<b.length;d++)(d>0||o==1&&!Lt)&&Tc(d,de[d]);kc()}Rt=!1,f!==!1&&je("setLegend")}s.setLegend=Qo;function Tc(i,f){
+let d=b[i],h=i==0&&W==2?Jt:t[i],v;Lt?v=d.values(s,i,f)??pn:(v=d.value(s,f==null?null:h[f],i,f),v=v==null?pn:{_:v}),Z.values[i]=v}function Ln(i,f,d){mr=be,hr=Pe,[be,Pe]=I.move(s,be,Pe),I.left=be,I.top=
+Pe,rt&&(ts&&sn(ts,Ve(be),0,Y,$),ns&&sn(ns,0,Ve(Pe),Y,$));let h,v=Ue>Ge;an=_e,gn=null;let w=L.ori==0?Y:$,x=L.ori==1?Y:$;if(be<0||tt==0||v){h=I.idx=null;for(let E=0;E<b.length;E++){let A=Dt[E];A!=null&&
+sn(A,-10,-10,Y,$)}qn&&Yt(null,rs,!0,i==null&&Fe.setSeries),Z.live&&(de.fill(h),Rt=!0)}else{let E,A,N;o==1&&(E=L.ori==0?be:Pe,A=Qt(E,O),h=I.idx=Gt(A,t[0],Ue,Ge),N=R(t[0][h],L,w,0));let D=-10,F=-10,q=0,
+ae=0,re=!0,te="",U="";for(let B=o==2?1:0;B<b.length;B++){let xe=b[B],Re=de[B],Ke=Re==null?null:o==1?t[B][Re]:t[B][1][Re],me=I.dataIdx(s,B,h,A),De=me==null?null:o==1?t[B][me]:t[B][1][me];if(Rt=Rt||De!=
+Ke||me!=Re,de[B]=me,B>0&&xe.show){let xt=me==null?-10:me==h?N:R(o==1?t[0][me]:t[B][0][me],L,w,0),at=De==null?-10:X(De,o==1?T[xe.scale]:T[xe.facets[1].scale],x,0);if(qn&&De!=null){let $t=L.ori==1?be:Pe,
+zt=We(Kt.dist(s,B,me,at,$t));if(zt<an){let Zt=Kt.bias;if(Zt!=0){let kt=Qt($t,xe.scale),Ot=De>=0?1:-1,Vt=kt>=0?1:-1;Vt==Ot&&(Vt==1?Zt==1?De>=kt:De<=kt:Zt==1?De<=kt:De>=kt)&&(an=zt,gn=B)}else an=zt,gn=B}}
+if(Rt||jn){let $t,zt;L.ori==0?($t=xt,zt=at):($t=at,zt=xt);let Zt,kt,Ot,Vt,en,ct,Tt=!0,Nn=lt.bbox;if(Nn!=null){Tt=!1;let ut=Nn(s,B);Ot=ut.left,Vt=ut.top,Zt=ut.width,kt=ut.height}else Ot=$t,Vt=zt,Zt=kt=
+lt.size(s,B);if(ct=lt.fill(s,B),en=lt.stroke(s,B),jn)B==gn&&an<=Kt.prox&&(D=Ot,F=Vt,q=Zt,ae=kt,re=Tt,te=ct,U=en);else{let ut=Dt[B];ut!=null&&(Kn[B]=Ot,Yn[B]=Vt,Ei(ut,Zt,kt,Tt),Ti(ut,ct,en),sn(ut,It(Ot),
+It(Vt),Y,$))}}}}if(jn){let B=Kt.prox,xe=An==null?an<=B:an>B||gn!=An;if(Rt||xe){let Re=Dt[0];Re!=null&&(Kn[0]=D,Yn[0]=F,Ei(Re,q,ae,re),Ti(Re,te,U),sn(Re,It(D),It(F),Y,$))}}}if(Se.show&&mn)if(i!=null){let[
+E,A]=Fe.scales,[N,D]=Fe.match,[F,q]=i.cursor.sync.scales,ae=i.cursor.drag;if(Xe=ae._x,qe=ae._y,Xe||qe){let{left:re,top:te,width:U,height:B}=i.select,xe=i.scales[F].ori,Re=i.posToVal,Ke,me,De,xt,at,$t=E!=
+null&&N(E,F),zt=A!=null&&D(A,q);$t&&Xe?(xe==0?(Ke=re,me=U):(Ke=te,me=B),De=T[E],xt=R(Re(Ke,F),De,w,0),at=R(Re(Ke+me,F),De,w,0),Ps(Xt(xt,at),We(at-xt))):Ps(0,w),zt&&qe?(xe==1?(Ke=re,me=U):(Ke=te,me=B),
+De=T[A],xt=X(Re(Ke,q),De,x,0),at=X(Re(Ke+me,q),De,x,0),Cs(Xt(xt,at),We(at-xt))):Cs(0,x)}else tl()}else{let E=We(mr-pr),A=We(hr-dr);if(L.ori==1){let q=E;E=A,A=q}Xe=nt.x&&E>=nt.dist,qe=nt.y&&A>=nt.dist;
+let N=nt.uni;N!=null?Xe&&qe&&(Xe=E>=N,qe=A>=N,!Xe&&!qe&&(A>E?qe=!0:Xe=!0)):nt.x&&nt.y&&(Xe||qe)&&(Xe=qe=!0);let D,F;Xe&&(L.ori==0?(D=ss,F=be):(D=os,F=Pe),Ps(Xt(D,F),We(F-D)),qe||Cs(0,x)),qe&&(L.ori==1?
+(D=ss,F=be):(D=os,F=Pe),Cs(Xt(D,F),We(F-D)),Xe||Ps(0,w)),!Xe&&!qe&&(Ps(0,0),Cs(0,0))}if(nt._x=Xe,nt._y=qe,i==null){if(d){if(Pr!=null){let[E,A]=Fe.scales;Fe.values[0]=E!=null?Qt(L.ori==0?be:Pe,E):null,
+Fe.values[1]=A!=null?Qt(L.ori==1?be:Pe,A):null}Ls(yl,s,be,Pe,Y,$,h)}if(qn){let E=d&&Fe.setSeries,A=Kt.prox;An==null?an<=A&&Yt(gn,rs,!0,E):an>A?Yt(null,rs,!0,E):gn!=An&&Yt(gn,rs,!0,E)}}Rt&&(Z.idx=h,Qo()),
+f!==!1&&je("setCursor")}let _n=null;Object.defineProperty(s,"rect",{get(){return _n==null&&As(!1),_n}});function As(i=!1){i?_n=null:(_n=S.getBoundingClientRect(),je("syncRect",_n))}function yr(i,f,d,h,v,w,x){
+I._lock||mn&&i!=null&&i.movementX==0&&i.movementY==0||(Zo(i,f,d,h,v,w,x,!1,i!=null),i!=null?Ln(null,!0,!0):Ln(f,!0,!1))}function Zo(i,f,d,h,v,w,x,E,A){if(_n==null&&As(!1),Pn(i),i!=null)d=i.clientX-_n.
+left,h=i.clientY-_n.top;else{if(d<0||h<0){be=-10,Pe=-10;return}let[N,D]=Fe.scales,F=f.cursor.sync,[q,ae]=F.values,[re,te]=F.scales,[U,B]=Fe.match,xe=f.axes[0].side%2==1,Re=L.ori==0?Y:$,Ke=L.ori==1?Y:$,
+me=xe?w:v,De=xe?v:w,xt=xe?h:d,at=xe?d:h;if(re!=null?d=U(N,re)?a(q,T[N],Re,0):-10:d=Re*(xt/me),te!=null?h=B(D,te)?a(ae,T[D],Ke,0):-10:h=Ke*(at/De),L.ori==1){let $t=d;d=h,h=$t}}A&&(f==null||f.cursor.event.
+type==yl)&&((d<=1||d>=Y-1)&&(d=Fn(d,Y)),(h<=1||h>=$-1)&&(h=Fn(h,$))),E?(pr=d,dr=h,[ss,os]=I.move(s,d,h)):(be=d,Pe=h)}let el={width:0,height:0,left:0,top:0};function tl(){Ys(el,!1)}let vr,wr,br,Sr;function xr(i,f,d,h,v,w,x){
+mn=!0,Xe=qe=nt._x=nt._y=!1,Zo(i,f,d,h,v,w,x,!0,!1),i!=null&&(it(vl,kl,kr,!1),Ls(yi,s,ss,os,Y,$,null));let{left:E,top:A,width:N,height:D}=Se;vr=E,wr=A,br=N,Sr=D}function kr(i,f,d,h,v,w,x){mn=nt._x=nt._y=
+!1,Zo(i,f,d,h,v,w,x,!1,!0);let{left:E,top:A,width:N,height:D}=Se,F=N>0||D>0,q=vr!=E||wr!=A||br!=N||Sr!=D;if(F&&q&&Ys(Se),nt.setScale&&F&&q){let ae=E,re=N,te=A,U=D;if(L.ori==1&&(ae=A,re=D,te=E,U=N),Xe&&
+hn(O,Qt(ae,O),Qt(ae+re,O)),qe)for(let B in T){let xe=T[B];B!=O&&xe.from==null&&xe.min!=_e&&hn(B,Qt(te+U,B),Qt(te,B))}tl()}else I.lock&&(I._lock=!I._lock,Ln(f,!0,i!=null));i!=null&&(Un(vl,kl),Ls(vl,s,be,
+Pe,Y,$,null))}function Mc(i,f,d,h,v,w,x){if(I._lock)return;Pn(i);let E=mn;if(mn){let A=!0,N=!0,D=10,F,q;L.ori==0?(F=Xe,q=qe):(F=qe,q=Xe),F&&q&&(A=be<=D||be>=Y-D,N=Pe<=D||Pe>=$-D),F&&A&&(be=be<ss?0:Y),
+q&&N&&(Pe=Pe<os?0:$),Ln(null,!0,!0),mn=!1}be=-10,Pe=-10,de.fill(null),Ln(null,!0,!0),E&&(mn=E)}function Tr(i,f,d,h,v,w,x){I._lock||(Pn(i),Fo(),tl(),i!=null&&Ls(bi,s,be,Pe,Y,$,null))}function Mr(){C.forEach(
+Uf),Oo(s.width,s.height,!0)}Hn(wo,ms,Mr);let is={};is.mousedown=xr,is.mousemove=yr,is.mouseup=kr,is.dblclick=Tr,is.setSeries=(i,f,d,h)=>{let v=Fe.match[2];d=v(s,f,d),d!=-1&&Yt(d,h,!0,!1)},rt&&(it(yi,S,
+xr),it(yl,S,yr),it(vi,S,i=>{Pn(i),As(!1)}),it(wi,S,Mc),it(bi,S,Tr),Nl.add(s),s.syncRect=As);let Qs=s.hooks=e.hooks||{};function je(i,f,d){qo?Es.push([i,f,d]):i in Qs&&Qs[i].forEach(h=>{h.call(null,s,f,
+d)})}(e.plugins||[]).forEach(i=>{for(let f in i.hooks)Qs[f]=(Qs[f]||[]).concat(i.hooks[f])});let Er=(i,f,d)=>d,Fe=Be({key:null,setSeries:!1,filters:{pub:Ni,sub:Ni},scales:[O,b[1]?b[1].scale:null],match:[
+Ri,Ri,Er],values:[null,null]},I.sync);Fe.match.length==2&&Fe.match.push(Er),I.sync=Fe;let Pr=Fe.key,nl=Ca(Pr);function Ls(i,f,d,h,v,w,x){Fe.filters.pub(i,f,d,h,v,w,x)&&nl.pub(i,f,d,h,v,w,x)}nl.sub(s);
+function Ec(i,f,d,h,v,w,x){Fe.filters.sub(i,f,d,h,v,w,x)&&is[i](null,f,d,h,v,w,x)}s.pub=Ec;function Pc(){nl.unsub(s),Nl.delete(s),xn.clear(),El(wo,ms,Mr),p.remove(),fe?.remove(),je("destroy")}s.destroy=
+Pc;function sl(){je("init",e,t),or(t||e.data,!1),J[O]?jo(O,J[O]):Fo(),Us=Se.show&&(Se.width>0||Se.height>0),En=Rt=!0,Oo(e.width,e.height)}return b.forEach(nr),C.forEach(rc),n?n instanceof HTMLElement?
+(n.appendChild(p),sl()):n(s,sl):sl(),s}ot.assign=Be;ot.fmtNum=Bl;ot.rangeNum=bo;ot.rangeLog=ko;ot.rangeAsinh=Fl;ot.orient=zn;ot.pxRatio=ue;ot.join=$u;ot.fmtDate=Jl,ot.tzDate=Gu;ot.sync=Ca;{ot.addGap=Cf,
+ot.clipGaps=Eo;let e=ot.paths={points:$a};e.linear=Fa,e.stepped=Nf,e.bars=Rf,e.spline=$f}var Gf=104,Ss=e=>getComputedStyle(document.documentElement).getPropertyValue(`--${e}`);function xs({title:e,times:t,series:n,format:s}){let[o,l]=po(),r=dt(void 0),[a,u]=G(null),p=[t,...n.map(({values:_})=>_)];
+pt(()=>{if(!o.current||l===0)return;let _={stroke:()=>Ss("muted"),font:`11px ${Ss("font")}`,ticks:{show:!1}},y=k=>new Date(1e3*k).toLocaleTimeString("en-GB",{timeStyle:"short"}),S=new ot({width:l,height:Gf,
+legend:{show:!1},padding:[8,12,0,0],cursor:{y:!1,drag:{x:!1},points:{show:!1}},scales:{x:{range:(k,P,M)=>[Math.min(P,M-60),M]},y:{range:(k,P,M)=>[0,Math.max(4,M*1.15)]}},axes:[{..._,size:22,space:60,incrs:[
+60,120,300,600,900,1800,3600],grid:{show:!1},values:(k,P)=>P.map(y)},{..._,size:40,space:28,grid:{stroke:()=>Ss("line"),width:1},values:(k,P)=>P.map(s)}],series:[{},...n.map(({colour:k,isSparse:P})=>({
+stroke:()=>Ss(k),fill:()=>`color-mix(in srgb, ${Ss(k)} 10%, transparent)`,width:1.75,spanGaps:!0,points:{show:P===!0,size:5,fill:()=>Ss(k)}}))],hooks:{setCursor:[({cursor:k})=>u(k.idx??null)]}},p,o.current);
+return r.current=S,()=>S.destroy()},[l]),pt(()=>r.current?.setData(p));let m=({values:_})=>{let y=a===null?_.findLast(S=>S!==null):_[a];return y==null?"\u2013":s(y)},g=n.map(({name:_,values:y})=>`${_}\
+ at most ${s(Math.max(0,...y.map(Number)))}`);return c("figure",{class:"chart",children:[c("figcaption",{children:[c("h3",{children:e}),n.map(_=>c("span",{class:`key ${_.colour}`,children:[c("b",{children:m(
+_)})," ",_.name]},_.name))]}),c("div",{ref:o,role:"img","aria-label":g.join(", ")})]})}var ql=10,Xf=3600,on=new Map;async function qf(){let e=()=>[...on.values()].map(o=>o.at(-1)?.[0]??0),t=on.size>0?Math.min(...e()):0,{nodes:n}=await we("GET",`history?scope=cluster&after=${t}`);for(let[
+o,l]of Object.entries(n)){let r=on.get(o)?.filter(([a])=>a<(l[0]?.[0]??1/0))??[];on.set(o,[...r,...l])}let s=Math.max(...e())-Xf;for(let[o,l]of on){let r=l.filter(([a])=>a>s);r.length>0?on.set(o,r):on.
+delete(o)}return on}function Lo({node:e}){tn("history",1e3*ql,qf);let t=e?on.get(e)??[]:[...on.values()].flat(),n=[...Map.groupBy(t,([r])=>r)].sort(([r],[a])=>r-a),s=n.map(([r])=>r),o=(r,a=1)=>n.map(([
+,u])=>ze(u.map(p=>p[r]))/a),l=n.map(([,r])=>Math.max(...r.map(a=>a[7]??0))/1e3||null);return c(ne,{title:"The last hour",children:s.length<2?c(he,{children:"The curves begin within 20 seconds."}):c("d\
+iv",{class:"charts",children:[c(xs,{title:"Messages a second",times:s,format:Qe,series:[{name:"in",colour:"accent",values:o(1,ql)},{name:"out",colour:"second",values:o(2,ql)}]}),c(xs,{title:"Clients",
+times:s,format:Qe,series:[{name:"connected",colour:"accent",values:o(5)}]}),c(xs,{title:"Backlogs",times:s,format:Qe,series:[{name:"waiting",colour:"second",values:o(6)}]}),c(xs,{title:"Propagation",times:s,
+format:Ie,series:[{name:"for a route",colour:"accent",values:l,isSparse:!0}]}),c(xs,{title:"Losses in 10 s",times:s,format:Qe,series:[{name:"dropped",colour:"warn",values:o(3)},{name:"lost",colour:"ba\
+d",values:o(4)}]})]})})}var zs=8,No=62,jf=Math.PI*(3-Math.sqrt(5));function Ja(e,t){let n=Kf(e),s=t<600?44:84,o=Math.max(1,Math.min(n.length===4?2:3,n.length,Math.floor((t+s)/(260+s))));o===3&&n.splice(1,0,...n.splice(0,1));
+let l=new Map,r=0;for(let a=0;a<n.length;a+=o){let u=n.slice(a,a+o),p=u.map(y=>y.members.length<3?1:1.45),m=(t-s*(u.length-1))/p.reduce((y,S)=>y+S),g=Math.max(...u.map(({members:y})=>y.length>=3?330:o===
+1?190:270)),_=0;u.forEach((y,S)=>{let k={x:_,y:r,width:m*(p[S]??1),height:g};l.set(y.id,k);for(let[P,M]of y.members.entries())l.set(M.name,Yf(k,P,y.members.length));_+=k.width+s}),r+=g+s}return{islands:n,
+boxes:l,height:r-s}}function Kf(e){return nn(e).flatMap(n=>[!1,!0].map(s=>{let o=e.nodes.filter(a=>a.site===n&&wt(a)===s);o.sort((a,u)=>a.name.localeCompare(u.name,"en",{numeric:!0}));let l=o.length===
+e.nodes.filter(a=>a.site===n).length,r=o.some(a=>a.name===e.node);return{id:s&&!l?`${n} away`:n,site:n,members:o,isAway:s,isHome:r}})).filter(n=>n.members.length>0).sort((n,s)=>Number(s.isHome)-Number(
+n.isHome))}function Yf(e,t,n){let s=n<=zs,o=(e.height-No)/2-(s?52:22),l=Math.min(e.width/2-(s?58:22),Math.max(o,50)*(s?2.6:3.4)),r=s?(n===2?Math.PI:-Math.PI/2)+2*Math.PI*t/n:t*jf,a=n===1?0:s?n===2?.75:
+1:Math.sqrt((t+.5)/n),u=s?n>4?32:44:Math.min(26,Math.sqrt(l*o/n)*1.05),p=n===3?o*.22-12:n<3&&e.height>200?-No/2:s?-18:-6,m=e.y+No+(e.height-No)/2+p+o*a*Math.sin(r);return{x:e.x+e.width/2+l*a*Math.cos(
+r),y:m,width:u,height:u}}function za({members:e,isAway:t},{overview:n}){let s=new Set(e.map(l=>l.name)),o=cs(n.nodes).map(l=>l.stats.peers.filter(r=>s.has(r.node)&&(t||r.oldest_seconds>2)));return{messages:ze(o.map(l=>Math.max(
+0,...l.map(r=>r.unacked)))),oldestMs:1e3*Math.max(0,...o.flat().map(l=>l.oldest_seconds))}}function Va(e,t,n,s){let{overview:o,rates:l}=t,r=`${vt(n.messages,"message")} ${n.messages===1?"waits":"wait"}`;
+if(e.isAway){if(n.messages===0)return["No message waits",""];let _=o.nodes.map(({name:S,report:k})=>(1-(k?.budget_used??0))/(l.get(S)?.filling??0)),y=Math.min(..._);return[`${r}, for ${Ie(n.oldestMs)}`,
+y<7*86400?`There is room for ${Ie(1e3*y)}`:"They go when it is back"]}if(n.messages>0)return[r,s>0?`Caught up in ${Ie(1e3*n.messages/s)}`:"They are not getting fewer"];let a=ze(e.members.map(_=>l.get(
+_.name)?.received??0)),u=`${vt(ze(cs(e.members).map(_=>_.stats.connections)),"client")} \xB7 ${Qe(a)} messages/s`,p=o.nodes.filter(_=>!wt(_)&&_.site===o.nodes.find(y=>y.name===o.node)?.site),m=cs(p).flatMap(
+_=>_.sites).find(_=>_.name===e.site&&_.line)?.line,g=ze(p.map(_=>l.get(_.name)?.lines.get(e.site)??0));return[u,m?`Line: ${Ie(m.round_trip_ms)} \xB7 ${uo(g)}/s`:""]}var Qf=24,Zf=700;function Wa(){let[e,t]=po();return c("div",{ref:e,class:"picture",children:t>0&&c(ep,{width:t})})}function ep({width:e}){let{overview:t,rates:n}=Ae(),s=Ja(t,e-2),o=tp(s.boxes),l=s.islands.
+find(a=>a.isHome),r=(a,u)=>ze(a.members.map(p=>Math.max(...u.members.map(m=>n.get(p.name)?.sent.get(m.name)??0))));return c("svg",{width:e,height:s.height+2,viewBox:`-1 -1 ${e} ${s.height+2}`,"aria-la\
+bel":"The nodes and their links",children:[l&&s.islands.filter(a=>a!==l).map(a=>c(sp,{from:o.get(l.id),to:o.get(a.id),isCut:a.isAway,there:r(l,a),back:r(a,l)},a.id)),s.islands.map(a=>c(np,{island:a,box:o.
+get(a.id)},a.id)),s.islands.map(a=>c(op,{island:a,boxes:o},a.id)),s.islands.flatMap(({members:a})=>a.map(u=>c(lp,{member:u,box:o.get(u.name),isNamed:a.length<=zs},u.name)))]})}function tp(e){let t=dt(
+e),[,n]=G(1);return pt(()=>{let[s,o]=[t.current,performance.now()],l=matchMedia("(prefers-reduced-motion: reduce)").matches?1:Zf,r=requestAnimationFrame(function a(u){let p=1-(1-Math.min(1,Math.max(0,
+u-o)/l))**3,m=(g,_=g)=>{let y=S=>_[S]+(g[S]-_[S])*p;return{x:y("x"),y:y("y"),width:y("width"),height:y("height")}};t.current=new Map([...e].map(([g,_])=>[g,m(_,s.get(g))])),n(o+p),p<1&&(r=requestAnimationFrame(
+a))});return()=>cancelAnimationFrame(r)},[JSON.stringify([...e])]),t.current}function np({island:e,box:t}){let n=Ae(),s=za(e,n),o=dt({at:0,messages:0,pace:0}),l=(performance.now()-o.current.at)/1e3;if(l>
+3&&(o.current={at:performance.now(),messages:s.messages,pace:(o.current.messages-s.messages)/l}),!t)return null;let[r,a]=Va(e,n,s,o.current.pace),u=e.members.every(_=>_.state==="stopped")?"Stopped":"C\
+ut off",p=e.isAway?u:n.overview.nodes.some(wt)?"This side":"The cluster",m=nn(n.overview).length>1,g=`${m?e.site:p}${m&&e.isAway?`, ${u.toLowerCase()}`:""} \xB7 ${vt(e.members.length,"node")}`;return c(
+"g",{class:`island ${e.isAway?"away":s.messages>0?"behind":""}`,transform:`translate(${t.x} ${t.y})`,children:[c("rect",{width:t.width,height:t.height,rx:"11"}),c("text",{class:"title",x:"18",y:"28",children:g}),
+c("text",{class:s.messages>0?"lead":void 0,x:"18",y:"47",children:r}),c("text",{x:"18",y:"64",children:a})]})}function sp({from:e,to:t,isCut:n,there:s,back:o}){if(!e||!t)return null;let l=(p,m)=>Math.
+abs(p.y-m.y)<p.height/2?{x:p.x+(m.x>p.x?p.width:0),y:p.y+p.height/2}:{x:p.x+p.width/2,y:p.y+(m.y>p.y?p.height:0)},[r,a]=[l(e,t),l(t,e)],u=`translate(${(r.x+a.x)/2} ${(r.y+a.y)/2})`;return c("g",{class:n?
+"line cut":"line",children:[c("line",{class:"wire",x1:r.x,y1:r.y,x2:a.x,y2:a.y}),n?c("g",{transform:u,children:[c("circle",{r:"13"}),c("path",{d:"M-5-5l10 10M5-5l-10 10"})]}):c(ee,{children:[c(jl,{from:r,
+to:a,rate:s}),c(jl,{from:a,to:r,rate:o})]})]})}function op({island:e,boxes:t}){let{rates:n}=Ae(),s=new Set(e.members.map(r=>r.name)),o=e.members.flatMap(({name:r,report:a})=>(a?.stats.peers??[]).filter(
+u=>s.has(u.node)).map(u=>({name:r,peer:u,rate:n.get(r)?.sent.get(u.node)??0}))),l=()=>o.filter(({rate:r})=>r>0).sort((r,a)=>a.peer.sent_total-r.peer.sent_total).slice(0,Qf);return c("g",{class:s.size>
+zs?"links many":"links",children:(s.size>zs?l():o).map(({name:r,peer:a,rate:u})=>{let[p,m]=[t.get(r),t.get(a.node)];return p&&m&&c("g",{children:[c("line",{class:`wire ${a.link}`,x1:p.x,y1:p.y,x2:m.x,
+y2:m.y}),a.link==="direct"&&c(jl,{from:p,to:m,rate:u})]},`${r} ${a.node}`)})})}function jl({from:e,to:t,rate:n}){if(n<=0)return null;let s=4/(Math.hypot(t.x-e.x,t.y-e.y)||1),[o,l]=[(e.y-t.y)*s,(t.x-e.
+x)*s],r=n<3?60:n<100?30:n<3e3?15:7.5;return c("line",{class:"flow",x1:e.x+o,y1:e.y+l,x2:t.x+o,y2:t.y+l,"stroke-dasharray":`0 ${r}`})}function lp({member:e,box:t,isNamed:n}){let{overview:s,rates:o}=Ae(),
+{name:l,report:r,state:a}=e,u=dt({hash:r?.stats.routes_hash,changes:r?.changes,rings:0,isSource:!1});if(r&&r.stats.routes_hash!==u.current.hash&&(u.current={hash:r.stats.routes_hash,changes:r.changes,
+rings:u.current.rings+1,isSource:r.changes!==u.current.changes}),!t)return null;let p=t.width/2,m=a!=="alive"||e.silent||r?.faults.length||r?.stats.peers.some(y=>y.state==="alive"&&y.lag_ops>0),g=wt(e)?
+"bad":m?"warn":r?"good":"plain",_=r?`${vt(r.stats.connections,"client")} \xB7 ${Qe(o.get(l)?.received??0)}/s`:a==="dead"?"no contact":a;return c("a",{href:$e("nodes",l),class:`node ${g}`,"data-name":l,
+"data-state":a,children:[c("title",{children:`${l}: ${_}`})," ",c("g",{transform:`translate(${t.x} ${t.y})`,children:[u.current.rings>0&&c("circle",{class:u.current.isSource?"ring":"ring later",r:p},u.
+current.rings),l===s.node&&c("circle",{class:"self",r:p+4}),c("circle",{class:"body",r:p}),n?c(ee,{children:[c("circle",{class:"core",r:p*.36}),c("text",{class:"name",y:p+20,children:Et(l).slice(0,20)}),
+c("text",{y:p+35,children:_})]}):p>=9&&c("text",{class:"number",y:"3.500",children:/\d{1,3}$/.exec(Et(l))?.[0]})]})]})}function Ua(){let{overview:e,rates:t}=Ae(),n=cs(e.nodes).map(l=>l.stats),s=[...t.values()],o=n.map(l=>l.queued+ze(l.peers.map(r=>r.unacked)));return c(ee,{children:[c(wn,{large:!0,of:[["Nodes reached",
+`${e.nodes.filter(l=>!wt(l)).length} of ${e.nodes.length}`],["Clients",ke(ze(n.map(l=>l.connections)))],["Received a second",Qe(ze(s.map(l=>l.received)))],["Delivered a second",Qe(ze(s.map(l=>l.delivered)))],
+["Messages waiting",ke(ze(o))]]}),c(Wa,{}),c(Lo,{}),c("div",{class:"columns",children:[c(rp,{}),c(ip,{})]})]})}function Kl({member:e}){let t=wt(e)?"bad":e.state==="alive"?"good":"warn";return c(Ze,{tone:t,
+children:e.state==="dead"?"no contact":e.state})}function rp(){let{overview:e,rates:t}=Ae(),n=nn(e).length>1,s=(l,r)=>Number(wt(r))-Number(wt(l))||l.name.localeCompare(r.name,"en",{numeric:!0}),o=l=>{
+let[r,a]=[l.report?.stats,t.get(l.name)];return[c(ee,{children:[c(et,{name:l.name})," ",n&&c("small",{children:l.site})]}),c(Kl,{member:l}),r&&ke(r.connections),a&&Qe(a.received),a&&Qe(a.delivered),r&&
+ke(r.queued)]};return c(ne,{title:"Nodes",children:c(ge,{columns:["Node","State","#Clients","#In/s","#Out/s","#Queued"],rows:e.nodes.toSorted(s).map(o),empty:""})})}function ip(){let t=(Ce("events").data?.
+events??[]).slice(-10).reverse().map(n=>[c("time",{children:On(n.at_ms)}),c(ee,{children:[n.node&&c("b",{children:Et(n.node)})," ",n.text]})]);return c(ne,{title:"Events",children:c(ge,{columns:["Time",
+"Event"],rows:t,empty:"Nothing has happened yet."})})}function Ga({name:e}){let{overview:t,rates:n}=Ae(),s=Ce("cluster").data?.members.findLast(u=>u.name===e)?.sets??{},o=t.nodes.find(u=>u.name===e);if(!o)return c(ne,{title:e,children:c(he,{children:"The\
+ cluster has no such node."})});let{report:l}=o,r=(l?.stats.peers??[]).map(u=>[c(et,{name:u.node}),u.via?c(ee,{children:["through ",c(et,{name:u.via})]}):u.link,u.rtt_ms===null?void 0:Ie(u.rtt_ms),Qe(
+n.get(e)?.sent.get(u.node)??0),ke(u.unacked)]),a=Object.entries(s).map(([u,{head:p,applied:m}])=>[u,m?.seq,p?.seq,c("code",{children:m?.hash.slice(0,16)})]);return c(ee,{children:[c(ne,{title:e,aside:c(
+Kl,{member:o}),children:l?c(wn,{of:[["Site",o.site],["Version",l.stats.version],["Running for",Ie(1e3*l.stats.uptime_seconds)],["Clients",ke(l.stats.connections)],["Sessions",ke(l.stats.sessions)],["F\
+ilters",ke(l.stats.filters)],["Budget for backlogs",`${Math.round(100*l.budget_used)} % used`],["Its copy is on",l.copy&&c(et,{name:l.copy})],["Dropped in the last hour",Object.entries(l.dropped).map(
+([u,p])=>`${ke(p)} ${u}`).join(", ")||"nothing"]]}):c(he,{children:["It has not answered",o.silent&&`: ${o.silent}`,"."]})}),c(Lo,{node:e}),c("div",{class:"columns",children:[c(ne,{title:"Its busiest \
+and troubled links",children:c(ge,{columns:["To","Link","#Round trip","#Sent/s","#Waiting"],rows:r,empty:"None is known."})}),c(ne,{title:"Its changes, as they are applied here",children:[c(ge,{columns:[
+"Set","#Applied","#Newest","Hash"],rows:a,empty:"None is known."}),l&&c(he,{children:["Hash of all its routes: ",c("code",{children:l.stats.routes_hash?.slice(0,16)})]})]})]})]})}var Ro=200,Yl=["client","user","address"];function Xa(){return c(ee,{children:[c(ap,{}),c("div",{class:"columns",children:[c(cp,{}),c(up,{})]})]})}function ap(){let[e,t]=G({client:"",username:"",address:"",
+topic:""}),n=Wt(e),{data:s,error:o}=Ce(n.topic?yt("access",n):null,5e3),l=(r,a)=>c(Oe,{label:r,value:e[a],set:u=>t({...e,[a]:u})});return c(ne,{title:"May this client do that?",aside:c("a",{href:$e("c\
+onfig"),children:"Change the rules"}),children:[c("div",{class:"row",children:[l("Topic or filter","topic"),l("Client identifier","client"),l("User","username"),l("Address","address")]}),c(st,{text:o?.
+message}),s?c("ul",{class:"verdicts",children:s.decisions.map(({action:r,allowed:a,reason:u,rule:p})=>c(vn,{tone:a?"good":"bad",text:`It may ${a?"":"not "}${r}:`,children:[u," ",p&&c("code",{children:p})]},
+r))}):c(he,{children:"Type a topic to see what this node's rules decide, and by which line."})]})}function cp(){let{data:e,refresh:t}=Ce(`users?limit=${Ro}`,5e3),[n,s]=G(""),[o,l]=G(""),r=async()=>{await we(
+"POST","users",{name:n,password:o}),s(""),l(""),t()},a=u=>c(Ne,{confirm:`Remove ${u}?`,run:()=>we("DELETE",`users/${encodeURIComponent(u)}`).then(t),children:"Remove"},u);return c(ne,{title:"Users on \
+all nodes",children:[c("div",{class:"row",children:[c(Oe,{label:"Name",value:n,set:s}),c(Oe,{label:"Password",type:"password",value:o,set:l}),c(Ne,{primary:!0,disabled:!n||!o,run:r,children:"Add"})]}),
+c(ge,{columns:["User","#Action"],rows:e?.users.map(({name:u})=>[u,a(u)])??[],empty:"None was added. Users of password files are not listed."}),e?.next&&c(he,{children:["These are the first ",Ro,": ",c(
+"code",{children:"rumormq users list"})," has all."]})]})}function up(){let{data:e,refresh:t}=Ce(`bans?limit=${Ro}`,5e3),[n,s]=G(Yl[0]),[o,l]=G(""),r=async()=>{await we("POST","bans",{[n]:o}),l(""),t()},
+a=u=>{let p=Yl.find(g=>u[g]!==null)??"client",m=u.until_ms?`for ${Ie(Math.max(0,u.until_ms-Date.now()))} more`:`since ${Mt(u.since_ms)}`;return[`${p} ${u[p]}`,[m,u.reason].filter(Boolean).join(": "),c(
+Ne,{run:()=>we("DELETE",yt("bans",{[p]:u[p]??""})).then(t),children:"Lift"},u[p])]};return c(ne,{title:"Bans",children:[c("div",{class:"row",children:[c("select",{"aria-label":"Kind of ban",value:n,onChange:u=>s(
+u.currentTarget.value),children:Yl.map(u=>c("option",{children:u},u))}),c(Oe,{label:"To be banned",value:o,set:l}),c(Ne,{confirm:`Ban the ${n} ${o} on all nodes?`,disabled:!o,run:r,children:"Ban"})]}),
+c(ge,{columns:["Banned","Time","#Action"],rows:e?.bans.map(a)??[],empty:"Nobody is banned."}),e?.next&&c(he,{children:["These are the first ",Ro,": ",c("code",{children:"rumormq bans"})," has all."]})]})}function Do({text:e,base:t,disabled:n,applied:s}){let[o,l]=G(),r=p=>async()=>{let m=await we("POST","config",{text:e,base:t,by:"the console",dry_run:p});l({text:e,answer:m,isApplied:!p}),p||s()},a=o?.
+text===e&&!o.isApplied?o.answer:void 0,u=p=>({"+":"added","-":"removed"})[p.charAt(0)];return c(ee,{children:[c("div",{class:"row",children:[c(Ne,{disabled:n,run:r(!0),children:"Check on all nodes"},e),
+c(Ne,{primary:!0,disabled:!a,run:r(!1),children:"Apply"}),o?.isApplied&&c("output",{children:["Revision ",o.answer.revision," is in force"]})]}),a&&(a.difference?c("pre",{class:"difference",children:a.
+difference.trimEnd().split(`
+`).map(p=>p.startsWith("@@")?"\u2026":p).map(p=>c("span",{class:u(p),children:p}))}):c(he,{children:"No line differs."})),c(us,{missing:o?.answer.missing})]})}var fp=`[limits]
+max_packet_size = "1MiB"
+
+[access]
+acl = '''
+pattern readwrite devices/%c/#
+'''
+
+[[sink]]
+name = "archive"
+http = "https://example.org/readings"
+topics = ["devices/#"]`;function qa(){let{overview:e}=Ae(),t=l=>c("span",{class:"names",children:l.map(r=>c(et,{name:r},r))}),n=e.differences.flatMap(({setting:l,values:r})=>r.map(([a,u])=>[c("code",{
+children:l}),a,t(u)])),s=e.nodes.flatMap(({name:l,report:r})=>Object.entries(r?.bridges??{}).map(([a,u])=>[a,c(Ze,{tone:u?"good":"warn",children:u?"connected":"not connected"}),c(et,{name:l})])),o=e.nodes.
+flatMap(({name:l,report:r})=>r?.faults.map(a=>c(vn,{tone:"bad",text:`${l}:`,children:a}))??[]);return c(ee,{children:[o.length>0&&c("ul",{class:"verdicts",children:o}),c("div",{class:"columns",children:[
+c(ne,{title:"Differences between nodes",children:c(ge,{columns:["Setting","Value","Nodes"],rows:n,empty:"The nodes of each site agree."})}),c(ne,{title:"Bridges",children:c(ge,{columns:["Bridge","Stat\
+e","Runs on"],rows:s,empty:"No bridge runs."})})]}),c(ne,{title:"One configuration for all nodes",children:c(cn,{children:c(pp,{})})})]})}function pp(){let{data:e,error:t,refresh:n}=Ce("config",5e3),[
+s,o]=G();if(!e)return c(st,{text:t?.message});let{revision:l,lost:r,overridden:a}=e,{text:u,base:p}=s??{text:l?.text??"",base:l?.id??""};return c(ee,{children:[c(he,{children:[l?`Revision ${l.id} by ${l.
+by}, ${Mt(l.at_ms)}.`:"Nothing has been applied yet."," ","It beats the files of the nodes",a.length>0&&`, here ${a.join(", ")}`,"."]}),r.map(m=>c("details",{children:[c("summary",{children:["The chan\
+ge by ",m.by,", ",Mt(m.at_ms),", has lost against it"]}),c("pre",{children:m.text})]},m.id)),c(Oe,{label:"Access rules, rules, sinks, bridges and limits, in TOML",value:u,set:m=>o({text:m,base:p}),hint:fp,
+lines:18}),c(Do,{text:u,base:p,applied:()=>{o(void 0),n()}})]})}var dp=`SELECT clientid, topic, payload
+FROM "#"`;function ja({sinks:e,saved:t}){let[n,s]=G(nn(Ae().overview).length===1),[o,l]=G(dp),[r,a]=G("#"),u=Wt(o),{latest:p,topics:m}=fs(r,n),g=[...m].filter(([,M])=>M.payload!==void 0).map(([M,{payload:b}])=>({
+topic:M,payload:b})),_=p.map(({topic:M,payload:b,client:C,qos:T})=>({topic:M,payload:b,client:C,qos:T})),y=dt([]),S=new Map((_.length>0?_.toReversed():g).map(M=>[M.topic,M]));y.current=[...S.values()].
+sort((M,b)=>(M.topic??"").localeCompare(b.topic??"")).slice(0,8);let{data:k}=tn(u,1500,async()=>{let M=y.current,b=await we("POST","rules/test",{sql:u,messages:M});return b.mistake||a(b.filters.length===
+1?b.filters[0]??"#":"#"),{...b,tried:M}}),P=k?.results.map(({rows:M,failure:b},C)=>[c(ee,{children:[c("b",{children:k.tried[C]?.topic}),c("br",{}),c("code",{children:k.tried[C]?.payload?.slice(0,200)})]}),
+b?c("span",{class:"problem",children:b}):M?.length?M.map(T=>c("code",{class:"result",children:JSON.stringify(T,null,1).replace(/\n */g," ")})):c(Ze,{tone:"plain",children:"no row"})]);return c("div",{
+class:"columns halves",children:[c("div",{class:"page",children:[c(Oe,{label:"Statement",value:o,set:l,lines:7}),c(st,{text:k?.mistake}),!n&&c("div",{class:"row",children:c(Ne,{run:async()=>s(!0),children:"\
+Listen to all sites"})}),c(mp,{sql:o,sinks:e,disabled:!!k?.mistake,saved:t})]}),c(ge,{columns:["Live message","Its rows"],rows:P??[],empty:k?.mistake?"Its rows appear here.":"No message has come for i\
+ts FROM yet."})]})}function mp({sql:e,sinks:t,disabled:n,saved:s}){let{data:o,refresh:l}=Ce("config",5e3),[r,a]=G(""),[u,p]=G(),m=u??t[0]??"",g=e.includes("''")||e.endsWith("'")?JSON.stringify(e):`'''\
+
+${e}'''`,_=`[[rule]]
+name = ${JSON.stringify(r)}
+sql = ${g}
+to = ${JSON.stringify(m.split(/[\s,]+/).filter(Boolean))}
+`,y=`${o?.revision?.text.trimEnd()??""}
+
+${_}`.trimStart();return c(ee,{children:[c("div",{class:"row",children:[c(Oe,{label:"Name of the rule",value:r,set:a}),c(Oe,{label:"Its sinks",value:m,set:p})]}),t.length===0&&c(he,{children:"A rule n\
+eeds a sink: add one under Config."}),c(Do,{text:y,base:o?.revision?.id??"",disabled:n||!o||!r||!m,applied:()=>{a(""),l(),s()}})]})}function Ka(){let{data:e,refresh:t}=Ce("sinks?scope=cluster"),n=e?.rules.map(s=>[c("b",{children:s.name}),s.to.join(", "),ke(s.matched),ke(s.rows),ke(s.failed)]);return c(ee,{children:[c(ne,{title:"Wr\
+ite a rule",children:c(cn,{children:c(ja,{sinks:e?.sinks.map(s=>s.name)??[],saved:t})})}),c("div",{class:"columns",children:[e?.sinks.map(s=>c(hp,{sink:s,changed:t},s.name)),c(ne,{title:"Rules",children:c(
+ge,{columns:["Rule","To","#Matched","#Rows","#Failed"],rows:n??[],empty:"There is no rule yet."})})]})]})}function hp({sink:e,changed:t}){let[n,s]=G([]),o=a=>async()=>{s((await we("POST",`sinks/${encodeURIComponent(
+e.name)}`,{action:a})).letters),t()},l=e.kind?e.failing.length>0?c(Ze,{tone:"bad",children:"failing"}):c(Ze,{tone:"good",children:"ok"}):c(Ze,{tone:"warn",children:"not configured"}),r=({row:a,message:u})=>JSON.
+stringify(a??{topic:u?.topic,payload:u?.payload}).slice(0,400);return c(ne,{title:`Sink ${e.name}`,aside:l,children:[c(wn,{of:[["Target",e.kind],["Written",ke(e.written)],["Waiting",e.waiting>0?`${ke(
+e.waiting)}, for ${Ie(e.oldest_ms)}`:"0"],["Dead letters",ke(e.dead_letters)]]}),e.last_error&&c(he,{children:["Last error, ",Mt(e.last_error.at_ms),": ",e.last_error.text]}),e.dead_letters>0&&c("div",
+{class:"row",children:[c(Ne,{run:o("show"),children:"Show dead letters"}),c(Ne,{run:o("retry"),children:"Retry them"}),c(Ne,{confirm:`Drop ${vt(e.dead_letters,"dead letter")} for good?`,run:o("discard"),
+children:"Discard them"})]}),n.length>0&&c(ge,{columns:["Reason","Content"],rows:n.map(a=>[a.reason,c("code",{children:r(a)})]),empty:""})]})}var Ql=100;function Zl({entries:e,prefix:t,chosen:n,isOpen:s}){let o=[...Map.groupBy(e,([l])=>l.slice(t.length).split("/",1)[0]??"")];return o.sort(([l],[r])=>l<r?-1:1),c("ul",{class:"tree",children:[
+o.slice(0,Ql).map(([l,r])=>c(gp,{level:l,entries:r,prefix:t,chosen:n,isOpen:s},l)),o.length>Ql&&c("li",{class:"note",children:["and ",o.length-Ql," more: narrow the filter"]})]})}function gp({level:e,
+entries:t,prefix:n,chosen:s,isOpen:o}){let l=t.length===1&&t[0]?.[0]||n+e,[r,a]=G(),u=r??(o&&n.length<200||s.startsWith(`${l}/`)),p=t.find(([_])=>_===l)?.[1],m=t.filter(([_])=>_!==l),g=c("b",{children:l.
+slice(n.length)||"(empty)"});return c("li",{children:[p&&c("a",{href:$e("topics",l),"aria-current":l===s,children:[g,c("code",{class:p.count>0?"fresh":void 0,children:p.payload?.slice(0,120)},p.count),
+p.isRetained&&c("small",{children:"retained"})]}),m.length>0&&c("button",{type:"button","aria-expanded":u,onClick:()=>a(!u),children:[g,c("small",{children:vt(m.length,"topic")})]}),m.length>0&&u&&c(Zl,
+{entries:m,prefix:`${l}/`,chosen:s,isOpen:o})]})}function Ya({topic:e}){let{overview:t,rights:n}=Ae(),[s,o]=G("#"),[l,r]=G(n.may_change&&nn(t).length===1),{topics:a,latest:u,error:p}=fs(Wt(s)||"#",l),m=u.slice(0,8).map(g=>[c("time",{children:On(g.at_ms)}),
+c("a",{href:$e("topics",g.topic),children:g.topic}),c("code",{children:g.payload?.slice(0,200)})]);return c("div",{class:"columns",children:[c(ne,{title:"Topics",aside:c("small",{children:[vt(a.size,"\
+topic")," seen"]}),children:[c("div",{class:"row",children:[c(Oe,{label:"Filter",value:s,set:o,hint:"#"}),c(Ne,{run:async()=>r(!l),children:l?"Pause":"Subscribe"})]}),c(st,{text:p}),a.size===0&&c(he,{
+children:"Nothing is published or retained here yet."}),c(Zl,{entries:[...a],prefix:"",chosen:e,isOpen:a.size<=60})]}),c("div",{class:"page",children:[c(_p,{chosen:e,topics:a}),c(ne,{title:"Latest mes\
+sages",children:c(cn,{children:c(ge,{columns:["Time","Topic","Payload"],rows:m,empty:l?"None has come yet.":"Subscribe to see them."})})})]})]})}function _p({chosen:e,topics:t}){let[n,s]=G(e),[o,l]=G(
+""),[r,a]=G(!1);pt(()=>s(e),[e]);let u=Wt(n),p=t.get(u),m=async()=>{let{matched:_,acknowledged:y}=await we("POST","publish",{topic:n,payload:o,qos:1,retain:r});return y?_?"Published":"Published, but n\
+obody subscribes":"Not acknowledged"},g=async()=>{await we("DELETE",yt("retained",{topic:u})),t.delete(u)};return c(ne,{title:"One topic",aside:p?.atMs&&c("small",{children:["last value ",Mt(p.atMs)]}),
+children:[c(Oe,{label:"Topic",value:n,set:s,hint:"Choose one in the tree, or type it"}),p?.payload!==void 0&&c("pre",{children:li(p.payload)}),u&&c(yp,{topic:u}),c(Oe,{label:"Payload",value:o,set:l,lines:2}),
+c("div",{class:"row",children:[c(Ne,{primary:!0,disabled:!n,run:m,children:"Publish"}),c("label",{class:"check",children:[c("input",{type:"checkbox",checked:r,onChange:()=>a(!r)})," Retain"]}),p?.isRetained&&
+c(Ne,{confirm:`Clear the retained message of ${u}?`,run:g,children:"Clear the retained message"})]})]})}function yp({topic:e}){let{data:t,error:n}=Ce(yt("match",{topic:e})),s=Ce(yt("search",{text:e,limit:12}),
+1e4).data,o=l=>({filter:r,nodes:a})=>[c("code",{children:r}),c("span",{class:"names",children:[a.map(u=>c(et,{name:u},u)),l&&c(Ze,{tone:"warn",children:"waits"})]})];return c(ee,{children:[c("h3",{children:"\
+A publish would reach"}),c(st,{text:n?.message}),t&&c(ge,{columns:["Filter","Through"],rows:[...t.matches.map(o(!1)),...(t.away??[]).map(o(!0))],empty:"Nobody: no filter matches it."}),c("p",{class:"n\
+ames",children:[s?.clients.length?c("small",{children:"Clients:"}):null,s?.clients.map(({client:l})=>c("a",{href:$e("clients",l),children:l},l)),s?.more&&"and more"]})]})}var vp=[["","Cluster","M12 3a3 3 0 100 6 3 3 0 000-6M5 15a3 3 0 100 6 3 3 0 000-6M19 15a3 3 0 100 6 3 3 0 000-6M10.500 8.700l-4 6.600M13.500 8.700l4 6.600M8 18h8"],["clients","Clients","M7 7h10v10H7zM\
+10 3v4M14 3v4M10 17v4M14 17v4M3 10h4M3 14h4M17 10h4M17 14h4"],["topics","Topics","M4 5h10M7 5v14h4M7 12h4M14 12h6M14 19h6"],["rules","Rules","M4 5h16l-6 7v7l-4-2v-5z"],["access","Access","M6 11h12v9H6\
+zM9 11V7a3 3 0 016 0v4"],["config","Config","M4 7h9M17 7h3M4 17h3M11 17h9M15 5a2 2 0 100 4 2 2 0 000-4M9 15a2 2 0 100 4 2 2 0 000-4"]],Qa={sinks:"rules",config:"config",bridges:"config"};function wp(){
+let[e,t]=ri(),n=dt(void 0),s=dt(null),{data:o,error:l,refresh:r}=tn("overview",1e3,async()=>(n.current=ii(n.current,await we("GET","overview?wait_ms=100")),n.current)),a=Ce(o?"rights":null,3e4);pt(()=>{
+o&&s.current?.focus({preventScroll:!0}),scrollTo(0,0)},[e,e==="topics"?"":t]),pt(()=>{document.title=`${l||o?.overview.findings.length?"\u26A0 ":""}${o?.overview.cluster??""} \xB7 RumorMQ`},[o,l]);let u=e===
+"token"||l?.status===401;return c(ee,{children:[c("nav",{"aria-label":"Pages",children:[c("a",{class:"brand",href:"#/",children:["RumorMQ",o&&c("small",{children:["seen from ",Et(o.overview.node)]})]}),
+vp.map(([p,m,g])=>c("a",{href:$e(p),"aria-current":p===(e==="nodes"?"":e)?"page":void 0,children:[c("svg",{viewBox:"0 0 24 24","aria-hidden":"true",children:c("path",{d:g})}),m]},p)),a.data&&c("a",{class:"\
+rights",href:$e("token"),children:a.data.may_change?"You may change":"Guest: give a token"})]}),c("main",{ref:s,tabIndex:-1,children:[c(Sp,{overview:o?.overview,error:l,isWhole:e===""}),u&&c(xp,{rights:a.
+data,error:l,changed:()=>{r(),a.refresh()}}),!u&&o&&a.data&&c(hl.Provider,{value:{...o,rights:a.data},children:c("div",{class:l?"page stale":"page",children:c(bp,{page:e,subject:t})})})]})]})}function bp({
+page:e,subject:t}){switch(e){case"nodes":return c(Ga,{name:t},t);case"clients":return t?c(mi,{id:t},t):c(di,{});case"topics":return c(Ya,{topic:t});case"rules":return c(Ka,{});case"access":return c(Xa,
+{});case"config":return c(qa,{});default:return c(Ua,{})}}function Sp({overview:e,error:t,isWhole:n}){let[s,...o]=t?[]:e?.findings??[],l=!t&&!s&&e?.nodes.every(p=>p.report),r=s?.critical||t?.status===
+0?"bad":s?"warn":l?"good":"plain",a=t?.status===401?"This cluster asks for a token.":t?.message??e?.summary??"Asking the node\u2026",u=p=>c(ee,{children:[p.advice.split("`").map((m,g)=>g%2?c("code",{children:m}):
+m)," ",Qa[p.subject]&&c("a",{href:$e(Qa[p.subject]??""),children:"Look into it"})]});return c("header",{class:`banner ${r} ${n?"":"small"}`,children:[c("h1",{"aria-live":"polite",children:a}),t?.status===
+0&&c("p",{children:"The data below is from before. Check the node, or open the console of another one."}),s&&n&&c("p",{children:u(s)}),o.length>0&&n&&c("details",{children:[c("summary",{children:[o.length,
+" more"]}),c("ul",{class:"verdicts",children:o.map(p=>c(vn,{tone:p.critical?"bad":"warn",text:p.text,children:u(p)}))})]})]})}function xp({rights:e,error:t,changed:n}){let[s,o]=G(""),l=r=>{as.set(r),o(
+""),n()};return c(ne,{title:"Token",children:[c(he,{children:[e?.may_change?"You may make changes.":"A guest sees the cluster. Payloads and changes need the admin token."," ","A token stays in this ta\
+b."]}),c("form",{class:"row",onSubmit:r=>{r.preventDefault(),l(s)},children:[c(Oe,{label:"Token",type:"password",value:s,set:o}),c("button",{type:"submit",class:"primary",children:"Use it"}),as.get()&&
+c("button",{type:"button",onClick:()=>l(""),children:"Forget it"})]}),c(st,{text:as.get()&&(t?.message??e?.reason)})]})}zr(c(wp,{}),document.getElementById("console")??document.body);

@@ -1,0 +1,187 @@
+//! Requests that find out why something happens: about the cluster, a client, access rules and statements.
+
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use axum::body::Body;
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, StatusCode};
+use axum::{Extension, Json};
+
+use crate::access::explanation::Attempt;
+use crate::access::origin::ClientOrigin;
+use crate::admin::body::{json, whole};
+use crate::admin::guard::Caller;
+use crate::admin::inspection::{self, InspectionQuestion};
+use crate::admin::parameters::{
+    AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, RetainedMessagesParameters,
+    Scope, SearchParameters, part,
+};
+use crate::admin::question::{Question, Replies, Reply};
+use crate::admin::refusal::ApiError;
+use crate::admin::shared::{ApiView, Shared};
+use crate::admin::view::{
+    AccessView, DiagnosisView, HistoryView, MessagesView, OverviewView, RightsView, RuleTestRequest,
+    RuleTestView, SearchView, TestMessage, TestResult,
+};
+use crate::machine::{clock, spawn_blocking};
+use crate::rules::{Statement, TrialMessage};
+use crate::topic::TopicFilter;
+
+/// The most messages for trying a statement, and the most rows that are shown of each.
+const TEST_MAX: (usize, usize) = (50, 20);
+
+type Answer<T> = Result<Json<T>, ApiError>;
+
+pub(in crate::admin) async fn overview(
+    State(shared): ApiView,
+    given: OverviewParameter,
+) -> Answer<OverviewView> {
+    Ok(Json(inspection::of(&shared.view)?.overview(given.wait_ms.map(Duration::from_millis)).await))
+}
+
+pub(in crate::admin) async fn history(
+    State(shared): ApiView,
+    given: HistoryParameters,
+) -> Answer<HistoryView> {
+    let question = InspectionQuestion::History { after: given.after.unwrap_or(0) };
+    let Replies { replies, missing } = ask(&shared, question, given.scope).await?;
+    let samples =
+        |(node, reply)| if let Reply::History(samples) = reply { Some((node, samples)) } else { None };
+    Ok(Json(HistoryView { nodes: replies.into_iter().filter_map(samples).collect(), missing }))
+}
+
+pub(in crate::admin) async fn search(State(shared): ApiView, given: SearchParameters) -> Answer<SearchView> {
+    let (text, limit, node) =
+        (given.text.unwrap_or_default(), part(given.limit, None)?.limit, inspection::of(&shared.view)?);
+    let question = InspectionQuestion::Search { text: text.clone(), limit };
+    let (found, away) = tokio::join!(
+        ask(&shared, question, Scope::Cluster),
+        blocking(move || node.away_clients(&text, limit))
+    );
+    let page = found?.into_clients(limit);
+    Ok(Json(SearchView {
+        clients: page.clients,
+        more: page.next.is_some(),
+        away: away?,
+        missing: page.missing,
+    }))
+}
+
+pub(in crate::admin) async fn diagnose(
+    State(shared): ApiView,
+    id: Result<Path<String>, PathRejection>,
+    given: DiagnosisParameter,
+) -> Answer<DiagnosisView> {
+    let question = InspectionQuestion::Diagnose { id: id?.0, topic: given.topic };
+    let Replies { replies, missing } = ask(&shared, question, Scope::Cluster).await?;
+    let mut parts: Vec<_> = replies
+        .into_iter()
+        .filter_map(|(_, reply)| if let Reply::Diagnosis(part) = reply { Some(*part) } else { None })
+        .collect();
+    let mut incidents: Vec<_> =
+        parts.iter_mut().flat_map(|part| std::mem::take(&mut part.incidents)).collect();
+    incidents.sort_by_key(|incident| Reverse(incident.at_ms));
+    incidents.truncate(10);
+    let newest = |part: &DiagnosisView| {
+        (
+            part.client.as_ref().map(|it| (it.connected, it.connected_ms, it.disconnected_ms)),
+            part.away.is_some(),
+        )
+    };
+    Ok(Json(DiagnosisView { incidents, missing, ..parts.into_iter().max_by_key(newest).unwrap_or_default() }))
+}
+
+pub(in crate::admin) async fn waiting_messages(
+    State(shared): ApiView,
+    id: Result<Path<String>, PathRejection>,
+) -> Answer<MessagesView> {
+    let replies = ask(&shared, InspectionQuestion::Messages { id: id?.0 }, Scope::Cluster).await?.replies;
+    let messages = replies
+        .into_iter()
+        .flat_map(|(_, reply)| if let Reply::Messages(messages) = reply { messages } else { Vec::new() });
+    Ok(Json(MessagesView { messages: messages.collect() }))
+}
+
+pub(in crate::admin) async fn retained_messages(
+    State(shared): ApiView,
+    given: RetainedMessagesParameters,
+) -> Answer<MessagesView> {
+    let (filter, limit, node) =
+        (filter_of("filter", &given.filter)?, part(given.limit, None)?.limit, inspection::of(&shared.view)?);
+    blocking(move || Json(MessagesView { messages: node.retained_messages(&filter, limit) })).await
+}
+
+pub(in crate::admin) async fn access(State(shared): ApiView, given: AccessParameters) -> Answer<AccessView> {
+    let (filter, node) = (filter_of("topic", &given.topic)?, inspection::of(&shared.view)?);
+    blocking(move || {
+        let attempt = Attempt {
+            client_id: given.client.as_deref().unwrap_or_default(),
+            username: given.username.as_deref(),
+            origin: ClientOrigin { address: given.address, certificate: None },
+            filter: &filter,
+            qos: given.qos.unwrap_or(0).min(2),
+            retain: given.retain.unwrap_or(false),
+        };
+        Json(AccessView { decisions: node.explain(&attempt) })
+    })
+    .await
+}
+
+pub(in crate::admin) async fn rights(
+    State(shared): ApiView,
+    caller: Option<Extension<Caller>>,
+    headers: HeaderMap,
+) -> Json<RightsView> {
+    let reason = shared.guard.refusal_of_changes(caller.map(|caller| caller.address.ip()), &headers);
+    Json(RightsView { may_change: reason.is_none(), reason: reason.map(str::to_owned) })
+}
+
+pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
+    let RuleTestRequest { sql, messages } = json(&whole(body).await?)?;
+    if messages.len() > TEST_MAX.0 {
+        return Err(ApiError::bad_request(format!("messages has at most {} entries", TEST_MAX.0)));
+    }
+    blocking(move || {
+        let filters = match Statement::parse(&sql) {
+            Ok(statement) => statement.filters.iter().map(ToString::to_string).collect(),
+            Err(mistake) => {
+                return Json(RuleTestView { mistake: Some(mistake.to_string()), ..RuleTestView::default() });
+            }
+        };
+        let result = |TestMessage { topic, payload, client, qos }| match (TrialMessage {
+            topic,
+            client,
+            username: None,
+            qos,
+        })
+        .run(&sql, payload.as_bytes(), clock::wall_ns())
+        {
+            Ok(rows) => {
+                let rows = rows.map(|rows| {
+                    rows.iter().take(TEST_MAX.1).filter_map(|row| serde_json::to_value(row).ok()).collect()
+                });
+                TestResult { rows, failure: None }
+            }
+            Err(error) => TestResult { rows: None, failure: Some(error.to_string()) },
+        };
+        Json(RuleTestView { mistake: None, filters, results: messages.into_iter().map(result).collect() })
+    })
+    .await
+}
+
+async fn ask(shared: &Shared, question: InspectionQuestion, scope: Scope) -> Result<Replies, ApiError> {
+    inspection::of(&shared.view)?;
+    Ok(Question::Inspect(question).ask(&shared.view, scope).await)
+}
+
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, ApiError> {
+    spawn_blocking(work)
+        .await
+        .map_err(|_| ApiError(StatusCode::SERVICE_UNAVAILABLE, "the node cannot answer now".to_owned()))
+}
+
+fn filter_of(parameter: &str, text: &str) -> Result<TopicFilter, ApiError> {
+    TopicFilter::parse(text).map_err(|error| ApiError::bad_request(format!("{parameter}: {error}")))
+}

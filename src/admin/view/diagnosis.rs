@@ -1,0 +1,173 @@
+//! Answers to the question why a client does or does not get messages.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{ClientView, Missing};
+pub use crate::access::explanation::TopicAction;
+pub use crate::broker::IncidentKind;
+
+/// `GET /api/v1/search`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct SearchView {
+    /// The first clients that match, by identifier.
+    pub clients: Vec<ClientView>,
+    /// Whether more clients match.
+    pub more: bool,
+    /// Identifiers that begin with the text, and whose sessions are on a node that is away, each with that node.
+    pub away: Vec<(String, String)>,
+    /// The nodes that have not answered.
+    pub missing: Vec<Missing>,
+}
+
+/// `GET /api/v1/clients/{id}/diagnosis`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct DiagnosisView {
+    /// The client; null if no node that answers has its session.
+    pub client: Option<ClientView>,
+    /// The node that has its session, if that node is away.
+    pub away: Option<String>,
+    /// Its first 200 subscriptions, by filter.
+    pub subscriptions: Vec<CheckedSubscription>,
+    /// The reason why the access rules keep the topic of the request from it, if they do.
+    pub topic_denied: Option<String>,
+    /// How long its oldest message has waited, in milliseconds.
+    pub oldest_ms: u64,
+    /// Its latest disconnects and refusals, the latest first.
+    pub incidents: Vec<IncidentView>,
+    /// The nodes that have not answered.
+    pub missing: Vec<Missing>,
+}
+
+/// A subscription with the verdict of the access rules.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct CheckedSubscription {
+    /// The filter.
+    pub filter: String,
+    /// The highest QoS.
+    pub qos: u8,
+    /// The reason why the client may not read some or all of its topics.
+    pub denied: Option<String>,
+}
+
+/// A disconnect or a refusal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct IncidentView {
+    /// Its time, in milliseconds since 1970.
+    pub at_ms: u64,
+    /// The node.
+    pub node: String,
+    /// Its kind.
+    pub kind: IncidentKind,
+    /// The reason.
+    pub reason: String,
+}
+
+/// `GET /api/v1/clients/{id}/messages` and `GET /api/v1/retained/messages`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct MessagesView {
+    /// The messages.
+    pub messages: Vec<MessageView>,
+}
+
+/// A message with the beginning of its payload.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct MessageView {
+    /// The topic.
+    pub topic: String,
+    /// The QoS.
+    pub qos: u8,
+    /// The bytes of the whole payload.
+    pub payload_size: usize,
+    /// Its first 2,048 bytes. Those that are not UTF-8 are replaced.
+    pub payload: String,
+    /// The time since its publish, in milliseconds, if that is known.
+    pub age_ms: Option<u64>,
+}
+
+/// `GET /api/v1/access`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct AccessView {
+    /// A decision for each action that is possible with the topic or the filter.
+    pub decisions: Vec<DecisionView>,
+}
+
+/// Whether a client may do something.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct DecisionView {
+    /// The action.
+    pub action: TopicAction,
+    /// Whether it is allowed.
+    pub allowed: bool,
+    /// The reason.
+    pub reason: String,
+    /// The line that decides, if it is one of the cluster's configuration.
+    pub rule: Option<String>,
+}
+
+/// `GET /api/v1/rights`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RightsView {
+    /// Whether a request like this one may make changes.
+    pub may_change: bool,
+    /// The reason if it may not.
+    pub reason: Option<String>,
+}
+
+/// The body of `POST /api/v1/rules/test`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct RuleTestRequest {
+    /// The statement.
+    pub sql: String,
+    /// At most 50 messages.
+    #[serde(default)]
+    pub messages: Vec<TestMessage>,
+}
+
+/// A message for trying a statement.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct TestMessage {
+    /// The topic.
+    pub topic: String,
+    /// The payload.
+    pub payload: String,
+    /// The identifier of the publisher.
+    pub client: Option<String>,
+    /// The QoS.
+    pub qos: u8,
+}
+
+/// The answer to `POST /api/v1/rules/test`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RuleTestView {
+    /// The mistake in the statement, with its place.
+    pub mistake: Option<String>,
+    /// The topic filters of its FROM.
+    pub filters: Vec<String>,
+    /// A result for each message.
+    pub results: Vec<TestResult>,
+}
+
+/// The result of a statement for one message.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct TestResult {
+    /// The first 20 rows; null if no filter matches the topic, or the statement fails.
+    pub rows: Option<Vec<serde_json::Value>>,
+    /// The reason why it fails.
+    pub failure: Option<String>,
+}

@@ -1,0 +1,110 @@
+//! The state of the whole cluster in one answer, and its last hour.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{MemberState, Missing, NodeStats, SinkView, SiteView};
+
+/// `GET /api/v1/overview`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct OverviewView {
+    /// The node that answers.
+    pub node: String,
+    /// The name of the cluster.
+    pub cluster: String,
+    /// One sentence that says whether all is well, and if not, what is worst.
+    pub summary: String,
+    /// All that needs attention, the worst first.
+    pub findings: Vec<Finding>,
+    /// The members that have not left, by name.
+    pub nodes: Vec<NodeOverview>,
+    /// The settings that should be the same on the nodes of a site, and are not.
+    pub differences: Vec<Difference>,
+}
+
+/// Something that needs attention.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Finding {
+    /// Whether messages are lost, or parts of the cluster do not work.
+    pub critical: bool,
+    /// Its subject: `members`, `losses`, `backlogs`, `sinks`, `bridges` or `config`.
+    pub subject: String,
+    /// A sentence with the fact.
+    pub text: String,
+    /// A sentence with the next step.
+    pub advice: String,
+}
+
+/// A member.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct NodeOverview {
+    /// Its name.
+    pub name: String,
+    /// Its site.
+    pub site: String,
+    /// Its state, as the answering node sees it.
+    pub state: MemberState,
+    /// Its own data; null if it is away, or has not answered yet.
+    pub report: Option<NodeReport>,
+    /// The reason why it has not answered, if it was asked.
+    pub silent: Option<String>,
+}
+
+/// The data that a node has of itself.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct NodeReport {
+    /// Its statistics. `peers` has only the eight busiest members, and those that are away, behind, relayed or waited for.
+    pub stats: NodeStats,
+    /// The changes of routes that it has made since its start.
+    pub changes: u64,
+    /// The node that has its copy.
+    pub copy: Option<String>,
+    /// The other sites, with this node's own part of their numbers.
+    pub sites: Vec<SiteView>,
+    /// The used share of its fuller budget for backlogs, from 0 to 1.
+    pub budget_used: f64,
+    /// Acknowledged messages that are lost, as far as no operator has seen that.
+    pub unseen_losses: u64,
+    /// The messages that it has dropped in the last hour, by reason.
+    pub dropped: BTreeMap<String, u64>,
+    /// Its sinks that fail, or have dead letters.
+    pub sinks: Vec<SinkView>,
+    /// The bridges that run on it, and whether each is connected.
+    pub bridges: BTreeMap<String, bool>,
+    /// The revision of the cluster's configuration that is in force on it.
+    pub revision: Option<String>,
+    /// The reasons why parts of that do not work on it.
+    pub faults: Vec<String>,
+}
+
+/// A setting that differs within a site.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Difference {
+    /// The name of the setting.
+    pub setting: String,
+    /// Each value with the nodes that have it, the most common one first.
+    pub values: Vec<(String, Vec<String>)>,
+}
+
+/// `GET /api/v1/history`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct HistoryView {
+    /// The samples of each node, the oldest first. A node has 360, one for each 10 s since its start.
+    pub nodes: BTreeMap<String, Vec<Sample>>,
+    /// The nodes that have not answered.
+    pub missing: Vec<Missing>,
+}
+
+/// Ten seconds of a node: their end in seconds since 1970; the messages that were received, delivered, dropped and lost in them;
+/// the connections and the waiting messages at their end; and the mean time in which its changes of routes have reached all
+/// peers, in microseconds, or null without a change.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Sample(pub u64, pub u64, pub u64, pub u64, pub u64, pub u64, pub u64, pub Option<u64>);

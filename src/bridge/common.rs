@@ -1,0 +1,91 @@
+//! The bridges of the cluster. The session of such a bridge has the same identifier on all nodes, and moves like a client's.
+
+use std::collections::BTreeMap;
+
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+
+use super::local::LocalSession;
+use super::{BridgeConfig, Node, WAIT_MAX, run};
+use crate::broker::BRIDGE_CLIENTS;
+
+/// Those of the cluster's bridges that run on this node. They end when this is dropped.
+pub struct CommonBridges {
+    node: Node,
+    running: BTreeMap<String, RunningBridge>,
+}
+
+struct RunningBridge {
+    /// It differs if the configuration differs.
+    shown: String,
+    _stopping: watch::Sender<bool>,
+    task: JoinSet<()>,
+}
+
+impl CommonBridges {
+    pub(super) fn new(node: &Node) -> CommonBridges {
+        let node = Node { name: format!("cluster-{}", node.cluster), is_common: true, ..node.clone() };
+        CommonBridges { node, running: BTreeMap::new() }
+    }
+
+    /// Returns the client identifier of a bridge's session.
+    pub fn session_of(&self, bridge: &str) -> String {
+        format!("{BRIDGE_CLIENTS}{bridge}/{}", self.node.name)
+    }
+
+    /// Runs these bridges and no others. Returns when their sessions keep messages, with the reasons why some do not run.
+    pub async fn run_only(&mut self, configs: &[&BridgeConfig]) -> Vec<String> {
+        let stays = |name: &str, running: &mut RunningBridge| {
+            running.task.try_join_next().is_none()
+                && configs.iter().any(|it| it.name == name && format!("{it:?}") == running.shown)
+        };
+        let ending: Vec<_> = self.running.extract_if(.., |name, running| !stays(name, running)).collect();
+        for (name, mut running) in ending {
+            running.task.shutdown().await;
+            let _ = self.node.metrics.up.remove_label_values(&[&name]);
+        }
+        let (mut faults, (preparing, mut prepared)) = (Vec::new(), mpsc::channel(1));
+        for config in configs {
+            if self.running.contains_key(&config.name) {
+                continue;
+            }
+            match run::Bridge::new((*config).clone(), self.node.clone()) {
+                Ok(bridge) => {
+                    tracing::info!(bridge = config.name, "a bridge of the cluster runs on this node");
+                    let ((_stopping, stopping), mut task) = (watch::channel(false), JoinSet::new());
+                    // Each node would have a file of another age.
+                    task.spawn(bridge.run(None, preparing.clone(), stopping));
+                    self.running.insert(
+                        config.name.clone(),
+                        RunningBridge { shown: format!("{config:?}"), _stopping, task },
+                    );
+                }
+                Err(error) => faults.push(error.to_string()),
+            }
+        }
+        drop(preparing);
+        let _ = tokio::time::timeout(WAIT_MAX, prepared.recv()).await;
+        faults
+    }
+
+    /// Ends the subscriptions of the sessions on this node whose bridges are not among `configs`.
+    pub async fn retire_others(&self, configs: &[BridgeConfig]) {
+        let (broker, node) = (&self.node.broker, &self.node.name);
+        for id in broker.bridge_sessions() {
+            let name =
+                id.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));
+            let Some(name) = name.filter(|name| configs.iter().all(|config| config.name != *name)) else {
+                continue;
+            };
+            if broker
+                .sessions
+                .client(&id)
+                .and_then(|client| client.summary())
+                .is_some_and(|it| it.subscriptions > 0)
+            {
+                // If this fails, the next call tries again.
+                let _ = LocalSession::new(broker.clone(), name, node, Vec::new()).retire(name).await;
+            }
+        }
+    }
+}

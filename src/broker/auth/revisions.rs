@@ -1,0 +1,115 @@
+//! The revisions of the cluster's configuration in the replicated set.
+//!
+//! Each revision has a key of its own, and names those that it replaces. So two that were made in a split are both there
+//! afterwards: the later one is in force, and the other one is reported until a further one replaces both.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
+
+use crate::broker::Permissions;
+use crate::cluster::wall_clock_ms;
+
+/// The prefix of the keys of revisions.
+pub(super) const REVISION: &str = "config/";
+
+/// One text of the cluster's configuration.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Revision {
+    /// Its time, in milliseconds since 1970. It is after that of all revisions that it replaces.
+    pub at_ms: u64,
+    /// Its author.
+    pub by: String,
+    /// The node on which it was made.
+    pub node: String,
+    /// The identifiers of the revisions that this node had then.
+    pub replaces: Vec<String>,
+    /// The text, in TOML.
+    pub text: String,
+}
+
+/// The revisions that a node has, by their identifiers.
+#[derive(Debug, Default)]
+pub(super) struct Revisions {
+    all: Mutex<BTreeMap<String, Arc<Revision>>>,
+    changed: Notify,
+}
+
+impl Revision {
+    /// Returns its identifier. That of a later revision is greater.
+    pub fn id(&self) -> String {
+        format!("{:011x}{:05x}", self.at_ms, crc32fast::hash(self.node.as_bytes()) >> 12)
+    }
+}
+
+impl Revisions {
+    /// Notes the value of a key. An empty one removes the revision.
+    pub fn show(&self, key: &[u8], value: &[u8]) {
+        let Some(id) = std::str::from_utf8(key).ok().and_then(|key| key.strip_prefix(REVISION)) else {
+            return;
+        };
+        match serde_json::from_slice(value) {
+            Ok(revision) => self.all.lock().insert(id.to_owned(), Arc::new(revision)),
+            Err(_) => self.all.lock().remove(id),
+        };
+        self.changed.notify_one();
+    }
+
+    fn current(&self) -> Vec<Arc<Revision>> {
+        let all = self.all.lock();
+        let is_replaced = |id: &String| all.values().any(|later| later.replaces.contains(id));
+        all.iter().rev().filter(|(id, _)| !is_replaced(id)).map(|(_, revision)| revision.clone()).collect()
+    }
+}
+
+impl Permissions {
+    /// Returns the revision in force, followed by those that have lost against it.
+    pub fn revisions(&self) -> Vec<Arc<Revision>> {
+        self.replicated.revisions.current()
+    }
+
+    /// Resolves when the revisions may have changed. Only one task waits for this.
+    pub async fn revisions_changed(&self) {
+        self.replicated.revisions.changed.notified().await;
+    }
+
+    /// Replaces all revisions by a new one, on all nodes.
+    pub fn revise(&self, text: String, by: String) {
+        let known = self.replicated.revisions.all.lock().clone();
+        let at_ms =
+            known.values().map(|revision| revision.at_ms.saturating_add(1)).fold(wall_clock_ms(), u64::max);
+        let node = self.context.node_name().to_owned();
+        let revision = Revision { at_ms, by, node, replaces: known.into_keys().collect(), text };
+        self.write_access(&format!("{REVISION}{}", revision.id()), Some(&revision));
+        for id in &revision.replaces {
+            self.write_access(&format!("{REVISION}{id}"), None::<&()>);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_later_side_of_a_split_wins_in_any_order() {
+        let made = |at_ms, node: &str, replaces: &[&Revision]| {
+            let replaces = replaces.iter().map(|it| it.id()).collect();
+            Revision { at_ms, node: node.to_owned(), replaces, ..Revision::default() }
+        };
+        let base = made(1, "a", &[]);
+        let (one, other) = (made(2, "a", &[&base]), made(3, "b", &[&base]));
+        for order in [[&base, &one, &other], [&other, &one, &base], [&one, &base, &other]] {
+            let revisions = Revisions::default();
+            for revision in order {
+                let value = serde_json::to_vec(revision).expect("JSON");
+                revisions.show(format!("{REVISION}{}", revision.id()).as_bytes(), &value);
+            }
+            assert_eq!(revisions.current(), [Arc::new(other.clone()), Arc::new(one.clone())]);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! The latest disconnects and refusals of clients, so that an operator can ask for them afterwards.
+
+use std::borrow::Cow;
+use std::collections::VecDeque;
+use std::hash::{BuildHasher, RandomState};
+
+use parking_lot::Mutex;
+
+use crate::cluster::wall_clock_ms;
+
+/// The number of incidents that a node keeps of all clients together, and returns of one.
+const KEPT: (usize, usize) = (32_768, 10);
+/// The longest text, in bytes.
+const TEXT_MAX: usize = 200;
+
+/// The kind of an incident.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum IncidentKind {
+    /// A connection has ended.
+    Disconnected,
+    /// A CONNECT was refused.
+    Refused,
+    /// A subscription was denied.
+    Denied,
+}
+
+/// The time of an incident in milliseconds since 1970, its kind, and its reason.
+pub type Incident = (u64, IncidentKind, Cow<'static, str>);
+
+/// The incidents of a node, each with the hash of its client's identifier.
+#[derive(Debug, Default)]
+pub struct Incidents {
+    hasher: RandomState,
+    latest: Mutex<VecDeque<(u64, Incident)>>,
+}
+
+impl Incidents {
+    /// Adds an incident. The oldest one makes room.
+    pub fn note(&self, client: &str, kind: IncidentKind, reason: impl Into<Cow<'static, str>>) {
+        let reason = match reason.into() {
+            long if long.len() > TEXT_MAX => {
+                format!("{}…", &long[..long.floor_char_boundary(TEXT_MAX)]).into()
+            }
+            short => short,
+        };
+        let entry = (self.hasher.hash_one(client), (wall_clock_ms(), kind, reason));
+        let mut latest = self.latest.lock();
+        if latest.len() == KEPT.0 {
+            latest.pop_front();
+        }
+        latest.push_back(entry);
+    }
+
+    /// Returns the incidents of a client, the latest first.
+    pub fn of(&self, client: &str) -> Vec<Incident> {
+        let (hash, latest) = (self.hasher.hash_one(client), self.latest.lock());
+        latest
+            .iter()
+            .rev()
+            .filter(|(of, _)| *of == hash)
+            .take(KEPT.1)
+            .map(|(_, incident)| incident.clone())
+            .collect()
+    }
+}

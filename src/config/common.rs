@@ -1,0 +1,214 @@
+//! The part of a configuration that is set once for all nodes of a cluster. It beats each node's own sources.
+
+use std::ops::Range;
+use std::path::Path;
+use std::sync::Arc;
+
+use toml::de::{DeTable, DeValue};
+
+use super::element::Element;
+use super::file::ConfigFile;
+use super::{Acl, BridgeConfig, Config, Counts, SETTINGS, Section, Setting};
+use crate::text_file::{self, Kind};
+
+/// The most bytes of the text, with its access rules.
+pub const TEXT_MAX: usize = 1 << 20;
+const NOT_INCLUDED: &str = "give the rules themselves as acl, or use `rumormq apply`, which reads the file";
+
+/// The settings, access rules, rules, sinks and bridges of all nodes.
+#[derive(Default)]
+pub struct CommonConfig {
+    /// The values. Of its settings, only the `given` ones count.
+    values: Config,
+    given: Vec<&'static Setting>,
+    acl_text: Option<Arc<str>>,
+}
+
+impl CommonConfig {
+    /// Returns all that can be read of a text, and its mistakes. Access rules with a mistake allow nothing.
+    pub fn parse(name: &str, text: &str) -> (CommonConfig, Vec<String>) {
+        let (mut common, mut mistakes, mut rest) = (CommonConfig::default(), Vec::new(), text.to_owned());
+        let table = DeTable::parse(text).map(|table| table.into_inner()).unwrap_or_default();
+        if let Some((span, value)) = access_entry(&table, "acl") {
+            // Blanks keep the other entries in their lines.
+            rest.replace_range(span.clone(), &text[span].replace(|it| it != '\n', " "));
+            let acl = value.ok_or_else(|| "a text is expected".to_owned());
+            let acl = acl.and_then(|acl| Acl::parse(acl).map_err(|error| error.to_string()));
+            let acl = acl.inspect_err(|error| mistakes.push(format!("{name}: [access] acl: {error}")));
+            (common.values.acl_file, common.acl_text) =
+                (Some(Arc::new(acl.unwrap_or_default())), value.map(Into::into));
+        }
+        let file = ConfigFile::parse(Path::new(name), &rest, &mut common.values);
+        mistakes.extend(file.errors.iter().map(ToString::to_string));
+        for setting in SETTINGS {
+            let Some((origin, value)) = file.value(setting) else { continue };
+            let set = match setting.name {
+                "acl_file" => Err(NOT_INCLUDED.to_owned()),
+                _ if setting.is_common() => setting.set(&mut common.values, &value),
+                _ => Err("it is set on each node, and not for the cluster: leave it out".to_owned()),
+            };
+            match set {
+                Ok(()) => common.given.push(setting),
+                Err(reason) => mistakes.push(format!("{origin}: {reason}")),
+            }
+        }
+        for (list, place) in file.lists.iter().filter(|(list, _)| !["rule", "sink", "bridge"].contains(list))
+        {
+            mistakes.push(format!(
+                "{place}: [[{list}]] is set on each node, and not for the cluster: leave it out"
+            ));
+        }
+        mistakes.extend(sinks_with_secrets(&table).map(|sink| {
+            format!("{name}: sink {sink} has a secret: put it into a file on each node, and name that as password_file, token_file or header_file")
+        }));
+        (common, mistakes)
+    }
+
+    /// Returns a text in which the content of its `acl_file` stands in place of the name. A relative name begins in `directory`.
+    pub fn with_acl_included(text: &str, directory: &Path) -> Result<String, String> {
+        let table = DeTable::parse(text).map(|table| table.into_inner()).unwrap_or_default();
+        let Some((span, Some(name))) = access_entry(&table, "acl_file") else { return Ok(text.to_owned()) };
+        let path = directory.join(name);
+        let acl = text_file::read(&path, Kind::ACL)
+            .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
+        let is_plain = !acl.contains("''")
+            && !acl.ends_with('\'')
+            && !acl.contains(|it: char| it.is_control() && !"\n\t".contains(it));
+        let quoted = if is_plain {
+            format!("{0}\n{acl}{0}", "'".repeat(3))
+        } else {
+            serde_json::Value::from(acl).to_string()
+        };
+        Ok(format!("{}acl = {quoted}{}", &text[..span.start], &text[span.end..]))
+    }
+
+    /// Returns the mistakes of a file at their places in it. `included` is its text with the content of its `acl_file`.
+    pub fn mistakes_of_file(name: &str, text: &str, included: &str) -> Vec<String> {
+        let mut mistakes = CommonConfig::parse(name, text).1;
+        mistakes.retain(|mistake| !mistake.ends_with(NOT_INCLUDED));
+        if mistakes.is_empty() { CommonConfig::parse(name, included).1 } else { mistakes }
+    }
+
+    /// Returns the configuration of a node whose own sources give `own`. The bridges of the cluster are not in it.
+    pub fn over(&self, own: &Config) -> Config {
+        let (mut config, common) = (own.clone(), &self.values);
+        self.given.iter().for_each(|setting| setting.copy(common, &mut config));
+        config.acl_file = common.acl_file.clone().or(config.acl_file);
+        config.rule.retain(|own| common.rule.iter().all(|rule| rule.name != own.name));
+        config.rule.extend(common.rule.iter().cloned());
+        config.sink.retain(|own| common.sink.iter().all(|sink| sink.name != own.name));
+        config.sink.extend(common.sink.iter().cloned());
+        config
+    }
+
+    /// Returns the names of all that a node has set for itself, and that does not count.
+    pub fn overridden(&self, own: &Config) -> Vec<String> {
+        let (common, default) = (&self.values, Config::default());
+        let settings = self.given.iter().filter(|it| !it.is_same(own, &default) && !it.is_same(own, common));
+        let acl = own.acl_file.is_some() && common.acl_file.is_some() && own.acl_file != common.acl_file;
+        let rules = own.rule.iter().filter(|own| common.rule.iter().any(|rule| rule.name == own.name));
+        let sinks = own.sink.iter().filter(|own| common.sink.iter().any(|sink| sink.name == own.name));
+        settings
+            .map(|setting| setting.key())
+            .chain(acl.then(|| "[access] acl_file".to_owned()))
+            .chain(rules.map(|rule| format!("[[rule]] {}", rule.name)))
+            .chain(sinks.map(|sink| format!("[[sink]] {}", sink.name)))
+            .collect()
+    }
+
+    /// Returns the bridges, of which each runs on one node.
+    pub fn bridges(&self) -> &[BridgeConfig] {
+        &self.values.bridge
+    }
+
+    /// Returns the text of the access rules, if there are any.
+    pub fn acl_text(&self) -> Option<Arc<str>> {
+        self.acl_text.clone()
+    }
+}
+
+impl Setting {
+    /// Returns whether it can be set for all nodes at once.
+    fn is_common(&self) -> bool {
+        let is_of_one_node = ["drain_rate", "drain_grace", "server_reference"].contains(&self.name);
+        let is_limit =
+            matches!(self.section, Section::Limits | Section::Broker) && self.counts() != Counts::Restart;
+        is_limit && !is_of_one_node
+            || ["deny_ignored_actions", "refuse_wide_subscriptions"].contains(&self.name)
+    }
+}
+
+/// Returns the place of a key of `[access]` with its value, and that value if it is a text.
+fn access_entry<'a>(table: &'a DeTable<'_>, key: &str) -> Option<(Range<usize>, Option<&'a str>)> {
+    let (key, value) = table.get("access")?.get_ref().as_table()?.get_key_value(key)?;
+    Some((key.span().start..value.span().end, value.get_ref().as_str()))
+}
+
+/// Returns the names of the sinks that have a password in their address, or a header that looks like a credential.
+fn sinks_with_secrets<'a>(table: &'a DeTable<'_>) -> impl Iterator<Item = &'a str> {
+    let has_secret = |(key, value): (&str, &Element<'_>)| match value.get_ref() {
+        DeValue::String(url) if ["http", "influxdb", "postgres"].contains(&key) => {
+            let authority = url.split('/').nth(2).and_then(|authority| authority.rsplit_once('@'));
+            authority.is_some_and(|(user, _)| user.contains(':')) || url.contains("password=")
+        }
+        DeValue::Table(headers) => {
+            headers.keys().map(|name| name.get_ref().to_ascii_lowercase()).any(|name| {
+                ["authorization", "api-key", "apikey", "token", "secret", "password"]
+                    .iter()
+                    .any(|word| name.ends_with(word))
+            })
+        }
+        _ => false,
+    };
+    let sinks = table.get("sink").and_then(|sinks| sinks.get_ref().as_array()).into_iter().flatten();
+    sinks
+        .filter_map(|sink| sink.get_ref().as_table())
+        .filter(move |sink| sink.iter().any(|(key, value)| has_secret((key.get_ref(), value))))
+        .map(|sink| sink.get("name").and_then(|name| name.get_ref().as_str()).unwrap_or_default())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn mistakes(text: &str) -> String {
+        CommonConfig::parse("c.toml", text).1.join("\n")
+    }
+
+    #[test]
+    fn the_cluster_beats_the_node_setting_by_setting() {
+        let (common, mistakes) =
+            CommonConfig::parse("c", "[limits]\nmax_bans = 5\n[access]\nacl = 'topic a'");
+        assert_eq!(mistakes, [""; 0]);
+        let mut own = Config::default();
+        (own.limits.max_bans, own.limits.max_users) = (6, 7);
+        let config = common.over(&own);
+        assert_eq!(
+            (config.limits.max_bans, config.limits.max_users, config.acl_file.is_some()),
+            (5, 7, true)
+        );
+        assert_eq!(common.overridden(&own), ["[limits] max_bans"]);
+    }
+
+    #[test]
+    fn settings_of_one_node_and_secrets_are_refused() {
+        assert!(
+            mistakes("[access]\nacl = '''\ntopic ä\n'''\n[listen]\nmqtt = '0.0.0.0:1'")
+                .starts_with("c.toml:6:")
+        );
+        assert!(mistakes("[limits]\nbacklog_disk = 5").contains("set on each node"));
+        for target in ["http = 'http://a:b@h/'", "http = 'http://h/'\nheaders = {X-Api-Key = 'k'}"] {
+            assert!(
+                mistakes(&format!("[[sink]]\nname = 's'\n{target}")).contains("sink s has a secret"),
+                "{target}"
+            );
+        }
+    }
+
+    #[test]
+    fn access_rules_with_a_mistake_allow_nothing() {
+        let (common, mistakes) = CommonConfig::parse("c", "[access]\nacl = '''\ntopic #\nnonsense\n'''");
+        assert!(mistakes[0].contains("line 2"), "{mistakes:?}");
+        assert!(common.over(&Config::default()).acl_file.is_some_and(|acl| acl.is_empty()));
+    }
+}

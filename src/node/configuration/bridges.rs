@@ -1,0 +1,125 @@
+//! Decides which of the cluster's bridges run on this node: those whose sessions it has, or is next to take.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
+
+use super::{Configuration, InForce};
+use crate::bridge::CommonBridges;
+use crate::cluster::Cluster;
+use crate::machine::clock;
+
+/// The time between two decisions, and between two searches for the sessions of removed bridges.
+const REVIEW_EVERY: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(60));
+/// The time that each node has for taking a bridge, before the next one by name does.
+const TURN: Duration = Duration::from_secs(3);
+
+/// Starts and ends the cluster's bridges on this node.
+pub(in crate::node) struct BridgePlacement {
+    configuration: Arc<Configuration>,
+    cluster: Arc<Cluster>,
+    /// `None` when the node stops.
+    placed: tokio::sync::Mutex<Option<Placed>>,
+    faults: Mutex<Vec<String>>,
+}
+
+struct Placed {
+    bridges: CommonBridges,
+    /// For each bridge whose node is away, since when that is so.
+    orphaned: BTreeMap<String, Instant>,
+    minority_since: Option<Instant>,
+}
+
+impl BridgePlacement {
+    pub fn new(
+        configuration: Arc<Configuration>,
+        cluster: Arc<Cluster>,
+        bridges: CommonBridges,
+    ) -> Arc<BridgePlacement> {
+        let placed = Some(Placed { bridges, orphaned: BTreeMap::new(), minority_since: None }).into();
+        Arc::new(BridgePlacement { configuration, cluster, placed, faults: Mutex::default() })
+    }
+
+    /// Follows the configuration and the members, for ever.
+    pub async fn run(self: Arc<Self>) {
+        let (mut changes, mut searched) = (self.configuration.in_force.subscribe(), None);
+        loop {
+            let in_force = changes.borrow_and_update().clone();
+            self.review().await;
+            if in_force.revision.is_some() && searched.is_none_or(|at| clock::since(at) >= REVIEW_EVERY.1) {
+                searched = Some(clock::now());
+                if let Some(placed) = &*self.placed.lock().await {
+                    placed.bridges.retire_others(self.configuration.in_force().common.bridges()).await;
+                }
+            }
+            let pause = if in_force.common.bridges().is_empty() { REVIEW_EVERY.1 } else { REVIEW_EVERY.0 };
+            if tokio::time::timeout(pause, changes.changed()).await.is_ok() {
+                searched = None;
+            }
+        }
+    }
+
+    /// Starts and ends bridges. Returns when the sessions of the new ones keep messages.
+    pub async fn review(&self) {
+        let Some(placed) = &mut *self.placed.lock().await else { return };
+        let (in_force, now) = (self.configuration.in_force(), clock::now());
+        let mut here: Vec<_> = in_force.common.bridges().iter().collect();
+        // Two parts of a split would take the connection at the other broker from each other.
+        let is_minority = !here.is_empty() && self.cluster.is_minority(now);
+        placed.minority_since = is_minority.then(|| placed.minority_since.unwrap_or(now));
+        if placed.minority_since.is_some_and(|since| now < since + in_force.config.minority_wait) {
+            here.clear();
+            placed.orphaned.clear();
+        }
+        here.retain(|bridge| {
+            in_force.own.bridge.iter().all(|own| own.name != bridge.name)
+                && self.runs_here(placed, &bridge.name, &in_force, now)
+        });
+        let faults = placed.bridges.run_only(&here).await;
+        let former = std::mem::replace(&mut *self.faults.lock(), faults.clone());
+        for fault in faults.iter().filter(|fault| !former.contains(fault)) {
+            tracing::error!(
+                ?fault,
+                "a bridge of the cluster cannot run, and its messages wait: give this node its files"
+            );
+        }
+    }
+
+    /// Returns the reasons why bridges that should run here do not.
+    pub fn faults(&self) -> Vec<String> {
+        self.faults.lock().clone()
+    }
+
+    /// Ends the bridges for good.
+    pub async fn stop(&self) {
+        if let Some(mut placed) = self.placed.lock().await.take() {
+            placed.bridges.run_only(&[]).await;
+        }
+    }
+
+    /// Ends the bridges at once.
+    pub fn abort(&self) {
+        if let Ok(mut placed) = self.placed.try_lock() {
+            placed.take();
+        }
+    }
+
+    /// A new bridge begins on the node that has made the revision. It stays in that node's site.
+    fn runs_here(&self, placed: &mut Placed, bridge: &str, in_force: &InForce, now: Instant) -> bool {
+        let (context, owner) =
+            (&self.cluster.context, self.cluster.sets.session_node(&placed.bridges.session_of(bridge)));
+        let Some(home) = owner.or_else(|| NodeName::parse(&in_force.revision.as_ref()?.node).ok()) else {
+            return false;
+        };
+        let (me, live) = (context.name_of_node(), self.cluster.sets.live_names());
+        if home == *me || live.contains(&home) || context.is_far(&home) {
+            placed.orphaned.remove(bridge);
+            return home == *me;
+        }
+        let before_me = live.iter().filter(|name| *name < me && !context.is_far(name)).count();
+        now >= *placed.orphaned.entry(bridge.to_owned()).or_insert(now) + TURN * (1 + before_me as u32)
+    }
+}

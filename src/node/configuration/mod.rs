@@ -1,0 +1,176 @@
+//! The configuration in force: that of the node's own sources, under the latest revision of the cluster's.
+//!
+//! A revision that this node cannot use wholly is in force as far as it can be, and the rest is reported as a fault.
+
+mod bridges;
+mod reload;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use tokio::sync::watch;
+
+pub(super) use bridges::BridgePlacement;
+
+use super::authentication::AuthenticationServices;
+use super::{listeners, preflight};
+use crate::broker::{Broker, Revision};
+use crate::config::{CommonConfig, Config};
+use crate::machine::spawn_blocking;
+use crate::sink::Sinks;
+
+/// The name of the cluster's text in errors.
+const COMMON: &str = "the cluster's configuration";
+
+/// Puts configurations into force.
+pub(super) struct Configuration {
+    broker: Arc<Broker>,
+    sinks: Arc<Sinks>,
+    /// Held while a configuration is put into force. Taken before any other lock.
+    authentication: Mutex<AuthenticationServices>,
+    in_force: watch::Sender<Arc<InForce>>,
+}
+
+/// A configuration with its sources.
+pub(super) struct InForce {
+    /// The result of the node's own flags, variables and files.
+    pub own: Config,
+    pub revision: Option<Arc<Revision>>,
+    pub common: CommonConfig,
+    /// Both together.
+    pub config: Config,
+    /// The reasons why parts of the revision do not work here.
+    pub faults: Vec<String>,
+    /// The values that should be the same on all nodes of the site.
+    pub agreed: BTreeMap<String, String>,
+}
+
+impl InForce {
+    /// Joins the two sources. It reads files.
+    fn of(own: Config, revision: Option<Arc<Revision>>) -> InForce {
+        let (common, mut faults) =
+            CommonConfig::parse(COMMON, revision.as_ref().map_or("", |revision| &revision.text));
+        let config = common.over(&own);
+        if revision.is_some() {
+            let whole = Config { bridge: [&own.bridge, common.bridges()].concat(), ..config.clone() };
+            faults.extend(whole.validate().err().map(|error| error.to_string()));
+            faults.extend(preflight::check_sinks(&config).err().map(|error| error.to_string()));
+        }
+        InForce { agreed: config.agreed_values(), own, revision, common, config, faults }
+    }
+}
+
+impl Configuration {
+    /// Begins with the node's own configuration, which the broker has already.
+    pub fn new(
+        own: Config,
+        authentication: AuthenticationServices,
+        broker: Arc<Broker>,
+        sinks: Arc<Sinks>,
+    ) -> Arc<Configuration> {
+        sinks.replace(&own.rule, &own.sink);
+        let in_force = watch::Sender::new(Arc::new(InForce::of(own, None)));
+        Arc::new(Configuration { broker, sinks, authentication: Mutex::new(authentication), in_force })
+    }
+
+    pub fn in_force(&self) -> Arc<InForce> {
+        self.in_force.borrow().clone()
+    }
+
+    /// Returns the reasons why this node would not run with a text, on the cluster's site `site`. It reads files.
+    pub fn check(&self, text: &str, site: &str) -> Vec<String> {
+        let revision = Revision { text: text.to_owned(), ..Revision::default() };
+        let InForce { common, mut faults, own, .. } =
+            InForce::of(self.in_force().own.clone(), Some(Arc::new(revision)));
+        let bridges =
+            common.bridges().iter().filter(|bridge| own.site == site && !self.has_bridge(&bridge.name));
+        faults.extend(
+            bridges.filter_map(|bridge| crate::bridge::check(bridge).err()).map(|error| error.to_string()),
+        );
+        faults
+    }
+
+    /// Returns whether the cluster has this bridge already. It may run in any site.
+    fn has_bridge(&self, name: &str) -> bool {
+        self.in_force().common.bridges().iter().any(|bridge| bridge.name == name)
+    }
+
+    /// Puts the latest revision into force, with a new configuration of the node if there is one. It may take a while.
+    pub fn update(&self, own: Option<Config>) {
+        let mut services = self.authentication.lock();
+        let (former, revision) = (self.in_force(), self.broker.permissions.revisions().into_iter().next());
+        if own.is_none() && revision == former.revision {
+            return;
+        }
+        let next = Arc::new(InForce::of(own.unwrap_or_else(|| former.own.clone()), revision));
+        next.log();
+        let config = &next.config;
+        self.sinks.replace(&config.rule, &config.sink);
+        self.broker.context.replace_limits(config.limits.clone());
+        self.broker.context.replace_listener_limits(listeners::limits(config));
+        let former_access = services.access(&former.config);
+        services.replace(&former.config, config);
+        let access = services.access(config);
+        let has_other_rules = !access.has_rules_of(&former_access);
+        if access != former_access {
+            self.broker.permissions.replace_access(access);
+        }
+        self.in_force.send_replace(next);
+        if has_other_rules && let ended @ 1.. = self.broker.apply_rules() {
+            tracing::info!(ended, "subscriptions that the rules do not allow any more have ended");
+        }
+    }
+
+    /// Like [`Configuration::update`], on a thread that may block.
+    pub async fn catch_up(self: &Arc<Self>) {
+        if self.broker.permissions.revisions().first() != self.in_force().revision.as_ref() {
+            let configuration = self.clone();
+            // If the task panics, the next change tries again.
+            let _ = spawn_blocking(move || configuration.update(None)).await;
+        }
+    }
+
+    /// Puts each new revision into force, and reports those that have lost, for ever.
+    pub async fn follow(self: Arc<Self>) {
+        let mut reported = Vec::new();
+        loop {
+            self.broker.permissions.revisions_changed().await;
+            self.catch_up().await;
+            let lost: Vec<_> = self.broker.permissions.revisions().into_iter().skip(1).collect();
+            for revision in lost.iter().filter(|revision| !reported.contains(*revision)) {
+                tracing::warn!(
+                    revision = revision.id(),
+                    by = ?revision.by,
+                    "the cluster's configuration was changed twice at once, and this earlier change does not count: look at it with `rumormq get --revision`, and apply one file again"
+                );
+            }
+            reported = lost;
+        }
+    }
+
+    /// Waits until the keys for tokens are there, but not for long.
+    pub async fn ready(&self) {
+        let ready = self.authentication.lock().ready();
+        ready.await;
+    }
+}
+
+impl InForce {
+    fn log(&self) {
+        let Some(revision) = &self.revision else { return };
+        tracing::info!(revision = revision.id(), by = ?revision.by, "the cluster's configuration is in force");
+        for setting in self.common.overridden(&self.own) {
+            tracing::warn!(
+                setting,
+                "the cluster's configuration beats this node's own value: remove that, or change it with `rumormq apply`"
+            );
+        }
+        for fault in &self.faults {
+            tracing::error!(
+                ?fault,
+                "a part of the cluster's configuration does not work on this node: correct that, and send SIGHUP"
+            );
+        }
+    }
+}

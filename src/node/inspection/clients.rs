@@ -1,0 +1,152 @@
+//! Finds clients, and looks into their sessions.
+
+use std::time::Instant;
+
+use crate::admin::view::{CheckedSubscription, ClientsPage, DiagnosisView, IncidentView, MessageView};
+use crate::admin::{FirstEntries, MAX_LIMIT, PageRange};
+use crate::broker::Broker;
+use crate::broker::client::Client;
+use crate::cluster::{Cluster, wall_clock_ms};
+use crate::machine::clock::{self, Clocks};
+use crate::message::QueuedMessage;
+use crate::node::clients::find;
+use crate::observation::trace::cut;
+use crate::topic::{Topic, TopicFilter};
+
+/// The most subscriptions and waiting messages of a client that are shown, and the most bytes of a payload.
+const SUBSCRIPTIONS_MAX: usize = 200;
+const MESSAGES_MAX: usize = 20;
+const PAYLOAD_MAX: usize = 2048;
+
+/// Returns the first clients that match a text. It reads each session briefly.
+pub(super) fn search(broker: &Broker, node: &str, text: &str, limit: usize) -> ClientsPage {
+    let mut first = FirstEntries::of(&PageRange { after: None, limit: limit.min(MAX_LIMIT) });
+    for client in broker.sessions.clients() {
+        if first.admits(client.id()) && matches(&client, text) {
+            first.insert(client.id().to_owned(), client);
+        }
+    }
+    let (clients, next) = first.into_page();
+    ClientsPage {
+        clients: clients.iter().filter_map(|client| find(broker, node, client.id())).collect(),
+        next,
+        missing: Vec::new(),
+    }
+}
+
+/// Returns whether the identifier or the user name has the text in any letter case, the address or a filter begins with it, or a
+/// filter matches it as a topic. A text without a slash is taken for a name, so that it does not find all subscribers of `#`.
+fn matches(client: &Client, text: &str) -> bool {
+    let has = |name: &str| {
+        text.is_empty()
+            || name.as_bytes().windows(text.len()).any(|part| part.eq_ignore_ascii_case(text.as_bytes()))
+    };
+    if has(client.id()) {
+        return true;
+    }
+    let (record, topic) = (&client.lock().record, Topic::new(text).ok().filter(|_| text.contains('/')));
+    let peer = record
+        .connection
+        .as_ref()
+        .and_then(|connection| connection.peer)
+        .filter(|_| text.contains(['.', ':']));
+    record.identity.username().is_some_and(has)
+        || peer.is_some_and(|peer| {
+            peer.to_string().trim_start_matches('[').starts_with(text.trim_start_matches('['))
+        })
+        || record.subscriptions.keys().any(|it| {
+            it.filter.as_str().starts_with(text) || topic.is_some_and(|topic| it.filter.matches(topic))
+        })
+}
+
+pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Option<&str>) -> DiagnosisView {
+    let node = cluster.context.name_of_node();
+    let incident = |(at_ms, kind, reason): crate::broker::Incident| IncidentView {
+        at_ms,
+        node: node.to_string(),
+        kind,
+        reason: reason.into(),
+    };
+    let is_away = |owner: &_| owner != node && !cluster.sets.live_names().contains(owner);
+    let mut view = DiagnosisView {
+        client: find(broker, node.as_str(), id),
+        away: cluster.sets.session_node(id).filter(is_away).map(|owner| owner.to_string()),
+        incidents: broker.context.incidents.of(id).into_iter().map(incident).collect(),
+        ..DiagnosisView::default()
+    };
+    let (Some(client), Some(shown)) = (broker.sessions.client(id), &mut view.client) else { return view };
+    shown.copy = cluster.copy_of(&cluster.sets.me()).filter(|_| shown.session_expiry_secs > 0);
+    let mut first = FirstEntries::of(&PageRange { after: None, limit: SUBSCRIPTIONS_MAX });
+    client.for_each_subscription(|filter, options| {
+        first.insert(filter.to_string(), (filter.clone(), options.qos))
+    });
+    for (filter, qos) in first.into_page().0 {
+        let denied = broker.restriction(&client, &filter, qos).map(|refusal| refusal.to_string());
+        view.subscriptions.push(CheckedSubscription {
+            filter: cut(&filter.to_string()),
+            qos: qos as u8,
+            denied,
+        });
+    }
+    let (state, clocks) = (client.lock(), Clocks::read());
+    let refusal = topic.and_then(|topic| {
+        broker.permissions.check_read(&state.record, client.own_id(), Topic::new(topic).ok()?).err()
+    });
+    view.topic_denied = refusal.map(|refusal| refusal.to_string());
+    let sent = state.session.oldest().and_then(|message| age_ms(message.taken_at, clocks.now));
+    view.oldest_ms = sent.unwrap_or(0).max(state.session.backlog().size(clocks).oldest.as_millis() as u64);
+    view
+}
+
+/// Returns the oldest messages of a session. It may read from the disk.
+pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
+    let Some(client) = broker.sessions.client(id) else { return Vec::new() };
+    let (state, clocks) = (client.lock(), Clocks::read());
+    let backlog = state.session.backlog();
+    let mut messages: Vec<QueuedMessage> =
+        state.session.sent().chain(backlog.loaded_from(0)).take(MESSAGES_MAX).cloned().collect();
+    let run = backlog.unloaded_from(0).next().filter(|_| messages.len() < MESSAGES_MAX).cloned();
+    drop(state);
+    messages.extend(
+        run.and_then(|run| broker.context.blocks.load_now(&run))
+            .into_iter()
+            .flat_map(|run| run.entries::<QueuedMessage>(clocks).0),
+    );
+    let view = |it: &QueuedMessage| {
+        message(
+            it.message.topic(),
+            it.qos as u8,
+            it.message.payload(),
+            age_ms(it.message.taken_at, clocks.now),
+        )
+    };
+    messages.iter().take(MESSAGES_MAX).map(view).collect()
+}
+
+pub(super) fn retained_messages(broker: &Broker, filter: &TopicFilter, limit: usize) -> Vec<MessageView> {
+    let (mut first, now) = (FirstEntries::of(&PageRange { after: None, limit }), clock::now());
+    broker.retained.for_each(Some(filter), now, |message, _| {
+        let topic = message.topic.as_str();
+        if first.admits(topic) {
+            first.insert(
+                topic.to_owned(),
+                (topic.to_owned(), message.qos as u8, wall_clock_ms().saturating_sub(message.published_ms)),
+            );
+        }
+    });
+    let view = |(topic, qos, age_ms): (String, u8, u64)| {
+        broker.retained.with_payload(Topic::new(&topic).ok()?, now, |payload| {
+            message(&topic, qos, payload, Some(age_ms))
+        })
+    };
+    first.into_page().0.into_iter().filter_map(view).collect()
+}
+
+fn age_ms(taken_at: Option<Instant>, now: Instant) -> Option<u64> {
+    taken_at.map(|at| now.saturating_duration_since(at).as_millis() as u64)
+}
+
+fn message(topic: &str, qos: u8, payload: &[u8], age_ms: Option<u64>) -> MessageView {
+    let beginning = String::from_utf8_lossy(&payload[..payload.len().min(PAYLOAD_MAX)]).into_owned();
+    MessageView { topic: cut(topic), qos, payload_size: payload.len(), payload: beginning, age_ms }
+}

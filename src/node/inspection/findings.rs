@@ -1,0 +1,367 @@
+//! Says what is wrong with a cluster, and what to do about it. This module is pure.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::overview::Settings;
+use crate::admin::view::{Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView};
+use crate::broker::Revision;
+
+/// The drops that clients and access rules ask for: QoS 0 for a client that is away, expiry, and denial.
+const INTENDED_DROPS: [&str; 3] = ["offline", "expired", "denied"];
+/// The age from which routes or messages between live nodes are late, in seconds.
+const LATE: f64 = 5.0;
+/// The most names in a sentence.
+const NAMES_MAX: usize = 3;
+
+/// Returns one sentence about the cluster.
+pub(super) fn summary(view: &OverviewView) -> String {
+    let unheard = view.nodes.iter().filter(|node| node.report.is_none()).count();
+    match (view.findings.first(), view.nodes.len()) {
+        (Some(worst), _) => worst.text.clone(),
+        (None, _) if unheard > 0 => format!("Waiting for the answer of {}.", counted(unheard as u64, "node")),
+        (None, 1) => "All is well: the node runs, and nothing is lost.".to_owned(),
+        (None, nodes) => format!("All is well: {nodes} nodes reach each other, and nothing is lost."),
+    }
+}
+
+/// Returns the findings, the worst first. `revisions` has the one in force, and those that have lost.
+pub(super) fn of(view: &OverviewView, revisions: &[Arc<Revision>]) -> Vec<Finding> {
+    let mut found = Findings { view, all: Vec::new() };
+    found.members();
+    found.losses();
+    found.backlogs();
+    found.sinks_and_bridges();
+    found.configuration(revisions);
+    found.all.sort_by_key(|finding| !finding.critical);
+    found.all
+}
+
+/// Returns the settings that differ between the nodes of a site.
+pub(super) fn differences<'a>(
+    nodes: impl Iterator<Item = (&'a NodeOverview, &'a Settings)>,
+) -> Vec<Difference> {
+    let mut all: BTreeMap<(&str, &str), BTreeMap<&str, Vec<&str>>> = BTreeMap::new();
+    for (node, settings) in nodes {
+        for (setting, value) in settings {
+            all.entry((&node.site, setting)).or_default().entry(value).or_default().push(&node.name);
+        }
+    }
+    let difference = |((_, setting), values): ((&str, &str), BTreeMap<&str, Vec<&str>>)| {
+        let mut values: Vec<(String, Vec<String>)> = values
+            .into_iter()
+            .map(|(value, nodes)| (value.to_owned(), nodes.into_iter().map(str::to_owned).collect()))
+            .collect();
+        values.sort_by_key(|(_, nodes)| Reverse(nodes.len()));
+        Difference { setting: setting.to_owned(), values }
+    };
+    all.into_iter().filter(|(_, values)| values.len() > 1).map(difference).collect()
+}
+
+struct Findings<'a> {
+    view: &'a OverviewView,
+    all: Vec<Finding>,
+}
+
+impl<'a> Findings<'a> {
+    fn add(&mut self, critical: bool, subject: &str, text: String, advice: &str) {
+        self.all.push(Finding { critical, subject: subject.to_owned(), text, advice: advice.to_owned() });
+    }
+
+    fn reports(&self) -> impl Iterator<Item = &'a NodeReport> + use<'a> {
+        self.view.nodes.iter().filter_map(|node| node.report.as_ref())
+    }
+
+    /// Returns the sum of a number over all nodes, and the names of those that have any, unless it is 0.
+    fn sum(&self, number: impl Fn(&NodeReport) -> u64) -> Option<(u64, String)> {
+        let nodes = names(self.reports().filter(|it| number(it) > 0).map(|it| &*it.stats.node))?;
+        Some((self.reports().map(number).fold(0, u64::saturating_add), nodes))
+    }
+
+    fn members(&mut self) {
+        let nodes = &self.view.nodes;
+        let with = |state| nodes.iter().filter(move |node| node.state == state);
+        let is_gone =
+            |site: &str| nodes.iter().all(|node| node.site != site || node.state >= MemberState::Dead);
+        let sites: BTreeSet<String> = with(MemberState::Dead)
+            .filter(|node| is_gone(&node.site))
+            .map(|node| format!("site {}", node.site))
+            .collect();
+        let singles = with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(|node| &*node.name);
+        if let Some(away) = names(sites.iter().map(String::as_str).chain(singles)) {
+            let advice = "Messages for the other side wait, and are delivered when it is back: check the machines and the network. \
+                          If a node is gone for good, say `rumormq forget NODE`.";
+            self.add(
+                true,
+                "members",
+                format!("The cluster is split: {away} cannot be reached from here."),
+                advice,
+            );
+        }
+        if let Some(stopped) = names(with(MemberState::Stopped).map(|node| &*node.name)) {
+            self.add(
+                false,
+                "members",
+                format!("Stopped: {stopped}."),
+                "Messages wait for a stopped node: start it again, or say `rumormq forget NODE`.",
+            );
+        }
+        let is_relayed = |report: &&NodeReport| {
+            let site = |name: &str| nodes.iter().find(|node| node.name == name).map(|node| &node.site);
+            report.stats.peers.iter().any(|peer| {
+                peer.via.is_some() && nodes.len() <= 64 && site(&peer.node) == site(&report.stats.node)
+            })
+        };
+        let doubtful: BTreeSet<&str> = with(MemberState::Suspect)
+            .map(|node| &*node.name)
+            .chain(self.reports().filter(is_relayed).map(|it| &*it.stats.node))
+            .collect();
+        if let Some(doubtful) = names(doubtful.into_iter()) {
+            self.add(
+                false,
+                "members",
+                format!("A link is broken at {doubtful}."),
+                "Other nodes pass the messages on: check the network and the firewalls.",
+            );
+        }
+        let silent: Vec<_> =
+            nodes.iter().filter_map(|node| Some((&*node.name, node.silent.as_ref()?))).collect();
+        if let (Some(names), Some((_, reason))) =
+            (names(silent.iter().map(|(name, _)| *name)), silent.first())
+        {
+            self.add(
+                false,
+                "members",
+                format!("No answer from {names}: {reason}."),
+                "If this lasts, look at the log there.",
+            );
+        }
+        if let Some((_, nodes)) = self.sum(|it| it.stats.divergence_total) {
+            self.add(
+                true,
+                "members",
+                format!("Copies that must be equal have differed on {nodes}."),
+                "They are repaired. This is a bug: keep the log, and report it.",
+            );
+        }
+        if let Some((_, nodes)) = self.sum(|it| {
+            it.stats.peers.iter().any(|peer| peer.state < MemberState::Dead && peer.lag_seconds > LATE).into()
+        }) {
+            self.add(
+                false,
+                "members",
+                format!("Routes are late on {nodes}."),
+                "New subscriptions miss messages from there meanwhile: check the load and the line.",
+            );
+        }
+    }
+
+    fn losses(&mut self) {
+        if let Some((lost, nodes)) = self.sum(|it| it.unseen_losses) {
+            let advice = "The log there names the receivers and the cause. `rumormq backlogs --seen` ends this warning.";
+            self.add(
+                true,
+                "losses",
+                format!("Lost on {nodes}: {}.", counted(lost, "acknowledged message")),
+                advice,
+            );
+        }
+        let unintended = |report: &NodeReport| {
+            report
+                .dropped
+                .clone()
+                .into_iter()
+                .filter(|(reason, _)| !INTENDED_DROPS.contains(&reason.as_str()))
+        };
+        if let Some((dropped, nodes)) = self.sum(|it| unintended(it).map(|(_, count)| count).sum()) {
+            let reason =
+                self.reports().flat_map(unintended).max_by_key(|(_, count)| *count).unwrap_or_default().0;
+            let advice = match reason.as_str() {
+                "slow_consumer" => {
+                    "Subscribers with QoS 0 were too slow: give them QoS 1, so that messages wait.".to_owned()
+                }
+                "no_link" | "link_full" | "overtaken" => {
+                    "Messages with QoS 0 do not wait for a node that is away or slow: publish with QoS 1."
+                        .to_owned()
+                }
+                _ => format!("Most have the reason {reason}: docs/limits.md names the limit to raise."),
+            };
+            self.add(
+                false,
+                "losses",
+                format!("Dropped on {nodes} in the last hour: {}.", counted(dropped, "message")),
+                &advice,
+            );
+        }
+    }
+
+    fn backlogs(&mut self) {
+        if let Some((_, nodes)) = self.sum(|it| (it.budget_used > 0.8).into()) {
+            let advice = "Messages are dropped or refused when it is full: see `rumormq backlogs`, and raise backlog_disk or backlog_memory.";
+            self.add(
+                true,
+                "backlogs",
+                format!("The budget for waiting messages is nearly used up on {nodes}."),
+                advice,
+            );
+        }
+        let late = |it: &NodeReport| {
+            it.stats
+                .peers
+                .iter()
+                .filter(|peer| peer.state < MemberState::Dead && peer.oldest_seconds > LATE)
+                .map(|peer| peer.unacked)
+                .max()
+        };
+        if let Some((waiting, nodes)) = self.sum(|it| late(it).unwrap_or(0)) {
+            let text = format!(
+                "The cluster catches up: {} from {nodes} still to be delivered.",
+                counted(waiting, "message")
+            );
+            self.add(false, "backlogs", text, "Nothing is to be done while they get fewer.");
+        }
+    }
+
+    fn sinks_and_bridges(&mut self) {
+        let sinks: BTreeSet<&str> = self.reports().flat_map(|it| &it.sinks).map(|sink| &*sink.name).collect();
+        for name in sinks {
+            let parts = || {
+                self.view
+                    .nodes
+                    .iter()
+                    .filter_map(|node| node.report.as_ref()?.sinks.iter().find(|sink| sink.name == name))
+            };
+            let (waiting, dead) =
+                (parts().map(|sink| sink.waiting).sum(), parts().map(|sink| sink.dead_letters).sum());
+            if let Some(error) =
+                parts().filter(|sink| !sink.failing.is_empty()).find_map(|sink| sink.last_error.as_ref())
+            {
+                let advice = format!("They are written when its target is back: {}", error.text);
+                self.add(
+                    false,
+                    "sinks",
+                    format!("The sink {name} fails, with {} waiting.", counted(waiting, "row")),
+                    &advice,
+                );
+            }
+            if dead > 0 {
+                self.add(
+                    false,
+                    "sinks",
+                    format!("The sink {name} has {}.", counted(dead, "dead letter")),
+                    "Mend the table or the rule, and retry them; or discard them.",
+                );
+            }
+        }
+        for report in self.reports() {
+            for (bridge, _) in report.bridges.iter().filter(|(_, is_up)| !**is_up) {
+                let advice = format!("Its messages wait. The log of {} has the reason.", report.stats.node);
+                self.add(false, "bridges", format!("The bridge {bridge} is not connected."), &advice);
+            }
+        }
+    }
+
+    fn configuration(&mut self, revisions: &[Arc<Revision>]) {
+        let faults: BTreeSet<&String> = self.reports().flat_map(|it| &it.faults).collect();
+        for fault in faults {
+            let nodes = self.sum(|it| it.faults.contains(fault).into()).unwrap_or_default().1;
+            let advice = format!("Correct this there, and send SIGHUP: {fault}");
+            self.add(
+                true,
+                "config",
+                format!("A part of the cluster's configuration does not work on {nodes}."),
+                &advice,
+            );
+        }
+        for lost in revisions.iter().skip(1) {
+            let advice = format!(
+                "`rumormq get --revision {}` prints it. Apply one file with all that should count.",
+                lost.id()
+            );
+            self.add(
+                false,
+                "config",
+                format!("A change of the configuration by {} has lost against a later one.", lost.by),
+                &advice,
+            );
+        }
+        for Difference { setting, values } in &self.view.differences {
+            let side = |(value, nodes): &(String, Vec<String>)| {
+                format!("{} on {}", value, names(nodes.iter().map(String::as_str)).unwrap_or_default())
+            };
+            let sides: Vec<_> = values.iter().rev().take(NAMES_MAX).map(side).collect();
+            let advice = "A client may be treated differently on each node: make their files equal, or set it once with `rumormq apply`.";
+            self.add(false, "config", format!("{setting} differs: {}.", sides.join("; ")), advice);
+        }
+    }
+}
+
+/// Returns the first names as a part of a sentence, or `None` if there are none.
+fn names<'a>(names: impl Iterator<Item = &'a str>) -> Option<String> {
+    let names: Vec<&str> = names.collect();
+    Some(match names.split_last()? {
+        (last, []) => (*last).to_owned(),
+        (last, first) if first.len() < NAMES_MAX => format!("{} and {last}", first.join(", ")),
+        _ => format!("{} and {} others", names[..NAMES_MAX - 1].join(", "), names.len() + 1 - NAMES_MAX),
+    })
+}
+
+/// Returns a number in groups of three digits, with its noun.
+fn counted(count: u64, noun: &str) -> String {
+    let digits = count.to_string();
+    let groups: Vec<_> = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy).collect();
+    format!("{} {noun}{}", groups.join(","), if count == 1 { "" } else { "s" })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn node(name: &str, site: &str, state: MemberState, dropped: &[(&str, u64)]) -> NodeOverview {
+        let mut report = NodeReport {
+            dropped: dropped.iter().map(|(why, count)| ((*why).to_owned(), *count)).collect(),
+            ..NodeReport::default()
+        };
+        report.stats.node = name.to_owned();
+        let report = (state == MemberState::Alive).then_some(report);
+        NodeOverview { name: name.to_owned(), site: site.to_owned(), state, report, silent: None }
+    }
+
+    fn sentence(nodes: Vec<NodeOverview>) -> String {
+        let mut view = OverviewView { nodes, ..OverviewView::default() };
+        view.findings = of(&view, &[]);
+        summary(&view)
+    }
+
+    #[test]
+    fn the_sentence_names_the_worst() {
+        let (alive, dead) = (MemberState::Alive, MemberState::Dead);
+        assert!(
+            sentence(vec![node("a", "s", alive, &[("offline", 9)]), node("b", "s", alive, &[])])
+                .starts_with("All is well: 2 nodes")
+        );
+        let dropping = || node("a", "s", alive, &[("slow_consumer", 32_000)]);
+        assert_eq!(sentence(vec![dropping()]), "Dropped on a in the last hour: 32,000 messages.");
+        assert_eq!(
+            sentence(vec![dropping(), node("b", "s", dead, &[]), node("c", "ship", dead, &[])]),
+            "The cluster is split: site ship and b cannot be reached from here."
+        );
+    }
+
+    #[test]
+    fn settings_are_compared_within_a_site() {
+        let nodes = [("a", "s"), ("b", "s"), ("c", "s"), ("d", "t")]
+            .map(|(name, site)| node(name, site, MemberState::Alive, &[]));
+        let settings =
+            ["2", "1", "2", "0"].map(|value| Settings::from([("max_qos".to_owned(), value.to_owned())]));
+        let values = vec![
+            ("2".to_owned(), vec!["a".to_owned(), "c".to_owned()]),
+            ("1".to_owned(), vec!["b".to_owned()]),
+        ];
+        assert_eq!(
+            differences(nodes.iter().zip(&settings)),
+            [Difference { setting: "max_qos".to_owned(), values }]
+        );
+    }
+}

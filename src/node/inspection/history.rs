@@ -1,0 +1,119 @@
+//! The last hour of the node.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+
+use super::Inspector;
+use crate::admin::view::Sample;
+use crate::cluster::wall_clock_ms;
+use crate::machine::spawn_blocking;
+
+/// The time between two samples. All nodes take them at its multiples, so that they can be added up.
+const STEP_MS: u64 = 10_000;
+const SAMPLES: usize = 360;
+
+/// The messages that were dropped since the node's start, by reason.
+type Drops = BTreeMap<String, u64>;
+
+/// The samples, the oldest first, each with the drops before its beginning.
+#[derive(Default)]
+pub(super) struct History(Mutex<VecDeque<(Sample, Arc<Drops>)>>);
+
+/// The counters from whose differences a sample is made.
+#[derive(Default)]
+struct Totals {
+    received: u64,
+    delivered: u64,
+    lost: u64,
+    drops: Arc<Drops>,
+    /// The number of changes of routes, and the sum of their times in seconds.
+    propagation: (u64, f64),
+}
+
+impl History {
+    pub fn after(&self, seconds: u64) -> Vec<Sample> {
+        self.0.lock().iter().map(|(sample, _)| *sample).filter(|sample| sample.0 > seconds).collect()
+    }
+
+    fn push(&self, sample: Sample, drops: Arc<Drops>) {
+        let mut samples = self.0.lock();
+        if samples.len() == SAMPLES {
+            samples.pop_front();
+        }
+        samples.push_back((sample, drops));
+    }
+}
+
+impl Inspector {
+    /// Takes samples for ever.
+    pub async fn record(self: Arc<Self>) {
+        let mut before = Totals::default();
+        loop {
+            tokio::time::sleep(Duration::from_millis(STEP_MS - wall_clock_ms() % STEP_MS)).await;
+            let inspector = self.clone();
+            before = spawn_blocking(move || inspector.sample(before)).await.unwrap_or_default();
+        }
+    }
+
+    /// Returns the messages that were dropped in the last hour, by reason.
+    pub(super) fn recent_drops(&self) -> Drops {
+        let (mut drops, before) =
+            (self.drops(), self.history.0.lock().front().map(|(_, drops)| drops.clone()).unwrap_or_default());
+        drops.retain(|reason, count| {
+            *count = count.saturating_sub(before.get(reason).copied().unwrap_or(0));
+            *count > 0
+        });
+        drops
+    }
+
+    fn sample(&self, before: Totals) -> Totals {
+        let (broker, cluster) = (&self.node.broker, &self.node.cluster);
+        let at = (wall_clock_ms() + STEP_MS / 2) / STEP_MS * STEP_MS / 1000;
+        if self.history.0.lock().back().is_some_and(|(last, _)| last.0 == at) {
+            return before;
+        }
+        let (stats, propagation) =
+            (self.stats.look(broker, cluster, true), &cluster.context.counters.propagation_seconds);
+        let drops = Some(Arc::new(self.drops()))
+            .filter(|drops| *drops != before.drops)
+            .unwrap_or_else(|| before.drops.clone());
+        let now = Totals {
+            received: stats.received_total.iter().sum(),
+            delivered: stats.delivered_total.iter().sum(),
+            lost: broker.context.metrics.lost(),
+            drops,
+            propagation: (propagation.get_sample_count(), propagation.get_sample_sum()),
+        };
+        let rows: usize = self.node.sinks.statuses().iter().map(|sink| sink.waiting.messages).sum();
+        let waiting = stats.queued + stats.peers.iter().map(|peer| peer.unacked).sum::<u64>() + rows as u64;
+        let since = |total: fn(&Totals) -> u64| total(&now).saturating_sub(total(&before));
+        let micros = ((now.propagation.1 - before.propagation.1) * 1e6) as u64;
+        let sample = Sample(
+            at,
+            since(|it| it.received),
+            since(|it| it.delivered),
+            since(|it| it.drops.values().sum()),
+            since(|it| it.lost),
+            stats.connections,
+            waiting,
+            micros.checked_div(since(|it| it.propagation.0)),
+        );
+        self.history.push(sample, before.drops);
+        now
+    }
+
+    /// Returns the drops for clients, and those on the way to other nodes.
+    fn drops(&self) -> Drops {
+        let mut drops = self.node.broker.context.metrics.dropped_by_reason();
+        for (reason, count) in
+            self.node.cluster.context.peers().iter().flat_map(|peer| peer.counters.dropped())
+        {
+            *drops.entry(reason.to_owned()).or_default() += count;
+        }
+        drops.retain(|_, count| *count > 0);
+        drops
+    }
+}

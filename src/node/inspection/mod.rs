@@ -1,0 +1,146 @@
+//! The data of the node for the console: the state of the cluster, its last hour, and explanations.
+
+mod clients;
+mod findings;
+mod history;
+mod overview;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+pub(super) use overview::QUESTION;
+
+use self::history::History;
+use self::overview::Reports;
+use super::configuration::{BridgePlacement, Configuration};
+use super::stats::Stats;
+use crate::access::explanation::{Attempt, Explanation, RuleSource};
+use crate::admin::view::{
+    ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, RevisionView, Sample,
+};
+use crate::admin::{Inspection, Later};
+use crate::bridge::BridgeStates;
+use crate::broker::{Broker, Revision};
+use crate::cluster::Cluster;
+use crate::sink::Sinks;
+use crate::topic::TopicFilter;
+
+/// The parts of a node that the console looks into.
+pub(super) struct Inspected {
+    pub broker: Arc<Broker>,
+    pub cluster: Arc<Cluster>,
+    pub sinks: Arc<Sinks>,
+    pub configuration: Arc<Configuration>,
+    pub placement: Arc<BridgePlacement>,
+    pub bridges: BridgeStates,
+}
+
+/// Answers the console.
+pub(super) struct Inspector {
+    pub node: Inspected,
+    pub stats: Stats,
+    history: History,
+    reports: Reports,
+}
+
+impl Inspector {
+    pub fn new(node: Inspected) -> Arc<Inspector> {
+        Arc::new(Inspector {
+            node,
+            stats: Stats::new(),
+            history: History::default(),
+            reports: Reports::default(),
+        })
+    }
+
+    fn name(&self) -> String {
+        self.node.cluster.context.name_of_node().to_string()
+    }
+}
+
+impl Inspection for Inspector {
+    fn overview(self: Arc<Self>, wait: Option<Duration>) -> Later<OverviewView> {
+        Box::pin(self.gather(wait))
+    }
+
+    fn history(&self, after: u64) -> Vec<Sample> {
+        self.history.after(after)
+    }
+
+    fn search(&self, text: &str, limit: usize) -> ClientsPage {
+        clients::search(&self.node.broker, &self.name(), text, limit)
+    }
+
+    fn away_clients(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
+        self.node.cluster.sets.sessions_of_absent_nodes(prefix, limit)
+    }
+
+    fn diagnose(&self, id: &str, topic: Option<&str>) -> DiagnosisView {
+        clients::diagnose(&self.node.broker, &self.node.cluster, id, topic)
+    }
+
+    fn waiting_messages(&self, id: &str) -> Vec<MessageView> {
+        clients::waiting_messages(&self.node.broker, id)
+    }
+
+    fn retained_messages(&self, filter: &TopicFilter, limit: usize) -> Vec<MessageView> {
+        clients::retained_messages(&self.node.broker, filter, limit)
+    }
+
+    fn explain(&self, attempt: &Attempt<'_>) -> Vec<DecisionView> {
+        let in_force = self.node.configuration.in_force();
+        let (config, text) = (&in_force.config, in_force.common.acl_text());
+        let (refuses_wide, asks_service) = (config.refuse_wide_subscriptions, config.acl_url.is_some());
+        let decide = |&action| {
+            let Some(acl) = &config.acl_file else {
+                let reason = format!(
+                    "there are no access rules{}",
+                    if asks_service { RuleSource::BUT_SERVICE } else { "" }
+                );
+                return DecisionView { action, allowed: true, reason, rule: None };
+            };
+            let Explanation { allowed, reason, line } =
+                RuleSource { acl, text: text.as_deref(), refuses_wide, asks_service }
+                    .explain(attempt, action);
+            DecisionView {
+                action,
+                allowed,
+                reason,
+                rule: line.map(|(_, text)| text).filter(|text| !text.is_empty()),
+            }
+        };
+        attempt.actions().iter().map(decide).collect()
+    }
+
+    fn config(&self) -> ConfigView {
+        let view = |revision: Arc<Revision>| {
+            let Revision { at_ms, by, node, text, .. } = Revision::clone(&revision);
+            RevisionView { id: revision.id(), at_ms, by, node, text }
+        };
+        let (mut revisions, in_force) = (
+            self.node.broker.permissions.revisions().into_iter().map(view),
+            self.node.configuration.in_force(),
+        );
+        ConfigView {
+            revision: revisions.next(),
+            lost: revisions.collect(),
+            overridden: in_force.common.overridden(&in_force.own),
+        }
+    }
+
+    fn site(&self) -> String {
+        self.node.cluster.context.site().name().to_string()
+    }
+
+    fn check_config(&self, text: &str, site: &str) -> Vec<String> {
+        self.node.configuration.check(text, site)
+    }
+
+    fn revise(self: Arc<Self>, text: String, by: String) -> Later<()> {
+        self.node.broker.permissions.revise(text, by);
+        Box::pin(async move {
+            self.node.configuration.catch_up().await;
+            self.node.placement.review().await;
+        })
+    }
+}

@@ -1,0 +1,208 @@
+//! Gathers the reports of all nodes. A slow or silent node delays no reader that does not want to wait for it.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+
+use super::{Inspector, findings};
+use crate::admin::view::{LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats};
+use crate::machine::{clock, spawn_blocking};
+use crate::node::members::{sites, state_of};
+use crate::node::sinks;
+
+/// The beginning of the question for a report. The checksum of the asking node's settings follows.
+pub const QUESTION: &[u8] = b"\xffreport";
+/// The age from which a report is not shown.
+const REPORT_HOLDS: Duration = Duration::from_secs(20);
+/// The peers without trouble that a report has.
+const BUSIEST: usize = 8;
+
+/// The values on which nodes should agree, by setting.
+pub(super) type Settings = BTreeMap<String, String>;
+
+/// The answer of a node. It has settings only if they differ from those of the asking node.
+#[derive(Clone, Serialize, Deserialize)]
+struct Answer {
+    report: NodeReport,
+    settings: Option<Settings>,
+}
+
+/// The nodes that are asked together.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Group {
+    Own,
+    Site,
+    OtherSites,
+}
+
+/// The last answers, and the last round of questions for each group with its beginning. A round ends by closing its channel.
+#[derive(Default)]
+pub(super) struct Reports {
+    answers: Mutex<BTreeMap<String, (Instant, Result<Answer, String>)>>,
+    rounds: Mutex<BTreeMap<Group, (Instant, watch::Receiver<()>)>>,
+}
+
+impl Inspector {
+    pub(super) async fn gather(self: Arc<Self>, wait: Option<Duration>) -> OverviewView {
+        // Lines may be metered.
+        let pauses = [(Group::Own, 300), (Group::Site, 300), (Group::OtherSites, 5000)];
+        let rounds = pauses.map(|(group, pause_ms)| {
+            self.round(group, wait.map_or(Duration::ZERO, |_| Duration::from_millis(pause_ms)))
+        });
+        let all = async {
+            for mut round in rounds {
+                let _ = round.changed().await;
+            }
+        };
+        let _ = tokio::time::timeout(wait.unwrap_or(Duration::MAX), all).await;
+        self.assemble()
+    }
+
+    /// Returns the round that runs or is younger than `pause`, or else begins one.
+    fn round(self: &Arc<Self>, group: Group, pause: Duration) -> watch::Receiver<()> {
+        let mut rounds = self.reports.rounds.lock();
+        if let Some((_, round)) = rounds
+            .get(&group)
+            .filter(|(began, round)| round.has_changed().is_ok() || clock::since(*began) < pause)
+        {
+            return round.clone();
+        }
+        let ((running, round), inspector) = (watch::channel(()), self.clone());
+        tokio::spawn(async move {
+            let (answers, now) = (inspector.clone().ask(group).await, clock::now());
+            inspector
+                .reports
+                .answers
+                .lock()
+                .extend(answers.into_iter().map(|(node, answer)| (node, (now, answer))));
+            drop(running);
+        });
+        rounds.insert(group, (clock::now(), round.clone()));
+        round
+    }
+
+    async fn ask(self: Arc<Self>, group: Group) -> Vec<(String, Result<Answer, String>)> {
+        if group == Group::Own {
+            let name = self.name();
+            let report = spawn_blocking(move || self.report()).await.map_err(|error| error.to_string());
+            return vec![(name, report.map(|report| Answer { report, settings: None }))];
+        }
+        let (cluster, question) =
+            (&self.node.cluster, [QUESTION, &checksum(&self.node.configuration.in_force().agreed)].concat());
+        let answers = cluster
+            .ask_some(&question, |name| cluster.context.is_far(name) == (group == Group::OtherSites))
+            .await;
+        let read = |body: Vec<u8>| {
+            serde_json::from_slice(&body).map_err(|_| "it runs an earlier release".to_owned())
+        };
+        answers
+            .into_iter()
+            .map(|it| (it.node.to_string(), it.result.map_err(|why| why.to_string()).and_then(read)))
+            .collect()
+    }
+
+    /// Answers another node, whose settings have this checksum. It may take a while.
+    pub fn answer(&self, theirs: &[u8]) -> Vec<u8> {
+        let agreed = &self.node.configuration.in_force().agreed;
+        let settings = (checksum(agreed) != theirs).then(|| agreed.clone());
+        serde_json::to_vec(&Answer { report: self.report(), settings }).unwrap_or_default()
+    }
+
+    fn report(&self) -> NodeReport {
+        let (broker, cluster, in_force) =
+            (&self.node.broker, &self.node.cluster, self.node.configuration.in_force());
+        let mut stats = self.stats.look(broker, cluster, cluster.transport.is_ready());
+        let is_plain = |peer: &PeerStats| {
+            peer.state == MemberState::Alive
+                && peer.link != LinkKind::Relayed
+                && peer.lag_ops == 0
+                && peer.oldest_seconds < 1.0
+        };
+        stats.peers.sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
+        stats.peers.truncate(stats.peers.iter().filter(|peer| !is_plain(peer)).count() + BUSIEST);
+        let (blocks, mut sinks) =
+            (&broker.context.blocks, sinks::of_node(&self.node.sinks, broker, &stats.node).sinks);
+        sinks.retain(|sink| !sink.failing.is_empty() || sink.dead_letters > 0);
+        let (usage, budget, share) = (blocks.usage(), blocks.budget(), |used: usize, budget: usize| {
+            used as f64 / budget.max(1) as f64
+        });
+        NodeReport {
+            stats,
+            changes: cluster.sets.status(clock::now()).heads.first().map_or(0, |(_, head)| head.seq),
+            copy: cluster.copy_of(&cluster.sets.me()),
+            sites: sites::of_node(cluster).sites,
+            budget_used: budget
+                .disk
+                .map_or(0.0, |disk| share(usage.disk, disk))
+                .max(share(usage.memory, budget.memory)),
+            unseen_losses: blocks.losses.unseen().messages,
+            dropped: self.recent_drops(),
+            sinks,
+            bridges: self.node.bridges.connected(),
+            revision: in_force.revision.as_ref().map(|revision| revision.id()),
+            faults: [in_force.faults.clone(), self.node.placement.faults()].concat(),
+        }
+    }
+
+    fn assemble(&self) -> OverviewView {
+        let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
+        let mut states: BTreeMap<NodeName, MemberState> =
+            cluster.sets.unheard_members().into_iter().map(|name| (name, MemberState::Dead)).collect();
+        // The members are sorted by incarnation. A live one counts, or else the last.
+        for member in cluster.sets.status(clock::now()).members {
+            let state = states.entry(member.replica.name.clone()).or_insert(MemberState::Dead);
+            *state =
+                if *state < MemberState::Dead { state_of(&member).min(*state) } else { state_of(&member) };
+        }
+        states.retain(|_, state| *state != MemberState::Left);
+        states.insert(cluster.context.name_of_node().clone(), MemberState::Alive);
+        let answers = {
+            let mut answers = self.reports.answers.lock();
+            answers.retain(|_, (at, _)| clock::since(*at) < REPORT_HOLDS);
+            answers.clone()
+        };
+        let (mut nodes, mut settings) = (Vec::new(), Vec::new());
+        for (name, state) in states {
+            let answer = answers
+                .get(name.as_str())
+                .map(|(_, answer)| answer.as_ref())
+                .filter(|_| state < MemberState::Dead);
+            if let Some(Ok(answer)) = answer {
+                settings.push((nodes.len(), answer.settings.as_ref().unwrap_or(&in_force.agreed)));
+            }
+            let (report, silent) = (
+                answer.and_then(Result::ok).map(|it| it.report.clone()),
+                answer.and_then(Result::err).cloned(),
+            );
+            nodes.push(NodeOverview {
+                name: name.to_string(),
+                site: cluster.context.site_of(&name).to_string(),
+                state,
+                report,
+                silent,
+            });
+        }
+        let differences =
+            findings::differences(settings.into_iter().map(|(at, settings)| (&nodes[at], settings)));
+        let mut view = OverviewView {
+            node: self.name(),
+            cluster: cluster.context.name().to_owned(),
+            nodes,
+            differences,
+            ..OverviewView::default()
+        };
+        view.findings = findings::of(&view, &self.node.broker.permissions.revisions());
+        view.summary = findings::summary(&view);
+        view
+    }
+}
+
+fn checksum(settings: &Settings) -> [u8; 4] {
+    crc32fast::hash(format!("{settings:?}").as_bytes()).to_be_bytes()
+}

@@ -1,0 +1,192 @@
+//! One configuration for all nodes: it is checked, spreads, is stored, and ends the same after a split.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use rumormq::codec::packet::Packet;
+use serde_json::{Value, json};
+
+use crate::clients::{connect, publish_numbers};
+use crate::leave::{http, rumormq};
+use crate::processes::netns::Network;
+use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits, start_cluster_with};
+use crate::support::client::{self, Client, Q1, ack, options, publish};
+
+fn directory(name: &str) -> PathBuf {
+    let directory =
+        Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("config-{name}-{}", std::process::id()));
+    std::fs::create_dir_all(&directory).expect("a directory");
+    directory
+}
+
+fn write(directory: &Path, name: &str, content: &str) -> String {
+    std::fs::write(directory.join(name), content).expect("written");
+    directory.join(name).to_string_lossy().into_owned()
+}
+
+fn start(size: usize, directory: &Path) -> Vec<Process> {
+    start_cluster_with(size, |launch| {
+        let data = directory.join(launch.name());
+        launch.flag("--data-dir", &data.to_string_lossy())
+    })
+}
+
+fn overview(node: &Process) -> Value {
+    node.call("GET", "/api/v1/overview", "").1
+}
+
+/// Checks that a client may publish below `open`, and nowhere else.
+#[track_caller]
+fn has_the_rules(node: &Process) {
+    let mut client = Client::connect(node.mqtt_addr(), client::connect("probe"));
+    client.publishes(publish(1, Q1, "open/a", ""));
+    client.sends(Packet::Publish(publish(2, Q1, "closed/a", "")));
+    client.gets("PUBACK 2 0x87");
+}
+
+#[test]
+fn a_configuration_reaches_absent_nodes_and_outlives_a_restart_and_a_backup() {
+    let directory = directory("spread");
+    let mut nodes = start(3, &directory);
+    write(&directory, "rules.acl", "topic open/#\r\n");
+    let file =
+        write(&directory, "all.toml", "[access]\nacl_file = 'rules.acl'\n[limits]\nmax_inflight = 7\n");
+    let (code, said) = rumormq(&["apply", &file, "--dry-run", "--http", &http(&nodes[0])]);
+    assert!(
+        code == Some(0) && said.contains("+topic open/#") && said.contains("nothing has changed"),
+        "{said}"
+    );
+    assert!(rumormq(&["get", "--http", &http(&nodes[1])]).1.contains("nothing has been applied"));
+
+    nodes[2].kill();
+    let (code, said) = rumormq(&["apply", &file, "--by", "ada", "--http", &http(&nodes[0])]);
+    assert!(
+        code == Some(0) && said.contains(&format!("in force on all nodes but {}", nodes[2].name())),
+        "{said}"
+    );
+    has_the_rules(&nodes[1]);
+    nodes[2].restart();
+    has_the_rules(&nodes[2]);
+
+    let backup = directory.join("backup").to_string_lossy().into_owned();
+    assert_eq!(rumormq(&["export", &backup, "--http", &http(&nodes[2])]).0, Some(0));
+    nodes.iter().for_each(Process::terminate);
+    nodes.iter_mut().for_each(|node| assert!(node.wait().success()));
+    nodes[1].restart_with(|launch| launch.flag("--join-grace", "1s"));
+    has_the_rules(&nodes[1]);
+
+    let other = Launch::new("other").start();
+    assert_eq!(rumormq(&["import", "backup", &backup, "--http", &http(&other)]).0, Some(0));
+    has_the_rules(&other);
+    let said = rumormq(&["get", "--http", &http(&other)]).1;
+    assert!(said.contains("by ada from 127.0.0.1") && said.contains("max_inflight = 7"), "{said}");
+}
+
+#[test]
+fn nodes_that_differ_are_named_and_one_that_lacks_a_secret_stops_a_change() {
+    let first = Launch::new("n1").environment("SECRET_OF_SINK", "s").start();
+    let second = Launch::new("n2").flag("--max-inflight", "5").join(first.cluster_addr()).start();
+    await_converged(&[&first, &second]);
+    let said = rumormq(&["status", "--http", &http(&first)]).1;
+    assert!(
+        said.contains("max_inflight differs") && said.contains(&format!("5 on {}", second.name())),
+        "{said}"
+    );
+
+    let apply = |text: &str| first.call("POST", "/api/v1/config", &json!({"text": text}).to_string());
+    let (status, answer) =
+        apply("[[sink]]\nname = 's'\nhttp = 'http://127.0.0.1:1/'\ntoken_env = 'SECRET_OF_SINK'");
+    assert!(
+        status == 400 && answer["error"].to_string().contains(&format!("on {}: ", second.name())),
+        "{answer}"
+    );
+    assert_eq!(first.call("GET", "/api/v1/config", "").1["revision"], Value::Null);
+
+    assert_eq!(apply("[limits]\nmax_inflight = 9").0, 200);
+    assert_eq!(overview(&first)["findings"], json!([]));
+    assert_eq!(second.call("GET", "/api/v1/config", "").1["overridden"], json!(["[limits] max_inflight"]));
+    second.hang_up();
+    second.logs(&["have been read again"]);
+    assert_eq!(overview(&first)["differences"], json!([]));
+}
+
+#[test]
+fn changes_on_both_sides_of_a_split_end_the_same_and_the_loser_is_reported() {
+    let Some(network) = Network::new() else { return };
+    let hosts = [network.host(), network.host()];
+    let http = "127.0.0.1:0".parse().expect("an address");
+    let launch = |host: usize, name| {
+        Launch::within(&hosts[host], name)
+            .cookie("a cookie for a test")
+            .http_addr(http)
+            .flag("--advertise-http", "127.0.0.1:1")
+    };
+    let first = launch(0, "n1").start();
+    let second = launch(1, "n2").join(first.cluster_addr()).start();
+    await_converged(&[&first, &second]);
+    let apply = |node: &Process, by: &str, limit: u16| {
+        let body = json!({"text": format!("[limits]\nmax_inflight = {limit}"), "by": by});
+        assert_eq!(node.call("POST", "/api/v1/config", &body.to_string()).0, 200);
+    };
+    apply(&first, "before", 1);
+    hosts[1].isolate();
+    awaits("the split is noticed", PATIENCE, || overview(&first)["summary"].to_string().contains("split"));
+    apply(&first, "early", 2);
+    apply(&second, "late", 3);
+    hosts[1].heal();
+    for node in [&first, &second] {
+        awaits("the loser is reported", 3 * PATIENCE, || {
+            overview(node)["summary"].to_string().contains("by early")
+        });
+        let config = node.call("GET", "/api/v1/config", "").1;
+        assert_eq!(
+            (&config["revision"]["text"], &config["lost"][0]["text"]),
+            (&json!("[limits]\nmax_inflight = 3"), &json!("[limits]\nmax_inflight = 2"))
+        );
+    }
+    apply(&first, "after", 3);
+    assert_eq!(second.metric("config_lost_revisions", &[]), 0.0);
+}
+
+#[test]
+fn a_bridge_of_the_cluster_moves_with_its_messages_when_its_node_is_lost() {
+    let directory = directory("bridge");
+    let mut nodes = start(3, &directory);
+    let mut far = Launch::new("far")
+        .flag("--cluster-name", "far")
+        .flag("--data-dir", &directory.join("far").to_string_lossy())
+        .start();
+    let mut reader = Client::connect(far.mqtt_addr(), client::lasting("reader", 600));
+    reader.subscribes(&[("up/#", options(Q1))], "0x01");
+    reader.disconnects();
+    far.terminate();
+    far.wait();
+    let text = format!(
+        "[[bridge]]\nname = 'b'\naddress = '{}'\ntopics = [{{filter = 'up/#', direction = 'out', qos = 1}}]",
+        far.mqtt_addr()
+    );
+    assert_eq!(nodes[0].call("POST", "/api/v1/config", &json!({"text": text}).to_string()).0, 200);
+    let mut publisher = connect(&nodes[1], "p");
+    publish_numbers(&mut publisher, "up/n", Q1, 0..100, 10);
+    nodes[0].kill();
+    publish_numbers(&mut publisher, "up/n", Q1, 100..200, 10);
+    far.restart();
+
+    let runs = |node: &Process| node.page("/metrics").contains("rumormq_bridge_up{bridge=\"b\"} 1");
+    awaits("another node runs the bridge", Duration::from_secs(40), || runs(&nodes[1]) || runs(&nodes[2]));
+    nodes[0].restart();
+    publish_numbers(&mut publisher, "up/n", Q1, 200..300, 10);
+    let (mut reader, mut arrived) =
+        (Client::connect(far.mqtt_addr(), client::lasting("reader", 600)), BTreeSet::new());
+    while arrived.len() < 300 {
+        let frame = reader.frame().expect("a message");
+        let Packet::Publish(message) = frame.packet() else { continue };
+        assert!(arrived.insert(message.payload.to_vec()), "each arrives once");
+        reader.sends(Packet::PubAck(ack(message.packet_id.expect("QoS 1").get())));
+    }
+    assert_eq!(nodes.iter().filter(|node| runs(node)).count(), 1);
+
+    assert_eq!(nodes[0].call("POST", "/api/v1/config", r#"{"text": ""}"#).0, 200);
+    awaits("its route is gone", PATIENCE, || nodes[0].matches("up/n").is_empty());
+}
