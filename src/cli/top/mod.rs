@@ -18,7 +18,7 @@ use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers
 use super::client::{AskedNode, parse};
 use super::failure::Failure;
 use super::run::{StopSignals, runtime_with};
-use crate::admin::view::StatsView;
+use crate::admin::view::{OverviewView, StatsView};
 use model::{Key, Model};
 
 /// Arguments of `rumormq top`.
@@ -36,7 +36,8 @@ const KEYS_EVERY: Duration = Duration::from_millis(100);
 /// Least and greatest number of seconds between two requests.
 const INTERVALS: std::ops::RangeInclusive<f64> = 0.1..=3600.0;
 
-type Answer = Result<StatsView, Failure>;
+/// A node of release a0e3e2a has no overview.
+type Answer = Result<(StatsView, Option<OverviewView>), Failure>;
 
 impl Top {
     pub(super) fn execute(self) -> Result<(), Failure> {
@@ -69,7 +70,8 @@ fn ask(target: AskedNode, interval: Duration) -> Receiver<Answer> {
         loop {
             let begun = Instant::now();
             let answer = target.ask("/api/v1/stats", &[("scope", "cluster")]).and_then(|body| parse(&body));
-            if answers.send(answer).is_err() {
+            let overview = || parse(&target.ask("/api/v1/overview", &[("wait_ms", "300")]).ok()?).ok();
+            if answers.send(answer.map(|stats| (stats, overview()))).is_err() {
                 return;
             }
             thread::sleep(interval.saturating_sub(begun.elapsed()));
@@ -101,7 +103,10 @@ fn run(
         let now = Instant::now();
         for answer in answers.try_iter() {
             match answer {
-                Ok(stats) => model.handle_stats(stats),
+                Ok((stats, overview)) => {
+                    model.handle_stats(stats);
+                    model.overview = overview;
+                }
                 Err(failure) => model.handle_failure(failure.to_string(), now),
             }
         }

@@ -78,6 +78,7 @@ pub(super) struct Model {
     pub(super) column: usize,
     /// The last answer.
     pub(super) stats: Option<StatsView>,
+    pub(super) overview: Option<crate::admin::view::OverviewView>,
     pub(super) outage: Option<Outage>,
     /// Messages that all nodes delivered in a second, the oldest first.
     pub(super) history: VecDeque<u64>,
@@ -94,6 +95,7 @@ impl Model {
             row: 0,
             column: 0,
             stats: None,
+            overview: None,
             outage: None,
             history: VecDeque::new(),
             rates: BTreeMap::new(),
@@ -214,9 +216,12 @@ impl Model {
         Some((worst, seen.iter().filter(|state| **state == worst).count(), seen.len()))
     }
 
-    /// Returns whether every node that has answered has applied everything it knows of.
+    /// Returns whether all nodes have answered, reach each other, and have applied everything they know of.
     pub(super) fn is_converged(&self) -> bool {
-        self.stats.as_ref().is_some_and(|stats| stats.nodes.iter().all(|node| node.converged))
+        let is_whole = |node: &NodeStats| {
+            node.converged && node.peers.iter().all(|peer| peer.state != MemberState::Dead)
+        };
+        self.stats.as_ref().is_some_and(|stats| stats.missing.is_empty() && stats.nodes.iter().all(is_whole))
     }
 }
 

@@ -10,8 +10,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Cell, Paragraph, Row, Sparkline, Table};
 
 use super::model::{Model, Pane};
+use crate::admin::view::Finding;
 use crate::admin::view::{LinkKind, MemberState};
 use crate::cli::remote::ask::state_name;
+use crate::cli::table::printable;
 
 const GOOD: Style = Style::new().fg(Color::Green);
 const DOUBTFUL: Style = Style::new().fg(Color::Yellow);
@@ -21,14 +23,17 @@ const HEADING: Style = Style::new().add_modifier(Modifier::BOLD);
 
 /// Draws the screen, and corrects the position if there is less to see.
 pub(super) fn draw(frame: &mut Frame<'_>, model: &mut Model, now: Instant) {
+    let findings = findings(model);
     let areas = Layout::vertical([
         Constraint::Length(1),
+        Constraint::Length(findings.len() as u16),
         Constraint::Length(1),
         Constraint::Length(1),
         Constraint::Fill(1),
         Constraint::Length(1),
     ]);
-    let [title, health, panes, body, keys] = areas.areas(frame.area());
+    let [title, verdict, health, panes, body, keys] = areas.areas(frame.area());
+    frame.render_widget(Paragraph::new(findings), verdict);
     frame.render_widget(
         Line::from(vec![
             Span::styled("RumorMQ", HEADING),
@@ -51,6 +56,23 @@ pub(super) fn draw(frame: &mut Frame<'_>, model: &mut Model, now: Instant) {
     }
 }
 
+/// Returns the sentence of the console with its advice, and the next findings.
+fn findings(model: &Model) -> Vec<Line<'static>> {
+    let Some(overview) = model.overview.as_ref().filter(|_| model.outage.is_none()) else {
+        return Vec::new();
+    };
+    let Some((worst, others)) = overview.findings.split_first() else {
+        return vec![Line::styled(printable(&overview.summary), GOOD)];
+    };
+    let fact = |finding: &Finding| {
+        Line::styled(printable(&finding.text), if finding.critical { BAD } else { DOUBTFUL })
+    };
+    [fact(worst), Line::raw(printable(&worst.advice))]
+        .into_iter()
+        .chain(others.iter().take(2).map(fact))
+        .collect()
+}
+
 fn summary(model: &Model, now: Instant) -> Line<'static> {
     if let Some(outage) = &model.outage {
         let secs = now.saturating_duration_since(outage.since).as_secs();
@@ -64,8 +86,7 @@ fn summary(model: &Model, now: Instant) -> Line<'static> {
     let missing = stats.map_or(0, |stats| stats.missing.len());
     let diverged: u64 = stats.iter().flat_map(|stats| &stats.nodes).map(|node| node.divergence_total).sum();
     let (word, style) = match (model.is_converged(), missing) {
-        (true, 0) => ("converged".to_owned(), GOOD),
-        (true, missing) => (format!("converged, {missing} without answer"), DOUBTFUL),
+        (true, _) => ("converged".to_owned(), GOOD),
         (false, 0) => ("not converged".to_owned(), DOUBTFUL),
         (false, missing) => (format!("not converged, {missing} without answer"), BAD),
     };
