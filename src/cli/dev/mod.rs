@@ -6,6 +6,7 @@ mod data;
 mod lines;
 mod owner;
 mod ports;
+mod traffic;
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -37,9 +38,12 @@ pub(super) struct Dev {
     /// Number of sites, each with that many nodes and with a line of 150 ms to the others
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=8))]
     sites: u16,
-    /// MQTT port of the first node; the others follow, with cluster ports 6000 above and HTTP ports 16200 above
+    /// MQTT port of the first node; the others follow, with cluster ports 6000 above, WebSocket ports 6200 above and HTTP ports 16200 above
     #[arg(long, value_name = "PORT", default_value_t = 1883, value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_BASE)))]
     base_port: u16,
+    /// Connect some sensors and subscribers to each node, so that there is something to see
+    #[arg(long)]
+    traffic: bool,
 }
 
 /// Longest time for a node to start. It waits at most `join_grace` for its peers.
@@ -94,6 +98,7 @@ impl Dev {
         for index in 0..self.nodes {
             nodes.start(index, &cables).await?;
         }
+        let _traffic = self.traffic.then(|| traffic::start(ports, self.nodes));
         let mut lines = console::lines();
         self.print_how_to_use(ports, lines.is_some());
         loop {
@@ -165,13 +170,13 @@ impl Dev {
         let mut text = String::from("\nThe cluster is up:\n");
         for index in 0..self.nodes {
             let (mqtt, http) = (ports.mqtt(index), ports.http(index));
-            text += &format!("  {}  mqtt {mqtt}  status page http://{http}/\n", name(index));
+            text += &format!("  {}  mqtt {mqtt}  console http://{http}/\n", name(index));
         }
         text += &format!(
             "\nSubscribe on one node, publish on another:\n  \
              mosquitto_sub -h 127.0.0.1 -p {} -q 1 -t 'hello/#' -v\n  \
              mosquitto_pub -h 127.0.0.1 -p {} -q 1 -t hello/world -m hi\n\
-             See how it is, beside the status page:\n  \
+             See how it is, beside the console:\n  \
              {command} status --http {http}\n  \
              {command} top --http {http}\n",
             ports.mqtt(last).port(),
@@ -278,6 +283,7 @@ fn spawn(
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["run", "--until-stdin-ends", "--node", name]);
     command.arg(format!("--mqtt={}", ports.mqtt(index)));
+    command.arg(format!("--ws={}", ports.websocket(index)));
     command.arg(format!("--cluster={}", ports.cluster(index)));
     command.arg(format!("--http={}", ports.http(index)));
     command.arg(format!("--advertise-cluster={}", cables.plug(index)));

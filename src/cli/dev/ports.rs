@@ -11,6 +11,7 @@ pub(super) struct Ports {
 
 impl Ports {
     const CLUSTER: u16 = 6000;
+    const WEBSOCKET: u16 = 6200;
     const HTTP: u16 = 16_200;
     /// Most nodes in a development cluster.
     pub(super) const MAX_NODES: u16 = 50;
@@ -28,6 +29,12 @@ impl Ports {
 
     pub(super) fn cluster(self, index: u16) -> SocketAddr {
         loopback(self.base + Ports::CLUSTER + index)
+    }
+
+    /// Returns the usual address, or port 0 if that is in use. The node prints the one that it gets.
+    pub(super) fn websocket(self, index: u16) -> SocketAddr {
+        let usual = loopback(self.base + Ports::WEBSOCKET + index);
+        if TcpListener::bind(usual).is_ok() { usual } else { loopback(0) }
     }
 
     pub(super) fn http(self, index: u16) -> SocketAddr {
