@@ -24,7 +24,7 @@ struct RunningBridge {
 
 impl CommonBridges {
     pub(super) fn new(node: &Node) -> CommonBridges {
-        let node = Node { name: format!("cluster-{}", node.cluster), is_common: true, ..node.clone() };
+        let node = Node { name: owner(&node.cluster), is_common: true, ..node.clone() };
         CommonBridges { node, running: BTreeMap::new() }
     }
 
@@ -88,4 +88,9 @@ impl CommonBridges {
             }
         }
     }
+}
+
+/// Returns the text that the identifiers of these bridges have in place of a node's name.
+pub(super) fn owner(cluster: &str) -> String {
+    format!("cluster-{cluster}")
 }

@@ -40,8 +40,8 @@ pub use common::CommonBridges;
 pub use config::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use remote::RemoteError;
 
-use crate::broker::Broker;
-use crate::machine::spawn_blocking;
+use crate::broker::{BRIDGE_CLIENTS, Broker};
+use crate::machine::{clock, spawn_blocking};
 use crate::store::DataDir;
 
 /// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
@@ -76,7 +76,7 @@ struct Node {
 }
 
 /// Tells which bridges run on a node.
-pub struct BridgeStates(IntGaugeVec);
+pub struct BridgeStates(Node);
 
 #[derive(Clone)]
 struct Metrics {
@@ -97,13 +97,13 @@ impl Bridges {
         cluster: &str,
     ) -> Result<(Bridges, CommonBridges, BridgeStates), RemoteError> {
         let metrics = Metrics::new(&broker.context.metrics.registry);
-        let (name, cluster, states) = (name.to_owned(), cluster.to_owned(), BridgeStates(metrics.up.clone()));
+        let (name, cluster) = (name.to_owned(), cluster.to_owned());
         let node = Node { broker: broker.clone(), name, cluster, is_common: false, metrics };
         let prepare = |config: &BridgeConfig| run::Bridge::new(config.clone(), node.clone());
         let (mut bridges, common) = (Bridges::default(), CommonBridges::new(&node));
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
-        bridges.node = Some(node);
-        Ok((bridges, common, states))
+        bridges.node = Some(node.clone());
+        Ok((bridges, common, BridgeStates(node)))
     }
 
     /// Lets the bridges keep their files in the node's data directory, if it has one.
@@ -165,15 +165,20 @@ pub fn check(config: &BridgeConfig) -> Result<(), RemoteError> {
 }
 
 impl BridgeStates {
-    /// Returns the bridges that have tried to connect, and whether each is connected.
-    pub fn connected(&self) -> BTreeMap<String, bool> {
-        let families = self.0.collect();
-        let gauges = families.iter().flat_map(|family| family.get_metric());
-        gauges
-            .filter_map(|it| {
-                Some((it.get_label().first()?.value().to_owned(), it.get_gauge().get_value() > 0.0))
-            })
-            .collect()
+    /// Returns the bridges that have tried to connect, and whether each is connected and has no message older than `late`.
+    pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
+        let is_late = |bridge: &str, owner: &str| {
+            let session = self.0.broker.sessions.client(&format!("{BRIDGE_CLIENTS}{bridge}/{owner}"));
+            session
+                .and_then(|it| it.lock().session.oldest()?.taken_at)
+                .is_some_and(|at| clock::since(at) > late)
+        };
+        let state = |gauge: &prometheus::proto::Metric| {
+            let bridge = gauge.get_label().first()?.value();
+            let is_behind = is_late(bridge, &self.0.name) || is_late(bridge, &common::owner(&self.0.cluster));
+            Some((bridge.to_owned(), gauge.get_gauge().get_value() > 0.0 && !is_behind))
+        };
+        self.0.metrics.up.collect().iter().flat_map(|family| family.get_metric()).filter_map(state).collect()
     }
 }
 

@@ -30,8 +30,9 @@ impl CommonConfig {
         let (mut common, mut mistakes, mut rest) = (CommonConfig::default(), Vec::new(), text.to_owned());
         let table = DeTable::parse(text).map(|table| table.into_inner()).unwrap_or_default();
         if let Some((span, value)) = access_entry(&table, "acl") {
-            // Blanks keep the other entries in their lines.
-            rest.replace_range(span.clone(), &text[span].replace(|it| it != '\n', " "));
+            // An empty setting takes its place, and keeps the other entries in their lines.
+            let line_ends = "\n".repeat(text[span.clone()].matches('\n').count());
+            rest.replace_range(span, &format!("acl_file = ''{line_ends}"));
             let acl = value.ok_or_else(|| "a text is expected".to_owned());
             let acl = acl.and_then(|acl| Acl::parse(acl).map_err(|error| error.to_string()));
             let acl = acl.inspect_err(|error| mistakes.push(format!("{name}: [access] acl: {error}")));
@@ -43,6 +44,7 @@ impl CommonConfig {
         for setting in SETTINGS {
             let Some((origin, value)) = file.value(setting) else { continue };
             let set = match setting.name {
+                "acl_file" if value.is_empty() => continue,
                 "acl_file" => Err(NOT_INCLUDED.to_owned()),
                 _ if setting.is_common() => setting.set(&mut common.values, &value),
                 _ => Err("it is set on each node, and not for the cluster: leave it out".to_owned()),
@@ -149,7 +151,10 @@ fn sinks_with_secrets<'a>(table: &'a DeTable<'_>) -> impl Iterator<Item = &'a st
     let has_secret = |(key, value): (&str, &Element<'_>)| match value.get_ref() {
         DeValue::String(url) if ["http", "influxdb", "postgres"].contains(&key) => {
             let authority = url.split('/').nth(2).and_then(|authority| authority.rsplit_once('@'));
-            authority.is_some_and(|(user, _)| user.contains(':')) || url.contains("password=")
+            authority.is_some_and(|(user, _)| user.contains(':'))
+                || ["password=", "token=", "secret=", "key="]
+                    .iter()
+                    .any(|name| url.to_ascii_lowercase().contains(name))
         }
         DeValue::Table(headers) => {
             headers.keys().map(|name| name.get_ref().to_ascii_lowercase()).any(|name| {
@@ -177,8 +182,7 @@ mod tests {
 
     #[test]
     fn the_cluster_beats_the_node_setting_by_setting() {
-        let (common, mistakes) =
-            CommonConfig::parse("c", "[limits]\nmax_bans = 5\n[access]\nacl = 'topic a'");
+        let (common, mistakes) = CommonConfig::parse("c", "access.acl = 'topic a'\n[limits]\nmax_bans = 5");
         assert_eq!(mistakes, [""; 0]);
         let mut own = Config::default();
         (own.limits.max_bans, own.limits.max_users) = (6, 7);

@@ -270,7 +270,15 @@ impl Node {
         let is_prompt = config.fsync == Fsync::Always;
         broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
         let scope = if config.session_copies > 1 { CopyScope::Sessions } else { CopyScope::Wills };
-        let saver = Saver::start(directory, scope, budget::of(&config), broker.clone(), cluster.clone());
+        let configuration = Configuration::new(config.clone(), authentication, broker.clone());
+        let saver = Saver::start(
+            directory,
+            scope,
+            budget::of(&config),
+            broker.clone(),
+            cluster.clone(),
+            configuration.clone(),
+        );
         let saver = Some(saver.await?);
         let (bridges, common_bridges, bridge_states) =
             Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
@@ -278,8 +286,7 @@ impl Node {
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
         let departure = Arc::new(NodeExit::new(plan));
         let (sinks, serving) = Sinks::new(broker.clone(), cluster.clone());
-        let configuration = Configuration::new(config.clone(), authentication, broker.clone(), sinks.clone());
-        configuration.catch_up().await;
+        configuration.start_sinks(sinks.clone());
         let placement = BridgePlacement::new(configuration.clone(), cluster.clone(), common_bridges);
         let inspector = Inspector::new(Inspected {
             broker: broker.clone(),
@@ -319,6 +326,7 @@ impl Node {
         let identity_writer =
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
         cluster.transport.ready().await?;
+        configuration.catch_up().await;
         cluster.await_return().await;
         broker.permissions.apply_users();
         configuration.catch_up().await;

@@ -10,6 +10,7 @@ use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use super::budget::with_disk;
+use super::configuration::Configuration;
 use super::disk::DiskWriter;
 use crate::backlog::{Budget, LossReason};
 use crate::broker::write_blocks;
@@ -68,6 +69,7 @@ impl Saver {
         budget: Budget,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
+        configuration: Arc<Configuration>,
     ) -> Result<Saver, StoreError> {
         let fsync = directory.as_ref().map(|directory| directory.fsync);
         let disk = match directory {
@@ -75,7 +77,7 @@ impl Saver {
                 if StateFile::exists(&directory.dir) {
                     cluster.copies.note_restored();
                 }
-                Some(load(directory, budget, broker.clone()).await?)
+                Some(load(directory, budget, broker.clone(), configuration).await?)
             }
             None => {
                 broker.context.blocks.set_budget(Budget { disk: None, ..budget });
@@ -141,14 +143,19 @@ impl Saver {
     }
 }
 
-async fn load(directory: Directory, budget: Budget, broker: Arc<Broker>) -> Result<DiskWriter, StoreError> {
+async fn load(
+    directory: Directory,
+    budget: Budget,
+    broker: Arc<Broker>,
+    configuration: Arc<Configuration>,
+) -> Result<DiskWriter, StoreError> {
     let Directory { dir, fsync, errors } = directory;
     let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
     let to = broker.clone();
     let state = blocking(move || {
         let state = Arc::new(StateFile::open(dir, sync)?);
         to.context.blocks.set_budget(with_disk(budget, &state));
-        let restored = to.restore(&state)?;
+        let restored = to.restore(&state, || configuration.update(None))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
             to.context.blocks.losses.note(LossReason::Damage, "the data directory", 1);

@@ -84,6 +84,33 @@ fn a_configuration_reaches_absent_nodes_and_outlives_a_restart_and_a_backup() {
 }
 
 #[test]
+fn a_restart_keeps_what_only_the_rules_of_the_cluster_allow() {
+    let directory = directory("restart");
+    let launch = Launch::new("n1").flag("--data-dir", &directory.join("data").to_string_lossy());
+    let mut node = launch
+        .flag("--acl-file", &write(&directory, "own.acl", "topic other\n"))
+        .flag("--refuse-wide-subscriptions", "true")
+        .start();
+    assert_eq!(node.call("POST", "/api/v1/config", r#"{"text": "[access]\nacl = 'topic open/#'"}"#).0, 200);
+    let mut reader = Client::connect(node.mqtt_addr(), client::lasting("reader", 600));
+    reader.subscribes(&[("open/#", options(Q1))], "0x01");
+    reader.disconnects();
+    publish_numbers(&mut connect(&node, "p"), "open/a", Q1, 0..3, 1);
+    node.terminate();
+    node.wait();
+    node.restart();
+    let kept = node.call("GET", "/api/v1/clients/reader", "").1;
+    assert_eq!((&kept["subscriptions"], &kept["queued"]), (&json!(1), &json!(3)));
+}
+
+#[test]
+fn a_node_that_has_never_reached_its_cluster_says_so_and_replaces_nothing() {
+    let node = Launch::new("n1").join(crate::processes::free_address()).flag("--join-grace", "1s").start();
+    assert!(rumormq(&["status", "--http", &http(&node)]).1.contains("never reached"));
+    assert_eq!(node.call("POST", "/api/v1/config", r#"{"text": "[limits]"}"#).0, 400);
+}
+
+#[test]
 fn nodes_that_differ_are_named_and_one_that_lacks_a_secret_stops_a_change() {
     let first = Launch::new("n1").environment("SECRET_OF_SINK", "s").start();
     let second = Launch::new("n2").flag("--max-inflight", "5").join(first.cluster_addr()).start();
@@ -131,7 +158,9 @@ fn changes_on_both_sides_of_a_split_end_the_same_and_the_loser_is_reported() {
     };
     apply(&first, "before", 1);
     hosts[1].isolate();
-    awaits("the split is noticed", PATIENCE, || overview(&first)["summary"].to_string().contains("split"));
+    awaits("the split is noticed", PATIENCE, || {
+        overview(&first)["summary"].to_string().contains("beyond a cut")
+    });
     apply(&first, "early", 2);
     apply(&second, "late", 3);
     hosts[1].heal();

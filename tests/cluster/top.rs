@@ -143,7 +143,7 @@ fn top_shows_the_cluster_and_its_changes() {
     top.types("1");
 
     nodes[2].kill();
-    top.await_words(&["The cluster is split", "3 nodes, not converged, 1 without answer", "dead"]);
+    top.await_words(&["cannot be reached", "3 nodes, not converged, 1 without answer", "dead"]);
     let Some(asked) = nodes.first_mut() else { return };
     asked.kill();
     top.await_words(&["no answer for", &names[1]]);

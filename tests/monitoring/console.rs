@@ -55,19 +55,19 @@ impl Browser {
         ));
     }
 
-    /// Waits until the sentence and the picture are those of the API, and the sentence begins with these words.
+    /// Waits until the sentence and the picture are those of the API, and the sentence has these words.
     #[track_caller]
-    fn agrees_with(&mut self, node: &Process, beginning: &str) {
+    fn agrees_with(&mut self, node: &Process, words: &str) {
         const SHOWN: &str = "[document.querySelector('h1').textContent, Object.fromEntries(\
             [...document.querySelectorAll('.node')].map(it => [it.dataset.name, it.dataset.state]))]";
-        processes::awaits(beginning, PATIENCE, || {
+        processes::awaits(words, PATIENCE, || {
             let view = node.call("GET", "/api/v1/overview", "").1;
             let states = view["nodes"]
                 .as_array()
                 .into_iter()
                 .flatten()
                 .filter_map(|it| Some((it["name"].as_str()?, it["state"].clone())));
-            view["summary"].as_str().is_some_and(|it| it.starts_with(beginning))
+            view["summary"].as_str().is_some_and(|it| it.contains(words))
                 && self.evaluate(SHOWN) == json!([view["summary"], states.collect::<Value>()])
         });
     }
@@ -127,7 +127,7 @@ fn follow_a_cut(name: &str, sites: [&str; 3], during: impl FnOnce(&mut Browser))
     browser.agrees_with(&nodes[0], "All is well: 3 nodes");
 
     hosts[2].isolate();
-    browser.agrees_with(&nodes[0], "The cluster is split");
+    browser.agrees_with(&nodes[0], "cannot be reached");
     let mut publisher = nodes[0].beside(|| Client::connect(nodes[0].mqtt_addr(), connect("publisher")));
     (1..=5).for_each(|id| publisher.publishes(publish(id, Q1, "kept/x", "for later")));
     browser.awaits("document.querySelector('.island.away')?.textContent.includes('5 messages wait')");
@@ -152,7 +152,7 @@ fn the_console_follows_a_cut_and_finds_a_client_beyond_it() {
 
 #[test]
 fn the_console_follows_a_cut_between_two_sites() {
-    follow_a_cut("sites", ["land", "land", "ship"], |browser| browser.shows("site ship cannot be reached"));
+    follow_a_cut("sites", ["land", "land", "ship"], |browser| browser.shows("Site ship cannot be reached"));
 }
 
 #[test]

@@ -19,6 +19,8 @@ pub struct OverviewView {
     pub summary: String,
     /// All that needs attention, the worst first.
     pub findings: Vec<Finding>,
+    /// Whether the node was told to join a cluster, and has never reached it.
+    pub stranded: bool,
     /// The members that have not left, by name.
     pub nodes: Vec<NodeOverview>,
     /// The settings that should be the same on the nodes of a site, and are not.
@@ -75,7 +77,7 @@ pub struct NodeReport {
     pub dropped: BTreeMap<String, u64>,
     /// Its sinks that fail, or have dead letters.
     pub sinks: Vec<SinkView>,
-    /// The bridges that run on it, and whether each is connected.
+    /// The bridges that run on it, and whether each is connected and has no message that is more than 5 s late.
     pub bridges: BTreeMap<String, bool>,
     /// The revision of the cluster's configuration that is in force on it.
     pub revision: Option<String>,

@@ -44,14 +44,17 @@ type Messages = BTreeMap<u64, QueuedMessage>;
 
 impl Broker {
     /// Restores the state that an earlier start has left, and notes changes from then on. Call this after
-    /// [`Broker::join`] and before the node communicates with others.
+    /// [`Broker::join`] and before the node communicates with others. `configure` is called as soon as the cluster's
+    /// configuration is back, because its rules and limits decide what is kept of the rest.
     ///
     /// # Errors
     /// The file cannot be read.
-    pub fn restore(&self, state: &Arc<StateFile>) -> Result<Restored, StoreError> {
+    pub fn restore(&self, state: &Arc<StateFile>, configure: impl FnOnce()) -> Result<Restored, StoreError> {
         self.context.blocks.restore(state);
         let (clocks, mut restored) = (Clocks::read(), Restored::default());
-        self.restore_replicated(state, &mut restored, clocks)?;
+        self.restore_access(state, &mut restored, clocks)?;
+        configure();
+        self.storage.restore_retained(state, &mut restored, clocks.now)?;
         for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayed| {
             let message = saved.message.into_message(clocks)?;
             self.delayed.restore(read_number(number)?, clocks.to_instant(saved.due_ms), message);
@@ -70,13 +73,12 @@ impl Broker {
         Ok(restored)
     }
 
-    fn restore_replicated(
+    fn restore_access(
         &self,
         state: &StateFile,
         restored: &mut Restored,
         clocks: Clocks,
     ) -> Result<(), StoreError> {
-        self.storage.restore_retained(state, restored, clocks.now)?;
         let access = entries(state, ACCESS, &mut restored.unreadable)?;
         if let Some(cluster) = self.context.cluster.get() {
             cluster.restore_access(access.iter().map(borrow), clocks.now);

@@ -236,6 +236,15 @@ impl ClusterTransport {
         std::future::pending().await
     }
 
+    /// Returns whether the node was told to join a cluster, and knows no member of it.
+    pub fn is_stranded(&self) -> bool {
+        let knows_none = || {
+            self.context.peers.all().is_empty()
+                && self.recent_members(crate::machine::clock::now()).is_empty()
+        };
+        !self.context.config.seeds.is_empty() && !self.dialer.is_alone() && knows_none()
+    }
+
     /// Warns if the node has found none of its seeds. It would otherwise seem to be fine.
     fn warn_of_seeds(&self) {
         if self.context.has_links() || !self.context.peers.far_nodes().is_empty() {

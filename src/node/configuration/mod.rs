@@ -6,7 +6,7 @@ mod bridges;
 mod reload;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -16,7 +16,7 @@ pub(super) use bridges::BridgePlacement;
 use super::authentication::AuthenticationServices;
 use super::{listeners, preflight};
 use crate::broker::{Broker, Revision};
-use crate::config::{CommonConfig, Config};
+use crate::config::{CommonConfig, Config, ConfigError, Origin};
 use crate::machine::spawn_blocking;
 use crate::sink::Sinks;
 
@@ -26,7 +26,8 @@ const COMMON: &str = "the cluster's configuration";
 /// Puts configurations into force.
 pub(super) struct Configuration {
     broker: Arc<Broker>,
-    sinks: Arc<Sinks>,
+    /// They start when their backlogs are restored.
+    sinks: OnceLock<Arc<Sinks>>,
     /// Held while a configuration is put into force. Taken before any other lock.
     authentication: Mutex<AuthenticationServices>,
     in_force: watch::Sender<Arc<InForce>>,
@@ -54,8 +55,11 @@ impl InForce {
         let config = common.over(&own);
         if revision.is_some() {
             let whole = Config { bridge: [&own.bridge, common.bridges()].concat(), ..config.clone() };
-            faults.extend(whole.validate().err().map(|error| error.to_string()));
-            faults.extend(preflight::check_sinks(&config).err().map(|error| error.to_string()));
+            let errors = whole.validate().err().into_iter().chain(preflight::check_sinks(&config).err());
+            faults.extend(errors.map(|error| match error {
+                ConfigError::Value { origin: Origin::Field("rule" | "sink" | "bridge"), reason } => reason,
+                error => error.to_string(),
+            }));
         }
         InForce { agreed: config.agreed_values(), own, revision, common, config, faults }
     }
@@ -67,11 +71,20 @@ impl Configuration {
         own: Config,
         authentication: AuthenticationServices,
         broker: Arc<Broker>,
-        sinks: Arc<Sinks>,
     ) -> Arc<Configuration> {
-        sinks.replace(&own.rule, &own.sink);
         let in_force = watch::Sender::new(Arc::new(InForce::of(own, None)));
-        Arc::new(Configuration { broker, sinks, authentication: Mutex::new(authentication), in_force })
+        Arc::new(Configuration {
+            broker,
+            sinks: OnceLock::new(),
+            authentication: Mutex::new(authentication),
+            in_force,
+        })
+    }
+
+    /// Gives the rules and the sinks their configuration, from now on. Call this before any change can come.
+    pub fn start_sinks(&self, sinks: Arc<Sinks>) {
+        let config = &self.in_force().config;
+        self.sinks.get_or_init(|| sinks).replace(&config.rule, &config.sink);
     }
 
     pub fn in_force(&self) -> Arc<InForce> {
@@ -106,7 +119,7 @@ impl Configuration {
         let next = Arc::new(InForce::of(own.unwrap_or_else(|| former.own.clone()), revision));
         next.log();
         let config = &next.config;
-        self.sinks.replace(&config.rule, &config.sink);
+        self.sinks.get().inspect(|sinks| sinks.replace(&config.rule, &config.sink));
         self.broker.context.replace_limits(config.limits.clone());
         self.broker.context.replace_listener_limits(listeners::limits(config));
         let former_access = services.access(&former.config);

@@ -11,7 +11,7 @@ use crate::broker::Revision;
 /// The drops that clients and access rules ask for: QoS 0 for a client that is away, expiry, and denial.
 const INTENDED_DROPS: [&str; 3] = ["offline", "expired", "denied"];
 /// The age from which routes or messages between live nodes are late, in seconds.
-const LATE: f64 = 5.0;
+pub(super) const LATE: f64 = 5.0;
 /// The most names in a sentence.
 const NAMES_MAX: usize = 3;
 
@@ -80,24 +80,28 @@ impl<'a> Findings<'a> {
     }
 
     fn members(&mut self) {
+        if self.view.stranded {
+            let advice = "Until then it lacks the cluster's access rules, users and bans: start the other nodes, or correct --join.";
+            self.add(
+                true,
+                "config",
+                "This node has never reached the cluster that it is to join.".to_owned(),
+                advice,
+            );
+        }
         let nodes = &self.view.nodes;
         let with = |state| nodes.iter().filter(move |node| node.state == state);
         let is_gone =
             |site: &str| nodes.iter().all(|node| node.site != site || node.state >= MemberState::Dead);
         let sites: BTreeSet<String> = with(MemberState::Dead)
             .filter(|node| is_gone(&node.site))
-            .map(|node| format!("site {}", node.site))
+            .map(|node| format!("Site {}", node.site))
             .collect();
         let singles = with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(|node| &*node.name);
         if let Some(away) = names(sites.iter().map(String::as_str).chain(singles)) {
             let advice = "Messages for the other side wait, and are delivered when it is back: check the machines and the network. \
                           If a node is gone for good, say `rumormq forget NODE`.";
-            self.add(
-                true,
-                "members",
-                format!("The cluster is split: {away} cannot be reached from here."),
-                advice,
-            );
+            self.add(true, "members", format!("{away} cannot be reached: down, or beyond a cut."), advice);
         }
         if let Some(stopped) = names(with(MemberState::Stopped).map(|node| &*node.name)) {
             self.add(
@@ -237,7 +241,7 @@ impl<'a> Findings<'a> {
             if let Some(error) =
                 parts().filter(|sink| !sink.failing.is_empty()).find_map(|sink| sink.last_error.as_ref())
             {
-                let advice = format!("They are written when its target is back: {}", error.text);
+                let advice = format!("They are written when this is mended: {}", error.text);
                 self.add(
                     false,
                     "sinks",
@@ -256,8 +260,16 @@ impl<'a> Findings<'a> {
         }
         for report in self.reports() {
             for (bridge, _) in report.bridges.iter().filter(|(_, is_up)| !**is_up) {
-                let advice = format!("Its messages wait. The log of {} has the reason.", report.stats.node);
-                self.add(false, "bridges", format!("The bridge {bridge} is not connected."), &advice);
+                let advice = format!(
+                    "Its messages wait: check the other broker, and the log of {}.",
+                    report.stats.node
+                );
+                self.add(
+                    false,
+                    "bridges",
+                    format!("The bridge {bridge} is not connected, or is behind."),
+                    &advice,
+                );
             }
         }
     }
@@ -345,7 +357,7 @@ mod tests {
         assert_eq!(sentence(vec![dropping()]), "Dropped on a in the last hour: 32,000 messages.");
         assert_eq!(
             sentence(vec![dropping(), node("b", "s", dead, &[]), node("c", "ship", dead, &[])]),
-            "The cluster is split: site ship and b cannot be reached from here."
+            "Site ship and b cannot be reached: down, or beyond a cut."
         );
     }
 

@@ -133,7 +133,13 @@ impl Inspection for Inspector {
     }
 
     fn check_config(&self, text: &str, site: &str) -> Vec<String> {
-        self.node.configuration.check(text, site)
+        let mut faults = self.node.configuration.check(text, site);
+        if self.node.cluster.transport.is_stranded() {
+            let why = "this node has never reached the cluster that it is to join, and would replace a configuration that it \
+                       does not know: start the other nodes first, or correct --join";
+            faults.push(why.to_owned());
+        }
+        faults
     }
 
     fn revise(self: Arc<Self>, text: String, by: String) -> Later<()> {

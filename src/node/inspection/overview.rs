@@ -33,6 +33,9 @@ struct Answer {
     settings: Option<Settings>,
 }
 
+/// An answer, or the reason why there is none, after its time.
+type TimedAnswer = (Instant, Result<Answer, String>);
+
 /// The nodes that are asked together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Group {
@@ -44,7 +47,7 @@ enum Group {
 /// The last answers, and the last round of questions for each group with its beginning. A round ends by closing its channel.
 #[derive(Default)]
 pub(super) struct Reports {
-    answers: Mutex<BTreeMap<String, (Instant, Result<Answer, String>)>>,
+    answers: Mutex<BTreeMap<String, TimedAnswer>>,
     rounds: Mutex<BTreeMap<Group, (Instant, watch::Receiver<()>)>>,
 }
 
@@ -144,7 +147,7 @@ impl Inspector {
             unseen_losses: blocks.losses.unseen().messages,
             dropped: self.recent_drops(),
             sinks,
-            bridges: self.node.bridges.connected(),
+            bridges: self.node.bridges.working(Duration::from_secs_f64(findings::LATE)),
             revision: in_force.revision.as_ref().map(|revision| revision.id()),
             faults: [in_force.faults.clone(), self.node.placement.faults()].concat(),
         }
@@ -197,6 +200,7 @@ impl Inspector {
             differences,
             ..OverviewView::default()
         };
+        view.stranded = cluster.transport.is_stranded();
         view.findings = findings::of(&view, &self.node.broker.permissions.revisions());
         view.summary = findings::summary(&view);
         view

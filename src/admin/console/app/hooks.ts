@@ -14,7 +14,11 @@ export interface Polled<T> {
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Does some work again and again while the page is visible. It begins anew when `key` changes, and rests without one. */
-export function useRepeated<T>(key: string | null, pauseMs: number, work: () => Promise<T>): Polled<T> {
+export function useRepeated<T>(
+  key: string | null,
+  pauseMs: number | (() => number),
+  work: () => Promise<T>,
+): Polled<T> {
   const [state, setState] = useState<{ data?: T; error?: Refusal }>({});
   const [round, setRound] = useState(0);
   useEffect(() => {
@@ -28,7 +32,7 @@ export function useRepeated<T>(key: string | null, pauseMs: number, work: () => 
               isWanted && setState((former) => ({ data: error.status ? undefined : former.data, error })),
           );
         }
-        await sleep(document.hidden ? 500 : pauseMs);
+        await sleep(document.hidden ? 500 : typeof pauseMs === "number" ? pauseMs : pauseMs());
       }
     })();
     return () => {

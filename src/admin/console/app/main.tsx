@@ -70,7 +70,7 @@ function Console(): JSX.Element {
         ))}
         {rights.data && (
           <a class="rights" href={link("token")}>
-            {rights.data.may_change ? "You may change" : "Guest: give a token"}
+            {rights.data.may_change ? "Admin" : "Guest: give a token"}
           </a>
         )}
       </nav>

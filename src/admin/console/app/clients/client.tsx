@@ -7,7 +7,20 @@ import { call, path } from "../api";
 import { ago, bytes, clock, duration, number } from "../format";
 import { link, usePolled, useSettled, useTrace } from "../hooks";
 import { useLive } from "../live";
-import { Action, Badge, Card, Facts, Field, NodeLink, Private, Problem, Table, Unanswered, Verdict } from "../parts";
+import {
+  Action,
+  Badge,
+  Card,
+  Facts,
+  Field,
+  NodeLink,
+  Note,
+  Private,
+  Problem,
+  Table,
+  Unanswered,
+  Verdict,
+} from "../parts";
 import { useKnownTopics } from "../topics/known";
 import { reasons } from "./reasons";
 import { Connection } from "./search";
@@ -35,7 +48,11 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
   const subscriptions = data.subscriptions.map((it) => [
     <code>{it.filter}</code>,
     it.qos,
-    it.denied ? <Badge tone="bad">limited</Badge> : <Badge tone="good">allowed</Badge>,
+    it.denied ? (
+      <Badge tone="bad">{/[+#]/.test(it.filter) ? "denied, or in part" : "denied"}</Badge>
+    ) : (
+      <Badge tone="good">allowed</Badge>
+    ),
   ]);
   const incidents = data.incidents.map((it) => [
     <time>{clock(it.at_ms)}</time>,
@@ -74,10 +91,16 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
             </Verdict>
           ))}
         </ul>
-        {client && <Session client={client} />}
-        <div class="row">
-          <Field label="Should it get this topic?" value={typed} set={setTyped} hint="farm/barn/air" />
+        <div class="question">
+          {" "}
+          <Field
+            label="Should it get this topic?"
+            value={typed}
+            set={setTyped}
+            hint="Type the topic that it is waiting for"
+          />
         </div>
+        {client && <Session client={client} />}
         <Unanswered missing={data.missing} />
       </Card>
       <div class="columns">
@@ -95,9 +118,7 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
               )
             }
           >
-            <Private>
-              <Backlog id={id} />
-            </Private>
+            <Private>{data.away ? <Note>Its node cannot be asked.</Note> : <Backlog id={id} />}</Private>
           </Card>
         </div>
         <div class="page">

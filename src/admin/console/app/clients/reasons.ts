@@ -83,7 +83,7 @@ export function reasons(diagnosis: Diagnosis, overview: Overview, topic: string,
     add("bad", `None of its filters matches ${topic}.`, "Letter case and each slash count.");
   for (const { filter } of topic ? [] : idle.filter((it) => !it.denied && !it.filter.startsWith("$SYS")).slice(0, 3)) {
     const near = nearest(filter, used ?? []);
-    if (near || idle.length === subscriptions.length) {
+    if (client.queued + client.inflight === 0 && (near || idle.length === subscriptions.length)) {
       add(
         "warn",
         `Its filter ${filter} matches no topic in use.`,

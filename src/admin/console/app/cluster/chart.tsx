@@ -62,8 +62,8 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
         ],
         series: [
           {},
-          ...series.map(({ colour, isSparse }) => ({
-            stroke: () => token(colour),
+          ...series.map(({ colour, isSparse }, at) => ({
+            stroke: ({ data }: uPlot) => token(Array.from(data[at + 1] ?? []).some(Boolean) ? colour : "muted"),
             fill: () => `color-mix(in srgb, ${token(colour)} 10%, transparent)`,
             width: 1.75,
             spanGaps: true,
@@ -89,7 +89,7 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
       <figcaption>
         <h3>{title}</h3>
         {series.map((one) => (
-          <span key={one.name} class={`key ${one.colour}`}>
+          <span key={one.name} class={`key ${one.values.some(Boolean) ? one.colour : "plain"}`}>
             <b>{shown(one)}</b> {one.name}
           </span>
         ))}

@@ -32,7 +32,8 @@ async function update(): Promise<Map<string, Sample[]>> {
 }
 
 export function History({ node }: { node?: string }): JSX.Element {
-  useRepeated("history", 1000 * STEP, update);
+  // The nodes take their samples at the multiples of a step.
+  useRepeated("history", () => 1000 * STEP - ((Date.now() - 500) % (1000 * STEP)), update);
   const samples = node ? (known.get(node) ?? []) : [...known.values()].flat();
   const steps = [...Map.groupBy(samples, ([at]) => at)].sort(([one], [other]) => one - other);
   const times = steps.map(([at]) => at);

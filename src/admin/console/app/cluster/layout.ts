@@ -78,7 +78,7 @@ function islandsOf(overview: Overview): Island[] {
 function placeIn(box: Box, place: number, count: number): Box {
   const isNamed = count <= NAMED_MAX;
   const ry = (box.height - HEAD) / 2 - (isNamed ? 52 : 22);
-  const rx = Math.min(box.width / 2 - (isNamed ? 58 : 22), Math.max(ry, 50) * (isNamed ? 2.6 : 3.4));
+  const rx = Math.min(box.width / 2 - (isNamed ? 58 : 22), Math.max(ry, 70) * (isNamed ? 2.6 : 3.4));
   const angle = isNamed ? (count === 2 ? Math.PI : -Math.PI / 2) + (2 * Math.PI * place) / count : place * GOLDEN_ANGLE;
   const out = count === 1 ? 0 : isNamed ? (count === 2 ? 0.75 : 1) : Math.sqrt((place + 0.5) / count);
   const size = isNamed ? (count > 4 ? 32 : 44) : Math.min(26, Math.sqrt((rx * ry) / count) * 1.05);

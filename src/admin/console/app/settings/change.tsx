@@ -26,10 +26,10 @@ export function Change({ text, base, disabled, applied }: ChangeProps): JSX.Elem
   return (
     <>
       <div class="row">
-        <Action key={text} disabled={disabled} run={send(true)}>
+        <Action key={text} primary={!checked} disabled={disabled} run={send(true)}>
           Check on all nodes
         </Action>
-        <Action primary disabled={!checked} run={send(false)}>
+        <Action primary={Boolean(checked)} disabled={!checked} run={send(false)}>
           Apply
         </Action>
         {last?.isApplied && <output>Revision {last.answer.revision} is in force</output>}

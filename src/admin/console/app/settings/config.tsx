@@ -37,7 +37,7 @@ export function ConfigPage(): JSX.Element {
   const bridges = overview.nodes.flatMap(({ name, report }) =>
     Object.entries(report?.bridges ?? {}).map(([bridge, isUp]) => [
       bridge,
-      <Badge tone={isUp ? "good" : "warn"}>{isUp ? "connected" : "not connected"}</Badge>,
+      <Badge tone={isUp ? "good" : "warn"}>{isUp ? "working" : "away or behind"}</Badge>,
       <NodeLink name={name} />,
     ]),
   );
