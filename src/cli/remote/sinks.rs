@@ -25,7 +25,7 @@ pub(in crate::cli) struct SinksArgs {
     /// Drop the dead letters of a sink on all nodes, and its rows if it is no longer configured
     #[arg(long, value_name = "SINK", group = "action")]
     discard: Option<String>,
-    /// Whose numbers to list
+    /// The nodes whose numbers are listed
     #[arg(long, value_enum, default_value = "cluster", conflicts_with = "action")]
     scope: AskedNodes,
     #[command(flatten)]
