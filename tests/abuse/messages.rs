@@ -87,11 +87,13 @@ fn a_subscriber_to_everything_that_never_reads() {
             let qos = if number % 2 == 0 { Q0 } else { Q1 };
             publisher.publishes(publish(1, qos, "t", &payload));
         }
+        // The node reviews its budgets now and then, so the subscriber has to stay until it has done so.
+        for reason in ["slow_consumer", "queue_full"] {
+            let label = format!("reason=\"{reason}\"");
+            awaits(reason, PATIENCE, || node.metric("messages_dropped_total", &[&label]) > 0.0);
+        }
     });
     node.logs(&["messages for the client are dropped", "client=\"deaf\""]);
-    for reason in ["slow_consumer", "queue_full"] {
-        assert!(node.metric("messages_dropped_total", &[&format!("reason=\"{reason}\"")]) > 0.0, "{reason}");
-    }
 }
 
 #[test]

@@ -294,6 +294,8 @@ fn sixty_nodes_do_not_overlap_and_the_memory_stays_level() {
     let nodes = processes::start_cluster(2);
     let mut browser = Browser::on("sixty", &nodes[0]);
     browser.evaluate(SIXTY);
+    // The charts take their memory once, when the nodes have two samples.
+    browser.awaits("document.querySelector('.chart canvas') !== null");
     let mut used = Vec::new();
     for _ in 0..4 {
         for (is_cut, away) in [(true, 20), (false, 0)] {
