@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
-use crate::broker::{Broker, NotRestored, RestoredMessages, SessionsBackup};
+use crate::broker::{Broker, NotRestored, RestoredMessages, Revision, SessionsBackup};
 use crate::cluster::Cluster;
 use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
@@ -152,6 +152,7 @@ fn restore_counting(
 ) -> Result<(), Box<dyn Error>> {
     for AccessBackup { key, value } in &page.access {
         match broker.permissions.restore_access_backup(key, value)? {
+            _ if Revision::is_key(key) => {}
             true => restored.access += 1,
             false => restored.access_kept += 1,
         }

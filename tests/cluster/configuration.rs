@@ -70,7 +70,8 @@ fn a_configuration_reaches_absent_nodes_and_outlives_a_restart_and_a_backup() {
     has_the_rules(&nodes[2]);
 
     let backup = directory.join("backup").to_string_lossy().into_owned();
-    assert_eq!(rumormq(&["export", &backup, "--http", &http(&nodes[2])]).0, Some(0));
+    let (code, said) = rumormq(&["export", &backup, "--http", &http(&nodes[2])]);
+    assert!(code == Some(0) && said.contains("0 users and bans"), "{said}");
     nodes.iter().for_each(Process::terminate);
     nodes.iter_mut().for_each(|node| assert!(node.wait().success()));
     nodes[1].restart_with(|launch| launch.flag("--join-grace", "1s"));

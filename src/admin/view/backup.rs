@@ -35,7 +35,7 @@ pub struct BackupPage {
     /// The retained messages.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub retained: Vec<RetainedBackup>,
-    /// The users and bans.
+    /// The users and bans, and the cluster's configuration.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub access: Vec<AccessBackup>,
     /// The sessions.
@@ -61,9 +61,9 @@ pub struct RetainedBackup {
 /// A user or a ban in a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccessBackup {
-    /// `user/` and the name, or `ban/` and the target.
+    /// `user/` and the name, `ban/` and the target, or `config/` and the revision of the cluster's configuration.
     pub key: String,
-    /// The verifiers of the user's passwords, or the reason of the ban and its end, in JSON.
+    /// The verifiers of the user's passwords, the reason of the ban and its end, or the revision, in JSON.
     pub value: String,
 }
 

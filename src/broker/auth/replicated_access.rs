@@ -257,7 +257,7 @@ impl Permissions {
             }
             return Ok(is_new);
         }
-        if key.starts_with(REVISION) {
+        if Revision::is_key(key) {
             let Revision { text, by, .. } = serde_json::from_str(value)?;
             let is_new = self.revisions().is_empty();
             if is_new {

@@ -40,6 +40,11 @@ pub(super) struct Revisions {
 }
 
 impl Revision {
+    /// Returns whether this key of the replicated set, or of a backup, is that of a revision.
+    pub fn is_key(key: &str) -> bool {
+        key.starts_with(REVISION)
+    }
+
     /// Returns its identifier. That of a later revision is greater.
     pub fn id(&self) -> String {
         format!("{:011x}{:05x}", self.at_ms, crc32fast::hash(self.node.as_bytes()) >> 12)

@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::admin::view::BackupPage;
+use crate::broker::Revision;
 use crate::text_file::{Kind, Lines};
 
 /// The version of the format that is written.
@@ -71,7 +72,7 @@ impl Entries {
         // An entry without a client has a further part of a backlog.
         self.sessions += page.sessions.iter().filter(|it| !it.client.is_empty()).count();
         self.retained += page.retained.len();
-        self.access += page.access.len();
+        self.access += page.access.iter().filter(|it| !Revision::is_key(&it.key)).count();
     }
 }
 
