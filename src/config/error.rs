@@ -145,6 +145,7 @@ impl ConfigError {
             ConfigError::Value { origin: Origin::Field("certificate_as_username"), .. } => {
                 vec!["certificate_as_username", "mqtts", "wss", "tls_client_ca_file"]
             }
+            ConfigError::Value { origin: Origin::Field("rule"), .. } => vec!["rule", "sink"],
             ConfigError::Value { origin: Origin::Field(name), .. } => vec![name],
             ConfigError::AnonymousClients { listener, .. } => {
                 vec![
@@ -227,6 +228,7 @@ impl fmt::Display for Origin {
             Origin::Flag(name) | Origin::Environment(name) => f.write_str(name),
             Origin::File { place, key } => write!(f, "{place}: {key}"),
             Origin::Default { key } => write!(f, "{key} (which has its default)"),
+            Origin::Field(name @ ("rule" | "sink")) => write!(f, "[[{name}]]"),
             Origin::Field(name) => write!(f, "the field {name}"),
         }
     }

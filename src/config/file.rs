@@ -24,6 +24,8 @@ pub(super) struct ConfigFile {
     values: BTreeMap<&'static str, (Place, String)>,
     /// The positions of the tables in lists, with the names of the lists.
     pub(super) lists: Vec<(&'static str, Place)>,
+    /// The names of the lists that lack a table, because it has an error.
+    pub(super) incomplete: BTreeSet<&'static str>,
     /// All errors in the file.
     pub(super) errors: Vec<ConfigError>,
 }
@@ -139,6 +141,7 @@ impl Parser<'_> {
             }
             let unknown = self.unknown_keys(list, &table);
             if !unknown.is_empty() {
+                self.file.incomplete.insert(list.name);
                 self.file.errors.extend(unknown);
                 continue;
             }
@@ -149,6 +152,7 @@ impl Parser<'_> {
                     let place = mistake.span.map_or(place, |span| self.place(span));
                     let origin = Origin::File { place, key: format!("[[{}]] number {number}", list.name) };
                     let reason = one_line(&mistake.reason);
+                    self.file.incomplete.insert(list.name);
                     self.file.errors.push(ConfigError::Value { origin, reason });
                 }
             }

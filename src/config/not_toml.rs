@@ -38,8 +38,12 @@ const DOTTED: [&str; 5] = ["listener.", "listeners.", "node.", "plugins.", "zone
 /// Returns the first line that belongs to a configuration of another broker, counted from 0, with the name of the
 /// broker.
 pub(super) fn other_broker(content: &str) -> Option<(usize, &'static str)> {
+    let mut is_in_text = false;
     content.lines().enumerate().find_map(|(index, line)| {
-        let line = line.trim();
+        // Access rules and statements in a text of several lines look like settings of others.
+        let was_in_text = is_in_text;
+        is_in_text ^= (line.matches("'''").count() + line.matches("\"\"\"").count()) % 2 == 1;
+        let line = Some(line.trim()).filter(|_| !was_in_text)?;
         let end = line.find([' ', '\t', '=', '{']).unwrap_or(line.len());
         let (word, rest) = (&line[..end], line[end..].trim_start());
         let broker = match rest.chars().next()? {
@@ -124,6 +128,7 @@ mod tests {
             ("listeners.tcp.default {\n", Some((0, "EMQX"))),
             ("## EMQX 4\nnode.name = emqx@127.0.0.1\n", Some((1, "EMQX"))),
             ("node = n1@host\n[listen]\nmqtt = 1\n", None),
+            ("[access]\nacl = '''\nuser ada\ntopic #\n'''\nuser mosquitto", Some((5, "Mosquitto"))),
             ("[[bridge]]\ntopics = [\n  { filter = \"a\" },\n{\n filter = \"b\" }]\naddress = \"h:1\"", None),
         ] {
             assert_eq!(other_broker(content), expected, "{content}");

@@ -105,7 +105,8 @@ impl Sources<'_> {
             unreadable.insert("cookie_file");
             errors.push(error);
         }
-        let ConfigFile { lists, errors: of_file, .. } = file;
+        let ConfigFile { lists, incomplete, errors: of_file, .. } = file;
+        unreadable.extend(incomplete);
         // If the file could not be read, it may have the settings that would make the others valid.
         let is_readable = !of_file
             .iter()

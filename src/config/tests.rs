@@ -783,6 +783,19 @@ fn what_is_no_toml_is_told_as_it_was_meant() {
 }
 
 #[test]
+fn a_rule_is_not_blamed_for_a_mistake_in_its_sink() {
+    let told = |sink: &str| {
+        let rule = "[[rule]]\nname = 'r'\nsql = 'SELECT * FROM \"#\"'\nto = ['out']";
+        let file = TempFile::new("rule-and-sink.toml", &format!("{rule}\n[[sink]]\n{sink}"));
+        resolve(&[], &[], Some(&file.0)).unwrap_err().to_string()
+    };
+    for sink in ["republish = 't'", "name = 'out'\nrepublsh = 't'"] {
+        assert_eq!(told(sink).lines().count(), 1, "{}", told(sink));
+    }
+    assert!(told("name = 'other'\nrepublish = 't'").starts_with("[[rule]]: rule r goes to \"out\""));
+}
+
+#[test]
 fn a_node_that_is_more_open_than_it_seems_is_doubted() {
     let mut listener = ListenerConfig::new("tenants", ListenerProtocol::Mqtt, ([127, 0, 0, 1], 1884).into());
     listener.separate_client_ids = true;

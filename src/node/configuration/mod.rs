@@ -55,7 +55,9 @@ impl InForce {
         let config = common.over(&own);
         if revision.is_some() {
             let whole = Config { bridge: [&own.bridge, common.bridges()].concat(), ..config.clone() };
-            let errors = whole.validate().err().into_iter().chain(preflight::check_sinks(&config).err());
+            // A table that could not be read would be missed by others.
+            let mistake = whole.validate().err().filter(|_| faults.is_empty());
+            let errors = mistake.into_iter().chain(preflight::check_sinks(&config).err());
             faults.extend(errors.map(|error| match error {
                 ConfigError::Value { origin: Origin::Field("rule" | "sink" | "bridge"), reason } => reason,
                 error => error.to_string(),
