@@ -19,6 +19,7 @@ mod metrics;
 mod paging;
 mod pause;
 mod preflight;
+mod questions;
 mod saver;
 mod sinks;
 mod slow;

@@ -4,14 +4,12 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use serde::de::DeserializeOwned;
 
+use super::questions::NodeQuestion;
 use crate::admin::view::{Missing, RuleView, SinkActedView, SinkAction, SinkErrorView, SinkView, SinksView};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::sink::{SinkStatus, Sinks};
 
-/// The question for a node's own part, and the beginning of an order. No other question begins with this byte.
-pub(super) const QUESTION: &[u8] = b"\xffsinks";
-pub(super) const ORDER: &[u8] = b"\xfforder";
 /// The most dead letters in an answer.
 const LETTERS_MAX: usize = 100;
 
@@ -52,7 +50,7 @@ pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
 
 /// Adds the numbers of all other nodes to those of this one.
 pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksView {
-    for part in ask::<SinksView>(cluster, QUESTION, &mut view.missing).await {
+    for part in ask::<SinksView>(cluster, NodeQuestion::Sinks, &mut view.missing).await {
         view.sinks.extend(part.sinks);
         view.rules.extend(part.rules);
     }
@@ -64,8 +62,8 @@ pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksV
 }
 
 /// Carries out an order on this node. Returns `None` if it has no such sink.
-pub(super) async fn act_here(sinks: &Sinks, (name, action): &(String, SinkAction)) -> Option<SinkActedView> {
-    let acted = sinks.act(name, *action).await?;
+pub(super) async fn act_here(sinks: &Sinks, name: &str, action: SinkAction) -> Option<SinkActedView> {
+    let acted = sinks.act(name, action).await?;
     let letters = acted.letters.iter().filter_map(|letter| serde_json::to_value(letter).ok()).collect();
     Some(SinkActedView { count: acted.count, letters, missing: Vec::new() })
 }
@@ -74,11 +72,14 @@ pub(super) async fn act_here(sinks: &Sinks, (name, action): &(String, SinkAction
 pub(super) async fn act(
     sinks: &Sinks,
     cluster: &Cluster,
-    order: (String, SinkAction),
+    name: &str,
+    action: SinkAction,
 ) -> Option<SinkActedView> {
-    let (question, mut missing) = ([ORDER, &serde_json::to_vec(&order).ok()?].concat(), Vec::new());
-    let (here, others) =
-        tokio::join!(act_here(sinks, &order), ask::<Option<SinkActedView>>(cluster, &question, &mut missing));
+    let (question, mut missing) = (NodeQuestion::ActOnSink { name: name.to_owned(), action }, Vec::new());
+    let (here, others) = tokio::join!(
+        act_here(sinks, name, action),
+        ask::<Option<SinkActedView>>(cluster, question, &mut missing)
+    );
     let mut parts = here.into_iter().chain(others.into_iter().flatten());
     let mut sum = SinkActedView { missing, ..parts.next()? };
     for part in parts {
@@ -88,14 +89,17 @@ pub(super) async fn act(
     Some(sum)
 }
 
-async fn ask<T: DeserializeOwned>(cluster: &Cluster, question: &[u8], missing: &mut Vec<Missing>) -> Vec<T> {
+/// Returns the answers of all other nodes, and notes those that are missing.
+async fn ask<T: DeserializeOwned>(
+    cluster: &Cluster,
+    question: NodeQuestion,
+    missing: &mut Vec<Missing>,
+) -> Vec<T> {
     let mut parts = Vec::new();
-    for answer in cluster.ask_members(question).await {
-        let read =
-            |body: Vec<u8>| serde_json::from_slice(&body).map_err(|_| "its version has no sinks".to_owned());
-        match answer.result.map_err(|unanswered| unanswered.to_string()).and_then(read) {
+    for (node, answer) in question.ask(cluster, |_| true).await {
+        match answer {
             Ok(part) => parts.push(part),
-            Err(reason) => missing.push(Missing { node: answer.node.to_string(), reason }),
+            Err(reason) => missing.push(Missing { node, reason }),
         }
     }
     parts

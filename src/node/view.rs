@@ -11,8 +11,9 @@ use tokio::sync::watch;
 
 use super::clients::{self, ClientPages};
 use super::departure::NodeExit;
-use super::inspection::{self, Inspected, Inspector};
+use super::inspection::{Inspected, Inspector};
 use super::members::{link_of, sites, state_of};
+use super::questions::NodeQuestion;
 use super::sinks;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
@@ -85,10 +86,6 @@ impl View {
         }
     }
 
-    fn own_sinks(&self) -> SinksView {
-        sinks::of_node(&self.sinks, &self.broker, &self.name())
-    }
-
     /// Notes that clients may connect.
     pub fn set_ready(&self) {
         self.ready.store(true, Ordering::Release);
@@ -97,17 +94,9 @@ impl View {
 
 impl Answerer for View {
     fn answer(&self, question: &[u8], max: usize) -> Vec<u8> {
-        match question {
-            sites::QUESTION => serde_json::to_vec(&sites::of_node(&self.cluster)).unwrap_or_default(),
-            sinks::QUESTION => serde_json::to_vec(&self.own_sinks()).unwrap_or_default(),
-            _ if let Some(Ok(order)) = question.strip_prefix(sinks::ORDER).map(serde_json::from_slice) => {
-                let acted = tokio::runtime::Handle::current().block_on(sinks::act_here(&self.sinks, &order));
-                serde_json::to_vec(&acted).unwrap_or_default()
-            }
-            _ if let Some(checksum) = question.strip_prefix(inspection::QUESTION) => {
-                self.inspector.answer(checksum)
-            }
-            _ => answer(self, question, max),
+        match serde_json::from_slice::<NodeQuestion>(question) {
+            Ok(question) => question.answer(&self.inspector),
+            Err(_) => answer(self, question, max),
         }
     }
 }
@@ -300,13 +289,13 @@ impl NodeView for View {
     }
 
     fn sinks(&self, of_cluster: bool) -> Later<SinksView> {
-        let (own, cluster) = (self.own_sinks(), self.cluster.clone());
+        let (own, cluster) = (self.inspector.sinks(), self.cluster.clone());
         Box::pin(async move { if of_cluster { sinks::of_cluster(own, &cluster).await } else { own } })
     }
 
     fn act_on_sink(&self, name: &str, action: SinkAction) -> Later<Option<SinkActedView>> {
-        let (all, cluster, order) = (self.sinks.clone(), self.cluster.clone(), (name.to_owned(), action));
-        Box::pin(async move { sinks::act(&all, &cluster, order).await })
+        let (all, cluster, name) = (self.sinks.clone(), self.cluster.clone(), name.to_owned());
+        Box::pin(async move { sinks::act(&all, &cluster, &name, action).await })
     }
 
     fn note_losses_seen(&self) -> u64 {
@@ -393,7 +382,7 @@ impl NodeView for View {
         metrics::render(
             &self.broker,
             &self.cluster,
-            &self.own_sinks(),
+            &self.inspector.sinks(),
             (&in_force.agreed, faults),
             &self.tls_files,
         )

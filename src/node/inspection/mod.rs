@@ -8,8 +8,6 @@ mod overview;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub(super) use overview::QUESTION;
-
 use self::history::History;
 use self::overview::Reports;
 use super::configuration::{BridgePlacement, Configuration};
@@ -17,6 +15,7 @@ use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::{
     ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, RevisionView, Sample,
+    SinksView,
 };
 use crate::admin::{Inspection, Later};
 use crate::bridge::BridgeStates;
@@ -51,6 +50,11 @@ impl Inspector {
             history: History::default(),
             reports: Reports::default(),
         })
+    }
+
+    /// Returns the sinks and the rules of this node.
+    pub fn sinks(&self) -> SinksView {
+        super::sinks::of_node(&self.node.sinks, &self.node.broker, &self.name())
     }
 
     fn name(&self) -> String {

@@ -14,10 +14,8 @@ use super::{Inspector, findings};
 use crate::admin::view::{LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats};
 use crate::machine::{clock, spawn_blocking};
 use crate::node::members::{sites, state_of};
-use crate::node::sinks;
+use crate::node::questions::NodeQuestion;
 
-/// The beginning of the question for a report. The checksum of the asking node's settings follows.
-pub const QUESTION: &[u8] = b"\xffreport";
 /// The age from which a report is not shown.
 const REPORT_HOLDS: Duration = Duration::from_secs(20);
 /// The peers without trouble that a report has.
@@ -28,7 +26,7 @@ pub(super) type Settings = BTreeMap<String, String>;
 
 /// The answer of a node. It has settings only if they differ from those of the asking node.
 #[derive(Clone, Serialize, Deserialize)]
-struct Answer {
+pub struct Answer {
     report: NodeReport,
     settings: Option<Settings>,
 }
@@ -96,25 +94,15 @@ impl Inspector {
             let report = spawn_blocking(move || self.report()).await.map_err(|error| error.to_string());
             return vec![(name, report.map(|report| Answer { report, settings: None }))];
         }
-        let (cluster, question) =
-            (&self.node.cluster, [QUESTION, &checksum(&self.node.configuration.in_force().agreed)].concat());
-        let answers = cluster
-            .ask_some(&question, |name| cluster.context.is_far(name) == (group == Group::OtherSites))
-            .await;
-        let read = |body: Vec<u8>| {
-            serde_json::from_slice(&body).map_err(|_| "it runs an earlier release".to_owned())
-        };
-        answers
-            .into_iter()
-            .map(|it| (it.node.to_string(), it.result.map_err(|why| why.to_string()).and_then(read)))
-            .collect()
+        let (cluster, settings) = (&self.node.cluster, checksum(&self.node.configuration.in_force().agreed));
+        let is_asked = |name: &NodeName| cluster.context.is_far(name) == (group == Group::OtherSites);
+        NodeQuestion::Report { settings }.ask(cluster, is_asked).await
     }
 
     /// Answers another node, whose settings have this checksum. It may take a while.
-    pub fn answer(&self, theirs: &[u8]) -> Vec<u8> {
+    pub fn answer(&self, theirs: u32) -> Answer {
         let agreed = &self.node.configuration.in_force().agreed;
-        let settings = (checksum(agreed) != theirs).then(|| agreed.clone());
-        serde_json::to_vec(&Answer { report: self.report(), settings }).unwrap_or_default()
+        Answer { report: self.report(), settings: (checksum(agreed) != theirs).then(|| agreed.clone()) }
     }
 
     fn report(&self) -> NodeReport {
@@ -129,8 +117,7 @@ impl Inspector {
         };
         stats.peers.sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
         stats.peers.truncate(stats.peers.iter().filter(|peer| !is_plain(peer)).count() + BUSIEST);
-        let (blocks, mut sinks) =
-            (&broker.context.blocks, sinks::of_node(&self.node.sinks, broker, &stats.node).sinks);
+        let (blocks, mut sinks) = (&broker.context.blocks, self.sinks().sinks);
         sinks.retain(|sink| !sink.failing.is_empty() || sink.dead_letters > 0);
         let (usage, budget, share) = (blocks.usage(), blocks.budget(), |used: usize, budget: usize| {
             used as f64 / budget.max(1) as f64
@@ -207,6 +194,6 @@ impl Inspector {
     }
 }
 
-fn checksum(settings: &Settings) -> [u8; 4] {
-    crc32fast::hash(format!("{settings:?}").as_bytes()).to_be_bytes()
+fn checksum(settings: &Settings) -> u32 {
+    crc32fast::hash(format!("{settings:?}").as_bytes())
 }

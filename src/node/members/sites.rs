@@ -5,9 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use crate::admin::view::{LineView, SiteView, SitesView};
 use crate::cluster::Cluster;
 use crate::cluster::sites::SiteStatus;
-
-/// The question for a node's own part of the numbers. No other question begins with this byte.
-pub const QUESTION: &[u8] = b"\xffsites";
+use crate::node::questions::NodeQuestion;
 
 /// Returns the sites, with the numbers of all nodes of this one.
 pub async fn of_site(cluster: &Cluster) -> SitesView {
@@ -15,10 +13,8 @@ pub async fn of_site(cluster: &Cluster) -> SitesView {
     if view.sites.is_empty() {
         return view;
     }
-    let answers = cluster.ask_some(QUESTION, |name| !cluster.context.is_far(name)).await;
-    let parts =
-        answers.into_iter().filter_map(|it| serde_json::from_slice::<SitesView>(&it.result.ok()?).ok());
-    for part in parts.flat_map(|part| part.sites) {
+    let answers = NodeQuestion::Sites.ask::<SitesView>(cluster, |name| !cluster.context.is_far(name)).await;
+    for part in answers.into_iter().filter_map(|(_, answer)| answer.ok()).flat_map(|part| part.sites) {
         view.sites.iter_mut().filter(|site| site.name == part.name).for_each(|site| add(site, &part));
     }
     view

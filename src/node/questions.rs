@@ -1,0 +1,59 @@
+//! The questions that a node asks other nodes about their own parts. Those of the HTTP API have the same form, with other names.
+
+use rumormq_gossip::NodeName;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use super::inspection::Inspector;
+use super::members::sites;
+use super::sinks;
+use crate::admin::view::SinkAction;
+use crate::cluster::Cluster;
+
+/// A question to another node.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum NodeQuestion {
+    Sites,
+    Sinks,
+    ActOnSink {
+        name: String,
+        action: SinkAction,
+    },
+    /// `settings` is the checksum of the asking node's settings.
+    Report {
+        settings: u32,
+    },
+}
+
+impl NodeQuestion {
+    /// Asks the members that `is_asked` accepts. Returns the answer of each, or the reason why there is none.
+    pub async fn ask<T: DeserializeOwned>(
+        &self,
+        cluster: &Cluster,
+        is_asked: impl Fn(&NodeName) -> bool,
+    ) -> Vec<(String, Result<T, String>)> {
+        let answers = cluster.ask_some(&serde_json::to_vec(self).unwrap_or_default(), is_asked).await;
+        let read = |body: Vec<u8>| {
+            serde_json::from_slice(&body).map_err(|_| "it runs an earlier release".to_owned())
+        };
+        answers
+            .into_iter()
+            .map(|it| (it.node.to_string(), it.result.map_err(|why| why.to_string()).and_then(read)))
+            .collect()
+    }
+
+    /// Returns this node's answer. It blocks.
+    pub fn answer(&self, inspector: &Inspector) -> Vec<u8> {
+        let node = &inspector.node;
+        let answer = match self {
+            NodeQuestion::Sites => serde_json::to_vec(&sites::of_node(&node.cluster)),
+            NodeQuestion::Sinks => serde_json::to_vec(&inspector.sinks()),
+            NodeQuestion::ActOnSink { name, action } => serde_json::to_vec(
+                &tokio::runtime::Handle::current().block_on(sinks::act_here(&node.sinks, name, *action)),
+            ),
+            NodeQuestion::Report { settings } => serde_json::to_vec(&inspector.answer(*settings)),
+        };
+        answer.unwrap_or_default()
+    }
+}
