@@ -70,15 +70,7 @@ pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: Options) 
     };
     let set = PropertySet { subscription_identifiers: Vec::from_iter(identifier), ..PropertySet::EMPTY };
     let subscribe = Subscribe { packet_id, filters: vec![(filter, options)], properties: set.into() };
-    encode(&Packet::Subscribe(subscribe), version)
-}
-
-/// Encodes a packet of the bridge, which is valid in all versions.
-pub fn encode(packet: &Packet<'_>, version: ProtocolVersion) -> Vec<u8> {
-    let mut frame = Vec::new();
-    // This fails only if a text is too long for MQTT. Then the other side closes the connection on the empty result.
-    let _ = codec::encode(packet, version, u32::MAX, &mut frame);
-    frame
+    codec::encoded(&Packet::Subscribe(subscribe), version)
 }
 
 #[cfg(test)]

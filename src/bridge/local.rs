@@ -6,12 +6,13 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::greeting::{encode, subscribe};
+use super::greeting::subscribe;
 use super::relay::LOCAL_VERSION;
 use super::retained::{Digest, NONE, Near, digest};
 use super::subscriptions::Options;
 use crate::broker::{BRIDGE_CLIENTS, Broker, Kick};
 use crate::codec;
+use crate::codec::encoded;
 use crate::codec::packet::{
     Connect, Disconnect, Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, RetainHandling,
 };
@@ -95,7 +96,7 @@ impl LocalSession {
             }
             .into(),
         };
-        let answer = stream.ask(&encode(&Packet::Connect(Box::new(connect)), LOCAL_VERSION)).await?;
+        let answer = stream.ask(&encoded(&Packet::Connect(Box::new(connect)), LOCAL_VERSION)).await?;
         match codec::decode(&answer, LOCAL_VERSION) {
             Ok(Packet::ConnAck(connack)) if connack.reason == ReasonCode::Success => {
                 Ok((stream, connack.session_present))
@@ -186,7 +187,7 @@ fn is_system(topic: &str) -> bool {
 /// Ends a connection after this node has handled its output. Messages that come meanwhile are sent again on the next.
 pub async fn close(mut stream: PacketStream) {
     let goodbye = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
-    stream.output.extend_from_slice(&encode(&Packet::Disconnect(goodbye), LOCAL_VERSION));
+    stream.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), LOCAL_VERSION));
     let closed = async { while stream.ask(&[]).await.is_ok() {} };
     let _ = tokio::time::timeout(CLOSE_MAX, closed).await;
 }

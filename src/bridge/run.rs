@@ -13,7 +13,7 @@ use super::Node;
 use super::config::{BridgeConfig, BridgeTopic};
 use super::exchange::{BridgeExchange, Lasting};
 use super::gate::{Gate, GateWindow};
-use super::greeting::{Accepted, encode, mark};
+use super::greeting::{Accepted, mark};
 use super::local::{self, LocalError, LocalSession};
 use super::memory::{Memory, Saved};
 use super::relay::{BridgeRelay, Here, RelayError};
@@ -23,6 +23,7 @@ use super::subscriptions::{Options, Subscriptions};
 use super::suspects::{Cause, Suspects};
 use super::topics::BridgedTopics;
 use crate::broker::{BRIDGE_MARK, Capabilities};
+use crate::codec::encoded;
 use crate::codec::packet::{
     Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode, RetainHandling,
 };
@@ -333,7 +334,7 @@ impl Bridge {
             }
             .into(),
         };
-        let mut frame = encode(&Packet::Connect(Box::new(connect)), version);
+        let mut frame = encoded(&Packet::Connect(Box::new(connect)), version);
         let has_bit = self.bridge_bit && version != ProtocolVersion::V500;
         if has_bit {
             codec::set_bridge_bit(&mut frame);
@@ -390,9 +391,9 @@ impl Bridge {
             password: self.password.as_deref(),
             properties: PropertySet { user_properties: users, ..PropertySet::EMPTY }.into(),
         };
-        let answer = remote.ask(&encode(&Packet::Connect(Box::new(connect)), version)).await?;
+        let answer = remote.ask(&encoded(&Packet::Connect(Box::new(connect)), version)).await?;
         let goodbye = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
-        remote.output.extend_from_slice(&encode(&Packet::Disconnect(goodbye), version));
+        remote.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), version));
         // A broker without 5.0 may answer anything. That means no.
         let says_so =
             |packet: Packet<'_>| matches!(packet, Packet::ConnAck(connack) if mark(&connack).is_some());

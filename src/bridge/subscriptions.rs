@@ -10,7 +10,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
-use super::greeting::{encode, subscribe};
+use super::greeting::subscribe;
+use crate::codec::encoded;
 use crate::codec::packet::{
     Packet, PacketId, Properties, ProtocolVersion, QoS, ReasonCode, RetainHandling, Unsubscribe,
 };
@@ -192,7 +193,7 @@ impl Subscriptions {
     fn unsubscribe(&mut self, filter: &str) {
         let packet_id = self.begin(RequestPurpose::Removal);
         let packet = Unsubscribe { packet_id, filters: vec![filter], properties: Properties::NONE };
-        self.to_remote.extend(encode(&Packet::Unsubscribe(packet), self.options.version));
+        self.to_remote.extend(encoded(&Packet::Unsubscribe(packet), self.options.version));
     }
 
     /// Returns the packet identifier of a new request. They count down, because those of messages count up.

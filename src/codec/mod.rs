@@ -92,6 +92,13 @@ pub fn encode(
     Ok(())
 }
 
+/// Returns a packet of one of the node's own clients. If a text is too long for MQTT, the result is empty.
+pub(crate) fn encoded(packet: &Packet<'_>, version: ProtocolVersion) -> Vec<u8> {
+    let mut frame = Vec::new();
+    let _ = encode(packet, version, u32::MAX, &mut frame);
+    frame
+}
+
 /// Appends a packet, and omits as much as it must to stay within `limit`.
 #[inline(never)]
 fn append_within(

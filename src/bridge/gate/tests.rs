@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::*;
-use crate::bridge::greeting::encode;
 use crate::bridge::suspects::Cause;
+use crate::codec::encoded;
 use crate::codec::packet::{Ack, Properties, Publish};
 use crate::topic::Topic;
 
@@ -45,7 +45,7 @@ impl World {
                 properties: Properties::NONE,
                 payload: payload.as_bytes(),
             };
-            gate.handle_output(&encode(&Packet::Publish(publish), VERSION), |_| ());
+            gate.handle_output(&encoded(&Packet::Publish(publish), VERSION), |_| ());
         }
         let end = self.now + time;
         'connection: while self.now < end && !self.session.is_empty() {

@@ -9,6 +9,7 @@ use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
 use super::ports::Ports;
+use crate::codec;
 use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, RetainHandling,
     Subscribe, SubscriptionOptions,
@@ -58,7 +59,7 @@ async fn sensor(address: SocketAddr, node: u16, room: &str) -> io::Result<Infall
             properties: Properties::NONE,
             payload: payload.as_bytes(),
         };
-        stream.ask(&encode(&Packet::Publish(publish))).await?;
+        stream.ask(&codec::encoded(&Packet::Publish(publish), VERSION)).await?;
         tokio::time::sleep(PAUSE).await;
     }
 }
@@ -76,14 +77,14 @@ async fn dashboard(address: SocketAddr, node: u16) -> io::Result<Infallible> {
         filters: vec![("+/+/air", options)],
         properties: Properties::NONE,
     };
-    let mut answer = encode(&Packet::Subscribe(subscribe));
+    let mut answer = codec::encoded(&Packet::Subscribe(subscribe), VERSION);
     loop {
         let frame = stream.ask(&std::mem::take(&mut answer)).await?;
         if let Ok(Packet::Publish(Publish { packet_id: Some(packet_id), .. })) =
-            crate::codec::decode(&frame, VERSION)
+            codec::decode(&frame, VERSION)
         {
             let ack = Ack { packet_id, reason: ReasonCode::Success, properties: Properties::NONE };
-            answer = encode(&Packet::PubAck(ack));
+            answer = codec::encoded(&Packet::PubAck(ack), VERSION);
         }
     }
 }
@@ -100,13 +101,6 @@ async fn connect(address: SocketAddr, client_id: &str, clean_start: bool) -> io:
         password: None,
         properties: Properties::NONE,
     };
-    stream.ask(&encode(&Packet::Connect(Box::new(connect)))).await?;
+    stream.ask(&codec::encoded(&Packet::Connect(Box::new(connect)), VERSION)).await?;
     Ok(stream)
-}
-
-fn encode(packet: &Packet<'_>) -> Vec<u8> {
-    let mut frame = Vec::new();
-    // These packets are all short.
-    let _ = crate::codec::encode(packet, VERSION, u32::MAX, &mut frame);
-    frame
 }

@@ -7,8 +7,7 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-use super::connect::connect;
-use super::connect::connect_far;
+use super::connect::{connect, connect_far};
 use crate::cluster::Cluster;
 use crate::cluster::link::{self, LinkError};
 use crate::machine::socket;
@@ -35,16 +34,9 @@ pub enum DialOutcome {
 /// Returns when all of these attempts have ended. The result is [`DialOutcome::Itself`] if every address leads to this
 /// node. Each `turn` with the same name begins with another address.
 pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialOutcome {
-    let mut addresses: Vec<SocketAddr> = match timeout(RESOLVE_MAX, socket::resolve(host)).await {
-        Ok(Ok(found)) => found,
-        Ok(Err(error)) => {
-            tracing::debug!(%host, %error, "cannot resolve");
-            return DialOutcome::Failed(format!("the name cannot be resolved: {error}"));
-        }
-        Err(_) => {
-            tracing::debug!(%host, "no answer from the resolver");
-            return DialOutcome::Failed("the name cannot be resolved: no answer in time".to_owned());
-        }
+    let mut addresses = match resolve(host).await {
+        Ok(found) => found,
+        Err(reason) => return DialOutcome::Failed(format!("the name cannot be resolved: {reason}")),
     };
     let own = cluster.context.config.advertise_socket;
     let mut itself = addresses.contains(&own);
@@ -108,14 +100,21 @@ pub async fn dial_address(
 
 /// Dials a node of another site, and runs the line if one comes up. Returns when it has ended.
 pub async fn dial_site(cluster: &Arc<Cluster>, host: &str) {
-    let found =
-        timeout(RESOLVE_MAX, socket::resolve(host)).await.ok().and_then(Result::ok).unwrap_or_default();
+    let found = resolve(host).await.unwrap_or_default();
     for address in found.into_iter().filter(|it| *it != cluster.context.config.advertise_socket).take(2) {
         if let opened @ Ok(_) = connect_far(address).await {
             run_opened(cluster, address, opened, || true).await;
             return;
         }
     }
+}
+
+async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
+    let found = match timeout(RESOLVE_MAX, socket::resolve(host)).await {
+        Ok(found) => found.map_err(|error| error.to_string()),
+        Err(_) => Err("no answer in time".to_owned()),
+    };
+    found.inspect_err(|error| tracing::debug!(%host, %error, "cannot resolve"))
 }
 
 async fn run_opened(
