@@ -211,7 +211,7 @@ fn markup_stays_text_and_a_rule_is_tried_before_it_is_saved() {
     browser.fill("statement", "SELECT uper(topic) FROM \"#\"");
     browser.shows("did you mean upper?");
     browser.fill("statement", "SELECT qos + 41 AS answer FROM \"#\"");
-    browser.shows("\"answer\": 4");
+    browser.shows("answer: 4");
     browser.fill("name-of-the-rule", "tried");
     browser.click("Check on all nodes");
     browser.shows("+name = \"tried\"");

@@ -84,6 +84,7 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
           </div>
         }
       >
+        {client && <Session client={client} />}
         <ul class="verdicts">
           {reasons(data, overview, topic, isCounted ? [...topics.keys()] : undefined).map(({ tone, text, advice }) => (
             <Verdict key={text} tone={tone} text={text}>
@@ -92,7 +93,6 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
           ))}
         </ul>
         <div class="question">
-          {" "}
           <Field
             label="Should it get this topic?"
             value={typed}
@@ -100,7 +100,6 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
             hint="Type the topic that it is waiting for"
           />
         </div>
-        {client && <Session client={client} />}
         <Unanswered missing={data.missing} />
       </Card>
       <div class="columns">

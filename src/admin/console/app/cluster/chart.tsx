@@ -37,7 +37,7 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
         width,
         height: HEIGHT,
         legend: { show: false },
-        padding: [8, 12, 0, 0],
+        padding: [14, 12, 0, 0],
         cursor: { y: false, drag: { x: false }, points: { show: false } },
         scales: {
           x: { range: (_, first, last) => [Math.min(first, last - 60), last] },
@@ -64,7 +64,7 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
           {},
           ...series.map(({ colour, isSparse }, at) => ({
             stroke: ({ data }: uPlot) => token(Array.from(data[at + 1] ?? []).some(Boolean) ? colour : "muted"),
-            fill: () => `color-mix(in srgb, ${token(colour)} 10%, transparent)`,
+            fill: () => `color-mix(in srgb, ${token(colour)} ${isSparse ? 0 : 10}%, transparent)`,
             width: 1.75,
             spanGaps: true,
             points: { show: isSparse === true, size: 5, fill: () => token(colour) },

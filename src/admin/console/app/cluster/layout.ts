@@ -26,6 +26,9 @@ export interface Layout {
   height: number;
 }
 
+/** The place of a node's name, if it has one. */
+export type Caption = "above" | "below" | undefined;
+
 /** The most nodes of an island that have their names beside them. */
 export const NAMED_MAX = 8;
 const HEAD = 62;
@@ -45,7 +48,7 @@ export function layOut(overview: Overview, width: number): Layout {
     const row = islands.slice(first, first + columns);
     const weights = row.map((island): number => (island.members.length < 3 ? 1 : 1.45));
     const unit = (width - gap * (row.length - 1)) / weights.reduce((one, other) => one + other);
-    const height = Math.max(...row.map(({ members }) => (members.length >= 3 ? 330 : columns === 1 ? 190 : 270)));
+    const height = Math.max(...row.map(({ members }) => heightFor(members.length)));
     let x = 0;
     row.forEach((island, at) => {
       const box = { x, y, width: unit * (weights[at] ?? 1), height };
@@ -58,6 +61,14 @@ export function layOut(overview: Overview, width: number): Layout {
   }
   return { islands, boxes, height: y - gap };
 }
+
+/** A name is on the outside of the ring, where no link runs. */
+export function captionOf(place: number, count: number): Caption {
+  if (count > NAMED_MAX) return undefined;
+  return count > 2 && 4 * Math.min(place, count - place) < count ? "above" : "below";
+}
+
+const heightFor = (count: number): number => (count < 3 ? 210 : count > 3 && count <= NAMED_MAX ? 390 : 330);
 
 function islandsOf(overview: Overview): Island[] {
   const islands = siteNames(overview).flatMap((site) =>
@@ -77,12 +88,12 @@ function islandsOf(overview: Overview): Island[] {
 /** Few nodes stand on a ring, and many like the seeds of a sunflower. */
 function placeIn(box: Box, place: number, count: number): Box {
   const isNamed = count <= NAMED_MAX;
-  const ry = (box.height - HEAD) / 2 - (isNamed ? 52 : 22);
+  const ry = (box.height - HEAD) / 2 - (isNamed ? (count > 3 ? 68 : 52) : 22);
   const rx = Math.min(box.width / 2 - (isNamed ? 58 : 22), Math.max(ry, 70) * (isNamed ? 2.6 : 3.4));
   const angle = isNamed ? (count === 2 ? Math.PI : -Math.PI / 2) + (2 * Math.PI * place) / count : place * GOLDEN_ANGLE;
   const out = count === 1 ? 0 : isNamed ? (count === 2 ? 0.75 : 1) : Math.sqrt((place + 0.5) / count);
   const size = isNamed ? (count > 4 ? 32 : 44) : Math.min(26, Math.sqrt((rx * ry) / count) * 1.05);
-  const lift = count === 3 ? ry * 0.22 - 12 : count < 3 && box.height > 200 ? -HEAD / 2 : isNamed ? -18 : -6;
+  const lift = count === 3 ? ry * 0.22 : count < 3 ? -16 : isNamed ? 0 : -6;
   const y = box.y + HEAD + (box.height - HEAD) / 2 + lift + ry * out * Math.sin(angle);
   return { x: box.x + box.width / 2 + rx * out * Math.cos(angle), y, width: size, height: size };
 }

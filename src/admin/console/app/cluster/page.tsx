@@ -12,6 +12,7 @@ import { Picture } from "./picture";
 export function ClusterPage(): JSX.Element {
   const { overview, rates } = useLive();
   const stats = reports(overview.nodes).map((report) => report.stats);
+  const away = overview.nodes.filter(isAway).length;
   const all = [...rates.values()];
   const waiting = stats.map((it) => it.queued + sum(it.peers.map((peer) => peer.unacked)));
   return (
@@ -19,7 +20,12 @@ export function ClusterPage(): JSX.Element {
       <Facts
         large
         of={[
-          ["Nodes reached", `${overview.nodes.filter((node) => !isAway(node)).length} of ${overview.nodes.length}`],
+          [
+            "Nodes reached",
+            <span
+              class={away > 0 ? "problem" : undefined}
+            >{`${overview.nodes.length - away} of ${overview.nodes.length}`}</span>,
+          ],
           ["Clients", number(sum(stats.map((it) => it.connections)))],
           ["Received a second", brief(sum(all.map((it) => it.received)))],
           ["Delivered a second", brief(sum(all.map((it) => it.delivered)))],

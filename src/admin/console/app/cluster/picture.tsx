@@ -6,7 +6,7 @@ import type { Member } from "../answers";
 import { brief, counted, shortName, sum } from "../format";
 import { link, useWidth } from "../hooks";
 import { isAway, siteNames, useLive } from "../live";
-import { type Box, type Island, layOut, NAMED_MAX } from "./layout";
+import { type Box, type Caption, captionOf, type Island, layOut, NAMED_MAX } from "./layout";
 import { describe, waitingFor } from "./waiting";
 
 /** The most links with traffic that are drawn on an island with many nodes. */
@@ -61,8 +61,13 @@ function Islands({ width }: { width: number }): JSX.Element {
         <Links key={island.id} island={island} boxes={boxes} />
       ))}
       {layout.islands.flatMap(({ members }) =>
-        members.map((member) => (
-          <Node key={member.name} member={member} box={boxes.get(member.name)} isNamed={members.length <= NAMED_MAX} />
+        members.map((member, place) => (
+          <Node
+            key={member.name}
+            member={member}
+            box={boxes.get(member.name)}
+            caption={captionOf(place, members.length)}
+          />
         )),
       )}
     </svg>
@@ -216,7 +221,7 @@ function Flow({ from, to, rate }: { from: Point; to: Point; rate: number }): JSX
 }
 
 /** A node. A ring goes out from it when its routes change, so a new subscription is seen to reach one node after the other. */
-function Node({ member, box, isNamed }: { member: Member; box?: Box; isNamed: boolean }): JSX.Element | null {
+function Node({ member, box, caption }: { member: Member; box?: Box; caption: Caption }): JSX.Element | null {
   const { overview, rates } = useLive();
   const { name, report, state } = member;
   const seen = useRef({ hash: report?.stats.routes_hash, changes: report?.changes, rings: 0, isSource: false });
@@ -230,6 +235,7 @@ function Node({ member, box, isNamed }: { member: Member; box?: Box; isNamed: bo
   }
   if (!box) return null;
   const radius = box.width / 2;
+  const nameY = caption === "above" ? -radius - 27 : radius + 20;
   const isTroubled =
     state !== "alive" ||
     member.silent ||
@@ -250,13 +256,13 @@ function Node({ member, box, isNamed }: { member: Member; box?: Box; isNamed: bo
         )}
         {name === overview.node && <circle class="self" r={radius + 4} />}
         <circle class="body" r={radius} />
-        {isNamed ? (
+        {caption ? (
           <>
             <circle class="core" r={radius * 0.36} />
-            <text class="name" y={radius + 20}>
+            <text class="name" y={nameY}>
               {shortName(name).slice(0, 20)}
             </text>
-            <text y={radius + 35}>{facts}</text>
+            <text y={nameY + 15}>{facts}</text>
           </>
         ) : (
           radius >= 9 && (

@@ -13,10 +13,16 @@ import { Change } from "./change";
 interface Tested {
   mistake: string | null;
   filters: string[];
-  results: { rows: unknown[] | null; failure: string | null }[];
+  results: { rows: object[] | null; failure: string | null }[];
 }
 
 const FIRST = `SELECT clientid, topic, payload\nFROM "#"`;
+
+/** Returns a line for each field of a row. */
+const fields = (row: object): string =>
+  Object.entries(row)
+    .map(([name, value]) => `${name}: ${JSON.stringify(value)}`)
+    .join("\n");
 
 export function Statement({ sinks, saved }: { sinks: string[]; saved: () => void }): JSX.Element {
   const [listens, setListens] = useState(siteNames(useLive().overview).length === 1);
@@ -48,7 +54,7 @@ export function Statement({ sinks, saved }: { sinks: string[]; saved: () => void
     failure ? (
       <span class="problem">{failure}</span>
     ) : rows?.length ? (
-      rows.map((row) => <code class="result">{JSON.stringify(row, null, 1).replace(/\n */g, " ")}</code>)
+      rows.map((row) => <code class="result">{fields(row)}</code>)
     ) : (
       <Badge tone="plain">no row</Badge>
     ),
