@@ -527,6 +527,16 @@ impl Session {
         replays.uncovered.entry(origin).or_insert_with(|| Uncovered { waits: true, ..Uncovered::default() });
     }
 
+    /// Like [`Session::await_origin`], for those of these origins of which the session's last owner has said nothing. Call
+    /// this before [`Session::finish_arrival`].
+    pub fn await_unknown_origins(&mut self, origins: &[u64]) {
+        for &origin in origins {
+            if self.uncovered(origin).is_none() {
+                self.await_origin(origin);
+            }
+        }
+    }
+
     /// Returns the origins that have publishes for this former owner which the session still needs.
     pub fn needed_origins(&self, former: &str) -> Vec<u64> {
         let parts = self.replays.iter().flat_map(|replays| &replays.parts);

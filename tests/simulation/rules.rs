@@ -5,6 +5,7 @@ use rumormq::broker::Kick;
 use rumormq::codec::packet::ProtocolVersion;
 
 use crate::isolation::isolated;
+use crate::layout::Layout;
 use crate::mqtt::Login;
 use crate::nodes::name_of;
 use crate::script::{SOON, Script};
@@ -104,6 +105,55 @@ fn a_node_without_a_network_leaves_the_wills_to_its_keeper() {
         script.separate(&[1], &others, false);
         script.nodes.world.run(30_000);
         assert_eq!(script.payloads(&watcher), [""; 0]);
+    });
+}
+
+#[test]
+fn messages_that_only_a_disk_has_reach_a_session_that_has_moved_on_from_the_older_copy() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 3, Some(Layout::TWO), |_| {});
+        leave_session(script, "c");
+        script.separate(&[1], &[3], true);
+        script.nodes.world.run(4 * SOON);
+        let publisher = script.client(2, "p");
+        script.publish(&publisher, "a", "x", false);
+        script.nodes.world.run(SOON);
+        script.nodes.terminate(1);
+        script.awaits("it stops", 12 * SOON, |script| !script.nodes.world.is_running(1));
+        script.separate(&[1], &[3], false);
+        script.nodes.world.run(4 * SOON);
+        let client = script.connect(2, lasting("c"));
+        assert!(client.had_session && script.payloads(&client).is_empty());
+        script.start(1);
+        script.nodes.world.run(4 * SOON);
+        assert_eq!(script.payloads(&client), ["x"]);
+    });
+}
+
+#[test]
+fn a_stale_session_is_merged_soon_although_its_line_is_replaced_meanwhile() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 3, Some(Layout::TWO), |_| {});
+        let connect_and_vanish = |script: &mut Script, node| {
+            let client = script.connect(node, lasting("c"));
+            script.subscribe(&client, "a");
+            script.nodes.world.kill(client.host);
+            script.nodes.world.run(2 * SOON);
+        };
+        connect_and_vanish(script, 2);
+        let old = script.nodes.world.disk(2).snapshot();
+        connect_and_vanish(script, 1);
+        script.separate(&[1, 3], &[2], true);
+        restart_with(script, 2, old);
+        let client = script.connect(2, lasting("c"));
+        script.nodes.terminate(1);
+        script.awaits("it stops", 12 * SOON, |script| !script.nodes.world.is_running(1));
+        script.start(1);
+        let publisher = script.client(3, "p");
+        script.publish(&publisher, "a", "x", false);
+        script.separate(&[1, 3], &[2], false);
+        script.nodes.world.run(3 * SOON);
+        assert_eq!(script.payloads(&client), ["x"]);
     });
 }
 

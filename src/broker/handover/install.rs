@@ -115,13 +115,21 @@ impl Broker {
             (image.body.seen.is_some() || image.ancestry.version.is_known(), Clocks::read());
         let (now, cluster) = (clocks.now, self.context.cluster.get());
         let is_restored = matches!(source, ImageSource::Disk(..));
+        let has_version = image.ancestry.version.is_known();
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.fresh = None;
         match source {
-            ImageSource::Move(_) => ancestry.version.note_move(head.claim),
+            ImageSource::Move(_) => {
+                // An owner with link protocol 4 does not note its move.
+                if !has_version {
+                    ancestry.version.note_move(head.claim);
+                }
+                session.await_unknown_origins(&self.member_origins());
+            }
             _ => ancestry.version.fork(),
         }
         if matches!(source, ImageSource::Disk(..) | ImageSource::Copy(_)) {
+            ancestry.shares_claim = true;
             let restored_on = cluster.filter(|_| is_restored).map(|cluster| cluster.streams.number());
             ancestry.fresh = Some(Fresh {
                 last: ancestry.version.last(),
@@ -178,6 +186,11 @@ impl Broker {
 }
 
 impl Broker {
+    /// Returns the origins that a session which moves here may not have met on its way.
+    pub(super) fn member_origins(&self) -> Vec<u64> {
+        self.context.cluster.get().map(|cluster| cluster.sets.member_origins()).unwrap_or_default()
+    }
+
     /// Merges the copy of a lost node into a client's session here. `part` has the publishes that this node would still
     /// have got.
     pub(in crate::broker) fn merge_copy(

@@ -268,6 +268,9 @@ impl Departing for Kept {
         let SessionImage { mut head, mut body, mut ancestry } = state.export(&self.client, own, reached, now);
         head.claim = self.claim.0;
         head.will.take_if(|_| timer.is_none()); // Only a will that waits for its delay moves.
+        if portion == Portion::Whole && !ancestry.shares_claim {
+            ancestry.version.note_move(head.claim);
+        }
         ancestry.fresh.take_if(|fresh| !self.broker.upgrade().is_some_and(|it| it.is_fresh(fresh, now)));
         drop(state);
         if !body.runs.is_empty() {
@@ -323,10 +326,12 @@ impl Arriving for Expected {
         let image = broker.read_image(state)?;
         broker.install(&client, image, claim, ImageSource::Move(missing))?;
         self.client = None;
-        let client = Arc::downgrade(&client);
+        let (broker, client) = (self.broker.clone(), Arc::downgrade(&client));
         Ok(Box::new(move |missing| {
-            if let Some(client) = client.upgrade() {
+            if let Some((broker, client)) = broker.upgrade().zip(client.upgrade()) {
+                let origins = broker.member_origins();
                 with_session_here(&client, |state| {
+                    state.session.await_unknown_origins(&origins);
                     state.session.finish_arrival(missing);
                     state.note_answered();
                 });

@@ -269,7 +269,7 @@ impl Broker {
         ancestry.notes = older.ancestry.notes.clone();
         ancestry.notes.had_below = had_below;
         ancestry.version.fork();
-        ancestry.fresh = None;
+        (ancestry.fresh, ancestry.shares_claim) = (None, older.ancestry.shares_claim);
         state.session = session;
         state.record.lineage = record.lineage;
         *state.record.lineage.ancestry.allocate() = ancestry;

@@ -35,6 +35,9 @@ pub struct Ancestry {
     /// Whether the client has connected to this holding. Only then does its rank grow.
     #[serde(skip)]
     pub is_served: bool,
+    /// Whether the holding has its claim from a disk or a copy. A twin with the same claim may have further messages.
+    #[serde(skip)]
+    pub shares_claim: bool,
 }
 
 /// The notes of a holding that may have a twin.
@@ -71,6 +74,7 @@ impl Empty for Ancestry {
         notes: ForkNotes { since: None, changed: BTreeMap::new(), will_of: 0, had_below: BTreeMap::new() },
         fresh: None,
         is_served: false,
+        shares_claim: false,
     };
 }
 
@@ -94,7 +98,7 @@ impl Lineage {
     pub fn note_connected(&mut self, claim: u64) {
         let ancestry = self.ancestry.allocate();
         ancestry.version.rank = ancestry.version.rank.max(Rank { connected: claim, changes: 0 });
-        (ancestry.fresh, ancestry.is_served) = (None, true);
+        (ancestry.fresh, ancestry.is_served, ancestry.shares_claim) = (None, true, false);
     }
 
     /// Numbers the session's messages, and adds them to its version. Returns whether they begin a line.

@@ -273,7 +273,7 @@ impl Transfer<'_> {
         let holder = &self.offer.holder;
         cluster.handovers.note_merged(id, holder);
         self.offer.confirm();
-        cluster.handovers.arrivals.handle_arrived(id);
+        cluster.handovers.arrivals.handle_arrived(id, &holder.replica);
         cluster.context.counters.takeovers_arrived.inc();
         cluster.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
         cluster.context.events.note_move(Move::Arrived, id, &holder.replica.name);
@@ -369,13 +369,7 @@ impl<'a> Offer<'a> {
                     return Err(Failed::Silent);
                 }
                 Err(_) => {
-                    // A link or a line that is replaced may have lost the question or the answer.
-                    let way = self
-                        .cluster
-                        .context
-                        .peers
-                        .find(&self.holder.replica.name)
-                        .and_then(|peer| peer.way());
+                    let way = self.cluster.context.way_to(&self.holder.replica);
                     if std::mem::replace(&mut self.way, way) != way {
                         deadline = deadline.min(clock::now() + self.cluster.handovers.timeout());
                     }

@@ -33,7 +33,7 @@ struct Entry {
     discards: bool,
     /// Whether the last node that was asked does not have the session.
     is_denied: bool,
-    /// Whether the session has arrived.
+    /// Whether the session has arrived from a node that was asked.
     arrived: bool,
     /// Notified when this entry has changed.
     changed: Arc<Notify>,
@@ -104,9 +104,10 @@ impl Arrivals {
         is_forsaken.then(|| entries.remove(id)).flatten().map(|entry| entry.claimed())
     }
 
-    pub(super) fn handle_arrived(&self, id: &str) {
+    /// Notes that a session has arrived. That of a node which was not asked may be older than the one that the client knows.
+    pub(super) fn handle_arrived(&self, id: &str, from: &ReplicaId) {
         if let Some(entry) = self.entries.lock().get_mut(id) {
-            entry.arrived = true;
+            entry.arrived = entry.asked.contains(from);
         }
     }
 
@@ -285,13 +286,12 @@ impl Handovers {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_gossip::{Incarnation, NodeName};
+
     use super::*;
 
-    #[test]
-    fn an_arrival_is_forgotten_with_the_last_that_waits_for_it() {
-        let arrivals = Arrivals::default();
-        let (finish, finished) = watch::channel(false);
-        let entry = Entry {
+    fn waited_for(finished: watch::Receiver<bool>) -> Entry {
+        Entry {
             claim: Stamp(7),
             holders: Vec::new(),
             asked: Vec::new(),
@@ -300,8 +300,28 @@ mod tests {
             arrived: false,
             changed: Arc::default(),
             waiters: vec![1, 2],
-            finished: finished.clone(),
-        };
+            finished,
+        }
+    }
+
+    #[test]
+    fn a_newer_session_is_expected_if_one_arrives_from_a_node_that_was_not_asked() {
+        let replica =
+            |name| ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) };
+        for (from, expected) in [("former@h", false), ("older@h", true)] {
+            let arrivals = Arrivals::default();
+            let entry = Entry { asked: vec![replica("former@h")], ..waited_for(watch::channel(true).1) };
+            arrivals.entries.lock().insert("c".into(), entry);
+            arrivals.handle_arrived("c", &replica(from));
+            assert_eq!(arrivals.take_claim("c", false).map(|it| it.expects_stale_session), Some(expected));
+        }
+    }
+
+    #[test]
+    fn an_arrival_is_forgotten_with_the_last_that_waits_for_it() {
+        let arrivals = Arrivals::default();
+        let (finish, finished) = watch::channel(false);
+        let entry = waited_for(finished.clone());
         arrivals.entries.lock().insert("x".into(), entry);
         // This receiver is not a waiting connection.
         let _looks_on = finished;

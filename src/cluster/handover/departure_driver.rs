@@ -202,6 +202,8 @@ impl Driver<'_> {
             // A node that has claimed the session since must not wait for the fence.
             () = self.superseded() => return DepartureOutcome::Failed,
         };
+        // The new owner takes it that the session knows of all origins in the fence.
+        super::replays::await_new_origins(cluster);
         self.fence = fence;
         self.fence.received.push((cluster.streams.number(), own));
         DepartureOutcome::Done
@@ -257,7 +259,11 @@ impl Driver<'_> {
             return Some((message.offer, message.step));
         }
         let (mut deadline, mut is_superseded) = (clock::now() + patience, false);
+        let way = self.cluster.context.way_to(&owner);
         while self.cluster.context.has_way_to(&owner) {
+            if self.cluster.context.way_to(&owner) != way {
+                deadline = deadline.min(clock::now() + self.cluster.handovers.timeout());
+            }
             if !is_superseded
                 && self.cluster.sets.owner_elsewhere(self.id).is_some_and(|it| it.owner != owner)
             {

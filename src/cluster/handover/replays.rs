@@ -413,8 +413,8 @@ async fn replay_here(cluster: Arc<Cluster>, client: Box<str>, streams: Vec<Repla
     cluster.tell_not_needed(&client, not_needed);
 }
 
-/// Asks the origins that do not cover sessions here, if they can be reached. Called periodically.
-pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
+/// Lets the sessions that wait for replays also wait for the origins that have turned up since the last call.
+pub(super) fn await_new_origins(cluster: &Cluster) {
     let present = cluster.sets.present_replicas();
     let (new, clients) = cluster.handovers.replays.take_new(&present);
     // The next start knows origins by their stored positions, and one that has ended opens no link.
@@ -424,6 +424,11 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
         }
     }
     clients.iter().for_each(|client| cluster.context.host.await_origins(client, &new));
+}
+
+/// Asks the origins that do not cover sessions here, if they can be reached. Called periodically.
+pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
+    await_new_origins(cluster);
     let clients = cluster.handovers.replays.due(now);
     if clients.is_empty() {
         return;

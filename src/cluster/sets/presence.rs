@@ -72,6 +72,15 @@ impl Sets {
         present
     }
 
+    /// Returns the latest start of each other member as an origin.
+    pub(crate) fn member_origins(&self) -> Vec<u64> {
+        let node = self.node();
+        let others = node.replicas().filter(|replica| replica.name != node.me().name);
+        let latest: BTreeMap<&NodeName, &ReplicaId> =
+            others.map(|replica| (&replica.name, replica)).collect();
+        latest.into_values().map(origin_of).collect()
+    }
+
     /// Returns whether this node has everything that nodes which may return have written to the replicated sets.
     pub(crate) fn is_current(&self, presence: &Presence) -> bool {
         let node = self.node();

@@ -45,6 +45,11 @@ impl ClusterContext {
         }
     }
 
+    /// Returns numbers that change with the way to a replica. A link or a line that is replaced may lose messages.
+    pub(in crate::cluster) fn way_to(&self, to: &ReplicaId) -> Option<(u64, u64)> {
+        self.peers.find(&to.name)?.way()
+    }
+
     /// Waits until the queue of the way to a replica has room.
     pub(in crate::cluster) async fn wait_for_room(&self, to: &ReplicaId) {
         while self.peers.find(&to.name).is_some_and(|peer| peer.queue_len() > QUEUE_MAX) {

@@ -281,6 +281,17 @@ impl World {
     }
 }
 
+#[test]
+fn a_new_owner_awaits_the_origins_that_the_last_one_did_not_know() {
+    let (reached, unknown, now) = (1, 2, Instant::now());
+    let after = BTreeMap::from([(ORIGIN, StreamPosition::default())]);
+    let mut own = SessionPart { former: "0".to_owned(), claim: 1, filters: vec!["t".to_owned()], after };
+    let mut session = super::script::moved(&World::new().session, &mut own, &[(reached, 5)], now);
+    session.await_unknown_origins(&[reached, unknown, ORIGIN]);
+    session.finish_arrival(&[]);
+    assert_eq!(session.needed_origins("0"), [unknown, ORIGIN]);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 500, ..ProptestConfig::default() })]
 

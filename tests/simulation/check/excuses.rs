@@ -38,7 +38,7 @@ fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
     match incident.fault {
         Fault::Kill | Fault::PowerOff if incident.has_disk => Some(at.saturating_sub(UNWRITTEN)..at + NOTICE),
         Fault::Kill | Fault::PowerOff | Fault::LoseDisk | Fault::OldDisk | Fault::Damage | Fault::Forget => {
-            Some(0..at + NOTICE)
+            Some(0..(at + NOTICE).max(incident.ended.unwrap_or(at)))
         }
         _ => None,
     }
