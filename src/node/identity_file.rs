@@ -13,7 +13,8 @@ use super::blocking::blocking;
 use crate::cluster::{Cluster, wall_clock_ms};
 use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
 
-/// Time between two checks for changes. A node that crashes must find the members again that it has just met.
+/// Time between two checks for changes. New members are written at once: after a crash, a node that knows none
+/// serves its clients as if it were alone.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 
 /// How far the clock may be behind the last start without a warning.
@@ -149,12 +150,8 @@ impl Book {
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             tokio::select! {
-                _ = ticks.tick() => {
-                    let present = self.present();
-                    if present.incarnation != self.written.incarnation || has_news(&self.written, &present) {
-                        self.write(present).await;
-                    }
-                }
+                _ = ticks.tick() => {}
+                () = self.cluster.transport.known_peers_changed() => {}
                 asked = &mut stopping => {
                     if let Ok(last) = asked {
                         let mut present = self.present();
@@ -165,6 +162,10 @@ impl Book {
                     }
                     return;
                 }
+            }
+            let present = self.present();
+            if present.incarnation != self.written.incarnation || has_news(&self.written, &present) {
+                self.write(present).await;
             }
         }
     }

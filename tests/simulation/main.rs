@@ -11,12 +11,13 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`rules`], [`sinks`], [`sites`] and [`timers`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`rules`], [`sinks`], [`sites`] and [`timers`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
 
 mod backlogs;
+mod bridges;
 mod check;
 mod custody;
 mod device;

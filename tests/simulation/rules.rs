@@ -158,6 +158,23 @@ fn a_stale_session_is_merged_soon_although_its_line_is_replaced_meanwhile() {
 }
 
 #[test]
+fn a_node_without_seeds_remembers_a_member_that_it_has_met_just_before_a_crash() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        let reader = script.subscriber(2, "reader", "a");
+        script.nodes.world.kill(1);
+        script.separate(&[1], &[2], true);
+        script.nodes.configure = |config| config.join.clear();
+        script.start(1);
+        let publisher = script.client(1, "p");
+        script.publish(&publisher, "a", "x", false);
+        script.separate(&[1], &[2], false);
+        script.nodes.world.run(2 * SOON);
+        assert_eq!(script.payloads(&reader), ["x"]);
+    });
+}
+
+#[test]
 fn a_node_is_not_forgotten_while_its_keeper_is_away() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});

@@ -181,9 +181,9 @@ impl Script {
 }
 
 impl Client {
-    /// Returns whether [`Script::payloads`] has anything.
-    pub fn has_message(&self) -> bool {
-        !self.seen.lock().payloads.is_empty()
+    /// Returns the number of messages that wait for [`Script::payloads`].
+    pub fn messages(&self) -> usize {
+        self.seen.lock().payloads.len()
     }
 }
 

@@ -61,7 +61,7 @@ fn judge_random(seed: u64, minutes: u64, has_sites: bool) {
 }
 
 /// Runs the current test for each seed, on all processors. Prints the histories with findings, and fails if there is any.
-fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
+pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
     let (test, seeds) = (this_test(), Mutex::new(seeds));
     let counts = Mutex::new(BTreeMap::<String, usize>::new());
     let work = || {

@@ -138,7 +138,7 @@ fn a_reply_finds_the_subscription_that_was_made_before_the_request() {
             for (server, ask) in servers.iter().zip(["ask/2", "ask/4"]) {
                 let client = script.subscriber(node, id, reply);
                 script.publish(&client, ask, "?", false);
-                script.awaits("the request", SOON, |_| server.has_message());
+                script.awaits("the request", SOON, |_| server.messages() > 0);
                 script.publish(server, reply, "!", false);
                 assert_eq!([script.payloads(&client), script.payloads(server)], [["!"], ["?"]]);
                 script.nodes.world.kill(client.host);
@@ -291,6 +291,26 @@ fn the_only_node_of_a_site_may_have_its_copy_in_another() {
         gets(script, &wills, &["offline".to_owned()], 30_000);
         let device = script.connect(1, lasting("0"));
         gets(script, &device, &readings(0..3), SOON);
+    });
+}
+
+#[test]
+fn a_node_that_has_joined_without_the_line_waits_for_the_other_site_after_a_restart() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 2, |_| {});
+        let far = script.subscriber(1, "far", "t");
+        script.nodes.world.run(1000);
+        script.separate(&[1], &[2, 4], true);
+        script.nodes.world.run(30_000);
+        script.nodes.layout = Some(Layout { seeds: 2, ..Layout::TWO });
+        script.start(4);
+        script.nodes.world.run(5000);
+        [2, 4].into_iter().for_each(|node| script.nodes.world.kill(node));
+        script.start(4);
+        publish(script, 4, "t", 0..3);
+        script.start(2);
+        script.separate(&[1], &[2, 4], false);
+        gets(script, &far, &readings(0..3), 60_000);
     });
 }
 

@@ -54,6 +54,11 @@ impl KnownPeers {
         before.is_none_or(|before| before.address != address)
     }
 
+    /// Returns whether a member is in the list.
+    pub fn contains(&self, name: &NodeName) -> bool {
+        self.peers.contains_key(name)
+    }
+
     /// Lets a member count as met now, if it is known.
     pub fn renew(&mut self, name: &NodeName, now: Instant, now_ms: u64) {
         if let Some(known) = self.peers.get_mut(name) {

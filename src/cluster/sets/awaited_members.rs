@@ -114,6 +114,11 @@ impl Cluster {
         let is_in_time = now < self.sets.started + self.context.config.forward.age;
         let awaited = self.with_replication(now, |replication| {
             replication.forget_overdue(&self.context, now);
+            let node = &replication.node;
+            let absent = node.members_in(|state| matches!(state, MemberState::Dead | MemberState::Stopped));
+            let absent: Vec<_> =
+                absent.filter(|it| it.name != node.me().name && !node.has_left(it)).collect();
+            self.transport.note_absent(&absent, now);
             replication.awaited.names.extend(unheard.iter().cloned());
             let known = replication.awaited.replicas.keys().map(|replica| replica.name.clone());
             let awaited: Vec<NodeName> = known.chain(unheard.into_iter().filter(|_| is_in_time)).collect();

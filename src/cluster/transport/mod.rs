@@ -19,9 +19,10 @@ use std::sync::atomic::AtomicU64;
 use std::time::Instant;
 
 use parking_lot::{Mutex, RwLock};
-use rumormq_gossip::NodeName;
 use rumormq_gossip::chitchat::{GossipCounters, Membership};
 use rumormq_gossip::seal::ClusterKeys;
+use rumormq_gossip::{NodeName, ReplicaId};
+use tokio::sync::Notify;
 
 use super::context::ClusterContext;
 use super::link::LinkTls;
@@ -53,6 +54,7 @@ pub struct ClusterTransport {
     membership: RwLock<Option<Membership>>,
     /// The members that this node has met. Only the lock of their sites is taken while this is held.
     known_peers: Mutex<KnownPeers>,
+    known_peers_changed: Notify,
     /// The values that other sites are told, too. No other lock is taken while this is held.
     announced: Mutex<std::collections::BTreeMap<String, String>>,
     dialer: Dialer,
@@ -78,6 +80,7 @@ impl ClusterTransport {
             announced: Mutex::default(),
             dialer: Dialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
             known_peers: Mutex::new(known_peers),
+            known_peers_changed: Notify::new(),
             demand: Demand::default(),
             secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
@@ -95,6 +98,11 @@ impl ClusterTransport {
                 Some(self.context.site_of(&member.name).to_string()).filter(|site| site != DEFAULT_SITE);
         }
         known
+    }
+
+    /// Waits until a member is new among the [known peers](ClusterTransport::known_peers), or has another address.
+    pub async fn known_peers_changed(&self) {
+        self.known_peers_changed.notified().await;
     }
 
     /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
@@ -128,6 +136,21 @@ impl ClusterTransport {
         if !self.recent_members(now).contains(&member.name) {
             self.context.peers.note_site_if_new(&member.name, self.context.site().other(member).as_ref());
             self.known_peers.lock().note(&member.name, &member.address, now, member.last_seen_ms);
+            self.known_peers_changed.notify_one();
+        }
+    }
+
+    /// Notes members that are away, unless this node has met them. Its next start has to wait for them, too.
+    pub(super) fn note_absent(&self, absent: &[&ReplicaId], now: Instant) {
+        let addresses = self.context.members.look_up(absent.iter().copied());
+        let mut known_peers = self.known_peers.lock();
+        for (replica, (addresses, _)) in
+            absent.iter().zip(addresses).filter_map(|(it, known)| Some((it, known?)))
+        {
+            if !known_peers.contains(&replica.name) {
+                known_peers.note(&replica.name, &addresses.cluster, now, wall_clock_ms());
+                self.known_peers_changed.notify_one();
+            }
         }
     }
 
@@ -147,6 +170,9 @@ impl ClusterTransport {
         }
         let mut names: BTreeSet<NodeName> = known_peers.addresses().map(|(name, _)| name.clone()).collect();
         drop(known_peers);
+        if changed {
+            self.known_peers_changed.notify_one();
+        }
         names.extend(self.context.members.addresses().into_iter().map(|(replica, ..)| replica.name));
         self.context.peers.retain_sites(|name| name == me || names.contains(name));
         if (changed || self.context.has_sites())
