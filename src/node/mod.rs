@@ -190,6 +190,8 @@ const TICK: Duration = Duration::from_millis(100);
 const GOODBYE_MAX: Duration = Duration::from_secs(2);
 /// Time for giving a keeper all that a node has which stops.
 const HAND_ON_MAX: Duration = Duration::from_secs(20);
+/// Longest time in which a node that leaves completes its copy, which may cross a thin line.
+const LAST_COPY_MAX: Duration = Duration::from_secs(600);
 
 /// A running node. If it is dropped without [`Node::stop`], it ends like a crash.
 pub struct Node {
@@ -460,6 +462,11 @@ impl Node {
         note(&self.cluster, "stops");
         self.say_goodbye(Close::ShuttingDown).await;
         self.hand_on(self.identity_writer.is_some()).await;
+        self.end_as_member().await;
+    }
+
+    /// Ends a node that has handed on what it has, and keeps its state.
+    async fn end_as_member(mut self) {
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
         self.finish_moves(clock::now() + GOODBYE_MAX).await;
@@ -485,7 +492,7 @@ impl Node {
     /// Leaves the cluster for good, and ends the node. The other nodes drop what they know of this node as soon as they
     /// hear of it. If it is started again, it is a new member that knows no other node. If the node was to be drained
     /// while all others left as well, it stops instead, because one node must keep the data of the cluster. So does a node whose
-    /// earlier sessions may be only on a keeper that is away.
+    /// earlier sessions may be only on a keeper that is away, and one in a cluster with sites that reaches no other node.
     pub async fn leave(mut self) {
         if self.departure.is_last() {
             return self.stop().await;
@@ -497,9 +504,22 @@ impl Node {
             return self.stop().await;
         }
         note(&self.cluster, "leaves the cluster for good");
+        self.cluster.note_leaving();
         self.say_goodbye(Close::Leaving).await;
         self.hand_on(false).await;
         if let Some(saver) = &self.saver {
+            if self.cluster.must_hand_over() {
+                if self.cluster.copies.is_keeper_far() {
+                    saver.flush(&self.cluster, clock::now() + LAST_COPY_MAX).await;
+                }
+                if self.cluster.copy_of(&self.cluster.sets.me()).is_none() {
+                    tracing::warn!(
+                        "no other node has taken what this one has, so it stops and stays a member: start it again, and have it leave when it reaches another one"
+                    );
+                    note(&self.cluster, "stops");
+                    return self.end_as_member().await;
+                }
+            }
             saver.end_copy().await;
         }
         self.cluster.hand_over().await;

@@ -352,8 +352,8 @@ impl NodeView for View {
     }
 
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused> {
-        if request.drain && !self.departure.is_draining() && self.cluster.handovers.drain_targets().is_empty()
-        {
+        let needs_another = request.drain && !self.departure.is_draining() || self.cluster.must_hand_over();
+        if needs_another && self.cluster.handovers.drain_targets().is_empty() {
             return Err(LeaveRefused::NoOtherNode);
         }
         self.departure.ask(request, self.broker.context.metrics.connected());

@@ -98,6 +98,12 @@ impl Nodes {
             .is_none_or(|refused| refused.is_none())
     }
 
+    /// Returns whether the last process of a node has stopped, and has not left.
+    pub fn has_stopped(&self, node: HostId) -> bool {
+        let view = self.members[&node].view.lock();
+        view.iter().flat_map(|view| view.events(0)).any(|event| event.node.is_none() && event.text == "stops")
+    }
+
     /// Notes that a node has left.
     pub fn remove(&mut self, node: HostId) {
         self.members.remove(&node);

@@ -315,6 +315,32 @@ fn a_node_that_has_joined_without_the_line_waits_for_the_other_site_after_a_rest
 }
 
 #[test]
+fn the_last_node_of_a_site_leaves_only_when_another_site_has_its_sessions() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 2, |_| {});
+        let device = script.connect(2, lasting("0"));
+        script.subscribe(&device, "t");
+        script.nodes.world.kill(device.host);
+        publish(script, 2, "t", 0..3);
+
+        // At first the node does not know that the line is gone.
+        script.separate(&[1], &[2], true);
+        assert!(script.nodes.leave(2, false));
+        script.awaits("it stops", 90_000, |script| !script.nodes.world.is_running(2));
+        script.start(2);
+        assert!(!script.nodes.leave(2, false));
+
+        script.separate(&[1], &[2], false);
+        script.await_converged(60_000);
+        script.awaits("it may leave", SOON, |script| script.nodes.leave(2, false));
+        script.awaits("it leaves", 60_000, |script| !script.nodes.world.is_running(2));
+        assert_eq!(script.state(1, 2).filter(|state| *state != MemberState::Left), None);
+        let device = script.connect(1, lasting("0"));
+        gets(script, &device, &readings(0..3), SOON);
+    });
+}
+
+#[test]
 fn a_running_cluster_gets_its_sites_node_by_node() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 4, |config| config.forget_after = Duration::from_secs(600));

@@ -67,7 +67,7 @@ pub enum DrainStage {
 pub enum LeaveRefused {
     /// There is no other node for its clients and sessions.
     #[error(
-        "no other live node takes this one's clients and sessions: start one, or leave without a drain, which ends the sessions"
+        "no other live node takes this one's clients and sessions: start one. In a cluster without sites, a leave without a drain ends them"
     )]
     NoOtherNode,
 }

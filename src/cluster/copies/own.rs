@@ -42,6 +42,8 @@ pub(super) struct OwnCopy {
     /// The last keeper that did not answer, and when that was last noticed.
     silent: Option<(ReplicaId, Instant)>,
     reviewed_at: Option<Instant>,
+    /// Whether the node leaves. Its keeper may then be in another site.
+    is_leaving: bool,
     /// The part of the state that the keeper gets.
     pub scope: Option<CopyScope>,
     /// The incarnations of this process that have had a keeper.
@@ -286,10 +288,22 @@ impl Cluster {
             .any(|peer| !peer.is_far() && peer.name() != self.context.name_of_node())
     }
 
+    /// Notes that this node leaves. If no other node of its site is there, one of another site gets all that it has.
+    pub fn note_leaving(&self) {
+        self.copies.own.lock().is_leaving = true;
+    }
+
+    /// Returns whether this node may leave only when another one has its copy. Other sites would never learn of a loss.
+    pub fn must_hand_over(&self) -> bool {
+        self.copies.own.lock().scope == Some(CopyScope::Sessions)
+            && !self.context.peers.far_nodes().is_empty()
+    }
+
     /// Returns the nodes that can keep a copy.
     fn able_keepers(&self) -> Vec<DrainTarget> {
         let mut able = self.handovers.drain_targets();
-        let may_cross = self.context.site().copies_across && !self.has_site_mates();
+        let is_leaving = self.copies.own.lock().is_leaving;
+        let may_cross = is_leaving || self.context.site().copies_across && !self.has_site_mates();
         able.retain(|target| may_cross || !self.context.is_far(&target.replica.name));
         let lowest = if self.context.blocks().has_any() { Some(5) } else { Some(0) };
         able.retain(|target| self.context.protocol_of(&target.replica) >= lowest);
