@@ -66,6 +66,8 @@ impl Cluster {
         let mut reachable = self.reachable();
         reachable.retain(|it| afar || !self.context.is_far(&it.name));
         let asked: Vec<_> = reachable.iter().filter(|it| self.context.protocol_of(it) != Some(4)).collect();
+        let unlinked: Vec<_> =
+            asked.iter().filter(|to| self.context.peers.link_to(&to.name).is_none()).collect();
         open.lock().insert(number, BTreeMap::new());
         asked.iter().for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
         let is_awaited = |to: &&ReplicaId| {
@@ -78,9 +80,9 @@ impl Cluster {
             (clock::now() + ANSWER_MAX + 4 * round_trip, 2 * round_trip + PAUSE_MAX / 10);
         while asked.iter().any(is_awaited) && clock::now() < deadline {
             wait_while(deadline.min(clock::now() + again), || asked.iter().any(is_awaited)).await;
-            // A new line, or one that does not know a node yet, loses questions and answers.
-            let far = asked.iter().filter(|to| self.context.is_far(&to.name) && is_awaited(to));
-            far.for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
+            // A line or a relay loses questions and answers when it is replaced, or does not know a node yet.
+            let silent = unlinked.iter().filter(|to| is_awaited(to));
+            silent.for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
             again *= 2;
         }
         let answers = open.lock().remove(&number).unwrap_or_default();
