@@ -486,6 +486,29 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
     assert_eq!(queued(), 2, "nothing is noted any more");
 }
 
+#[test]
+fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
+    let broker = broker();
+    let lasting = || PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
+    let absent_member = |id| {
+        let mut member = connect_as(&broker, id, false, lasting());
+        handle(&broker, &mut member, subscribe_to("$share/g/t"));
+        let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
+        broker.disconnect(&member.client, member.epoch, ending, &mut batch());
+        move || member.client.summary().map(|session| session.queued)
+    };
+    let (staying, moving) = (absent_member("stays"), absent_member("c"));
+    let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
+    handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+    let leaving = broker.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
+    leaving.state(&mut SessionPart::none(), &[], Portion::StaleSession, 5).expect("it is not over");
+    leaving.keep();
+    handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+    assert_eq!((staying(), moving()), (Some(0), Some(2)));
+    leaving.forget();
+    assert_eq!(staying(), Some(1));
+}
+
 /// A session lacks publishes of another node. It was sent to a third one, which has not taken it.
 #[test]
 fn a_session_that_stays_after_all_still_awaits_replays() {

@@ -255,7 +255,9 @@ impl Departing for Kept {
             return None;
         }
         state.record.shipped = true;
-        state.record.was_shipped = true;
+        if !std::mem::replace(&mut state.record.was_shipped, true) {
+            state.record.lineage.ancestry.allocate().first_shipped = state.session.number_messages();
+        }
         let now = clock::now();
         if portion == Portion::StaleSession && protocol <= 4 {
             state.record.will = None; // The client is connected, or has another will.
@@ -287,11 +289,18 @@ impl Departing for Kept {
         broker.routing.hand_over_exclusive(&self.client);
         let mut state = self.client.lock();
         if !state.record.ended && state.epoch == self.epoch {
+            // A late receipt is for an earlier snapshot. Groups have given their messages since then to no other member.
+            let sent =
+                if state.record.shipped { u64::MAX } else { state.record.lineage.ancestry.first_shipped };
+            state.session.number_messages();
+            let unsent = state.session.take_queued(|it| it.token.is_some() && it.saved > sent);
             // The session has moved and not ended. So have its messages and its will.
             state.session.release_tokens();
             state.session = Session::new(broker.context.limits().session.clone());
             state.record.will = None;
             broker.end_session(&self.client, state, &mut batch);
+            broker.pass_on(unsent, &mut batch);
+            batch.finish(&broker.context.metrics);
         }
     }
 }

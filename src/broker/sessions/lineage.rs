@@ -38,6 +38,9 @@ pub struct Ancestry {
     /// Whether the holding has its claim from a disk or a copy. A twin with the same claim may have further messages.
     #[serde(skip)]
     pub shares_claim: bool,
+    /// The number of its last message when it was first sent to another node, if it was.
+    #[serde(skip)]
+    pub first_shipped: u64,
 }
 
 /// The notes of a holding that may have a twin.
@@ -75,6 +78,7 @@ impl Empty for Ancestry {
         fresh: None,
         is_served: false,
         shares_claim: false,
+        first_shipped: 0,
     };
 }
 
