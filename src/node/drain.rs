@@ -18,7 +18,7 @@ use crate::cluster::handover::DrainTarget;
 use crate::machine::clock;
 
 /// How long a drained node stays, so that its progress can still be read.
-const FAREWELL: Duration = Duration::from_secs(1);
+pub(super) const FAREWELL: Duration = Duration::from_secs(1);
 /// Time between two steps of the drain.
 const TICK: Duration = Duration::from_millis(50);
 /// Time between two checks whether other nodes stay.
@@ -75,7 +75,10 @@ impl DrainDriver {
         };
         progress.stage = DrainStage::Flushing;
         self.note(progress);
-        self.cluster.handovers.hand_over_delayed(self.broker.delayed.take_all(clock::now())).await;
+        // A line may break at any time, so these go with the node's copy, for which it gets a receipt.
+        if !self.cluster.must_hand_over() {
+            self.cluster.handovers.hand_over_delayed(self.broker.delayed.take_all(clock::now())).await;
+        }
         self.cluster.flush().await;
         tracing::info!(sessions = progress.sessions_moved, "the node is drained");
         super::note(&self.cluster, "has been drained");

@@ -495,12 +495,14 @@ impl Node {
     /// earlier sessions may be only on a keeper that is away, and one in a cluster with sites that reaches no other node.
     pub async fn leave(mut self) {
         if self.departure.is_last() {
+            self.tell_not_leaving("all other nodes go as well").await;
             return self.stop().await;
         }
         if self.cluster.copies.awaits_keeper() {
             tracing::warn!(
                 "the node stops and stays a member, so that messages wait for the sessions that only its keeper has: bring that back, then have this node forgotten"
             );
+            self.tell_not_leaving("its keeper is away with its sessions").await;
             return self.stop().await;
         }
         note(&self.cluster, "leaves the cluster for good");
@@ -516,7 +518,7 @@ impl Node {
                     tracing::warn!(
                         "no other node has taken what this one has, so it stops and stays a member: start it again, and have it leave when it reaches another one"
                     );
-                    note(&self.cluster, "stops");
+                    self.tell_not_leaving("no other node has taken what it has").await;
                     return self.end_as_member().await;
                 }
             }
@@ -534,6 +536,12 @@ impl Node {
         }
         self.http_server.stop().await;
         tracing::info!(node = %self.name, "left the cluster");
+    }
+
+    /// Says that the node stays a member, and gives `rumormq leave` the time to read it.
+    async fn tell_not_leaving(&self, why: &str) {
+        note(&self.cluster, &format!("{}, because {why}", crate::admin::LeaveRequest::UNMET));
+        tokio::time::sleep(drain::FAREWELL).await;
     }
 
     /// Finishes the moves of sessions, and waits until all that this node has is in two places without it, if there are

@@ -98,10 +98,10 @@ impl Nodes {
             .is_none_or(|refused| refused.is_none())
     }
 
-    /// Returns whether the last process of a node has stopped, and has not left.
+    /// Returns whether the last process of a node has stopped instead of leaving.
     pub fn has_stopped(&self, node: HostId) -> bool {
         let view = self.members[&node].view.lock();
-        view.iter().flat_map(|view| view.events(0)).any(|event| event.node.is_none() && event.text == "stops")
+        view.iter().flat_map(|view| view.events(0)).any(|event| event.text.starts_with(LeaveRequest::UNMET))
     }
 
     /// Notes that a node has left.

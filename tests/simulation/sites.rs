@@ -327,6 +327,7 @@ fn the_last_node_of_a_site_leaves_only_when_another_site_has_its_sessions() {
         script.separate(&[1], &[2], true);
         assert!(script.nodes.leave(2, false));
         script.awaits("it stops", 90_000, |script| !script.nodes.world.is_running(2));
+        assert!(script.nodes.has_stopped(2));
         script.start(2);
         assert!(!script.nodes.leave(2, false));
 
@@ -337,6 +338,28 @@ fn the_last_node_of_a_site_leaves_only_when_another_site_has_its_sessions() {
         assert_eq!(script.state(1, 2).filter(|state| *state != MemberState::Left), None);
         let device = script.connect(1, lasting("0"));
         gets(script, &device, &readings(0..3), SOON);
+    });
+}
+
+#[test]
+fn a_drain_to_another_site_goes_on_after_a_cut() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 2, |config| config.extras.max_delayed_messages = 10);
+        let device = script.connect(2, lasting("0"));
+        script.subscribe(&device, "t");
+        script.nodes.world.kill(device.host);
+        publish(script, 2, "t", 0..3);
+        publish(script, 2, "$delayed/90/t", 3..4);
+        assert!(script.nodes.leave(2, true));
+        // The grace is over then, and the other site has claimed the session.
+        script.nodes.world.run(10_400);
+        script.separate(&[1], &[2], true);
+        script.nodes.world.run(40_000);
+        assert!(script.nodes.metric(1, "takeovers_total") > Some(0.0));
+        script.separate(&[1], &[2], false);
+        script.awaits("it leaves", 60_000, |script| !script.nodes.world.is_running(2));
+        let device = script.connect(1, lasting("0"));
+        gets(script, &device, &readings(0..4), 60_000);
     });
 }
 

@@ -22,6 +22,10 @@ pub struct LeaveRequest {
 }
 
 impl LeaveRequest {
+    /// The beginning of the event by which a node says that it only stops. The reason follows.
+    #[doc(hidden)]
+    pub const UNMET: &str = "has not left, and only stops";
+
     /// Returns the requested time of grace, if there is one.
     pub fn grace(&self) -> Option<Duration> {
         self.grace_seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok())

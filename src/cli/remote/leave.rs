@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 
 use super::ask::{print, tell};
-use crate::admin::view::LeavingView;
+use crate::admin::view::{EventsView, LeavingView};
 use crate::admin::{DrainStage, DrainView, LeaveRequest};
 use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::Failure;
@@ -42,8 +42,25 @@ impl Leave {
         if let Some(begun) = drain.filter(|_| self.drain) {
             self.await_drained(&node, begun)?;
         }
-        let asked = Instant::now();
+        self.await_left(&node)?;
+        match self.client.json {
+            true => print(&body),
+            false => print(&format!("{node} has left its cluster")),
+        }
+    }
+
+    /// Waits until the node has ended. It fails if the node says that it stays a member.
+    fn await_left(&self, node: &str) -> Result<(), Failure> {
+        let (asked, mut after) = (Instant::now(), 0);
         while self.client.target.is_answered() {
+            let body = self.client.ask("/api/v1/events", &[("after", &after.to_string())]);
+            for event in body.and_then(|body| parse::<EventsView>(&body)).unwrap_or_default().events {
+                if event.text.starts_with(LeaveRequest::UNMET) {
+                    let advice = "keep its data directory, and see its log";
+                    return Err(Failure::Answer(format!("{node} {}: {advice}", event.text)));
+                }
+                after = event.number;
+            }
             if asked.elapsed() > END_MAX {
                 return Err(Failure::Answer(format!(
                     "{node} leaves, and has not ended after {} s",
@@ -52,10 +69,7 @@ impl Leave {
             }
             std::thread::sleep(CHECK_EVERY);
         }
-        match self.client.json {
-            true => print(&body),
-            false => print(&format!("{node} has left its cluster")),
-        }
+        Ok(())
     }
 
     /// Prints the progress until the node leaves or no longer answers.

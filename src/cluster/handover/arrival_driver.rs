@@ -322,7 +322,7 @@ impl<'a> Offer<'a> {
     pub(super) fn new(cluster: &'a Arc<Cluster>, id: &'a str, holder: Holder) -> Offer<'a> {
         let (to_task, steps) = mpsc::channel(INBOX_MAX);
         cluster.handovers.offers.lock().insert((holder.replica.clone(), holder.offer), to_task);
-        let way = cluster.context.peers.find(&holder.replica.name).and_then(|peer| peer.way());
+        let way = cluster.context.way_to(&holder.replica);
         Offer { cluster, id, holder, steps, way }
     }
 

@@ -220,7 +220,7 @@ impl Cluster {
         {
             return;
         }
-        self.begin_arrival(id, None, false, None, || self.write_next_claim(id, now), now);
+        self.begin_arrival(id, None, false, Some(from.clone()), || self.write_next_claim(id, now), now);
     }
 
     /// Claims a session and begins to fetch it, unless that has already begun. `holder` is asked for it if no other

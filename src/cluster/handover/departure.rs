@@ -3,7 +3,7 @@
 //!
 //! | state | step | good outcome | otherwise |
 //! |---|---|---|---|
-//! | `ReadingClaims` | wait for the client's packets, look who owns the session | `Releasing`, if another node does. If its claim is only a guess, claim again and end | end |
+//! | `ReadingClaims` | wait for the client's packets, look who owns the session | `Releasing`, if another node does. If its claim is only a guess or was taken back, claim again and end | end |
 //! | `Releasing` | end the client's connection here | `Offering`, if there is a session to hand over | say that there is none, end |
 //! | `Offering` | offer the session | `Offered` | |
 //! | `Offered` | wait for the new owner | `SendingRecord`, or `Fencing` if it wants only messages | `Pausing` |
@@ -128,6 +128,8 @@ pub struct SessionClaims {
     pub is_connected: bool,
     /// The claim that has ended the session, if no node owns it.
     pub end: Option<Claim>,
+    /// Whether no claim counts, although other sites find a session only by its claim.
+    pub lacks_claim: bool,
 }
 
 impl Departure {
@@ -168,6 +170,13 @@ impl Departure {
             (State::ReadingClaims, DepartureOutcome::Claims(SessionClaims { end: Some(end), .. })) => {
                 (State::Over, DepartureStep::Release(end, Purpose::Discard))
             }
+            // A node that has not got the session has taken its claim back.
+            (
+                State::ReadingClaims,
+                DepartureOutcome::Claims(SessionClaims {
+                    lacks_claim: true, own: Some(own), connected, ..
+                }),
+            ) if (1..u64::MAX).contains(&own.0) => (State::Over, DepartureStep::Reclaim(own, connected)),
             (State::Releasing, DepartureOutcome::Released(true)) => {
                 let is_known = std::mem::replace(&mut self.is_known, false);
                 (State::Offering, DepartureStep::Offer { is_known })

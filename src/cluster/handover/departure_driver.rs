@@ -45,6 +45,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
         later: VecDeque::new(),
         owner: cluster.sets.me(),
         session: None,
+        is_first_offer: false,
         fence: FenceResult::default(),
         pins: Vec::new(),
     };
@@ -81,6 +82,8 @@ struct Driver<'a> {
     /// The node that gets the session.
     owner: ReplicaId,
     session: Option<Box<dyn Departing>>,
+    /// Whether the session has been offered only when the claim arrived.
+    is_first_offer: bool,
     /// The nodes whose publishes have arrived, and those that could not be reached.
     fence: FenceResult,
     /// The positions in the streams of nodes that could not be reached.
@@ -111,6 +114,7 @@ impl Driver<'_> {
                 DepartureOutcome::Done
             }
             DepartureStep::Offer { is_known } => {
+                self.is_first_offer = is_known;
                 if let Some(claim) = cluster.context.host.session_claim(id).filter(|_| !is_known) {
                     let offer = cluster.handovers.number();
                     let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
@@ -119,7 +123,11 @@ impl Driver<'_> {
                 cluster.settle_publishes().await;
                 DepartureOutcome::Done
             }
-            DepartureStep::Receive { offer, patience, patience_if_superseded } => {
+            DepartureStep::Receive { offer, mut patience, patience_if_superseded } => {
+                // Another site drops the offer of a node that it has not heard of yet, and that is no busy line.
+                if self.is_first_offer && offer.is_none() {
+                    patience = patience.min(cluster.handovers.timeout());
+                }
                 match self.receive(offer, patience, patience_if_superseded).await {
                     Some((offer, message)) => DepartureOutcome::Received(offer, message),
                     None => DepartureOutcome::Failed,
@@ -168,7 +176,9 @@ impl Driver<'_> {
         let own = self.cluster.context.host.session_claim(self.id);
         let end = own.filter(|_| owner.is_none()).and_then(|own| self.cluster.sets.end_of(self.id, own));
         let (connected, is_connected) = self.cluster.context.host.connection(self.id).unwrap_or_default();
-        SessionClaims { owner, own, connected, is_connected, end }
+        let lacks_claim =
+            self.cluster.context.has_sites() && self.cluster.sets.session_owner(self.id).is_none();
+        SessionClaims { owner, own, connected, is_connected, end, lacks_claim }
     }
 
     async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {

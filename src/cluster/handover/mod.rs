@@ -235,10 +235,11 @@ impl Handovers {
     }
 
     /// Notes that no claim on a session counts any more. The session here has ended if there was a later claim, which
-    /// may have come and gone in between.
+    /// may have come and gone in between. Otherwise it needs a new claim, by which other sites find it.
     pub(super) fn handle_cleared(&self, latest: &Winner) {
         let Ok(id) = std::str::from_utf8(latest.entry.key()) else { return };
-        if self.context.host.session_claim(id).is_some_and(|own| Claim::of(latest).discards(own)) {
+        let is_concerned = |own| Claim::of(latest).discards(own) || self.context.has_sites();
+        if self.context.host.session_claim(id).is_some_and(is_concerned) {
             self.begin_departure(id);
         }
     }

@@ -196,6 +196,14 @@ impl<'a> Excuses<'a> {
         self.splits.iter().any(|split| overlap(split, time))
     }
 
+    /// Returns when all sites have a subscription that was acknowledged at this time.
+    pub fn spread_at(&self, subscribed: Millis) -> Millis {
+        let Some(layout) = self.history.layout else { return subscribed };
+        let crossed = subscribed.saturating_add(8 * layout.line.delay + 500);
+        let splits = self.splits.iter().filter(|split| overlap(split, &(subscribed..crossed)));
+        splits.map(|split| split.end).fold(crossed, Millis::max)
+    }
+
     /// Returns whether nodes were apart at this time or just after it.
     pub fn is_in_split(&self, at: Millis) -> bool {
         self.history

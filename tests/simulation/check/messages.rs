@@ -93,15 +93,13 @@ impl Judge<'_> {
     /// Returns whether a message has to arrive at a device.
     fn is_owed(&self, message: &Message, device: DeviceId) -> bool {
         let Some(acknowledged) = message.acknowledged else { return false };
-        // A new subscription reaches other sites after its SUBACK.
-        let spreading = self.history.layout.map_or(0, |layout| 8 * layout.line.delay + 500);
         // A session that is gone is a finding of its own. Its messages are gone, too, and so are the subscriptions.
         let mut connections = self.history.connections_of(device).map(|(_, connection)| connection);
         let is_forgotten = connections.any(|connection| {
             let Some((opened, false)) = connection.opened else { return false };
             let later = self.history.connections_of(device).filter(|(_, it)| it.asked >= connection.asked);
             let subscribed = later.filter_map(|(_, it)| it.subscribed).next().unwrap_or(Millis::MAX);
-            message.sent[0].0 <= subscribed.saturating_add(spreading) && self.excuses.may_forget(&(0..opened))
+            message.sent[0].0 <= self.excuses.spread_at(subscribed) && self.excuses.may_forget(&(0..opened))
         });
         !is_forgotten
             && !self.excuses.is_overflown(message.sent[0].0)
