@@ -8,6 +8,7 @@ use super::questions::NodeQuestion;
 use crate::admin::view::{Missing, RuleView, SinkActedView, SinkAction, SinkErrorView, SinkView, SinksView};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
+use crate::rules::Value;
 use crate::sink::{SinkStatus, Sinks};
 
 /// The most dead letters in an answer.
@@ -64,7 +65,7 @@ pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksV
 /// Carries out an order on this node. Returns `None` if it has no such sink.
 pub(super) async fn act_here(sinks: &Sinks, name: &str, action: SinkAction) -> Option<SinkActedView> {
     let acted = sinks.act(name, action).await?;
-    let letters = acted.letters.iter().filter_map(|letter| serde_json::to_value(letter).ok()).collect();
+    let letters = acted.letters.iter().map(Value::to_shown).collect();
     Some(SinkActedView { count: acted.count, letters, missing: Vec::new() })
 }
 

@@ -12,6 +12,7 @@ mod evaluation;
 mod event;
 mod functions;
 mod input;
+mod json;
 mod lexer;
 mod mistake;
 mod names;

@@ -39,6 +39,14 @@ fn all_give(cases: &[(&str, Json)]) {
 }
 
 #[test]
+fn long_whole_numbers_keep_their_digits() {
+    let json = r#"["ü\"1e30\\",1e+30,18446744073709551615,89014103211118510720,{"a":-9223372036854775809}]"#;
+    let value = Value::parse_json(json.as_bytes()).unwrap();
+    assert_eq!(value.to_text().unwrap().replace(",1e30", ",1e+30"), json);
+    assert_eq!(value.to_shown()[3], "89014103211118510720");
+}
+
+#[test]
 fn operators_and_paths() {
     all_give(&[
         ("1 + 2 * 3 - -4", json!(11)),

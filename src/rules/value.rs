@@ -2,13 +2,12 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::io;
 use std::sync::Arc;
-use std::{fmt, io};
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
-use serde::de::{MapAccess, SeqAccess, Visitor};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Serialize, Serializer};
 use smol_str::SmolStr;
 
 use super::{ROW_BYTES_MAX, RuleFailure};
@@ -24,7 +23,7 @@ pub enum Value {
     Null,
     /// `true` or `false`.
     Bool(bool),
-    /// A whole number. It holds those of 64 bits with and without a sign.
+    /// A whole number.
     Int(i128),
     /// A finite number.
     Float(f64),
@@ -49,9 +48,14 @@ impl Value {
         fields.into_iter().map(|(name, value)| (name.into(), value)).collect::<Fields>().into()
     }
 
-    /// Parses JSON, which nests at most 128 levels deep.
-    pub fn parse_json(bytes: &[u8]) -> Result<Value, serde_json::Error> {
-        serde_json::from_slice(bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes))
+    /// Returns the value for an answer of the HTTP API. Whole numbers beyond 64 bits are texts there.
+    pub fn to_shown(&self) -> serde_json::Value {
+        match self {
+            Value::Int(number) => serde_json::to_value(number).unwrap_or_else(|_| number.to_string().into()),
+            Value::Array(values) => values.iter().map(Value::to_shown).collect(),
+            Value::Object(fields) => fields.iter().map(|(name, it)| (name.as_str(), it.to_shown())).collect(),
+            _ => serde_json::to_value(self).unwrap_or_default(),
+        }
     }
 
     /// Returns the value as JSON.
@@ -213,57 +217,5 @@ impl Serialize for Value {
             Value::Array(values) => serializer.collect_seq(values.iter()),
             Value::Object(fields) => serializer.collect_map(&**fields),
         }
-    }
-}
-
-impl<'de> Deserialize<'de> for Value {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Value, D::Error> {
-        deserializer.deserialize_any(ValueVisitor)
-    }
-}
-
-struct ValueVisitor;
-
-impl<'de> Visitor<'de> for ValueVisitor {
-    type Value = Value;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("JSON")
-    }
-
-    fn visit_unit<E>(self) -> Result<Value, E> {
-        Ok(Value::Null)
-    }
-
-    fn visit_bool<E>(self, truth: bool) -> Result<Value, E> {
-        Ok(truth.into())
-    }
-
-    fn visit_i64<E>(self, number: i64) -> Result<Value, E> {
-        Ok(Value::Int(number.into()))
-    }
-
-    fn visit_u64<E>(self, number: u64) -> Result<Value, E> {
-        Ok(number.into())
-    }
-
-    fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
-        Ok(Value::Float(number))
-    }
-
-    fn visit_str<E>(self, text: &str) -> Result<Value, E> {
-        Ok(text.into())
-    }
-
-    fn visit_seq<A: SeqAccess<'de>>(self, mut elements: A) -> Result<Value, A::Error> {
-        std::iter::from_fn(|| elements.next_element::<Value>().transpose()).collect()
-    }
-
-    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Value, A::Error> {
-        let mut fields = Fields::new();
-        while let Some((name, value)) = entries.next_entry()? {
-            fields.insert(name, value);
-        }
-        Ok(fields.into())
     }
 }

@@ -26,7 +26,7 @@ use crate::admin::view::{
     RuleTestView, SearchView, TestMessage, TestResult,
 };
 use crate::machine::{clock, spawn_blocking};
-use crate::rules::{Statement, TrialMessage};
+use crate::rules::{Statement, TrialMessage, Value};
 use crate::topic::TopicFilter;
 
 /// The most messages for trying a statement, and the most rows that are shown of each.
@@ -160,7 +160,7 @@ pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
         {
             Ok(rows) => {
                 let rows = rows.map(|rows| {
-                    rows.iter().take(TEST_MAX.1).filter_map(|row| serde_json::to_value(row).ok()).collect()
+                    rows.into_iter().take(TEST_MAX.1).map(|row| Value::from(row).to_shown()).collect()
                 });
                 TestResult { rows, failure: None }
             }
