@@ -7,6 +7,7 @@ use parking_lot::Mutex;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
+use super::batch_size::BatchSize;
 use super::courier::Courier;
 use super::dead_letters::Order;
 use super::target::Connection;
@@ -148,7 +149,7 @@ impl Sink {
 pub(super) async fn run(sink: Arc<Sink>) {
     let (mut changes, mut begun) = (sink.config.subscribe(), sink.broker.context.rules.watch_backlogs());
     let (mut courier, mut pause, mut log) = (Courier::default(), PAUSES.0, ProblemLog::default());
-    let mut rows_max = usize::MAX;
+    let mut size = BatchSize::UNLIMITED;
     loop {
         let (config, waiting) =
             (changes.borrow_and_update().clone(), sink.broker.waiting_rows(&sink.keys.rows));
@@ -160,7 +161,7 @@ pub(super) async fn run(sink: Arc<Sink>) {
         }
         let target = sink.own_target();
         let bytes = if target.is_some() { BATCH_BYTES } else { courier.batch_bytes };
-        let stored = sink.broker.first_rows(&sink.keys.rows, batch_rows.min(rows_max), bytes).await;
+        let stored = sink.broker.first_rows(&sink.keys.rows, batch_rows.min(size.0), bytes).await;
         if stored.is_empty() {
             let _ =
                 timeout(if waiting.messages > 0 { PAUSES.0 } else { REVIEW_EVERY }, begun.changed()).await;
@@ -171,11 +172,8 @@ pub(super) async fn run(sink: Arc<Sink>) {
             Some(config) => sink.write(config, &sink.decode(&sink.keys.rows, &stored)).await,
             None => courier.send(&sink, config.as_deref(), &stored).await,
         };
-        // A slow target gets smaller batches, so that it can finish one in time.
-        match config.as_ref().map(|config| clock::since(began).div_duration_f32(config.timeout)) {
-            Some(0.5..) => rows_max = stored.len().div_ceil(4),
-            Some(..0.125) if progress.away.is_none() => rows_max = rows_max.saturating_mul(2),
-            _ => {}
+        if let Some(config) = &config {
+            size.handle_attempt(stored.len(), clock::since(began), config.timeout, progress.away.as_ref());
         }
         sink.settle(&stored, &progress);
         log.note(sink.keys.sink(), &progress);

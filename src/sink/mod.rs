@@ -6,12 +6,13 @@
 //! | file | job |
 //! |---|---|
 //! | `config`, `credentials` | a table `[[sink]]`; its secrets and certificates |
-//! | `delivery` | the task that empties a backlog |
+//! | `delivery`, `batch_size` | the task that empties a backlog; how much it takes at a time |
 //! | `writing` | finds the rows that a target refuses |
 //! | `target` | encodes and sends rows |
 //! | `courier` | has another node write rows, if the target is in another site |
 //! | `dead_letters` | the task that publishes dead letters, or tries them again |
 
+mod batch_size;
 mod config;
 mod courier;
 mod credentials;

@@ -79,6 +79,7 @@ fn a_row_is_one_line_of_influxdb_or_is_refused() {
         ),
         Ok("s,room=a\\ b\\,c\\=d n=3i,on=true,say=\"\\\"x\\\\\",t=21 1767225600500000000\n".to_owned())
     );
+    assert_eq!(line(json!({"t": 1, "at": null})), Ok("s t=1 0\n".to_owned()));
     for (name, value) in
         [("room", json!("a\\")), ("say", json!("a\nb v=1")), ("n", json!(1.5)), ("t", json!(u64::MAX))]
     {

@@ -106,7 +106,12 @@ fn sinks(sinks: &[SinkView]) -> TextTable {
         table.push(vec![
             sink.name.clone(),
             sink.kind.clone().unwrap_or_else(|| "not configured".to_owned()),
-            if sink.failing.is_empty() { "ok" } else { "failing" }.to_owned(),
+            match (sink.failing.is_empty(), sink.dead_letters) {
+                (false, _) => "failing",
+                (true, 0) => "ok",
+                (true, _) => "dead letters",
+            }
+            .to_owned(),
             sink.written.to_string(),
             sink.waiting.to_string(),
             if sink.waiting > 0 { shown(sink.oldest_ms) } else { "-".to_owned() },

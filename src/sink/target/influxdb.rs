@@ -89,12 +89,12 @@ impl InfluxConfig {
                 append_name(&mut line, &text).map_err(of_field)?;
             }
         }
-        let time = match time.map(|name| (name, row.fields.get(name).unwrap_or(&Value::Null))) {
-            Some((name, time)) => {
-                nanoseconds(time).ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no("a number"))))?
-            }
-            None => row.id.at_ns.into(),
-        };
+        let time =
+            match time.and_then(|name| row.fields.get_key_value(name)).filter(|(_, it)| !it.is_null()) {
+                Some((name, time)) => nanoseconds(time)
+                    .ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no("a number"))))?,
+                None => row.id.at_ns.into(),
+            };
         if fields.is_empty() {
             Err("the row has no field with a value".into())
         } else {

@@ -86,7 +86,7 @@ impl Connection {
             #[cfg(feature = "kafka")]
             Connection::Kafka(target) => write(target, rows, timeout).await,
             #[cfg(feature = "postgres")]
-            Connection::Postgres(target) => match within(timeout, target.refresh()).await {
+            Connection::Postgres(target) => match within(timeout, target.refresh(rows)).await {
                 Ok(()) => write(target, rows, timeout).await,
                 Err(away) => away.into(),
             },

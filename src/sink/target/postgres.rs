@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::error::Error;
 use std::net::IpAddr;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures_util::future::try_join_all;
 use serde::de::IgnoredAny;
@@ -22,12 +22,14 @@ use crate::sink::config::SinkTable;
 use crate::sink::credentials::Secrets;
 use crate::sink::writing::{Away, SendError, Target};
 
-/// The table's quoted name, and the columns that can be written with their types. A domain counts as its base.
-const COLUMNS: &str = "SELECT attrelid::regclass::text, attname::text, coalesce(base.typname, own.typname)::text \
+/// The table's quoted name, the columns that can be written with their types, and whether a constraint rules out
+/// `ON CONFLICT`. A domain counts as its base.
+const COLUMNS: &str = "SELECT attrelid::regclass::text, attname::text, coalesce(base.typname, own.typname)::text, \
+    EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND NOT indimmediate) \
     FROM pg_attribute JOIN pg_type own ON own.oid = atttypid LEFT JOIN pg_type base ON base.oid = own.typbasetype \
     WHERE attrelid = $1::text::regclass AND attnum > 0 AND NOT attisdropped AND attidentity <> 'a' AND attgenerated = '' \
     ORDER BY attnum";
-/// A connection reads the columns again after this time, so that it finds new ones.
+/// A connection reads the columns again after this time, even for rows that are older than its last reading.
 const COLUMNS_HOLD: Duration = Duration::from_secs(5);
 /// The most prepared statements of a connection, and the most fields without a column that it reports.
 const STATEMENTS_MAX: usize = 256;
@@ -45,7 +47,10 @@ pub struct PostgresTable {
     given_name: String,
     quoted_name: String,
     columns: Vec<(String, ColumnKind)>,
-    columns_read: Instant,
+    skips_conflicts: bool,
+    columns_query: Statement,
+    /// When the columns were read, in nanoseconds since 1970.
+    columns_read_ns: u64,
     /// By the indexes of their columns.
     statements: HashMap<Vec<usize>, Statement>,
     reported: BTreeSet<SmolStr>,
@@ -137,27 +142,32 @@ impl PostgresTable {
         let limit = format!("SET statement_timeout = {}", timeout.as_millis());
         client.batch_execute(&limit).await.map_err(|error| Away::because(cause(&error)))?;
         let mut table = PostgresTable {
+            columns_query: client.prepare(COLUMNS).await.map_err(|error| Away::because(cause(&error)))?,
             client,
             _connection: task,
             sink: sink.to_owned(),
             given_name: config.table.clone(),
             quoted_name: String::new(),
             columns: Vec::new(),
-            columns_read: clock::now(),
+            skips_conflicts: true,
+            columns_read_ns: 0,
             statements: HashMap::new(),
             reported: BTreeSet::new(),
         };
-        table.refresh().await.map(|()| table)
+        table.refresh(&[]).await.map(|()| table)
     }
 
-    /// Reads the columns, unless that was done just now. Call this before rows are encoded.
-    pub(in crate::sink) async fn refresh(&mut self) -> Result<(), Away> {
-        if !self.columns.is_empty() && clock::since(self.columns_read) < COLUMNS_HOLD {
+    /// Reads the columns, unless that was done lately and after these rows were made. Call this before they are encoded.
+    pub(in crate::sink) async fn refresh(&mut self, rows: &[Row]) -> Result<(), Away> {
+        let (now_ns, read_ns) = (clock::wall_ns(), self.columns_read_ns);
+        let is_recent = Duration::from_nanos(now_ns.abs_diff(read_ns)) < COLUMNS_HOLD;
+        // A row with a reason is a dead letter that is tried again, probably after a change of the table.
+        if is_recent && rows.iter().all(|row| row.id.at_ns < read_ns && row.reason.is_none()) {
             return Ok(());
         }
         let found = self
             .client
-            .query(COLUMNS, &[&self.given_name])
+            .query(&self.columns_query, &[&self.given_name])
             .await
             .map_err(|error| Away::because(cause(&error)))?;
         let kind = |name: &str| match name {
@@ -169,10 +179,14 @@ impl PostgresTable {
             _ => ColumnKind::Other,
         };
         let text = |row: &tokio_postgres::Row, at: usize| row.try_get::<_, String>(at).unwrap_or_default();
-        self.quoted_name =
-            found.first().map(|row| text(row, 0)).ok_or_else(|| Away::because("the table has no column"))?;
-        self.columns = found.iter().map(|row| (text(row, 1), kind(&text(row, 2)))).collect();
-        (self.columns_read, self.statements) = (clock::now(), HashMap::new());
+        let first = found.first().ok_or_else(|| Away::because("the table has no column"))?;
+        let (name, skips_conflicts) = (text(first, 0), !first.try_get(3).unwrap_or(false));
+        let columns: Vec<_> = found.iter().map(|row| (text(row, 1), kind(&text(row, 2)))).collect();
+        if (&name, &columns, skips_conflicts) != (&self.quoted_name, &self.columns, self.skips_conflicts) {
+            (self.quoted_name, self.columns, self.skips_conflicts) = (name, columns, skips_conflicts);
+            self.statements.clear();
+        }
+        self.columns_read_ns = now_ns;
         Ok(())
     }
 
@@ -183,9 +197,10 @@ impl PostgresTable {
         let names: Vec<_> =
             columns.iter().map(|at| format!("\"{}\"", self.columns[*at].0.replace('"', "\"\""))).collect();
         let (table, names) = (&self.quoted_name, names.join(", "));
+        let conflicts = if self.skips_conflicts { "ON CONFLICT DO NOTHING" } else { "" };
         let sql = format!(
             "INSERT INTO {table} ({names}) SELECT {names} FROM json_populate_recordset(NULL::{table}, $1::text::json) \
-             ON CONFLICT DO NOTHING"
+             {conflicts}"
         );
         let statement = self.client.prepare(&sql).await?;
         if self.statements.len() < STATEMENTS_MAX {
@@ -217,10 +232,11 @@ impl PostgresTable {
         self.client.execute(&statement, &[&"[]"]).await.map(drop)
     }
 
-    /// Asks whether the table takes rows. The right for one column is enough.
+    /// Asks whether the table takes rows. That needs the right for the column of identifiers, or else for any one.
     pub(in crate::sink) async fn probe(&mut self) -> Result<(), Away> {
         let mut result = Ok(());
-        for column in 0..self.columns.len() {
+        let id = self.column_of("id").filter(|at| self.columns[*at].1 == ColumnKind::Text);
+        for column in id.map_or(0..self.columns.len(), |at| at..at + 1) {
             result = self.insert_nothing(&[column]).await;
             if result.is_ok() {
                 break;
@@ -236,9 +252,11 @@ impl PostgresTable {
             ("22" | "23" | "44" | "54" | "P0", _) => true,
             // A policy for rows has the code of a missing right.
             ("42", "501") => error.routine() == Some("ExecWithCheckOptions"),
-            // Some types report a wrong value like a wrong statement.
-            ("42" | "3F" | "0A", _) => self.insert_nothing(&items[0].0).await.is_ok(),
-            _ => false,
+            // The connection, the transaction, a lock, or the server's resources and files.
+            ("08" | "25" | "26" | "28" | "3D" | "40" | "53" | "55" | "57" | "58" | "72" | "F0" | "HV", _)
+            | ("XX", "001" | "002") => false,
+            // Types and triggers report a wrong value with any other code.
+            _ => self.insert_nothing(&items[0].0).await.is_ok(),
         }
     }
 
