@@ -357,6 +357,12 @@ impl Collector {
                 true
             }
             Some(disk) if self.waits_for_disk && is_changed => disk.write_now(changes, stored).await,
+            // If the keeper has just fallen silent, the changes have gone to the disk early, and are not among these.
+            Some(disk)
+                if (is_changed || waiting.has_clients()) && self.broker.storage.gate.disk_stands_in() =>
+            {
+                disk.write_now(changes, stored).await
+            }
             // This only slows down publishers. Nobody was promised that the disk has the changes.
             Some(disk) if self.broker.context.blocks.is_congested() => {
                 disk.write_now(changes, stored).await;

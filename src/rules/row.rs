@@ -80,6 +80,11 @@ impl Row {
         Some(Row { id, origin, fields: read_fields(&mut bytes, count, LEVELS_MAX)?, reason })
     }
 
+    /// Reads only the identifier of the stored form.
+    pub fn decode_id(mut bytes: &[u8]) -> Option<RowId> {
+        read(&mut bytes).and_then(|(version, id): (u8, _)| (VERSION == version).then_some(id))
+    }
+
     /// Returns the name of the rule that has made it.
     pub fn rule(&self) -> &str {
         self.origin.rules.last().map_or("", SmolStr::as_str)

@@ -138,6 +138,11 @@ impl SinkKeys {
         SinkKeys::sink_of(&self.rows).unwrap_or_default()
     }
 
+    /// Returns whether this is the backlog of a sink's rows.
+    pub fn is_of_rows(key: &SubscriptionFilter) -> bool {
+        SinkKeys::sink_of(key).is_some() && !key.filter.as_str().ends_with(DEAD_SUFFIX)
+    }
+
     /// Returns the name of the sink that has this backlog, if a sink has it.
     pub fn sink_of(key: &SubscriptionFilter) -> Option<&str> {
         let name = key.filter.as_str().strip_prefix(BACKLOG_PREFIX).filter(|_| key.share.is_none())?;

@@ -54,6 +54,38 @@ fn rows_reach_their_site_in_order_after_a_crash_and_the_loss_of_a_machine() {
 }
 
 #[test]
+fn rows_of_a_node_without_a_keeper_outlive_a_power_cut_and_keep_their_age() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 2, Some(Layout::TWO), far_target);
+        let reader = script.subscriber(2, "reader", "out");
+        script.separate(&[1, 3, 5], &[2, 4], true);
+        publish(script, 1, 0..1);
+        script.nodes.world.run(60_000);
+        script.nodes.world.disk(1).slowness = 100;
+        publish(script, 1, 1..10);
+        script.nodes.world.power_off(1);
+        script.start(1);
+        assert!(script.nodes.metric(1, "sink_oldest_row_seconds") > Some(60.0));
+        assert_eq!(heal_and_read(script, &reader), (0..10).collect::<Vec<_>>());
+    });
+}
+
+#[test]
+fn new_rows_do_not_overtake_those_that_a_keeper_has_taken_over() {
+    isolated(|seed| {
+        let (script, reader) = &mut cut_off(seed);
+        publish(script, 1, 0..10);
+        script.separate(&[1], &[3, 5], true);
+        script.nodes.world.run(70_000);
+        script.separate(&[1], &[3, 5], false);
+        script.nodes.world.run(3 * SOON);
+        publish(script, 1, 10..20);
+        [3, 5].into_iter().for_each(|keeper| script.nodes.world.pause(keeper));
+        assert_eq!(heal_and_read(script, reader), (0..20).collect::<Vec<_>>());
+    });
+}
+
+#[test]
 fn a_drain_hands_rows_over() {
     isolated(|seed| {
         let (script, reader) = &mut cut_off(seed);

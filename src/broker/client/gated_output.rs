@@ -20,6 +20,8 @@ pub struct DurabilityGate {
     for_copy: AtomicBool,
     /// Whether output waits because the disk is behind.
     for_room: AtomicBool,
+    /// Whether the node has rules and a disk. Output then waits for the disk while it waits for no copy.
+    for_rows: AtomicBool,
     /// Whether output waits now: any of these is set, and the disk works.
     is_on: AtomicBool,
     /// Wakes the writer.
@@ -58,6 +60,16 @@ impl DurabilityGate {
         self.for_room.swap(is_congested, Ordering::Relaxed) != is_congested
     }
 
+    /// Sets whether the disk stands in for a missing keeper. That counts from the next [`DurabilityGate::resume`].
+    pub fn cover_rows(&self, covers: bool) {
+        self.for_rows.store(covers, Ordering::Relaxed);
+    }
+
+    /// Returns whether output waits for the disk in place of a keeper.
+    pub fn disk_stands_in(&self) -> bool {
+        self.for_rows.load(Ordering::Relaxed) && !self.for_copy.load(Ordering::Relaxed)
+    }
+
     /// Returns whether output waits for the disk when the disk works.
     pub fn waits_for_disk(&self) -> bool {
         self.for_disk.load(Ordering::Relaxed)
@@ -72,7 +84,8 @@ impl DurabilityGate {
     pub fn resume(&self) {
         let is_on = self.waits_for_disk()
             || self.for_copy.load(Ordering::Relaxed)
-            || self.for_room.load(Ordering::Relaxed);
+            || self.for_room.load(Ordering::Relaxed)
+            || self.for_rows.load(Ordering::Relaxed);
         self.is_on.store(is_on, Ordering::Release);
     }
 

@@ -117,6 +117,13 @@ pub struct Saving {
 #[must_use]
 pub struct Waiting(Vec<Arc<Client>>, SavedStreams);
 
+impl Waiting {
+    /// Returns whether the output of any client waits.
+    pub fn has_clients(&self) -> bool {
+        !self.0.is_empty()
+    }
+}
+
 /// The progress that counts once a batch is stored.
 #[derive(Default)]
 pub struct Stored {
@@ -346,10 +353,24 @@ impl Storage {
         self.let_publishers_wait(!self.is_disk_failing());
     }
 
+    /// Notes whether the node has rules. Their rows are acknowledged only when a keeper or the disk has them.
+    pub(super) fn note_rules(&self, has_rules: bool) {
+        self.gate.cover_rows(has_rules && self.unsaved.has_disk.load(Ordering::Relaxed));
+        self.review_gate();
+    }
+
+    /// Puts a change of the gate's reasons into force, unless the disk fails.
+    fn review_gate(&self) {
+        if !self.is_disk_failing() {
+            self.gate.resume();
+            self.let_publishers_wait(true);
+        }
+    }
+
     /// Lets publishers wait until their messages for unreachable nodes are stored, if clients wait for that at all.
     fn let_publishers_wait(&self, disk_works: bool) {
         if let Some(cluster) = self.context.cluster.get() {
-            cluster.streams.wait_for_storage(if self.gate.waits_for_disk() {
+            cluster.streams.wait_for_storage(if self.gate.waits_for_disk() || self.gate.disk_stands_in() {
                 disk_works
             } else {
                 self.gate.is_on()

@@ -34,9 +34,8 @@ impl Storage {
 
     /// Sets whether publishers wait for the disk, because blocks come faster than it takes them.
     pub fn note_congestion(&self, is_congested: bool) {
-        if self.gate.note_congestion(is_congested) && !self.is_disk_failing() {
-            self.gate.resume();
-            self.let_publishers_wait(true);
+        if self.gate.note_congestion(is_congested) {
+            self.review_gate();
         }
     }
 

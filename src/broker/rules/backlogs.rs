@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -100,7 +101,14 @@ impl Broker {
 
     /// Returns the size of a backlog.
     pub fn waiting_rows(&self, key: &SubscriptionFilter) -> BacklogSize {
-        self.with_groups(|it| it.backlog(key).map(|backlog| backlog.size(Clocks::read())).unwrap_or_default())
+        self.with_groups(|waiting| {
+            let Some(backlog) = waiting.backlog(key) else { return BacklogSize::default() };
+            // The time in a row's identifier outlives restarts and takeovers.
+            let first = backlog.loaded_from(0).next().and_then(|it| Row::decode_id(it.message.payload()));
+            let age = Duration::from_nanos(first.map_or(0, |id| clock::wall_ns().saturating_sub(id.at_ns)));
+            let size = backlog.size(Clocks::read());
+            BacklogSize { oldest: size.oldest.max(age), ..size }
+        })
     }
 
     /// Returns the names of the sinks for which rows or dead letters wait on this node.

@@ -10,6 +10,7 @@ use super::wire::{CopyMessage, CustodyMessage, TakenNotice};
 use super::{Copied, Copies, CopyId, CopyStage, KeptCopy, Outdated};
 use crate::cluster::{Cluster, ClusterContext, origin_of};
 use crate::machine::clock;
+use crate::rules::SinkKeys;
 use crate::session::pending_replays::StreamPosition;
 
 /// The maximum number of sessions that are taken in one round.
@@ -156,12 +157,13 @@ impl Cluster {
     ) -> CustodyMessage {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
-        self.shared.with_backlogs(|it| it.remove_places(&shares));
+        let is_own = self.copies.own.lock().incarnations.contains(&of);
+        // This process still has its publishers, whose next rows must not overtake those that the keeper has.
+        self.shared.with_backlogs(|it| it.remove_places(&shares, |key| is_own && SinkKeys::is_of_rows(key)));
         // An old disk may still have the streams of an origin that has ended. They must not count a second time.
         for (origin, position) in positions.iter().filter(|(origin, _)| !self.context.is_reachable(origin)) {
             self.streams.inbound().stream(origin).lock().skip(position.sequence.min(u64::MAX / 2));
         }
-        let is_own = self.copies.own.lock().incarnations.contains(&of);
         match whole {
             Some((through, _)) if is_own => host.drop_delayed(through, false),
             Some((_, outdated)) if outdated > Outdated::Nothing => {

@@ -187,11 +187,17 @@ impl WaitingShares {
         });
     }
 
-    /// Removes the messages at these places, which are in order, because a keeper has taken them over.
-    pub fn remove_places(&mut self, places: &[RangeInclusive<u64>]) {
+    /// Removes the messages at these places, which are in order, because a keeper has taken them over. A backlog
+    /// for which `stays` returns `true` keeps them.
+    pub fn remove_places(
+        &mut self,
+        places: &[RangeInclusive<u64>],
+        stays: impl Fn(&SubscriptionFilter) -> bool,
+    ) {
         let range_from = |place: u64| places.get(places.partition_point(|range| *range.end() < place));
         let is_taken = |place: u64| range_from(place).is_some_and(|range| range.contains(&place));
-        let shares: Vec<_> = self.groups.keys().filter(|_| !places.is_empty()).cloned().collect();
+        let shares: Vec<_> =
+            self.groups.keys().filter(|it| !places.is_empty() && !stays(it)).cloned().collect();
         for share in shares {
             self.change(&share, |backlog| {
                 // Mostly it is all of the backlog, and its runs need not be read.
