@@ -107,26 +107,24 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
           <Card title="Subscriptions">
             <Table columns={["Filter", "QoS", "Access"]} rows={subscriptions} empty="None is known." />
           </Card>
-          <Card
-            title="Backlog"
-            aside={
-              client && (
-                <small>
-                  {number(client.inflight)} sent, {number(client.queued)} queued
-                </small>
-              )
-            }
-          >
-            <Private>{data.away ? <Note>Its node cannot be asked.</Note> : <Backlog id={id} />}</Private>
-          </Card>
-        </div>
-        <div class="page">
           <Card title="Disconnects and refusals">
             <Table columns={["Time", "Reason", "Node"]} rows={incidents} empty="None lately." />
           </Card>
-          <Trace id={id} />
         </div>
+        <Card
+          title="Backlog"
+          aside={
+            client && (
+              <small>
+                {number(client.inflight)} sent, {number(client.queued)} queued
+              </small>
+            )
+          }
+        >
+          <Private>{data.away ? <Note>Its node cannot be asked.</Note> : <Backlog id={id} />}</Private>
+        </Card>
       </div>
+      <Trace id={id} />
     </>
   );
 }

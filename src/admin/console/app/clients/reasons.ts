@@ -83,7 +83,11 @@ export function reasons(diagnosis: Diagnosis, overview: Overview, topic: string,
     add("bad", `None of its filters matches ${topic}.`, "Letter case and each slash count.");
   for (const { filter } of topic ? [] : idle.filter((it) => !it.denied && !it.filter.startsWith("$SYS")).slice(0, 3)) {
     const near = nearest(filter, used ?? []);
-    if (client.queued + client.inflight === 0 && (near || idle.length === subscriptions.length)) {
+    // Its topics may be in use beyond a cut.
+    if (
+      client.queued + client.inflight === 0 &&
+      (near || (idle.length === subscriptions.length && gone.length === 0))
+    ) {
       add(
         "warn",
         `Its filter ${filter} matches no topic in use.`,

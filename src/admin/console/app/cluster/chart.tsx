@@ -37,7 +37,7 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
         width,
         height: HEIGHT,
         legend: { show: false },
-        padding: [14, 12, 0, 0],
+        padding: [14, 18, 0, 0],
         cursor: { y: false, drag: { x: false }, points: { show: false } },
         scales: {
           x: { range: (_, first, last) => [Math.min(first, last - 60), last] },

@@ -68,7 +68,7 @@ export function captionOf(place: number, count: number): Caption {
   return count > 2 && 4 * Math.min(place, count - place) < count ? "above" : "below";
 }
 
-const heightFor = (count: number): number => (count < 3 ? 210 : count > 3 && count <= NAMED_MAX ? 390 : 330);
+const heightFor = (count: number): number => (count < 3 ? 195 : count > 3 && count <= NAMED_MAX ? 390 : 330);
 
 function islandsOf(overview: Overview): Island[] {
   const islands = siteNames(overview).flatMap((site) =>

@@ -29,7 +29,7 @@ export function ClusterPage(): JSX.Element {
           ["Clients", number(sum(stats.map((it) => it.connections)))],
           ["Received a second", brief(sum(all.map((it) => it.received)))],
           ["Delivered a second", brief(sum(all.map((it) => it.delivered)))],
-          ["Messages waiting", number(sum(waiting))],
+          ["Deliveries waiting", number(sum(waiting))],
         ]}
       />
       <Picture />

@@ -243,7 +243,7 @@ function Node({ member, box, caption }: { member: Member; box?: Box; caption: Ca
     report?.stats.peers.some((peer) => peer.state === "alive" && peer.lag_ops > 0);
   const tone = isAway(member) ? "bad" : isTroubled ? "warn" : report ? "good" : "plain";
   const facts = report
-    ? `${counted(report.stats.connections, "client")} · ${brief(rates.get(name)?.received ?? 0)}/s`
+    ? `${counted(report.stats.connections, "client")} · ${rates.has(name) ? brief(rates.get(name)?.received ?? 0) : "…"}/s`
     : state === "dead"
       ? "no contact"
       : state;

@@ -42,7 +42,8 @@ export function describe(island: Island, live: Live, waiting: Waiting, pace: num
       pace > 0 ? `Caught up in ${duration((1000 * waiting.messages) / pace)}` : "They are not getting fewer",
     ];
   const received = sum(island.members.map((member) => rates.get(member.name)?.received ?? 0));
-  const own = `${counted(sum(reports(island.members).map((it) => it.stats.connections)), "client")} · ${brief(received)} messages/s`;
+  const isKnown = island.members.some((member) => rates.has(member.name));
+  const own = `${counted(sum(reports(island.members).map((it) => it.stats.connections)), "client")} · ${isKnown ? brief(received) : "…"} messages/s`;
   const home = overview.nodes.filter(
     (node) => !isAway(node) && node.site === overview.nodes.find((it) => it.name === overview.node)?.site,
   );

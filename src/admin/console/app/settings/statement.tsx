@@ -38,7 +38,7 @@ export function Statement({ sinks, saved }: { sinks: string[]; saved: () => void
   const newest = new Map((live.length > 0 ? live.toReversed() : retained).map((it) => [it.topic, it]));
   messages.current = [...newest.values()]
     .sort((one, other) => (one.topic ?? "").localeCompare(other.topic ?? ""))
-    .slice(0, 8);
+    .slice(0, 4);
   const { data } = useRepeated(sql, 1500, async () => {
     const tried = messages.current;
     const tested = await call<Tested>("POST", "rules/test", { sql, messages: tried });
@@ -72,7 +72,7 @@ export function Statement({ sinks, saved }: { sinks: string[]; saved: () => void
         <Saving sql={typed} sinks={sinks} disabled={Boolean(data?.mistake)} saved={saved} />
       </div>
       <Table
-        columns={["Live message", "Its rows"]}
+        columns={[live.length > 0 ? "Live message" : "Retained message", "Its rows"]}
         rows={rows ?? []}
         empty={data?.mistake ? "Its rows appear here." : "No message has come for its FROM yet."}
       />
