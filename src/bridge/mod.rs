@@ -165,6 +165,17 @@ pub fn check(config: &BridgeConfig) -> Result<(), RemoteError> {
 }
 
 impl BridgeStates {
+    /// Returns the number of messages that were meant to cross a bridge, and that one side has not taken.
+    pub fn undelivered(&self) -> u64 {
+        let is_unintended = |counter: &&prometheus::proto::Metric| {
+            let reason = counter.get_label().iter().find(|label| label.name() == "reason");
+            reason.is_some_and(|it| !["loop", "unmatched", "unchanged"].contains(&it.value()))
+        };
+        let families = self.0.metrics.dropped.collect();
+        let counters = families.iter().flat_map(|family| family.get_metric()).filter(is_unintended);
+        counters.map(|counter| counter.get_counter().get_value() as u64).sum()
+    }
+
     /// Returns the bridges that have tried to connect, and whether each is connected and has no message older than `late`.
     pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {

@@ -140,6 +140,36 @@ fn nodes_that_differ_are_named_and_one_that_lacks_a_secret_stops_a_change() {
 }
 
 #[test]
+fn a_limit_that_keeps_clients_out_is_reported_and_can_be_taken_back() {
+    let node = Launch::new("n1").start();
+    for (text, words) in [("[limits]\nmax_memory = '1MiB'", "New clients are refused"), ("", "All is well")] {
+        assert_eq!(node.call("POST", "/api/v1/config", &json!({"text": text}).to_string()).0, 200);
+        awaits(words, PATIENCE, || overview(&node)["summary"].to_string().contains(words));
+    }
+    connect(&node, "c");
+}
+
+#[test]
+fn the_drops_of_a_bridge_are_reported_and_so_is_a_node_that_could_not_take_it_over() {
+    let directory = directory("refused");
+    let (acl, secret) = (write(&directory, "far.acl", "topic other\n"), write(&directory, "secret", "s"));
+    let far = Launch::new("far").flag("--cluster-name", "far").flag("--acl-file", &acl).start();
+    let first = Launch::new("n1").start();
+    let text = format!(
+        "[[bridge]]\nname = 'b'\naddress = '{}'\nusername = 'u'\npassword_file = '{secret}'\n\
+         topics = [{{filter = 'up', direction = 'out', qos = 1}}]",
+        far.mqtt_addr()
+    );
+    assert_eq!(first.call("POST", "/api/v1/config", &json!({"text": text}).to_string()).0, 200);
+    let says = |words| awaits(words, PATIENCE, || overview(&first)["findings"].to_string().contains(words));
+    publish_numbers(&mut connect(&first, "p"), "up", Q1, 0..1, 1);
+    says("a bridge has refused them");
+    std::fs::remove_file(secret).expect("it exists");
+    let _second = Launch::new("n2").join(first.cluster_addr()).start();
+    says("does not work on n2");
+}
+
+#[test]
 fn changes_on_both_sides_of_a_split_end_the_same_and_the_loser_is_reported() {
     let Some(network) = Network::new() else { return };
     let hosts = [network.host(), network.host()];

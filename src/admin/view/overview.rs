@@ -71,6 +71,8 @@ pub struct NodeReport {
     pub sites: Vec<SiteView>,
     /// The used share of its fuller budget for backlogs, from 0 to 1.
     pub budget_used: f64,
+    /// The limit because of which it refuses new clients.
+    pub refusing: Option<String>,
     /// Acknowledged messages that are lost, as far as no operator has seen that.
     pub unseen_losses: u64,
     /// The messages that it has dropped in the last hour, by reason.

@@ -29,10 +29,10 @@ struct State {
 }
 
 impl Intake {
-    /// Returns whether any limit needs [`Intake::note_load`].
+    /// Returns whether any limit needs [`Intake::note_load`]. So does one that was taken back while it was exceeded.
     pub fn watches_load(&self) -> bool {
         let limits = self.context.limits();
-        limits.rates.max_memory > 0 || !limits.rates.max_lag.is_zero()
+        limits.rates.max_memory > 0 || !limits.rates.max_lag.is_zero() || self.exceeded_limit().is_some()
     }
 
     /// Notes a measurement. Call this regularly.

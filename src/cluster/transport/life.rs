@@ -236,10 +236,11 @@ impl ClusterTransport {
         std::future::pending().await
     }
 
-    /// Returns whether the node was told to join a cluster, and knows no member of it.
+    /// Returns whether the node was told to join a cluster, and has never met a member of it.
     pub fn is_stranded(&self) -> bool {
         let knows_none = || {
-            self.context.peers.all().is_empty()
+            self.link_count.load(Ordering::Relaxed) == 0
+                && self.context.peers.all().is_empty()
                 && self.recent_members(crate::machine::clock::now()).is_empty()
         };
         !self.context.config.seeds.is_empty() && !self.dialer.is_alone() && knows_none()

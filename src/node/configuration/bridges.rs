@@ -78,17 +78,23 @@ impl BridgePlacement {
             in_force.own.bridge.iter().all(|own| own.name != bridge.name)
                 && self.runs_here(placed, &bridge.name, &in_force, now)
         });
-        let faults = placed.bridges.run_only(&here).await;
+        let mut faults = placed.bridges.run_only(&here).await;
+        let may_come = |name: &str| {
+            let home = self.home_of(placed, name, &in_force);
+            here.iter().all(|it| it.name != name) && home.is_some_and(|it| !self.cluster.context.is_far(&it))
+        };
+        faults
+            .extend(in_force.unfit_bridges.iter().filter(|(name, _)| may_come(name)).map(|it| it.1.clone()));
         let former = std::mem::replace(&mut *self.faults.lock(), faults.clone());
         for fault in faults.iter().filter(|fault| !former.contains(fault)) {
             tracing::error!(
                 ?fault,
-                "a bridge of the cluster cannot run, and its messages wait: give this node its files"
+                "a bridge of the cluster cannot run here: give this node its files, and send SIGHUP"
             );
         }
     }
 
-    /// Returns the reasons why bridges that should run here do not.
+    /// Returns the reasons why bridges of this site cannot run here.
     pub fn faults(&self) -> Vec<String> {
         self.faults.lock().clone()
     }
@@ -107,13 +113,16 @@ impl BridgePlacement {
         }
     }
 
-    /// A new bridge begins on the node that has made the revision. It stays in that node's site.
+    /// Returns the node with a bridge's session. A new bridge begins on the node that has made the revision.
+    fn home_of(&self, placed: &Placed, bridge: &str, in_force: &InForce) -> Option<NodeName> {
+        let owner = self.cluster.sets.session_node(&placed.bridges.session_of(bridge));
+        owner.or_else(|| NodeName::parse(&in_force.revision.as_ref()?.node).ok())
+    }
+
+    /// Returns whether a bridge is to run on this node. It stays in the site of its home.
     fn runs_here(&self, placed: &mut Placed, bridge: &str, in_force: &InForce, now: Instant) -> bool {
-        let (context, owner) =
-            (&self.cluster.context, self.cluster.sets.session_node(&placed.bridges.session_of(bridge)));
-        let Some(home) = owner.or_else(|| NodeName::parse(&in_force.revision.as_ref()?.node).ok()) else {
-            return false;
-        };
+        let Some(home) = self.home_of(placed, bridge, in_force) else { return false };
+        let context = &self.cluster.context;
         let (me, live) = (context.name_of_node(), self.cluster.sets.live_names());
         if home == *me || live.contains(&home) || context.is_far(&home) {
             placed.orphaned.remove(bridge);

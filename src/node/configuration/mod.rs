@@ -43,6 +43,8 @@ pub(super) struct InForce {
     pub config: Config,
     /// The reasons why parts of the revision do not work here.
     pub faults: Vec<String>,
+    /// The bridges of the cluster whose files this node lacks, each with the reason.
+    unfit_bridges: BTreeMap<String, String>,
     /// The values that should be the same on all nodes of the site.
     pub agreed: BTreeMap<String, String>,
 }
@@ -63,7 +65,11 @@ impl InForce {
                 error => error.to_string(),
             }));
         }
-        InForce { agreed: config.agreed_values(), own, revision, common, config, faults }
+        let bridges = common.bridges().iter();
+        let unfit_bridges = bridges
+            .filter_map(|it| Some((it.name.clone(), crate::bridge::check(it).err()?.to_string())))
+            .collect();
+        InForce { agreed: config.agreed_values(), own, revision, common, config, faults, unfit_bridges }
     }
 }
 
@@ -96,13 +102,10 @@ impl Configuration {
     /// Returns the reasons why this node would not run with a text, on the cluster's site `site`. It reads files.
     pub fn check(&self, text: &str, site: &str) -> Vec<String> {
         let revision = Revision { text: text.to_owned(), ..Revision::default() };
-        let InForce { common, mut faults, own, .. } =
+        let InForce { mut unfit_bridges, mut faults, own, .. } =
             InForce::of(self.in_force().own.clone(), Some(Arc::new(revision)));
-        let bridges =
-            common.bridges().iter().filter(|bridge| own.site == site && !self.has_bridge(&bridge.name));
-        faults.extend(
-            bridges.filter_map(|bridge| crate::bridge::check(bridge).err()).map(|error| error.to_string()),
-        );
+        unfit_bridges.retain(|name, _| own.site == site && !self.has_bridge(name));
+        faults.extend(unfit_bridges.into_values());
         faults
     }
 

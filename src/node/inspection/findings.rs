@@ -30,6 +30,7 @@ pub(super) fn summary(view: &OverviewView) -> String {
 pub(super) fn of(view: &OverviewView, revisions: &[Arc<Revision>]) -> Vec<Finding> {
     let mut found = Findings { view, all: Vec::new() };
     found.members();
+    found.admission();
     found.losses();
     found.backlogs();
     found.sinks_and_bridges();
@@ -99,8 +100,11 @@ impl<'a> Findings<'a> {
             .collect();
         let singles = with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(|node| &*node.name);
         if let Some(away) = names(sites.iter().map(String::as_str).chain(singles)) {
-            let advice = "Messages for the other side wait, and are delivered when it is back: check the machines and the network. \
-                          If a node is gone for good, say `rumormq forget NODE`.";
+            let (gone, argument) = if sites.is_empty() { ("node", "NODE") } else { ("site", "--site NAME") };
+            let advice = &format!(
+                "Messages for the other side wait, and are delivered when it is back: check the machines and the network. \
+                 If a {gone} is gone for good, say `rumormq forget {argument}`."
+            );
             self.add(true, "members", format!("{away} cannot be reached: down, or beyond a cut."), advice);
         }
         if let Some(stopped) = names(with(MemberState::Stopped).map(|node| &*node.name)) {
@@ -161,6 +165,15 @@ impl<'a> Findings<'a> {
         }
     }
 
+    fn admission(&mut self) {
+        let limits: BTreeSet<&String> = self.reports().filter_map(|it| it.refusing.as_ref()).collect();
+        for limit in limits {
+            let nodes = self.sum(|it| (it.refusing.as_ref() == Some(limit)).into()).unwrap_or_default().1;
+            let advice = format!("Add a node, or raise {limit}.");
+            self.add(true, "config", format!("New clients are refused on {nodes}."), &advice);
+        }
+    }
+
     fn losses(&mut self) {
         if let Some((lost, nodes)) = self.sum(|it| it.unseen_losses) {
             let advice = "The log there names the receivers and the cause. `rumormq backlogs --seen` ends this warning.";
@@ -185,6 +198,7 @@ impl<'a> Findings<'a> {
                 "slow_consumer" => {
                     "Subscribers with QoS 0 were too slow: give them QoS 1, so that messages wait.".to_owned()
                 }
+                "bridge" => "One side of a bridge has refused them: the log there says why.".to_owned(),
                 "no_link" | "link_full" | "overtaken" => {
                     "Messages with QoS 0 do not wait for a node that is away or slow: publish with QoS 1."
                         .to_owned()

@@ -105,7 +105,7 @@ impl Inspector {
         now
     }
 
-    /// Returns the drops for clients, and those on the way to other nodes.
+    /// Returns the drops for clients, and those on the way to other nodes and brokers.
     fn drops(&self) -> Drops {
         let mut drops = self.node.broker.context.metrics.dropped_by_reason();
         for (reason, count) in
@@ -113,6 +113,7 @@ impl Inspector {
         {
             *drops.entry(reason.to_owned()).or_default() += count;
         }
+        drops.insert("bridge".to_owned(), self.node.bridges.undelivered());
         drops.retain(|_, count| *count > 0);
         drops
     }

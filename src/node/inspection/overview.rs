@@ -122,8 +122,10 @@ impl Inspector {
         let (usage, budget, share) = (blocks.usage(), blocks.budget(), |used: usize, budget: usize| {
             used as f64 / budget.max(1) as f64
         });
+        let is_full = stats.connections >= broker.context.limits().max_connections as u64;
         NodeReport {
             stats,
+            refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
             changes: cluster.sets.status(clock::now()).heads.first().map_or(0, |(_, head)| head.seq),
             copy: cluster.copy_of(&cluster.sets.me()),
             sites: sites::of_node(cluster).sites,
