@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
 use tokio::sync::mpsc;
@@ -45,7 +45,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
         later: VecDeque::new(),
         owner: cluster.sets.me(),
         session: None,
-        is_first_offer: false,
+        began: clock::now(),
         fence: FenceResult::default(),
         pins: Vec::new(),
     };
@@ -82,8 +82,7 @@ struct Driver<'a> {
     /// The node that gets the session.
     owner: ReplicaId,
     session: Option<Box<dyn Departing>>,
-    /// Whether the session has been offered only when the claim arrived.
-    is_first_offer: bool,
+    began: Instant,
     /// The nodes whose publishes have arrived, and those that could not be reached.
     fence: FenceResult,
     /// The positions in the streams of nodes that could not be reached.
@@ -114,7 +113,6 @@ impl Driver<'_> {
                 DepartureOutcome::Done
             }
             DepartureStep::Offer { is_known } => {
-                self.is_first_offer = is_known;
                 if let Some(claim) = cluster.context.host.session_claim(id).filter(|_| !is_known) {
                     let offer = cluster.handovers.number();
                     let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
@@ -124,9 +122,9 @@ impl Driver<'_> {
                 DepartureOutcome::Done
             }
             DepartureStep::Receive { offer, mut patience, patience_if_superseded } => {
-                // Another site drops the offer of a node that it has not heard of yet, and that is no busy line.
-                if self.is_first_offer && offer.is_none() {
-                    patience = patience.min(cluster.handovers.timeout());
+                // Another site drops the offer of a node that it has not heard of yet, so the first ones are repeated soon.
+                if offer.is_none() {
+                    patience = patience.min(cluster.handovers.timeout() + clock::since(self.began));
                 }
                 match self.receive(offer, patience, patience_if_superseded).await {
                     Some((offer, message)) => DepartureOutcome::Received(offer, message),
