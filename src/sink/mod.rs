@@ -36,7 +36,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use crate::broker::Broker;
-use crate::cluster::{Cluster, IncomingCall};
+use crate::cluster::{Cluster, IncomingCall, wakeups};
 use crate::machine::clock;
 use crate::rules::{RuleConfig, SinkKeys};
 use crate::topic::SubscriptionFilter;
@@ -140,13 +140,11 @@ impl Sinks {
 
 async fn serve(sinks: Weak<Sinks>, mut calls: mpsc::Receiver<IncomingCall>) {
     let mut answering = JoinSet::new();
-    let mut reviews = tokio::time::interval(REVIEW_EVERY);
-    reviews.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         let call = tokio::select! {
             Some(call) = calls.recv(), if answering.len() < CALLS_MAX => Some(call),
             Some(_) = answering.join_next() => continue,
-            _ = reviews.tick() => None,
+            () = wakeups::sleep(REVIEW_EVERY) => None,
         };
         let Some(sinks) = sinks.upgrade() else { return };
         match call {
