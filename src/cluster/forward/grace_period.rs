@@ -92,9 +92,11 @@ fn running() -> Vec<(&'static Thread, u64)> {
 
 #[cfg(test)]
 mod tests {
+    use tokio::time::timeout;
+
     use super::*;
 
-    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    #[tokio::test]
     async fn a_grace_period_waits_for_current_readers_but_not_for_later_ones() {
         let (begun, is_begun) = std::sync::mpsc::channel();
         let (end, ended) = std::sync::mpsc::channel::<()>();
@@ -109,12 +111,12 @@ mod tests {
             ended.recv().expect("told to end");
         });
         is_begun.recv().expect("it begins");
-        let over = tokio::spawn(wait());
-        tokio::time::sleep(Duration::from_millis(5)).await;
-        assert!(!over.is_finished());
+        // The period begins at its first poll, which has to come before the next reader.
+        let mut over = std::pin::pin!(wait());
+        assert!(timeout(Duration::from_millis(5), &mut over).await.is_err());
         end.send(()).expect("it listens");
         is_begun.recv().expect("the next one begins");
-        over.await.expect("the first is over");
+        timeout(Duration::from_secs(60), over).await.expect("the first is over");
         end.send(()).expect("it listens");
         thread.join().expect("no panic");
     }
