@@ -11,11 +11,11 @@ use axum::response::{IntoResponse, Response};
 use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
 use super::handlers::{backlogs, backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
-use super::handlers::{configuration, diagnosis, sinks};
+use super::handlers::{configuration, diagnosis, sinks, tables, topics};
 use super::parameters::LimitParameter;
 use super::parameters::{
     AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, RetainedMessagesParameters,
-    SearchParameters,
+    RetainedTopicsParameters, SearchParameters,
 };
 use super::parameters::{
     BanParameters, ClientsParameters, EventsParameters, KickParameters, MatchParameters, PageParameters,
@@ -36,7 +36,9 @@ use super::view::{
     SubscriptionsPage, TargetGroup, TopTopicsView, TraceRequest, UnbannedView, UserRequest, UserView,
     UsersPage,
 };
+use super::view::{EditRequest, SinkTestView, TableEdit, TablesView};
 use super::view::{ForgetRequest, ForgottenView};
+use super::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
 use super::view::{SinkActedView, SinkRequest, SinksView};
 use super::{LeaveRequest, NodeView, Readiness, console};
 use crate::machine::spawn_blocking;
@@ -57,7 +59,7 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
         .method_not_allowed_fallback(wrong_method)
         .fallback(unknown_path)
         .layer(from_fn_with_state(guard.clone(), guard::guard_reading))
-        .with_state(Shared { view, guard, watchers: Watchers::default(), document })
+        .with_state(Shared { view, guard, watchers: Watchers::default(), revising: Arc::default(), document })
 }
 
 /// Returns the table of paths.
@@ -283,11 +285,27 @@ fn console_endpoints() -> Vec<ApiEndpoint> {
             "/api/v1/retained/messages",
             "retainedMessages",
             "Retained payloads.",
-            diagnosis::retained_messages,
+            topics::retained_messages,
         )
         .private()
         .query::<RetainedMessagesParameters>()
-        .answers::<MessagesView>(OK, "The first by topic."),
+        .answers::<RetainedMessagesView>(OK, "The first by topic."),
+        ApiEndpoint::get(
+            "/api/v1/retained/topics",
+            "retainedTopics",
+            "Finds retained topics.",
+            topics::retained_topics,
+        )
+        .query::<RetainedTopicsParameters>()
+        .answers::<RetainedTopicsView>(OK, "The first of them."),
+        ApiEndpoint::get(
+            "/api/v1/system-topics",
+            "systemTopics",
+            "The values below $SYS.",
+            topics::system_topics,
+        )
+        .query::<ScopeParameter>()
+        .answers::<SystemTopicsView>(OK, "The values."),
         ApiEndpoint::get(
             "/api/v1/access",
             "access",
@@ -326,6 +344,35 @@ fn console_endpoints() -> Vec<ApiEndpoint> {
             "It is in force on all nodes but the missing ones, unless it was a dry run.",
         )
         .refuses(StatusCode::CONFLICT, "The revision in force is not the base."),
+        ApiEndpoint::get(
+            "/api/v1/config/tables",
+            "tables",
+            "The rules and sinks of the configuration.",
+            tables::list,
+        )
+        .private()
+        .answers::<TablesView>(OK, "Their tables."),
+        ApiEndpoint::post(
+            "/api/v1/config/tables",
+            "editTables",
+            "Adds, changes or removes rules and sinks.",
+            tables::edit,
+        )
+        .body::<EditRequest>()
+        .answers::<AppliedView>(
+            OK,
+            "It is in force on all nodes but the missing ones, unless it was a dry run.",
+        )
+        .refuses(StatusCode::CONFLICT, "A table has been changed meanwhile, or its name is in use."),
+        ApiEndpoint::post(
+            "/api/v1/config/test-sink",
+            "testSink",
+            "Connects to the target of a draft.",
+            tables::test_sink,
+        )
+        .body::<TableEdit>()
+        .answers::<SinkTestView>(OK, "The result. No row is written, and nothing is stored.")
+        .refuses(StatusCode::CONFLICT, "The sink has been changed meanwhile, or its name is in use."),
     ]
 }
 

@@ -6,9 +6,13 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::refusal::ApiError;
-use super::view::{ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, Sample};
+use super::view::{
+    ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, RetainedMessagesView,
+    Sample,
+};
 use super::{Later, NodeView};
 use crate::access::explanation::Attempt;
+use crate::config::JsonTable;
 use crate::topic::TopicFilter;
 
 /// The part of a [`NodeView`] that only a real node has. Methods that return their result at once may take a while.
@@ -25,18 +29,36 @@ pub trait Inspection: Send + Sync + 'static {
     fn diagnose(&self, id: &str, topic: Option<&str>) -> DiagnosisView;
     /// Returns the oldest messages that a client has not acknowledged.
     fn waiting_messages(&self, id: &str) -> Vec<MessageView>;
-    /// Returns the first retained messages that a filter matches, by topic.
-    fn retained_messages(&self, filter: &TopicFilter, limit: usize) -> Vec<MessageView>;
+    /// Returns the first retained messages that a search finds, by topic.
+    fn retained_messages(&self, search: &RetainedSearch) -> RetainedMessagesView;
+    /// Returns the node's topics below `$SYS` with their values, as far as the subscribers of the node `asker` get them.
+    fn system_topics(&self, asker: &str) -> Vec<(String, String)>;
     /// Returns the decisions of the node's access rules.
     fn explain(&self, attempt: &Attempt<'_>) -> Vec<DecisionView>;
     /// Returns the cluster's configuration.
     fn config(&self) -> ConfigView;
+    /// Returns the rules of the node's own file.
+    fn own_rules(&self) -> Vec<JsonTable>;
+    /// Connects to the target of the sink with this name in a text for the cluster's configuration. It writes no row.
+    fn try_sink(self: Arc<Self>, text: String, name: String) -> Later<Result<(), String>>;
     /// Returns the node's site.
     fn site(&self) -> String;
     /// Returns the reasons why this node would not run with a configuration that is applied in this site.
     fn check_config(&self, text: &str, site: &str) -> Vec<String>;
-    /// Replaces the cluster's configuration. The result resolves when it is in force on this node.
+    /// Replaces the cluster's configuration at once. The result resolves when it is in force on this node.
     fn revise(self: Arc<Self>, text: String, by: String) -> Later<()>;
+}
+
+/// A search among the retained messages.
+pub struct RetainedSearch {
+    /// The filter that their topics match.
+    pub filter: TopicFilter,
+    /// The text that their topics have, in any letter case.
+    pub text: String,
+    /// The most messages.
+    pub limit: usize,
+    /// The most bytes of each payload.
+    pub payload_max: usize,
 }
 
 /// Returns the inspection of a node, or the answer for one that has none.
@@ -53,6 +75,7 @@ pub(super) enum InspectionQuestion {
     Diagnose { id: String, topic: Option<String> },
     Messages { id: String },
     CheckConfig { text: String, site: String },
+    SystemTopics { asker: String },
 }
 
 impl InspectionQuestion {
@@ -66,6 +89,7 @@ impl InspectionQuestion {
             }
             InspectionQuestion::Messages { id } => Reply::Messages(node.waiting_messages(id)),
             InspectionQuestion::CheckConfig { text, site } => Reply::Faults(node.check_config(text, site)),
+            InspectionQuestion::SystemTopics { asker } => Reply::SystemTopics(node.system_topics(asker)),
         }
     }
 }

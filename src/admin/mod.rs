@@ -36,7 +36,7 @@ pub use api::router;
 #[doc(hidden)]
 pub use guard::Guard;
 #[doc(hidden)]
-pub use inspection::Inspection;
+pub use inspection::{Inspection, RetainedSearch};
 pub(crate) use page::ListPage;
 pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,

@@ -226,7 +226,21 @@ parameters! {
     RetainedMessagesParameters {
         /// Only topics that this filter matches.
         filter: String,
+        /// Only topics that have this text, in any letter case.
+        text: Option<String>,
         /// Most messages: 1 to 1000, by default 100.
+        limit: Option<usize>,
+        /// Most bytes of each payload: by default 2048, at most 65536, and at most 4 MiB for `limit` of them.
+        payload: Option<usize>,
+    }
+
+    /// Of `/retained/topics`.
+    RetainedTopicsParameters {
+        /// Only topics that this filter matches.
+        filter: String,
+        /// Only topics that have this text, in any letter case.
+        text: Option<String>,
+        /// Most topics: 1 to 1000, by default 100.
         limit: Option<usize>,
     }
 

@@ -57,6 +57,8 @@ pub(super) enum Reply {
     Messages(Vec<MessageView>),
     /// The reasons why the node would not run with a configuration.
     Faults(Vec<String>),
+    /// Topics below `$SYS` with their values.
+    SystemTopics(Vec<(String, String)>),
     /// The node does not know the question.
     Unknown,
 }

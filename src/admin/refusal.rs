@@ -13,6 +13,11 @@ use crate::broker::{NotPublished, Unpublished};
 pub(super) struct ApiError(pub(super) StatusCode, pub(super) String);
 
 impl ApiError {
+    /// Returns the answer for work that has ended without a result.
+    pub(super) fn cannot_answer() -> ApiError {
+        ApiError(StatusCode::SERVICE_UNAVAILABLE, "the node cannot answer now".to_owned())
+    }
+
     /// Creates the answer to an invalid request.
     pub(super) fn bad_request(why: impl Into<String>) -> ApiError {
         ApiError(StatusCode::BAD_REQUEST, why.into())

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use axum::extract::State;
+use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, TryAcquireError};
 
 use super::NodeView;
@@ -16,6 +17,8 @@ pub(super) struct Shared {
     pub view: Arc<dyn NodeView>,
     pub guard: super::Guard,
     pub watchers: Watchers,
+    /// Held from the comparison of a request's base until its revision is made.
+    pub revising: Arc<Mutex<()>>,
     /// The description of the paths, as text.
     pub document: Arc<str>,
 }

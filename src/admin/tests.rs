@@ -762,7 +762,8 @@ async fn answers_match_the_openapi_description() {
             }
             // Only a real node answers these: see `tests/monitoring/console.rs` and `tests/cluster/configuration.rs`.
             let inspects = ["overview", "history", "search", "diagnosis", "messages", "access", "config"];
-            if inspects.iter().any(|end| path.ends_with(end)) {
+            let also_inspects = ["/topics", "system-topics", "tables", "test-sink"];
+            if inspects.iter().chain(&also_inspects).any(|end| path.ends_with(end)) {
                 continue;
             }
             let (query, body) = match (method.as_str(), path.as_str()) {

@@ -31,12 +31,15 @@ pub use backup::{
 };
 pub use bans::{BanRequest, BanView, BansPage, UnbannedView};
 pub use clients::{ClientView, ClientsPage, KickedView, Missing, SubscriptionView, SubscriptionsPage};
-pub use configuration::{AppliedView, ApplyRequest, ConfigView, RevisionView};
+pub use configuration::{
+    AppliedView, ApplyRequest, ConfigView, EditRequest, RevisionView, SinkTestView, TableEdit, TableList,
+    TablesView,
+};
 pub use confirmed::Confirmed;
 pub use diagnosis::{
     AccessView, CheckedSubscription, DecisionView, DiagnosisView, IncidentKind, IncidentView, MessageView,
-    MessagesView, RightsView, RuleTestRequest, RuleTestView, SearchView, TestMessage, TestResult,
-    TopicAction,
+    MessagesView, RetainedMessagesView, RetainedTopicsView, RightsView, RuleTestRequest, RuleTestView,
+    SearchView, SystemTopicsView, TestMessage, TestResult, TopicAction,
 };
 pub use events::{EventKind, EventView, EventsView};
 pub use leaving::{

@@ -8,6 +8,7 @@ use toml::de::{DeTable, DeValue};
 
 use super::element::Element;
 use super::file::ConfigFile;
+use super::table_edit::multiline_string;
 use super::{Acl, BridgeConfig, Config, Counts, SETTINGS, Section, Setting};
 use crate::text_file::{self, Kind};
 
@@ -73,15 +74,7 @@ impl CommonConfig {
         let path = directory.join(name);
         let acl = text_file::read(&path, Kind::ACL)
             .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-        let is_plain = !acl.contains("''")
-            && !acl.ends_with('\'')
-            && !acl.contains(|it: char| it.is_control() && !"\n\t".contains(it));
-        let quoted = if is_plain {
-            format!("{0}\n{acl}{0}", "'".repeat(3))
-        } else {
-            serde_json::Value::from(acl).to_string()
-        };
-        Ok(format!("{}acl = {quoted}{}", &text[..span.start], &text[span.end..]))
+        Ok(format!("{}acl = {}{}", &text[..span.start], multiline_string(&acl), &text[span.end..]))
     }
 
     /// Returns the mistakes of a file at their places in it. `included` is its text with the content of its `acl_file`.

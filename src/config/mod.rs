@@ -24,6 +24,7 @@ mod not_toml;
 mod setting;
 mod settings;
 mod sources;
+mod table_edit;
 #[cfg(test)]
 mod tests;
 mod token;
@@ -54,6 +55,9 @@ pub use setting::{Section, Setting};
 pub use settings::SETTINGS;
 pub(crate) use sources::unquoted;
 pub use sources::{Resolution, Sources};
+pub(crate) use table_edit::TableEditError;
+#[doc(hidden)]
+pub use table_edit::{JsonTable, TableEdit, TableList};
 pub use token::{AdminToken, TokenError};
 pub(crate) use unit::duration;
 

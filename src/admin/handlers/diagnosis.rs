@@ -6,7 +6,7 @@ use std::time::Duration;
 use axum::body::Body;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::HeaderMap;
 use axum::{Extension, Json};
 
 use crate::access::explanation::Attempt;
@@ -15,8 +15,7 @@ use crate::admin::body::{json, whole};
 use crate::admin::guard::Caller;
 use crate::admin::inspection::{self, InspectionQuestion};
 use crate::admin::parameters::{
-    AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, RetainedMessagesParameters,
-    Scope, SearchParameters, part,
+    AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, Scope, SearchParameters, part,
 };
 use crate::admin::question::{Question, Replies, Reply};
 use crate::admin::refusal::ApiError;
@@ -104,15 +103,6 @@ pub(in crate::admin) async fn waiting_messages(
     Ok(Json(MessagesView { messages: messages.collect() }))
 }
 
-pub(in crate::admin) async fn retained_messages(
-    State(shared): ApiView,
-    given: RetainedMessagesParameters,
-) -> Answer<MessagesView> {
-    let (filter, limit, node) =
-        (filter_of("filter", &given.filter)?, part(given.limit, None)?.limit, inspection::of(&shared.view)?);
-    blocking(move || Json(MessagesView { messages: node.retained_messages(&filter, limit) })).await
-}
-
 pub(in crate::admin) async fn access(State(shared): ApiView, given: AccessParameters) -> Answer<AccessView> {
     let (filter, node) = (filter_of("topic", &given.topic)?, inspection::of(&shared.view)?);
     blocking(move || {
@@ -159,12 +149,13 @@ pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
         .run(&sql, payload.as_bytes(), clock::wall_ns())
         {
             Ok(rows) => {
+                let row_count = rows.as_ref().map_or(0, Vec::len);
                 let rows = rows.map(|rows| {
                     rows.into_iter().take(TEST_MAX.1).map(|row| Value::from(row).to_shown()).collect()
                 });
-                TestResult { rows, failure: None }
+                TestResult { rows, row_count, failure: None }
             }
-            Err(error) => TestResult { rows: None, failure: Some(error.to_string()) },
+            Err(error) => TestResult { rows: None, row_count: 0, failure: Some(error.to_string()) },
         };
         Json(RuleTestView { mistake: None, filters, results: messages.into_iter().map(result).collect() })
     })
@@ -176,12 +167,12 @@ async fn ask(shared: &Shared, question: InspectionQuestion, scope: Scope) -> Res
     Ok(Question::Inspect(question).ask(&shared.view, scope).await)
 }
 
-async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, ApiError> {
-    spawn_blocking(work)
-        .await
-        .map_err(|_| ApiError(StatusCode::SERVICE_UNAVAILABLE, "the node cannot answer now".to_owned()))
+pub(super) async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, ApiError> {
+    spawn_blocking(work).await.map_err(|_| ApiError::cannot_answer())
 }
 
-fn filter_of(parameter: &str, text: &str) -> Result<TopicFilter, ApiError> {
+pub(super) fn filter_of(parameter: &str, text: &str) -> Result<TopicFilter, ApiError> {
     TopicFilter::parse(text).map_err(|error| ApiError::bad_request(format!("{parameter}: {error}")))
 }

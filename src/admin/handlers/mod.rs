@@ -11,6 +11,8 @@ pub(super) mod leaving;
 pub(super) mod routes;
 pub(super) mod sinks;
 pub(super) mod stream;
+pub(super) mod tables;
 pub(super) mod top_topics;
+pub(super) mod topics;
 pub(super) mod trace;
 pub(super) mod users;

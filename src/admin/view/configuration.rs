@@ -4,6 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
+use crate::config::JsonTable;
+pub use crate::config::{TableEdit, TableList};
 
 /// `GET /api/v1/config`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -51,7 +53,7 @@ pub struct ApplyRequest {
     pub base: Option<String>,
 }
 
-/// The answer to `POST /api/v1/config`.
+/// The answer to `POST /api/v1/config` and `POST /api/v1/config/tables`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct AppliedView {
@@ -61,4 +63,41 @@ pub struct AppliedView {
     pub difference: String,
     /// The nodes that have not checked the text, or have not confirmed it. They get it as soon as they can be reached.
     pub missing: Vec<Missing>,
+}
+
+/// `GET /api/v1/config/tables`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct TablesView {
+    /// The tables `[[rule]]` of the cluster's configuration.
+    pub rules: Vec<JsonTable>,
+    /// Its tables `[[sink]]`.
+    pub sinks: Vec<JsonTable>,
+    /// The tables `[[rule]]` of the answering node's own file.
+    pub own_rules: Vec<JsonTable>,
+}
+
+/// The body of `POST /api/v1/config/tables`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct EditRequest {
+    /// At most 16 changes, which make one revision.
+    pub edits: Vec<TableEdit>,
+    /// The author.
+    #[serde(default)]
+    pub by: Option<String>,
+    /// Whether the result is only checked and compared.
+    #[serde(default)]
+    pub dry_run: bool,
+}
+
+/// The answer to `POST /api/v1/config/test-sink`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct SinkTestView {
+    /// The node that has made the test.
+    pub node: String,
+    /// The reason why it has failed; null if it has passed.
+    pub failure: Option<String>,
 }

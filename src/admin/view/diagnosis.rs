@@ -1,5 +1,7 @@
 //! Answers to the question why a client does or does not get messages.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -67,12 +69,42 @@ pub struct IncidentView {
     pub reason: String,
 }
 
-/// `GET /api/v1/clients/{id}/messages` and `GET /api/v1/retained/messages`.
+/// `GET /api/v1/clients/{id}/messages`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct MessagesView {
     /// The messages.
     pub messages: Vec<MessageView>,
+}
+
+/// `GET /api/v1/retained/messages`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RetainedMessagesView {
+    /// The first messages, by topic.
+    pub messages: Vec<MessageView>,
+    /// The number of all messages that match.
+    pub total: usize,
+}
+
+/// `GET /api/v1/retained/topics`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RetainedTopicsView {
+    /// The first topics.
+    pub topics: Vec<String>,
+    /// The number of all topics that match.
+    pub total: usize,
+}
+
+/// `GET /api/v1/system-topics`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct SystemTopicsView {
+    /// The topics below `$SYS` with their values, as a subscriber of this node gets them.
+    pub values: BTreeMap<String, String>,
+    /// The nodes that have not answered.
+    pub missing: Vec<Missing>,
 }
 
 /// A message with the beginning of its payload.
@@ -85,7 +117,7 @@ pub struct MessageView {
     pub qos: u8,
     /// The bytes of the whole payload.
     pub payload_size: usize,
-    /// Its first 2,048 bytes. Those that are not UTF-8 are replaced.
+    /// Its first 2,048 bytes, unless the request names another number. Those that are not UTF-8 are replaced.
     pub payload: String,
     /// The time since its publish, in milliseconds, if that is known.
     pub age_ms: Option<u64>,
@@ -168,6 +200,9 @@ pub struct RuleTestView {
 pub struct TestResult {
     /// The first 20 rows; null if no filter matches the topic, or the statement fails.
     pub rows: Option<Vec<serde_json::Value>>,
+    /// The number of all rows.
+    #[serde(default)]
+    pub row_count: usize,
     /// The reason why it fails.
     pub failure: Option<String>,
 }

@@ -18,7 +18,7 @@ use super::{listeners, preflight};
 use crate::broker::{Broker, Revision};
 use crate::config::{CommonConfig, Config, ConfigError, Origin};
 use crate::machine::spawn_blocking;
-use crate::sink::Sinks;
+use crate::sink::{SinkConfig, Sinks};
 
 /// The name of the cluster's text in errors.
 const COMMON: &str = "the cluster's configuration";
@@ -107,6 +107,21 @@ impl Configuration {
         unfit_bridges.retain(|name, _| own.site == site && !self.has_bridge(name));
         faults.extend(unfit_bridges.into_values());
         faults
+    }
+
+    /// Returns the sink with this name as the node would run it with a text, or the faults of the text. It reads files.
+    pub fn sink_with(&self, text: String, name: &str) -> Result<SinkConfig, String> {
+        let revision = Revision { text, ..Revision::default() };
+        let InForce { config, faults, .. } =
+            InForce::of(self.in_force().own.clone(), Some(Arc::new(revision)));
+        if !faults.is_empty() {
+            return Err(faults.join("\n"));
+        }
+        config
+            .sink
+            .into_iter()
+            .find(|sink| sink.name == name)
+            .ok_or_else(|| format!("there is no sink {name}"))
     }
 
     /// Returns whether the cluster has this bridge already. It may run in any site.

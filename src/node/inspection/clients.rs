@@ -2,8 +2,10 @@
 
 use std::time::Instant;
 
-use crate::admin::view::{CheckedSubscription, ClientsPage, DiagnosisView, IncidentView, MessageView};
-use crate::admin::{FirstEntries, MAX_LIMIT, PageRange};
+use crate::admin::view::{
+    CheckedSubscription, ClientsPage, DiagnosisView, IncidentView, MessageView, RetainedMessagesView,
+};
+use crate::admin::{FirstEntries, MAX_LIMIT, PageRange, RetainedSearch};
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::{Cluster, wall_clock_ms};
@@ -11,7 +13,7 @@ use crate::machine::clock::{self, Clocks};
 use crate::message::QueuedMessage;
 use crate::node::clients::find;
 use crate::observation::trace::cut;
-use crate::topic::{Topic, TopicFilter};
+use crate::topic::Topic;
 
 /// The most subscriptions and waiting messages of a client that are shown, and the most bytes of a payload.
 const SUBSCRIPTIONS_MAX: usize = 200;
@@ -117,16 +119,22 @@ pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
             it.message.topic(),
             it.qos as u8,
             it.message.payload(),
+            PAYLOAD_MAX,
             age_ms(it.message.taken_at, clocks.now),
         )
     };
     messages.iter().take(MESSAGES_MAX).map(view).collect()
 }
 
-pub(super) fn retained_messages(broker: &Broker, filter: &TopicFilter, limit: usize) -> Vec<MessageView> {
-    let (mut first, now) = (FirstEntries::of(&PageRange { after: None, limit }), clock::now());
-    broker.retained.for_each(Some(filter), now, |message, _| {
+pub(super) fn retained_messages(broker: &Broker, search: &RetainedSearch) -> RetainedMessagesView {
+    let (mut first, now) = (FirstEntries::of(&PageRange { after: None, limit: search.limit }), clock::now());
+    let (text, mut total) = (search.text.to_lowercase(), 0);
+    broker.retained.for_each(Some(&search.filter), now, |message, _| {
         let topic = message.topic.as_str();
+        if !text.is_empty() && !topic.to_lowercase().contains(&text) {
+            return;
+        }
+        total += 1;
         if first.admits(topic) {
             first.insert(
                 topic.to_owned(),
@@ -136,17 +144,17 @@ pub(super) fn retained_messages(broker: &Broker, filter: &TopicFilter, limit: us
     });
     let view = |(topic, qos, age_ms): (String, u8, u64)| {
         broker.retained.with_payload(Topic::new(&topic).ok()?, now, |payload| {
-            message(&topic, qos, payload, Some(age_ms))
+            message(&topic, qos, payload, search.payload_max, Some(age_ms))
         })
     };
-    first.into_page().0.into_iter().filter_map(view).collect()
+    RetainedMessagesView { messages: first.into_page().0.into_iter().filter_map(view).collect(), total }
 }
 
 fn age_ms(taken_at: Option<Instant>, now: Instant) -> Option<u64> {
     taken_at.map(|at| now.saturating_duration_since(at).as_millis() as u64)
 }
 
-fn message(topic: &str, qos: u8, payload: &[u8], age_ms: Option<u64>) -> MessageView {
-    let beginning = String::from_utf8_lossy(&payload[..payload.len().min(PAYLOAD_MAX)]).into_owned();
+fn message(topic: &str, qos: u8, payload: &[u8], payload_max: usize, age_ms: Option<u64>) -> MessageView {
+    let beginning = String::from_utf8_lossy(&payload[..payload.len().min(payload_max)]).into_owned();
     MessageView { topic: cut(topic), qos, payload_size: payload.len(), payload: beginning, age_ms }
 }

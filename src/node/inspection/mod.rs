@@ -14,15 +14,16 @@ use super::configuration::{BridgePlacement, Configuration};
 use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::{
-    ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, RevisionView, Sample,
-    SinksView,
+    ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, RetainedMessagesView,
+    RevisionView, Sample, SinksView,
 };
-use crate::admin::{Inspection, Later};
+use crate::admin::{Inspection, Later, RetainedSearch};
 use crate::bridge::BridgeStates;
 use crate::broker::{Broker, Revision};
 use crate::cluster::Cluster;
-use crate::sink::Sinks;
-use crate::topic::TopicFilter;
+use crate::config::{JsonTable, RuleConfig};
+use crate::machine::{clock, spawn_blocking};
+use crate::sink::{self, Sinks};
 
 /// The parts of a node that the console looks into.
 pub(super) struct Inspected {
@@ -87,8 +88,12 @@ impl Inspection for Inspector {
         clients::waiting_messages(&self.node.broker, id)
     }
 
-    fn retained_messages(&self, filter: &TopicFilter, limit: usize) -> Vec<MessageView> {
-        clients::retained_messages(&self.node.broker, filter, limit)
+    fn retained_messages(&self, search: &RetainedSearch) -> RetainedMessagesView {
+        clients::retained_messages(&self.node.broker, search)
+    }
+
+    fn system_topics(&self, asker: &str) -> Vec<(String, String)> {
+        self.node.broker.system_topics(asker == self.name(), clock::now())
     }
 
     fn explain(&self, attempt: &Attempt<'_>) -> Vec<DecisionView> {
@@ -130,6 +135,30 @@ impl Inspection for Inspector {
             lost: revisions.collect(),
             overridden: in_force.common.overridden(&in_force.own),
         }
+    }
+
+    fn own_rules(&self) -> Vec<JsonTable> {
+        let table = |RuleConfig { name, sql, to, .. }: &RuleConfig| {
+            let entries =
+                [("name", name.clone().into()), ("sql", sql.clone().into()), ("to", to.clone().into())];
+            entries.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()
+        };
+        self.node.configuration.in_force().own.rule.iter().map(table).collect()
+    }
+
+    fn try_sink(self: Arc<Self>, text: String, name: String) -> Later<Result<(), String>> {
+        let (configuration, site) = (self.node.configuration.clone(), self.site());
+        Box::pin(async move {
+            let draft = spawn_blocking(move || configuration.sink_with(text, &name));
+            let draft = draft.await.map_err(|error| error.to_string())??;
+            if !draft.is_reached_from(&site) {
+                return Err(format!(
+                    "sink {}: the nodes of another site write its rows: test it on one of them",
+                    draft.name
+                ));
+            }
+            sink::try_target(&draft).await
+        })
     }
 
     fn site(&self) -> String {

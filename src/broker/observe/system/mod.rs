@@ -47,13 +47,16 @@ pub struct SystemTopics {
     state: Mutex<State>,
 }
 
+/// The topic of another site, and its value.
+type SiteState = (String, &'static str);
+
 struct State {
     /// When to publish the values next.
     next: Instant,
     loads: Loads,
     clients_maximum: usize,
     /// The topics of the other sites with the values that were last published.
-    sites: Vec<(String, &'static str)>,
+    sites: Vec<SiteState>,
     /// The latest values, and when they were looked up.
     values: Option<(Instant, Arc<Values>)>,
 }
@@ -125,18 +128,7 @@ impl Broker {
         filter: &TopicFilter,
         batch: &mut Batch,
     ) {
-        let mut state = self.system.state.lock();
-        let fresh = |at: Instant| batch.now.saturating_duration_since(at) < self.system.interval;
-        let values = match &state.values {
-            _ if self.system.interval.is_zero() => None,
-            Some((at, values)) if fresh(*at) => Some(values.clone()),
-            _ => {
-                let counts = self.sessions.counts();
-                Some(self.look_up_values(&mut state, counts, batch.now))
-            }
-        };
-        let sites = state.sites.clone();
-        drop(state);
+        let (values, sites) = self.present_values(batch.now);
         let key = SubscriptionFilter { share: None, filter: filter.clone() };
         let values = values.iter().flat_map(|values| values.of_node().chain(values.of_cluster()));
         let messages = values.filter_map(message).chain(sites.iter().filter_map(sites::message));
@@ -155,6 +147,30 @@ impl Broker {
                 batch,
             );
         }
+    }
+
+    /// Returns this node's topics with their values, as its own subscribers get them, or those of other nodes.
+    pub(crate) fn system_topics(&self, is_for_own_subscribers: bool, now: Instant) -> Vec<(String, String)> {
+        let (values, sites) = self.present_values(now);
+        let sites = sites.iter().map(|(topic, state)| (topic.as_str(), *state));
+        let own = values.iter().flat_map(|values| values.of_node()).chain(sites);
+        let all = own.filter(|_| is_for_own_subscribers).chain(values.iter().flat_map(|it| it.of_cluster()));
+        all.map(|(topic, value)| (topic.to_owned(), value.to_owned())).collect()
+    }
+
+    /// Returns values that are younger than the interval, unless there are none, and the states of the other sites.
+    fn present_values(&self, now: Instant) -> (Option<Arc<Values>>, Vec<SiteState>) {
+        let mut state = self.system.state.lock();
+        let fresh = |at: Instant| now.saturating_duration_since(at) < self.system.interval;
+        let values = match &state.values {
+            _ if self.system.interval.is_zero() => None,
+            Some((at, values)) if fresh(*at) => Some(values.clone()),
+            _ => {
+                let counts = self.sessions.counts();
+                Some(self.look_up_values(&mut state, counts, now))
+            }
+        };
+        (values, state.sites.clone())
     }
 
     fn look_up_values(&self, state: &mut State, counts: counts::SystemCounts, now: Instant) -> Arc<Values> {

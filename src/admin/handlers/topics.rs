@@ -1,0 +1,65 @@
+//! Requests for the values of topics: the retained messages, and those below `$SYS`.
+
+use axum::Json;
+use axum::extract::State;
+
+use super::diagnosis::{blocking, filter_of};
+use crate::admin::inspection::{self, InspectionQuestion, RetainedSearch};
+use crate::admin::parameters::{RetainedMessagesParameters, RetainedTopicsParameters, ScopeParameter, part};
+use crate::admin::question::{Question, Replies, Reply};
+use crate::admin::refusal::ApiError;
+use crate::admin::shared::ApiView;
+use crate::admin::trace_question::PAYLOAD_MAX;
+use crate::admin::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
+
+/// The bytes of each payload if the request does not say.
+const PAYLOAD: usize = 2048;
+/// The most bytes of all payloads of an answer.
+const PAYLOADS_MAX: usize = 4 << 20;
+
+pub(in crate::admin) async fn retained_messages(
+    State(shared): ApiView,
+    given: RetainedMessagesParameters,
+) -> Result<Json<RetainedMessagesView>, ApiError> {
+    let search = search_of(&given.filter, given.text, given.limit, given.payload.unwrap_or(PAYLOAD))?;
+    let node = inspection::of(&shared.view)?;
+    blocking(move || Json(node.retained_messages(&search))).await
+}
+
+pub(in crate::admin) async fn retained_topics(
+    State(shared): ApiView,
+    given: RetainedTopicsParameters,
+) -> Result<Json<RetainedTopicsView>, ApiError> {
+    let (search, node) =
+        (search_of(&given.filter, given.text, given.limit, 0)?, inspection::of(&shared.view)?);
+    let RetainedMessagesView { messages, total } = blocking(move || node.retained_messages(&search)).await?;
+    Ok(Json(RetainedTopicsView { topics: messages.into_iter().map(|it| it.topic).collect(), total }))
+}
+
+pub(in crate::admin) async fn system_topics(
+    State(shared): ApiView,
+    given: ScopeParameter,
+) -> Result<Json<SystemTopicsView>, ApiError> {
+    inspection::of(&shared.view)?;
+    let question = Question::Inspect(InspectionQuestion::SystemTopics { asker: shared.view.name() });
+    let Replies { replies, missing } = question.ask(&shared.view, given.scope).await;
+    let values = |(_, reply)| if let Reply::SystemTopics(values) = reply { values } else { Vec::new() };
+    // All nodes have `$SYS/brokers`. The value of this node comes last, and stays.
+    Ok(Json(SystemTopicsView { values: replies.into_iter().rev().flat_map(values).collect(), missing }))
+}
+
+fn search_of(
+    filter: &str,
+    text: Option<String>,
+    limit: Option<usize>,
+    payload_max: usize,
+) -> Result<RetainedSearch, ApiError> {
+    let (filter, limit) = (filter_of("filter", filter)?, part(limit, None)?.limit);
+    let most = PAYLOAD_MAX.min(PAYLOADS_MAX / limit);
+    if payload_max > most {
+        return Err(ApiError::bad_request(format!(
+            "with a limit of {limit}, payload is from 0 to {most} bytes"
+        )));
+    }
+    Ok(RetainedSearch { filter, text: text.unwrap_or_default(), limit, payload_max })
+}
