@@ -1,5 +1,8 @@
 //! Uses the console in a browser, and compares it with the answers of the API.
 
+mod rules;
+mod topics;
+
 use std::path::Path;
 use std::time::{Duration, Instant};
 

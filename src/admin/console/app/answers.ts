@@ -148,6 +148,11 @@ export interface Message {
   age_ms: number | null;
 }
 
+export interface Retained {
+  messages: Message[];
+  total: number;
+}
+
 export interface TraceEvent {
   node: string;
   number: number;
@@ -175,6 +180,7 @@ export interface Sink {
   kind: string | null;
   failing: string[];
   written: number;
+  skipped?: number;
   waiting: number;
   oldest_ms: number;
   dead_letters: number;
@@ -184,6 +190,23 @@ export interface Sink {
 export interface Sinks {
   sinks: Sink[];
   rules: { name: string; to: string[]; matched: number; rows: number; failed: number }[];
+  missing: Missing[];
+}
+
+/** A table of the configuration. */
+export type Table = Record<string, unknown>;
+export type Rule = { name: string; sql: string; to: string[] };
+
+export interface Tables {
+  rules: Rule[];
+  sinks: Table[];
+  own_rules: Rule[];
+}
+
+export interface Edit {
+  list: "rule" | "sink";
+  from: Table | null;
+  to?: Table;
 }
 
 export interface Revision {

@@ -2,11 +2,15 @@
 
 const whole = new Intl.NumberFormat("en");
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+const significant = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 5 });
 
 export const sum = (numbers: number[]): number => numbers.reduce((total, number) => total + number, 0);
 export const number = (value: number): string => whole.format(Math.round(value));
 export const brief = (value: number): string =>
   compact.format(value < 10 ? Math.round(value * 10) / 10 : Math.round(value));
+export const precise = (value: number): string => significant.format(value);
+export const shortened = (text: string, most: number): string =>
+  text.length > most ? `${text.slice(0, most)}…` : text;
 export const counted = (count: number, noun: string): string => `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
 export const bytes = (count: number): string =>
   count < 1000
@@ -30,6 +34,12 @@ export function duration(ms: number): string {
 export function shortName(node: string): string {
   const [name = node, host = node] = node.split("@");
   return name === "rumormq" ? host : name;
+}
+
+/** Returns the short names of the first nodes, and the number of the others. */
+export function someNames(nodes: string[]): string {
+  const first = nodes.slice(0, 5).map(shortName).join(", ");
+  return nodes.length > 5 ? `${first} and ${counted(nodes.length - 5, "other")}` : first;
 }
 
 /** Returns a payload with indented lines if it is a JSON object. Numbers keep their digits. */

@@ -2,8 +2,9 @@
 
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { TraceEvent } from "./answers";
+import type { Missing, TraceEvent } from "./answers";
 import { call, type Refusal, stream } from "./api";
+import { counted, someNames } from "./format";
 
 export interface Polled<T> {
   data?: T;
@@ -57,26 +58,56 @@ export function useSettled<T>(value: T): T {
   return settled;
 }
 
-/** Traces a client or a topic on all nodes, and passes on the events four times a second. Returns the last error. */
+/** Like `useState`, for a value that stays in this tab across pages and reloads. It is null until it is set. */
+export function useKept<T>(name: string): [T | null, (value: T | null) => void] {
+  // A proxy may serve the consoles of several clusters, each below its path.
+  const key = `${location.pathname} ${name}`;
+  const [value, setValue] = useState<T | null>(() => JSON.parse(sessionStorage.getItem(key) ?? "null"));
+  const keep = (next: T | null): void => {
+    setValue(next);
+    sessionStorage.setItem(key, JSON.stringify(next));
+  };
+  return [value, keep];
+}
+
+/**
+ * Traces a client or a topic on all nodes, with the first `payload` bytes of each message, and passes on the events four times a
+ * second. Returns the last error, or else the reasons why events are left out.
+ */
 export function useTrace(
-  selector: { client: string } | { topic: string } | null,
+  selector: (({ client: string } | { topic: string }) & { payload: number }) | null,
   take: (events: TraceEvent[]) => void,
 ): string {
   const [error, setError] = useState("");
+  const [lost, setLost] = useState(0);
+  const [missing, setMissing] = useState<Missing[]>([]);
+  const taker = useRef(take);
+  taker.current = take;
   useEffect(() => {
     setError("");
+    setLost(0);
+    setMissing([]);
     if (!selector) return;
     const end = new AbortController();
     const events: TraceEvent[] = [];
-    const timer = setInterval(() => events.length > 0 && take(events.splice(0)), 250);
+    let left = 0;
+    const timer = setInterval(() => {
+      if (events.length > 0) taker.current(events.splice(0));
+      setLost(left);
+    }, 250);
     const note = (name: string, data: unknown): void => {
       if (name === "trace") setError("");
-      if (name === "event" && events.length < 5000) events.push(data as TraceEvent);
+      if (name === "trace" || name === "missing") setMissing((data as { missing?: Missing[] }).missing ?? []);
+      if (name !== "event") return;
+      const event = data as TraceEvent;
+      if (event.event === "lost") left += Number(event.details?.events ?? 1);
+      else if (events.length < 5000) events.push(event);
+      else left += 1;
     };
     (async () => {
       while (!end.signal.aborted) {
         if (!document.hidden) {
-          await stream("trace?scope=cluster", { ...selector, payload: 1000, seconds: 120 }, end.signal, note).catch(
+          await stream("trace?scope=cluster", { ...selector, seconds: 120 }, end.signal, note).catch(
             async (error: Error) => {
               if (!end.signal.aborted) setError(error.message);
               await sleep(3000);
@@ -91,7 +122,11 @@ export function useTrace(
       clearInterval(timer);
     };
   }, [JSON.stringify(selector)]);
-  return error;
+  const gaps = [
+    lost > 0 && `The trace has left out ${counted(lost, "event")} that came too fast.`,
+    missing.length > 0 && `The trace has nothing from ${someNames(missing.map(({ node }) => node))}.`,
+  ];
+  return error || gaps.filter(Boolean).join(" ");
 }
 
 /** Returns the page and its subject, which the address has as `#/page/subject`. */

@@ -12,9 +12,9 @@ import { shortName } from "./format";
 import { link, usePolled, useRepeated, useRoute } from "./hooks";
 import { advance, type Live, LiveContext } from "./live";
 import { Card, Field, Note, Problem, Verdict } from "./parts";
+import { RulesPage } from "./rules/page";
 import { AccessPage } from "./settings/access";
 import { ConfigPage } from "./settings/config";
-import { RulesPage } from "./settings/rules";
 import { TopicsPage } from "./topics/page";
 
 /** Each page of the menu with its title and the path of its icon. */

@@ -3,7 +3,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Missing } from "./answers";
-import { shortName } from "./format";
+import { shortName, someNames } from "./format";
 import { link } from "./hooks";
 import { useLive } from "./live";
 
@@ -109,17 +109,25 @@ export function Table({
   );
 }
 
-interface FieldProps {
+interface InputProps {
   label: string;
+  /** Tells it from other inputs of the page, if the label does not. */
+  name?: string;
   value: string;
   set: (value: string) => void;
+}
+
+const idOf = (name: string): string => `field-${name.toLowerCase().replace(/\W+/g, "-")}`;
+
+interface FieldProps extends InputProps {
   hint?: string;
   type?: "password";
   lines?: number;
+  isWide?: boolean;
 }
 
-export function Field({ label, value, set, hint, type, lines }: FieldProps): JSX.Element {
-  const id = `field-${label.toLowerCase().replace(/\W+/g, "-")}`;
+export function Field({ label, name, value, set, hint, type, lines, isWide }: FieldProps): JSX.Element {
+  const id = idOf(name ?? label);
   const common = {
     id,
     value,
@@ -130,7 +138,7 @@ export function Field({ label, value, set, hint, type, lines }: FieldProps): JSX
   } as const;
   const onInput = (event: Event): void => set((event.target as HTMLInputElement).value);
   return (
-    <div class="field">
+    <div class={isWide || lines ? "field wide" : "field"}>
       <label for={id}>{label}</label>
       {lines ? (
         <textarea {...common} rows={lines} onInput={onInput} />
@@ -139,6 +147,30 @@ export function Field({ label, value, set, hint, type, lines }: FieldProps): JSX
       ) : (
         <input {...common} onInput={onInput} />
       )}
+    </div>
+  );
+}
+
+/** A choice among values, each with its title. */
+export function Choice({
+  label,
+  name,
+  value,
+  set,
+  options,
+}: InputProps & { options: [string, string][] }): JSX.Element {
+  const id = idOf(name ?? label);
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <select id={id} value={value} onInput={(event) => set(event.currentTarget.value)}>
+        {options.every(([it]) => it !== value) && <option>{value}</option>}
+        {options.map(([value, title]) => (
+          <option key={value} value={value}>
+            {title}
+          </option>
+        ))}
+      </select>
     </div>
   );
 }
@@ -174,6 +206,7 @@ export function Action({ run, confirm, primary, disabled, children }: ActionProp
       >
         {children}
       </button>
+      {state.busy && <output class="late">Waiting for the answer…</output>}
       {state.said && <output>{state.said}</output>}
       <Problem text={state.error} />
     </>
@@ -201,14 +234,5 @@ export function NodeLink({ name }: { name: string }): JSX.Element {
 
 export function Unanswered({ missing }: { missing?: Missing[] }): JSX.Element | null {
   if (!missing?.length) return null;
-  const names = missing
-    .slice(0, 5)
-    .map(({ node }) => shortName(node))
-    .join(", ");
-  return (
-    <Note>
-      No answer from {names}
-      {missing.length > 5 && ` and ${missing.length - 5} others`}.
-    </Note>
-  );
+  return <Note>No answer from {someNames(missing.map(({ node }) => node))}.</Note>;
 }

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Client, Diagnosis, Message, TraceEvent } from "../answers";
 import { call, path } from "../api";
-import { ago, bytes, clock, duration, number } from "../format";
+import { ago, clock, duration, number } from "../format";
 import { link, usePolled, useSettled, useTrace } from "../hooks";
 import { useLive } from "../live";
 import {
@@ -21,9 +21,14 @@ import {
   Unanswered,
   Verdict,
 } from "../parts";
+import { BEGINNING, Excerpt, payloadOf } from "../payload";
 import { useKnownTopics } from "../topics/known";
 import { reasons } from "./reasons";
 import { Connection } from "./search";
+
+/** The bytes that the node gives of a waiting message. */
+const WAITING_PAYLOAD = 2048;
+const EVENTS_SHOWN = 20;
 
 const address = (id: string): string => `clients/${encodeURIComponent(id)}`;
 
@@ -32,7 +37,7 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
   const [typed, setTyped] = useState("");
   const topic = useSettled(typed);
   const { data, error, refresh } = usePolled<Diagnosis>(path(`${address(id)}/diagnosis`, { topic }));
-  const { topics, isCounted } = useKnownTopics(data?.subscriptions.length ? "#" : null, false);
+  const { topics, isCounted, gaps } = useKnownTopics(data?.subscriptions.length ? "#" : null, false);
   if (!data)
     return (
       <Card title={id}>
@@ -86,11 +91,13 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
       >
         {client && <Session client={client} />}
         <ul class="verdicts">
-          {reasons(data, overview, topic, isCounted ? [...topics.keys()] : undefined).map(({ tone, text, advice }) => (
-            <Verdict key={text} tone={tone} text={text}>
-              {advice}
-            </Verdict>
-          ))}
+          {reasons(data, overview, topic, isCounted ? [...topics.keys()] : undefined, gaps.length > 0).map(
+            ({ tone, text, advice }) => (
+              <Verdict key={text} tone={tone} text={text}>
+                {advice}
+              </Verdict>
+            ),
+          )}
         </ul>
         <div class="question">
           <Field
@@ -106,8 +113,13 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
         <div class="page">
           <Card title="Subscriptions">
             <Table columns={["Filter", "QoS", "Access"]} rows={subscriptions} empty="None is known." />
+            {client && client.subscriptions > subscriptions.length && (
+              <Note>
+                These are the first {subscriptions.length} of {number(client.subscriptions)}.
+              </Note>
+            )}
           </Card>
-          <Card title="Disconnects and refusals">
+          <Card title="Latest disconnects and refusals">
             <Table columns={["Time", "Reason", "Node"]} rows={incidents} empty="None lately." />
           </Card>
         </div>
@@ -121,7 +133,13 @@ export function ClientPage({ id }: { id: string }): JSX.Element {
             )
           }
         >
-          <Private>{data.away ? <Note>Its node cannot be asked.</Note> : <Backlog id={id} />}</Private>
+          <Private>
+            {data.away ? (
+              <Note>Its node cannot be asked.</Note>
+            ) : (
+              <Backlog id={id} count={client ? client.inflight + client.queued : 0} />
+            )}
+          </Private>
         </Card>
       </div>
       <Trace id={id} />
@@ -148,30 +166,41 @@ function Session({ client }: { client: Client }): JSX.Element {
   );
 }
 
-function Backlog({ id }: { id: string }): JSX.Element {
+function Backlog({ id, count }: { id: string; count: number }): JSX.Element {
   const messages = usePolled<{ messages: Message[] }>(`${address(id)}/messages`, 3000).data?.messages ?? [];
   const rows = messages.map((it) => [
     <a href={link("topics", it.topic)}>{it.topic}</a>,
-    <code title={bytes(it.payload_size)}>{it.payload.slice(0, 200)}</code>,
+    <Excerpt {...payloadOf(it, WAITING_PAYLOAD)} />,
     it.age_ms === null ? undefined : duration(it.age_ms),
   ]);
-  return <Table columns={["Topic", "Payload", "#Age"]} rows={rows} empty="No message waits." />;
+  return (
+    <>
+      <Table columns={["Topic", "Payload", "#Age"]} rows={rows} empty="No message waits." />
+      {rows.length > 0 && count > rows.length && (
+        <Note>
+          These are the oldest {rows.length} of {number(count)}.
+        </Note>
+      )}
+    </>
+  );
 }
 
 function Trace({ id }: { id: string }): JSX.Element {
   const [events, setEvents] = useState<TraceEvent[]>([]);
   const [isPaused, setPaused] = useState(false);
-  const error = useTrace(isPaused || !useLive().rights.may_change ? null : { client: id }, (more) =>
-    setEvents((former) => [...more.filter((it) => it.event !== "found").reverse(), ...former].slice(0, 20)),
+  const error = useTrace(isPaused || !useLive().rights.may_change ? null : { client: id, payload: BEGINNING }, (more) =>
+    setEvents((former) => [...more.filter((it) => it.event !== "found").reverse(), ...former].slice(0, EVENTS_SHOWN)),
   );
   const details = (it: TraceEvent): string =>
-    [it.topic, it.payload?.slice(0, 200), it.filters, it.reasons, it.details?.why].flat().filter(Boolean).join(" ");
+    [it.topic, it.filters, it.reasons, it.details?.why].flat().filter(Boolean).join(" ");
   const rows = events.map((it) => [
     <time>{clock(it.at_ms)}</time>,
     <b class="word">
       {it.event.replace("_", " ")} {it.packet}
     </b>,
-    <code>{details(it)}</code>,
+    <>
+      <code>{details(it)}</code> {it.payload && <Excerpt key={it.number} {...payloadOf(it, BEGINNING)} />}
+    </>,
   ]);
   return (
     <Card
@@ -181,6 +210,11 @@ function Trace({ id }: { id: string }): JSX.Element {
       <Private>
         <Problem text={error} />
         <Table columns={["Time", "Event", "Details"]} rows={rows} empty="Nothing has happened yet." />
+        {rows.length === EVENTS_SHOWN && (
+          <Note>
+            These are the latest {EVENTS_SHOWN}: <code>rumormq trace</code> prints all.
+          </Note>
+        )}
       </Private>
     </Card>
   );

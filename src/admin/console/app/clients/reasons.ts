@@ -1,7 +1,7 @@
 // Finds the reasons why a client gets no messages. This module is pure.
 
 import type { Diagnosis, Overview } from "../answers";
-import { ago, counted, duration, shortName } from "../format";
+import { ago, counted, duration, shortName, someNames } from "../format";
 import { isAway } from "../live";
 import type { Tone } from "../parts";
 import { matches, nearest } from "../topics/filter";
@@ -15,8 +15,14 @@ export interface Reason {
 /** The age from which a client counts as behind. */
 const BEHIND_MS = 3000;
 
-/** `topic` is one that it should get, or empty. `used` has the topics in use, once they are known. */
-export function reasons(diagnosis: Diagnosis, overview: Overview, topic: string, used?: string[]): Reason[] {
+/** `topic` is one that it should get, or empty. `used` has the topics in use once they are known, or a part of them. */
+export function reasons(
+  diagnosis: Diagnosis,
+  overview: Overview,
+  topic: string,
+  used: string[] | undefined,
+  isPart: boolean,
+): Reason[] {
   const { client, away, subscriptions, incidents } = diagnosis;
   const last = incidents.find((incident) => incident.kind !== "denied");
   const lately = last ? `It was ${last.kind} ${ago(last.at_ms)}: ${last.reason}.` : "";
@@ -68,12 +74,12 @@ export function reasons(diagnosis: Diagnosis, overview: Overview, topic: string,
     );
   }
 
-  const gone = overview.nodes.filter(isAway).map((node) => shortName(node.name));
+  const gone = overview.nodes.filter(isAway).map((node) => node.name);
   if (gone.length > 0)
     add(
       "warn",
       "Some publishers may be beyond a cut.",
-      `Messages from ${gone.slice(0, 5).join(", ")} come when the cluster is whole again.`,
+      `Messages from ${someNames(gone)} come when the cluster is whole again.`,
     );
 
   const wanted = topic ? [topic] : used;
@@ -81,7 +87,14 @@ export function reasons(diagnosis: Diagnosis, overview: Overview, topic: string,
   const idle = subscriptions.filter(({ filter }) => wanted?.every((one) => !matches(filter, one)));
   if (topic && isComplete && idle.length === subscriptions.length)
     add("bad", `None of its filters matches ${topic}.`, "Letter case and each slash count.");
-  for (const { filter } of topic ? [] : idle.filter((it) => !it.denied && !it.filter.startsWith("$SYS")).slice(0, 3)) {
+  const doubtful = topic ? [] : idle.filter((it) => !it.denied && !it.filter.startsWith("$SYS"));
+  if (isPart && doubtful.length > 0)
+    add(
+      "plain",
+      "There are too many topics to compare its filters with all.",
+      "Type the topic that it is waiting for.",
+    );
+  for (const { filter } of isPart ? [] : doubtful.slice(0, 3)) {
     const near = nearest(filter, used ?? []);
     // Its topics may be in use beyond a cut.
     if (

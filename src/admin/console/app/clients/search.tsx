@@ -46,7 +46,7 @@ export function SearchPage(): JSX.Element {
           empty={text ? "No session matches." : "No client has a session."}
         />
       )}
-      {data?.more && <Note>These are the first {SHOWN}. Type more to find others.</Note>}
+      {(data?.more || away?.length === SHOWN) && <Note>These are the first {SHOWN}. Type more to find others.</Note>}
       {text && !data?.clients.some((it) => it.client === text) && (
         <Note>
           A client that is refused or gone has no session:{" "}

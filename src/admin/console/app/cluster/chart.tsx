@@ -18,12 +18,14 @@ interface ChartProps {
   times: number[];
   series: Series[];
   format: (value: number) => string;
+  /** Whether the values are measured, and not counted, so that the axis need not begin at 0. */
+  isMeasured?: boolean;
 }
 
 const HEIGHT = 104;
 const token = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 
-export function Chart({ title, times, series, format }: ChartProps): JSX.Element {
+export function Chart({ title, times, series, format, isMeasured }: ChartProps): JSX.Element {
   const [frame, width] = useWidth();
   const plot = useRef<uPlot>(undefined);
   const [pointed, setPointed] = useState<number | null>(null);
@@ -41,7 +43,7 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
         cursor: { y: false, drag: { x: false }, points: { show: false } },
         scales: {
           x: { range: (_, first, last) => [Math.min(first, last - 60), last] },
-          y: { range: (_, __, most) => [0, Math.max(4, most * 1.15)] },
+          y: isMeasured ? {} : { range: (_, __, most) => [0, Math.max(4, most * 1.15)] },
         },
         axes: [
           {
@@ -54,8 +56,8 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
           },
           {
             ...axis,
-            size: 40,
-            space: 28,
+            size: isMeasured ? 52 : 40,
+            space: isMeasured ? 20 : 28,
             grid: { stroke: () => token("line"), width: 1 },
             values: (_, ticks) => ticks.map(format),
           },
@@ -64,7 +66,7 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
           {},
           ...series.map(({ colour, isSparse }, at) => ({
             stroke: ({ data }: uPlot) => token(Array.from(data[at + 1] ?? []).some(Boolean) ? colour : "muted"),
-            fill: () => `color-mix(in srgb, ${token(colour)} ${isSparse ? 0 : 10}%, transparent)`,
+            fill: () => `color-mix(in srgb, ${token(colour)} ${isSparse || isMeasured ? 0 : 10}%, transparent)`,
             width: 1.75,
             spanGaps: true,
             points: { show: isSparse === true, size: 5, fill: () => token(colour) },
@@ -83,7 +85,10 @@ export function Chart({ title, times, series, format }: ChartProps): JSX.Element
     const value = pointed === null ? values.findLast((value) => value !== null) : values[pointed];
     return value === null || value === undefined ? "–" : format(value);
   };
-  const highest = series.map(({ name, values }) => `${name} at most ${format(Math.max(0, ...values.map(Number)))}`);
+  const highest = series.map(
+    ({ name, values }) =>
+      `${name || title} at most ${format(values.some((it) => it !== null) ? Math.max(...values.filter((it) => it !== null)) : 0)}`,
+  );
   return (
     <figure class="chart">
       <figcaption>

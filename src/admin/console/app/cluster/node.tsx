@@ -1,7 +1,7 @@
 // One node: its numbers, its last hour, its links, and the hashes of its sets.
 
 import type { JSX } from "preact";
-import { brief, duration, number } from "../format";
+import { brief, duration, number, shortened } from "../format";
 import { usePolled } from "../hooks";
 import { useLive } from "../live";
 import { Card, Facts, NodeLink, Note, Table } from "../parts";
@@ -44,7 +44,7 @@ export function NodePage({ name }: { name: string }): JSX.Element {
     set,
     applied?.seq,
     head?.seq,
-    <code>{applied?.hash.slice(0, 16)}</code>,
+    <code>{shortened(applied?.hash ?? "", 16)}</code>,
   ]);
   return (
     <>
@@ -81,7 +81,7 @@ export function NodePage({ name }: { name: string }): JSX.Element {
           <Table columns={["Set", "#Applied", "#Newest", "Hash"]} rows={hashes} empty="None is known." />
           {report && (
             <Note>
-              Hash of all its routes: <code>{report.stats.routes_hash?.slice(0, 16)}</code>
+              Hash of all its routes: <code>{shortened(report.stats.routes_hash ?? "", 16)}</code>
             </Note>
           )}
         </Card>

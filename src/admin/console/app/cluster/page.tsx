@@ -1,6 +1,7 @@
 // The first page: the cluster now, its last hour, its nodes and its events.
 
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import type { ClusterEvent, Member } from "../answers";
 import { brief, clock, number, shortName, sum } from "../format";
 import { usePolled } from "../hooks";
@@ -78,8 +79,9 @@ function Nodes(): JSX.Element {
 
 function Events(): JSX.Element {
   const events = usePolled<{ events: ClusterEvent[] }>("events").data?.events ?? [];
+  const [showsAll, setShowsAll] = useState(false);
   const rows = events
-    .slice(-10)
+    .slice(showsAll ? 0 : -10)
     .reverse()
     .map((it) => [
       <time>{clock(it.at_ms)}</time>,
@@ -88,7 +90,16 @@ function Events(): JSX.Element {
       </>,
     ]);
   return (
-    <Card title="Events">
+    <Card
+      title="Events"
+      aside={
+        events.length > 10 && (
+          <button type="button" class="link" onClick={() => setShowsAll(!showsAll)}>
+            {showsAll ? "Show the latest 10" : `Show all ${events.length}`}
+          </button>
+        )
+      }
+    >
       <Table columns={["Time", "Event"]} rows={rows} empty="Nothing has happened yet." />
     </Card>
   );

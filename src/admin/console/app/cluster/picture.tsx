@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Member } from "../answers";
-import { brief, counted, shortName, sum } from "../format";
+import { brief, counted, shortened, shortName, sum } from "../format";
 import { link, useWidth } from "../hooks";
 import { isAway, siteNames, useLive } from "../live";
 import { type Box, type Caption, captionOf, type Island, layOut, NAMED_MAX } from "./layout";
@@ -260,7 +260,7 @@ function Node({ member, box, caption }: { member: Member; box?: Box; caption: Ca
           <>
             <circle class="core" r={radius * 0.36} />
             <text class="name" y={nameY}>
-              {shortName(name).slice(0, 20)}
+              {shortened(shortName(name), 20)}
             </text>
             <text y={nameY + 15}>{facts}</text>
           </>

@@ -1,4 +1,4 @@
-// Changes the cluster's configuration in two steps: all nodes check a text, and then it is applied.
+// Changes the cluster's configuration in two steps: all nodes check the result, and then it is applied.
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
@@ -7,17 +7,20 @@ import { call } from "../api";
 import { Action, Note, Unanswered } from "../parts";
 
 interface ChangeProps {
-  text: string;
-  /** The revision that the text was made from; empty if there is none. */
-  base: string;
+  /** The path and the body of the request that makes the change. */
+  to: string;
+  body: object;
   disabled?: boolean;
+  /** Forgets the draft, if there is one. */
+  discard?: () => void;
   applied: () => void;
 }
 
-export function Change({ text, base, disabled, applied }: ChangeProps): JSX.Element {
+export function Change({ to, body, disabled, discard, applied }: ChangeProps): JSX.Element {
   const [last, setLast] = useState<{ text: string; answer: Applied; isApplied: boolean }>();
+  const text = JSON.stringify(body);
   const send = (isDry: boolean) => async (): Promise<void> => {
-    const answer = await call<Applied>("POST", "config", { text, base, by: "the console", dry_run: isDry });
+    const answer = await call<Applied>("POST", to, { ...body, by: "the console", dry_run: isDry });
     setLast({ text, answer, isApplied: !isDry });
     if (!isDry) applied();
   };
@@ -29,10 +32,15 @@ export function Change({ text, base, disabled, applied }: ChangeProps): JSX.Elem
         <Action key={text} primary={!checked} disabled={disabled} run={send(true)}>
           Check on all nodes
         </Action>
-        <Action primary={Boolean(checked)} disabled={!checked} run={send(false)}>
+        <Action key={`apply ${text}`} primary={Boolean(checked)} disabled={!checked} run={send(false)}>
           Apply
         </Action>
-        {last?.isApplied && <output>Revision {last.answer.revision} is in force</output>}
+        {discard && (
+          <button type="button" onClick={discard}>
+            Discard the draft
+          </button>
+        )}
+        {last?.isApplied && !discard && <output>Revision {last.answer.revision} is in force</output>}
       </div>
       {checked &&
         (checked.difference ? (

@@ -1,10 +1,9 @@
 // The configuration of the cluster, and the places where nodes differ.
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import type { Config } from "../answers";
 import { ago } from "../format";
-import { usePolled } from "../hooks";
+import { useKept, usePolled } from "../hooks";
 import { useLive } from "../live";
 import { Badge, Card, Field, NodeLink, Note, Private, Problem, Table, Verdict } from "../parts";
 import { Change } from "./change";
@@ -14,13 +13,13 @@ max_packet_size = "1MiB"
 
 [access]
 acl = '''
-pattern readwrite devices/%c/#
+topic readwrite farm/#
 '''
 
 [[sink]]
 name = "archive"
 http = "https://example.org/readings"
-topics = ["devices/#"]`;
+topics = ["farm/#"]`;
 
 export function ConfigPage(): JSX.Element {
   const { overview } = useLive();
@@ -71,7 +70,7 @@ export function ConfigPage(): JSX.Element {
 
 function Editor(): JSX.Element {
   const { data, error, refresh } = usePolled<Config>("config", 5000);
-  const [draft, setDraft] = useState<{ text: string; base: string }>();
+  const [draft, setDraft] = useKept<{ text: string; base: string }>("config");
   if (!data) return <Problem text={error?.message} />;
   const { revision, lost, overridden } = data;
   const { text, base } = draft ?? { text: revision?.text ?? "", base: revision?.id ?? "" };
@@ -98,11 +97,15 @@ function Editor(): JSX.Element {
         hint={EXAMPLE}
         lines={18}
       />
+      {base !== (revision?.id ?? "") && (
+        <Problem text="The configuration has been changed since this draft was begun: discard the draft, and repeat your change." />
+      )}
       <Change
-        text={text}
-        base={base}
+        to="config"
+        body={{ text, base }}
+        discard={draft ? () => setDraft(null) : undefined}
         applied={() => {
-          setDraft(undefined);
+          setDraft(null);
           refresh();
         }}
       />

@@ -3,6 +3,9 @@
 /** Returns the levels of a filter, without the prefix of a shared or an exclusive subscription. */
 const levels = (filter: string): string[] => filter.replace(/^\$(share\/[^/]+|queue|exclusive)\//, "").split("/");
 
+export const isSystem = (filter: string): boolean => levels(filter)[0] === "$SYS";
+export const hasText = (topic: string, text: string): boolean => topic.toLowerCase().includes(text.toLowerCase());
+
 export function matches(filter: string, topic: string): boolean {
   const [wanted, given] = [levels(filter), topic.split("/")];
   if (topic.startsWith("$") && /^[+#]/.test(wanted[0] ?? "")) return false;

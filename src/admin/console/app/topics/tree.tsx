@@ -2,12 +2,12 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { counted } from "../format";
+import { counted, number, shortened } from "../format";
 import { link } from "../hooks";
 import type { KnownTopic } from "./known";
 
-/** The most branches that are shown below one level. */
-const BRANCHES_MAX = 100;
+/** The number of branches that are shown below one level, and that each click adds. */
+const BRANCHES = 100;
 
 type Entry = [topic: string, known: KnownTopic];
 
@@ -21,14 +21,21 @@ interface TreeProps {
 }
 
 export function Tree({ entries, prefix, chosen, isOpen }: TreeProps): JSX.Element {
+  const [shown, setShown] = useState(BRANCHES);
   const levels = [...Map.groupBy(entries, ([topic]) => topic.slice(prefix.length).split("/", 1)[0] ?? "")];
   levels.sort(([one], [other]) => (one < other ? -1 : 1));
   return (
     <ul class="tree">
-      {levels.slice(0, BRANCHES_MAX).map(([level, entries]) => (
+      {levels.slice(0, shown).map(([level, entries]) => (
         <Branch key={level} level={level} {...{ entries, prefix, chosen, isOpen }} />
       ))}
-      {levels.length > BRANCHES_MAX && <li class="note">and {levels.length - BRANCHES_MAX} more: narrow the filter</li>}
+      {levels.length > shown && (
+        <li>
+          <button type="button" onClick={() => setShown(shown + BRANCHES)}>
+            <small>and {number(levels.length - shown)} more</small>
+          </button>
+        </li>
+      )}
     </ul>
   );
 }
@@ -47,7 +54,7 @@ function Branch({ level, entries, prefix, chosen, isOpen }: TreeProps & { level:
         <a href={link("topics", topic)} aria-current={topic === chosen}>
           {name}
           <code key={own.count} class={own.count > 0 ? "fresh" : undefined}>
-            {own.payload?.slice(0, 120)}
+            {shortened(own.payload?.text ?? "", 120)}
           </code>
           {own.isRetained && <small>retained</small>}
         </a>
