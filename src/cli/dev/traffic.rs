@@ -44,12 +44,10 @@ async fn again<F: Future<Output = io::Result<Infallible>>>(client: impl Fn() -> 
 
 async fn sensor(address: SocketAddr, node: u16, room: &str) -> io::Result<Infallible> {
     let mut stream = connect(address, &format!("sensor-{node}-{room}"), true).await?;
-    let (topic, mut step) =
-        (format!("farm{node}/{room}/air"), f64::from(node) * 40.0 + room.len() as f64 * 13.0);
+    let mut step = f64::from(node) * 40.0 + room.len() as f64 * 13.0;
     loop {
         step += 1.0;
-        let (t, humidity) = (18.0 + 6.0 * (step / 50.0).sin(), 55.0 + 20.0 * (step / 170.0).cos());
-        let payload = format!(r#"{{"t": {t:.1}, "humidity": {humidity:.0}}}"#);
+        let (topic, payload) = reading(node, room, step);
         let publish = Publish {
             dup: false,
             qos: QoS::AtLeastOnce,
@@ -64,6 +62,13 @@ async fn sensor(address: SocketAddr, node: u16, room: &str) -> io::Result<Infall
     }
 }
 
+/// Returns the topic and the payload of a reading. The examples of the manual are written for them.
+fn reading(node: u16, room: &str, step: f64) -> (String, String) {
+    let number = if node == 1 { String::new() } else { node.to_string() };
+    let (t, humidity) = (18.0 + 6.0 * (step / 50.0).sin(), 55.0 + 20.0 * (step / 170.0).cos());
+    (format!("farm/{room}{number}/air"), format!(r#"{{"t": {t:.1}, "humidity": {humidity:.0}}}"#))
+}
+
 async fn dashboard(address: SocketAddr, node: u16) -> io::Result<Infallible> {
     let mut stream = connect(address, &format!("dashboard-{node}"), false).await?;
     let options = SubscriptionOptions {
@@ -74,7 +79,7 @@ async fn dashboard(address: SocketAddr, node: u16) -> io::Result<Infallible> {
     };
     let subscribe = Subscribe {
         packet_id: PacketId::MIN,
-        filters: vec![("+/+/air", options)],
+        filters: vec![("farm/+/air", options)],
         properties: Properties::NONE,
     };
     let mut answer = codec::encoded(&Packet::Subscribe(subscribe), VERSION);
@@ -103,4 +108,71 @@ async fn connect(address: SocketAddr, client_id: &str, clean_start: bool) -> io:
     };
     stream.ask(&codec::encoded(&Packet::Connect(Box::new(connect)), VERSION)).await?;
     Ok(stream)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use regex_lite::Regex;
+
+    use super::*;
+    use crate::rules::{TrialMessage, Value};
+    use crate::topic::TopicFilter;
+
+    /// The files whose examples a newcomer tries beside `dev --traffic`.
+    const PAGES: [&str; 9] = [
+        "README.md",
+        "docs/cluster-configuration.md",
+        "docs/rules.md",
+        "docs/sinks.md",
+        "examples/postgres/README.md",
+        "examples/postgres/rumormq.toml",
+        "src/admin/console/app/rules/editor.tsx",
+        "src/admin/console/app/rules/keys.ts",
+        "src/admin/console/app/settings/config.tsx",
+    ];
+
+    /// Returns the first group of each match in the pages, with its page.
+    fn examples(pattern: &str) -> Vec<(&'static str, String)> {
+        let (pattern, mut found) = (Regex::new(pattern).unwrap(), Vec::new());
+        for page in PAGES {
+            let text = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(page)).unwrap();
+            found.extend(pattern.captures_iter(&text).map(|groups| (page, groups[1].to_owned())));
+        }
+        assert!(!found.is_empty(), "no example has {pattern}");
+        found
+    }
+
+    #[test]
+    fn the_statements_of_the_manual_make_whole_rows_of_a_reading() {
+        let (topic, payload) = reading(1, ROOMS[0], 0.0);
+        let message = TrialMessage { topic, client: Some("sensor".to_owned()), ..TrialMessage::default() };
+        let patterns = ["(?s)sql = '''(.*?)'''", "--sql '([^']*)'", "(?:FIRST|EXAMPLE) = `(SELECT[^`]*)`"];
+        for (page, sql) in patterns.into_iter().flat_map(examples) {
+            let rows = message.run(&sql, payload.as_bytes(), 0).unwrap().unwrap_or_default();
+            let rows: Vec<_> = rows.into_iter().map(|row| Value::from(row).to_shown()).collect();
+            let row = rows.first().and_then(|row| row.as_object()).unwrap_or_else(|| panic!("{page}: {sql}"));
+            assert!(row.values().all(|value| !value.is_null()), "{page}: {sql}: {row:?}");
+            for key in Regex::new(r"payload\.(\w+)").unwrap().captures_iter(&sql) {
+                assert!(payload.contains(&format!("\"{}\":", &key[1])), "{page}: {sql}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_filters_of_the_manual_match_a_reading() {
+        let (topic, _) = reading(1, ROOMS[0], 0.0);
+        let patterns = [r#"topics = \["([^"]*)""#, r"--topic ([^ `]+)", r"(?:pattern|topic) readwrite (\S+)"];
+        // The console's example of access rules must not lock the sensors out. Those of the manual are for other clients.
+        let is_meant = |page: &str, pattern: &str| !pattern.contains("readwrite") || page.starts_with("src");
+        for pattern in patterns {
+            for (page, filter) in examples(pattern).into_iter().filter(|(page, _)| is_meant(page, pattern)) {
+                assert!(
+                    TopicFilter::parse(&filter).unwrap().matches(Topic::new(&topic).unwrap()),
+                    "{page}: {filter}"
+                );
+            }
+        }
+    }
 }

@@ -20,8 +20,11 @@ export interface RuleDraft {
   sink?: SinkDraft;
 }
 
-const FIRST = `SELECT clientid, topic, payload\nFROM "#"`;
-const EXAMPLE = `SELECT payload.t AS t, nth(2, tokens(topic, '/')) AS room\nFROM "farm/+/air"\nWHERE payload.t > 0`;
+const FIRST = `SELECT clientid, topic, payload
+FROM "#"`;
+const EXAMPLE = `SELECT payload.t AS t, nth(2, tokens(topic, '/')) AS room
+FROM "farm/+/air"
+WHERE payload.t > 0`;
 
 interface EditorProps {
   draft: RuleDraft | null;
