@@ -1,6 +1,6 @@
 //! Runs a statement. Conditions come first, and a field is worked out once, when a condition or the row needs it.
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::sync::Arc;
 
 use smallvec::SmallVec;
@@ -24,8 +24,15 @@ impl Statement {
     ) -> Result<(), RuleFailure> {
         let unknown = |count: usize| -> Known { std::iter::repeat_with(OnceCell::new).take(count).collect() };
         let (outer, inner) = (unknown(self.outer), unknown(self.columns.len() - self.outer));
-        let message =
-            Scope { statement: self, input, id: next_id(), item: &Value::Null, known: [&outer, &inner] };
+        let expansion_left = &Cell::new(functions::EXPANDED_BYTES_MAX);
+        let message = Scope {
+            statement: self,
+            input,
+            id: next_id(),
+            item: &Value::Null,
+            known: [&outer, &inner],
+            expansion_left,
+        };
         if !message.holds(self.condition.as_ref())? {
             return Ok(());
         }
@@ -55,6 +62,7 @@ struct Scope<'a, 'i> {
     item: &'a Value,
     /// The columns that are worked out: those of FOREACH, and the others.
     known: [&'a Known; 2],
+    expansion_left: &'a Cell<usize>,
 }
 
 impl Scope<'_, '_> {
@@ -108,18 +116,21 @@ impl Scope<'_, '_> {
             Expr::Chain(first, rest) => self.chain(first, rest),
             Expr::In(operand, list) => self.is_in(&self.evaluate(operand)?, list),
             Expr::Case { subject, branches, otherwise } => self.case(subject.as_deref(), branches, otherwise),
-            Expr::Call(function, arguments, _)
+            Expr::Call(function, arguments, ..)
                 if function.name == "json_decode" && is_payload(&arguments[0]) =>
             {
                 self.input.json().cloned()
             }
-            Expr::Call(function, arguments, regex) => {
+            Expr::Call(function, arguments, regex, at) => {
                 let arguments: SmallVec<[Value; 4]> =
                     arguments.iter().map(|it| self.evaluate(it)).collect::<Result<_, _>>()?;
                 function.call(&Call {
                     arguments: &arguments,
                     regex: regex.as_ref(),
                     now_ns: self.input.now_ns,
+                    row: self.id,
+                    at: *at,
+                    expansion_left: self.expansion_left,
                 })
             }
         }

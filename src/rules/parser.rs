@@ -211,7 +211,7 @@ impl Parser {
         let (is_null_test, is_negated) = (self.takes("is"), self.takes("not"));
         let test = if is_null_test {
             self.expect("null")?;
-            Expr::Call(&functions::IS_NULL, vec![operand], None)
+            Expr::Call(&functions::IS_NULL, vec![operand], None, self.at())
         } else if self.takes("in") {
             self.expect("(")?;
             Expr::In(Box::new(operand), self.arguments(")")?)
@@ -320,7 +320,7 @@ impl Parser {
                 ));
             }
         };
-        Ok(Expr::Call(function, arguments, regex))
+        Ok(Expr::Call(function, arguments, regex, at))
     }
 
     /// Reads expressions between commas, and the symbol after them.

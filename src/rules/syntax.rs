@@ -63,8 +63,8 @@ pub(super) enum Expr {
         branches: Vec<(Expr, Expr)>,
         otherwise: Box<Expr>,
     },
-    /// A function with its arguments, and its regular expression if it takes one.
-    Call(&'static Function, Vec<Expr>, Option<Regex>),
+    /// A function with its arguments, its regular expression if it takes one, and its byte in the statement.
+    Call(&'static Function, Vec<Expr>, Option<Regex>, usize),
 }
 
 /// A step of a path. Indexes count from 1, or from -1 at the end.
@@ -119,7 +119,7 @@ impl Expr {
                     .filter_map(|step| if let Step::Index(index) = step { Some(index) } else { None });
                 indexes.chain([&mut **root]).collect()
             }
-            Expr::Array(list) | Expr::Call(_, list, _) => list.iter_mut().collect(),
+            Expr::Array(list) | Expr::Call(_, list, ..) => list.iter_mut().collect(),
             Expr::Not(operand) => vec![operand],
             Expr::Chain(first, rest) => {
                 [&mut **first].into_iter().chain(rest.iter_mut().map(|(_, it)| it)).collect()

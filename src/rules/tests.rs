@@ -5,7 +5,7 @@ use crate::topic::Topic;
 
 const NOW_NS: u64 = 1_767_225_600_123_456_789;
 
-fn run(sql: &str, payload: &[u8]) -> Result<Json, String> {
+pub(super) fn run(sql: &str, payload: &[u8]) -> Result<Json, String> {
     let statement = Statement::parse(sql).map_err(|mistake| mistake.to_string())?;
     let field = |name: &str| match name {
         "topic" => "farm/barn/air".into(),
@@ -29,7 +29,7 @@ fn rows(sql: &str, payload: Json) -> Json {
 }
 
 #[track_caller]
-fn all_give(cases: &[(&str, Json)]) {
+pub(super) fn all_give(cases: &[(&str, Json)]) {
     let payload =
         json!({"a": [10, 20, 30], "o": {"x": {"y": 1}, "a-b": 2}, "null": null, "inner": "{\"z\":5}"});
     for (expression, expected) in cases {

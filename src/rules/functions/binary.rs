@@ -35,6 +35,10 @@ pub fn bin2hexstr(call: &Call<'_>) -> Outcome {
     Value::of_parts([&*prefix, hex::encode_upper(call.bytes(0)?).as_bytes()])
 }
 
+pub fn sqlserver_bin2hexstr(call: &Call<'_>) -> Outcome {
+    Value::of_parts([b"0x", hex::encode_upper(call.bytes(0)?).as_bytes()])
+}
+
 pub fn hexstr2bin(call: &Call<'_>) -> Outcome {
     let (digits, prefix) = (call.bytes(0)?, if call.has(1) { call.bytes(1)? } else { Default::default() });
     let bytes = digits.strip_prefix(&*prefix).and_then(|digits| hex::decode(digits).ok());

@@ -48,23 +48,39 @@ pub fn contains(call: &Call<'_>) -> Outcome {
     Ok(call.array(1)?.iter().any(|element| are_equal(element, call.value(0))).into())
 }
 
-pub fn coalesce(call: &Call<'_>) -> Outcome {
-    let candidates = if let [Value::Array(elements)] = call.arguments { elements } else { call.arguments };
-    Ok(candidates.iter().find(|value| !value.is_null()).cloned().unwrap_or_default())
+pub fn is_empty(call: &Call<'_>) -> Outcome {
+    match entered(call.value(0)) {
+        Value::Array(elements) => Ok(elements.is_empty().into()),
+        Value::Object(fields) => Ok(fields.is_empty().into()),
+        _ => Err(call.value(0).is_no("an array or an object")),
+    }
 }
 
-pub fn map_get(call: &Call<'_>) -> Outcome {
+/// Takes `([start,] length, array)` with elements counted from 1.
+pub fn sublist(call: &Call<'_>) -> Outcome {
+    let (start, length) = if call.has(2) { (call.count(0)?, 1) } else { (1, 0) };
+    let skipped = start.checked_sub(1).ok_or("arrays count from 1, and the start is 0")?;
+    Ok(call.array(length + 1)?.iter().skip(skipped).take(call.count(length)?).cloned().collect())
+}
+
+/// Returns the first argument that is not missing.
+pub fn coalesce(call: &Call<'_>, is_missing: fn(&Value) -> bool) -> Outcome {
+    let candidates = if let [Value::Array(elements)] = call.arguments { elements } else { call.arguments };
+    Ok(candidates.iter().find(|value| !is_missing(value)).cloned().unwrap_or_default())
+}
+
+pub fn get_at(call: &Call<'_>, path: &[SmolStr]) -> Outcome {
     let step = |value: Value, key: &SmolStr| match entered(&value) {
         Value::Object(fields) => fields.get(key).cloned(),
         _ => None,
     };
-    let found = path(call)?.iter().try_fold(call.value(1).clone(), step);
+    let found = path.iter().try_fold(call.value(1).clone(), step);
     Ok(found.filter(|found| !found.is_null()).unwrap_or_else(|| call.value(2).clone()))
 }
 
-pub fn map_put(call: &Call<'_>) -> Outcome {
+pub fn put_at(call: &Call<'_>, path: &[SmolStr]) -> Outcome {
     let mut fields = Arc::unwrap_or_clone(object(call.value(2))?);
-    put(&mut fields, &path(call)?, call.value(1).clone());
+    put(&mut fields, path, call.value(1).clone());
     Ok(fields.into())
 }
 
@@ -75,7 +91,7 @@ pub fn map_to_entries(call: &Call<'_>) -> Outcome {
     Ok(object(call.value(0))?.iter().map(entry).collect())
 }
 
-fn object(value: &Value) -> Result<Arc<Fields>, RuleFailure> {
+pub fn object(value: &Value) -> Result<Arc<Fields>, RuleFailure> {
     match entered(value) {
         Value::Object(fields) => Ok(fields),
         Value::Null => Ok(Arc::default()),
@@ -84,6 +100,15 @@ fn object(value: &Value) -> Result<Arc<Fields>, RuleFailure> {
 }
 
 /// Returns the names between the dots of the first argument.
-fn path(call: &Call<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
+pub fn dotted_path(call: &Call<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
     Ok(call.text(0)?.splitn(DEPTH_MAX, '.').map(SmolStr::from).collect())
+}
+
+/// Returns the names in the first argument, which is one name or an array of them.
+pub fn listed_path(call: &Call<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
+    let names = if let Value::Array(names) = call.value(0) { names } else { &call.arguments[..1] };
+    if !(1..=DEPTH_MAX).contains(&names.len()) {
+        return Err(RuleFailure(format!("a path has 1 to {DEPTH_MAX} names")));
+    }
+    names.iter().map(|name| name.to_text().map(SmolStr::from)).collect()
 }

@@ -1,28 +1,45 @@
 //! The functions, with EMQX's arguments and results. Most give null if an argument is null.
 
 mod binary;
+mod catalog;
 mod collections;
+mod compression;
+mod date_parsing;
+mod hashes;
 mod numbers;
+mod sprintf;
+#[cfg(test)]
+mod tests;
 mod text;
 pub mod time;
 
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::fmt;
 use std::ops::RangeInclusive;
 
+use catalog::FUNCTIONS;
+pub(super) use catalog::IS_NULL;
 pub(super) use collections::{element, entered};
 use regex_lite::Regex;
 
-use super::{RuleFailure, Value, nearest, operators};
+use super::{RowId, RuleFailure, Value, nearest, operators};
 
 type Outcome = Result<Value, RuleFailure>;
+
+/// The most bytes that functions which expand their arguments make, for one rule and one message.
+pub(super) const EXPANDED_BYTES_MAX: usize = 256 << 20;
 
 /// A function.
 pub(super) struct Function {
     pub name: &'static str,
     arguments: RangeInclusive<usize>,
     /// Whether it is called with arguments that are null.
-    takes_null: bool,
+    pub takes_null: bool,
+    /// Whether its result can be true or false.
+    pub may_give_truth: bool,
+    /// Whether its result depends on the time or the row. Whether it fails does not.
+    pub varies: bool,
     run: fn(&Call<'_>) -> Outcome,
 }
 
@@ -31,71 +48,12 @@ pub(super) struct Call<'a> {
     pub arguments: &'a [Value],
     pub regex: Option<&'a Regex>,
     pub now_ns: u64,
-}
-
-pub(super) const IS_NULL: Function = lenient("is_null", 1..=1, |call| Ok(call.value(0).is_null().into()));
-
-static FUNCTIONS: [Function; 44] = [
-    strict("json_decode", 1..=1, collections::json_decode),
-    lenient("json_encode", 1..=1, |call| Ok(Value::of_bytes(&call.value(0).to_json()?))),
-    strict("is_json", 1..=1, |call| Ok(Value::parse_json(&call.bytes(0)?).is_ok().into())),
-    strict("nth", 2..=2, |call| element(&call.array(1)?, call.int(0)?)),
-    strict("first", 1..=1, |call| element(&call.array(0)?, 1)),
-    strict("last", 1..=1, |call| element(&call.array(0)?, -1)),
-    strict("length", 1..=1, collections::length),
-    strict("contains", 2..=2, collections::contains),
-    lenient("map_get", 2..=3, collections::map_get),
-    lenient("map_put", 3..=3, collections::map_put),
-    strict("map_to_entries", 1..=1, collections::map_to_entries),
-    strict("split", 1..=3, text::split),
-    strict("tokens", 2..=3, text::tokens),
-    strict("concat", 1..=100, text::concat),
-    strict("upper", 1..=1, |call| Ok(call.text(0)?.to_uppercase().into())),
-    strict("lower", 1..=1, |call| Ok(call.text(0)?.to_lowercase().into())),
-    strict("strlen", 1..=1, |call| Ok((call.text(0)?.chars().count() as u64).into())),
-    strict("trim", 1..=2, text::trim),
-    strict("substr", 2..=3, text::substr),
-    strict("replace", 3..=4, text::replace),
-    strict("regex_match", 2..=2, text::regex_match),
-    strict("regex_replace", 3..=3, text::regex_replace),
-    strict("str", 1..=1, numbers::str),
-    strict("int", 1..=1, |call| numbers::rounded(call, f64::floor)),
-    strict("floor", 1..=1, |call| numbers::rounded(call, f64::floor)),
-    strict("round", 1..=1, |call| numbers::rounded(call, f64::round)),
-    strict("ceil", 1..=1, |call| numbers::rounded(call, f64::ceil)),
-    strict("abs", 1..=1, numbers::abs),
-    strict("float", 1..=2, numbers::float),
-    strict("bitand", 2..=2, |call| Ok(Value::Int(call.int(0)? & call.int(1)?))),
-    IS_NULL,
-    lenient("is_not_null", 1..=1, |call| Ok((!call.value(0).is_null()).into())),
-    lenient("is_num", 1..=1, |call| Ok(call.value(0).as_float().is_some().into())),
-    lenient("coalesce", 1..=100, collections::coalesce),
-    strict("now_timestamp", 0..=1, time::now_timestamp),
-    strict("now_rfc3339", 0..=1, time::now_rfc3339),
-    strict("unix_ts_to_rfc3339", 1..=2, time::unix_ts_to_rfc3339),
-    strict("rfc3339_to_unix_ts", 1..=2, time::rfc3339_to_unix_ts),
-    strict("format_date", 3..=4, time::format_date),
-    strict("base64_encode", 1..=3, binary::base64_encode),
-    strict("base64_decode", 1..=3, binary::base64_decode),
-    strict("bin2hexstr", 1..=2, binary::bin2hexstr),
-    strict("hexstr2bin", 1..=2, binary::hexstr2bin),
-    strict("subbits", 2..=6, binary::subbits),
-];
-
-const fn strict(
-    name: &'static str,
-    arguments: RangeInclusive<usize>,
-    run: fn(&Call<'_>) -> Outcome,
-) -> Function {
-    Function { name, arguments, takes_null: false, run }
-}
-
-const fn lenient(
-    name: &'static str,
-    arguments: RangeInclusive<usize>,
-    run: fn(&Call<'_>) -> Outcome,
-) -> Function {
-    Function { name, arguments, takes_null: true, run }
+    /// The row for which it is called.
+    pub row: RowId,
+    /// The byte of the statement at which the call stands.
+    pub at: usize,
+    /// The rest of [`EXPANDED_BYTES_MAX`].
+    pub expansion_left: &'a Cell<usize>,
 }
 
 /// Returns the function with this name, if it takes so many arguments.
@@ -161,6 +119,10 @@ impl Call<'_> {
         }
     }
 
+    fn float(&self, index: usize) -> Result<f64, RuleFailure> {
+        Ok(operators::number(self.value(index))?.as_float().unwrap_or_default())
+    }
+
     fn count(&self, index: usize) -> Result<usize, RuleFailure> {
         usize::try_from(self.int(index)?).map_err(|_| "a position or a length is out of range".into())
     }
@@ -177,5 +139,15 @@ impl Call<'_> {
         let given = if self.has(index) { self.text(index)? } else { words[0].into() };
         let found = words.iter().copied().find(|word| *word == given);
         found.ok_or_else(|| RuleFailure(format!("argument {} is none of {words:?}", index + 1)))
+    }
+
+    /// Counts a result that can be far longer than the arguments, so that a short message cannot cause long work.
+    fn expanded(&self, result: Value) -> Outcome {
+        let left = self.expansion_left.get().checked_sub(result.as_bytes().map_or(0, <[u8]>::len));
+        self.expansion_left.set(left.unwrap_or(0));
+        let too_much = || {
+            RuleFailure(format!("the rule makes more than {} MiB of one message", EXPANDED_BYTES_MAX >> 20))
+        };
+        left.map(|_| result).ok_or_else(too_much)
     }
 }

@@ -1,14 +1,72 @@
-//! Functions that convert and round.
+//! Functions that convert, round and shift.
 
 use super::{Call, Outcome};
-use crate::rules::Value;
 use crate::rules::operators::{number, whole};
+use crate::rules::{RuleFailure, Value};
 
-pub fn str(call: &Call<'_>) -> Outcome {
-    let Value::Float(number) = call.value(0) else { return Ok(Value::of_bytes(&call.bytes(0)?)) };
-    let text = format!("{number:.10}");
-    let text = text.trim_end_matches('0');
-    Ok(if text.ends_with('.') { format!("{text}0").into() } else { text.into() })
+/// The most decimals of a number in a text.
+pub const DECIMALS_MAX: usize = 253;
+
+pub fn str(value: &Value) -> Outcome {
+    let Value::Float(number) = value else { return Ok(Value::of_bytes(&value.to_bytes()?)) };
+    Ok(compact(&format!("{number:.10}")))
+}
+
+pub fn str_utf8(call: &Call<'_>) -> Outcome {
+    Ok((*str(call.value(0))?.to_text()?).into())
+}
+
+pub fn str_utf16_le(call: &Call<'_>) -> Outcome {
+    let bytes: Vec<u8> = str(call.value(0))?.to_text()?.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    Value::of_parts([&*bytes])
+}
+
+pub fn float2str(call: &Call<'_>) -> Outcome {
+    Ok(compact(&fixed(call.float(0)?, call.count(1)?.min(DECIMALS_MAX))))
+}
+
+/// Returns a number with so many decimals. A half is rounded away from zero, as in Erlang.
+pub fn fixed(number: f64, decimals: usize) -> String {
+    if decimals == 0 {
+        return format!("{:.0}", number.round());
+    }
+    if (number.abs() * 2f64.powi(decimals as i32 + 1)) % 2.0 != 1.0 {
+        return format!("{number:.decimals$}");
+    }
+    // All digits of such a half end with 25 or 75.
+    let exact = format!("{number:.*}", decimals + 1);
+    format!("{}{}", &exact[..exact.len() - 2], if exact.ends_with("25") { 3 } else { 8 })
+}
+
+/// Removes the zeros at the end of a fraction, but for its first digit.
+fn compact(number: &str) -> Value {
+    let text = if number.contains('.') { number.trim_end_matches('0') } else { number };
+    if text.ends_with('.') { format!("{text}0").into() } else { text.into() }
+}
+
+pub fn bool(call: &Call<'_>) -> Outcome {
+    match call.value(0) {
+        Value::Bool(truth) => Some(*truth),
+        Value::Text(text) => text.parse().ok(),
+        other => other.as_float().filter(|number| [0.0, 1.0].contains(number)).map(|number| number == 1.0),
+    }
+    .map(Value::Bool)
+    .ok_or("it is none of true, false, 1 and 0".into())
+}
+
+/// Applies a function of mathematics.
+pub fn real(call: &Call<'_>, function: fn(f64) -> f64) -> Outcome {
+    Value::finite(function(call.float(0)?))
+}
+
+/// Shifts to the left, or to the right if `bits` is negative.
+pub fn shifted(number: i128, bits: i128) -> Outcome {
+    let distance = bits.unsigned_abs().min(127) as u32;
+    if bits < 0 || number == 0 {
+        return Ok(Value::Int(number >> distance));
+    }
+    let result = Some(number << distance).filter(|result| bits < 128 && result >> distance == number);
+    result.map(Value::Int).ok_or_else(|| RuleFailure::from("the result is too large"))
 }
 
 pub fn rounded(call: &Call<'_>, round: fn(f64) -> f64) -> Outcome {
@@ -31,7 +89,7 @@ pub fn float(call: &Call<'_>) -> Outcome {
     if !call.has(1) {
         return Value::finite(number);
     }
-    Value::finite(format!("{number:.*}", call.count(1)?.min(253)).parse().unwrap_or(number))
+    Value::finite(format!("{number:.*}", call.count(1)?.min(DECIMALS_MAX)).parse().unwrap_or(number))
 }
 
 fn number_of(value: &Value) -> Outcome {

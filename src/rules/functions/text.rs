@@ -1,6 +1,9 @@
 //! Functions of texts.
 
-use super::{Call, Outcome};
+use std::io::Write;
+
+use super::{Call, Outcome, numbers};
+use crate::rules::value::BoundedBuffer;
 use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
 
 pub fn split(call: &Call<'_>) -> Outcome {
@@ -37,12 +40,93 @@ pub fn concat(call: &Call<'_>) -> Outcome {
     Value::of_parts(parts.iter().map(AsRef::as_ref))
 }
 
-pub fn trim(call: &Call<'_>) -> Outcome {
-    if !call.has(1) {
-        return Ok(call.text(0)?.trim().into());
+pub fn join_to_string(call: &Call<'_>) -> Outcome {
+    let (separator, elements) =
+        if call.has(1) { (call.bytes(0)?, call.array(1)?) } else { (b", "[..].into(), call.array(0)?) };
+    let mut joined = BoundedBuffer::default();
+    for (index, element) in elements.iter().enumerate() {
+        let text = numbers::str(element)?;
+        let parts = [if index == 0 { &[] } else { &*separator }, text.as_bytes().unwrap_or_default()];
+        parts.iter().try_for_each(|part| joined.write_all(part)).map_err(|_| RuleFailure::too_long())?;
     }
-    let unwanted = characters(&call.text(1)?);
-    Ok(call.text(0)?.trim_matches(|c| unwanted.binary_search(&c).is_ok()).into())
+    call.expanded(Value::of_bytes(&joined.0))
+}
+
+/// Removes white space, or the characters of the second argument, at the given ends.
+pub fn trim(call: &Call<'_>, at_start: bool, at_end: bool) -> Outcome {
+    let given = call.has(1).then(|| call.text(1).map(|text| characters(&text))).transpose()?;
+    let is_unwanted =
+        |c: char| given.as_ref().map_or(c.is_whitespace(), |given| given.binary_search(&c).is_ok());
+    let text = call.text(0)?;
+    let text = if at_start { text.trim_start_matches(is_unwanted) } else { &text };
+    Ok(if at_end { text.trim_end_matches(is_unwanted) } else { text }.into())
+}
+
+/// The filling counts as one character, however many it has.
+pub fn pad(call: &Call<'_>) -> Outcome {
+    let (text, filling) = (call.text(0)?, if call.has(3) { call.text(3)? } else { " ".into() });
+    let length = usize::try_from(call.int(1)?.max(0)).unwrap_or(usize::MAX);
+    let missing = length.saturating_sub(text.chars().count());
+    if missing.saturating_mul(filling.len()).saturating_add(text.len()) > ROW_BYTES_MAX {
+        return Err(RuleFailure::too_long());
+    }
+    let before = match call.word(2, &["trailing", "leading", "both"])? {
+        "leading" => missing,
+        "both" => missing / 2,
+        _ => 0,
+    };
+    call.expanded((filling.repeat(before) + &text + &filling.repeat(missing - before)).into())
+}
+
+/// Returns the text from the first or the last place of a part on.
+pub fn find(call: &Call<'_>) -> Outcome {
+    let (text, part) = (call.text(0)?, call.text(1)?);
+    let is_leading = call.word(2, &["leading", "trailing"])? == "leading" || part.is_empty();
+    let at = if is_leading { text.find(&*part) } else { text.rfind(&*part) };
+    Ok(at.map_or("", |at| &text[at..]).into())
+}
+
+pub fn rm_prefix(call: &Call<'_>) -> Outcome {
+    let bytes = call.bytes(0)?;
+    Ok(Value::of_bytes(bytes.strip_prefix(&*call.bytes(1)?).unwrap_or(&bytes)))
+}
+
+pub fn ascii(call: &Call<'_>) -> Outcome {
+    Ok(u64::from(*call.bytes(0)?.first().ok_or("the text is empty")?).into())
+}
+
+/// Replaces the escape sequences of C.
+pub fn unescape(call: &Call<'_>) -> Outcome {
+    let text = call.text(0)?;
+    let (mut result, mut rest) = (String::new(), &*text);
+    while let Some((before, after)) = rest.split_once('\\') {
+        let (character, length) =
+            escaped(after).ok_or("a backslash begins no sequence such as \\n or \\x41")?;
+        result.push_str(before);
+        result.push(character);
+        rest = &after[length..];
+    }
+    Ok((result + rest).into())
+}
+
+/// Returns the character that the text after a backslash begins with, and the bytes that it takes.
+fn escaped(text: &str) -> Option<(char, usize)> {
+    let character = match text.chars().next()? {
+        'a' => '\x07',
+        'b' => '\x08',
+        't' => '\t',
+        'n' => '\n',
+        'v' => '\x0b',
+        'f' => '\x0c',
+        'r' => '\r',
+        same @ ('\\' | '\'' | '"' | '?') => same,
+        'x' => {
+            let end = 1 + text[1..].bytes().take_while(u8::is_ascii_hexdigit).count();
+            return Some((char::from_u32(u32::from_str_radix(&text[1..end], 16).ok()?)?, end));
+        }
+        _ => return None,
+    };
+    Some((character, 1))
 }
 
 pub fn substr(call: &Call<'_>) -> Outcome {
@@ -64,6 +148,15 @@ pub fn replace(call: &Call<'_>) -> Outcome {
 pub fn regex_match(call: &Call<'_>) -> Outcome {
     let text = call.text(0)?;
     Ok(call.regex.is_some_and(|regex| regex.is_match(&text)).into())
+}
+
+/// Returns the groups of the first match, up to the last one that takes part in it.
+pub fn regex_extract(call: &Call<'_>) -> Outcome {
+    let text = call.text(0)?;
+    let captures = call.regex.and_then(|regex| regex.captures(&text));
+    let groups: Vec<_> = captures.iter().flat_map(|captures| captures.iter().skip(1)).collect();
+    let count = groups.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
+    groups[..count].iter().map(|group| call.expanded(group.map_or("", |it| it.as_str()).into())).collect()
 }
 
 /// In the replacement, `&` is the match and `\1` to `\9` are its groups.

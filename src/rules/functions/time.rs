@@ -41,11 +41,15 @@ pub(super) fn rfc3339_to_unix_ts(call: &Call<'_>) -> Outcome {
 pub(super) fn format_date(call: &Call<'_>) -> Outcome {
     let factor = unit(call, 0)?.0;
     let time = if call.has(3) { nanoseconds(call, 3, factor)? } else { call.now_ns.into() };
-    let offset = offset(call.value(1)).ok_or("the offset is not 'Z', such as '+01:00', or seconds")?;
-    format(time, offset, &call.text(2)?)
+    format(time, offset_argument(call, 1)?, &call.text(2)?)
 }
 
-fn unit(call: &Call<'_>, index: usize) -> Result<(i128, &'static str), RuleFailure> {
+pub(super) fn timezone_to_offset_seconds(call: &Call<'_>) -> Outcome {
+    Ok(Value::Int(offset_argument(call, 0)?.whole_seconds().into()))
+}
+
+/// Returns the nanoseconds of a unit, and the pattern of its fraction.
+pub(super) fn unit(call: &Call<'_>, index: usize) -> Result<(i128, &'static str), RuleFailure> {
     let name = call.word(index, &UNITS.map(|(name, ..)| name))?;
     Ok(UNITS.iter().find(|unit| unit.0 == name).map_or((1, ""), |unit| (unit.1, unit.2)))
 }
@@ -57,7 +61,11 @@ fn nanoseconds(call: &Call<'_>, index: usize, factor: i128) -> Result<i128, Rule
     }
 }
 
-fn offset(value: &Value) -> Option<UtcOffset> {
+pub(super) fn offset_argument(call: &Call<'_>, index: usize) -> Result<UtcOffset, RuleFailure> {
+    offset_of(call.value(index)).ok_or("the offset is not 'Z', such as '+01:00', or seconds".into())
+}
+
+pub(super) fn offset_of(value: &Value) -> Option<UtcOffset> {
     let seconds = match value {
         Value::Int(seconds) => i32::try_from(*seconds).ok()?,
         Value::Text(text) if ["Z", "z", "local"].contains(&text.as_str()) => 0,

@@ -1,0 +1,200 @@
+//! `sprintf`, with the control sequences of Erlang's `io:format`: `~WIDTH.PRECISION.FILL` and a letter.
+
+use std::io::Write;
+use std::iter::Peekable;
+use std::str::Chars;
+
+use super::numbers::{DECIMALS_MAX, fixed};
+use super::{Call, Outcome};
+use crate::rules::value::BoundedBuffer;
+use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
+
+type Formatted = Result<String, RuleFailure>;
+
+pub fn sprintf(call: &Call<'_>) -> Outcome {
+    let format = call.text(0)?;
+    let mut reader = FormatReader { call, format: format.chars().peekable(), used: 0 };
+    let mut result = BoundedBuffer::default();
+    while let Some(character) = reader.format.next() {
+        let written = match character {
+            '~' => result.write_all(reader.sequence()?.as_bytes()),
+            _ => write!(result, "{character}"),
+        };
+        written.map_err(|_| RuleFailure::too_long())?;
+    }
+    if call.has(reader.used + 1) {
+        return Err("there are more values than the format has places".into());
+    }
+    call.expanded(Value::of_bytes(&result.0))
+}
+
+struct FormatReader<'a> {
+    call: &'a Call<'a>,
+    format: Peekable<Chars<'a>>,
+    /// The index of the last argument that is used.
+    used: usize,
+}
+
+/// The layout of one value.
+#[derive(Default)]
+struct Layout {
+    is_left: bool,
+    width: Option<usize>,
+    precision: Option<usize>,
+    fill: Option<char>,
+}
+
+impl FormatReader<'_> {
+    /// Reads a control sequence after its `~`, and returns its text.
+    fn sequence(&mut self) -> Formatted {
+        let (call, layout) = (self.call, self.layout()?);
+        while self.takes('t') || self.takes('l') {}
+        let letter = self.format.next().ok_or("the format ends within a ~ sequence: write ~~ for a tilde")?;
+        let precision = layout.precision;
+        let text = match letter {
+            's' => return layout.text(&call.text(self.argument()?)?),
+            'c' => return layout.repeated(self.character()?),
+            '~' => return layout.repeated('~'),
+            'n' => return layout.repeated('\n'),
+            'i' => return self.argument().map(|_| String::new()),
+            // The width of ~p is that of a line, and JSON needs no line breaks.
+            'p' => return self.json(),
+            'w' => self.json()?,
+            'f' | 'e' | 'g' => float(call.float(self.argument()?)?, letter, precision.unwrap_or(6))?,
+            'b' | 'B' | 'x' | 'X' | '+' | '#' => self.integer(letter, precision.unwrap_or(10))?,
+            _ => return Err(RuleFailure(format!("~{letter} has no meaning: write such as ~s, ~b or ~.2f"))),
+        };
+        match layout.width {
+            Some(width) if text.chars().count() > width => Ok("*".repeat(width)),
+            _ => Ok(layout.aligned(text)),
+        }
+    }
+
+    fn layout(&mut self) -> Result<Layout, RuleFailure> {
+        let (has_minus, width) = (self.takes('-'), self.number()?);
+        let precision = if self.takes('.') { self.number()? } else { None };
+        let fill = match self.takes('.').then(|| self.format.next()).flatten() {
+            Some('*') => Some(self.character()?),
+            fill => fill,
+        };
+        let size = |number: i128| {
+            let size = usize::try_from(number.unsigned_abs()).ok().filter(|size| *size <= ROW_BYTES_MAX);
+            size.ok_or_else(RuleFailure::too_long)
+        };
+        Ok(Layout {
+            is_left: has_minus != width.is_some_and(i128::is_negative),
+            width: width.map(size).transpose()?,
+            precision: precision.map(size).transpose()?,
+            fill,
+        })
+    }
+
+    /// Reads digits, or a `*` that stands for the next argument.
+    fn number(&mut self) -> Result<Option<i128>, RuleFailure> {
+        if self.takes('*') {
+            return self.call.int(self.argument()?).map(Some);
+        }
+        let digits = std::iter::from_fn(|| self.format.next_if(char::is_ascii_digit)?.to_digit(10));
+        Ok(digits.map(i128::from).reduce(|number, digit| number.saturating_mul(10).saturating_add(digit)))
+    }
+
+    fn takes(&mut self, character: char) -> bool {
+        self.format.next_if_eq(&character).is_some()
+    }
+
+    /// Returns the index of the next argument.
+    fn argument(&mut self) -> Result<usize, RuleFailure> {
+        self.used += 1;
+        self.call
+            .has(self.used)
+            .then_some(self.used)
+            .ok_or("the format has more places than there are values".into())
+    }
+
+    fn character(&mut self) -> Result<char, RuleFailure> {
+        let code = u32::try_from(self.call.int(self.argument()?)?).ok();
+        code.and_then(char::from_u32).ok_or("the number is no code of a character".into())
+    }
+
+    fn json(&mut self) -> Formatted {
+        Ok(String::from_utf8_lossy(&self.call.value(self.argument()?).to_json()?).into_owned())
+    }
+
+    fn integer(&mut self, letter: char, base: usize) -> Formatted {
+        if !(2..=36).contains(&base) {
+            return Err("a base is 2 to 36".into());
+        }
+        let number = self.call.int(self.argument()?)?;
+        let prefix = match letter {
+            'x' | 'X' => self.call.text(self.argument()?)?.into_owned(),
+            '+' | '#' => format!("{base}#"),
+            _ => String::new(),
+        };
+        let base = base as u128;
+        let quotients = std::iter::successors(Some(number.unsigned_abs()), |rest| {
+            Some(rest / base).filter(|rest| *rest > 0)
+        });
+        let digits: String =
+            quotients.filter_map(|rest| char::from_digit((rest % base) as u32, 36)).collect();
+        let mut digits: String = digits.chars().rev().collect();
+        if matches!(letter, 'B' | 'X' | '#') {
+            digits.make_ascii_uppercase();
+        }
+        Ok(format!("{}{prefix}{digits}", if number < 0 { "-" } else { "" }))
+    }
+}
+
+impl Layout {
+    /// Returns a text that is cut or filled to the precision, and then aligned.
+    fn text(&self, text: &str) -> Formatted {
+        let Some(length) = self.length()? else { return Ok(text.to_owned()) };
+        let filled = text.chars().chain(self.precision.into_iter().flat_map(|_| self.filling()));
+        Ok(self.aligned(filled.take(length).collect()))
+    }
+
+    fn repeated(&self, character: char) -> Formatted {
+        Ok(self.aligned(std::iter::repeat_n(character, self.length()?.unwrap_or(1)).collect()))
+    }
+
+    /// Returns the most characters of a text.
+    fn length(&self) -> Result<Option<usize>, RuleFailure> {
+        match self.precision.zip(self.width) {
+            Some((precision, width)) if precision > width => {
+                Err("the precision of a text is above its width".into())
+            }
+            _ => Ok(self.precision.or(self.width)),
+        }
+    }
+
+    fn aligned(&self, text: String) -> String {
+        let filling: String =
+            self.filling().take(self.width.unwrap_or(0).saturating_sub(text.chars().count())).collect();
+        if self.is_left { text + &filling } else { filling + &text }
+    }
+
+    fn filling(&self) -> impl Iterator<Item = char> {
+        std::iter::repeat(self.fill.unwrap_or(' '))
+    }
+}
+
+/// The precision counts decimals for `f`, and all digits for `e` and `g`.
+fn float(number: f64, letter: char, precision: usize) -> Formatted {
+    if precision > DECIMALS_MAX {
+        return Err(RuleFailure(format!("a number has at most {DECIMALS_MAX} decimals")));
+    }
+    let whole_digits = [1.0, 10.0, 100.0, 1000.0].iter().filter(|power| number.abs() >= **power).count();
+    Ok(match letter {
+        'f' => fixed(number, precision),
+        'g' if (0.1..10_000.0).contains(&number.abs()) && precision > whole_digits => {
+            fixed(number, precision - whole_digits)
+        }
+        _ => scientific(number, precision.max(2) - 1),
+    })
+}
+
+/// Returns such as `1.23e+4`. A half is rounded away from zero, within the digits that a float has.
+fn scientific(number: f64, decimals: usize) -> String {
+    let is_half = decimals < 14 && format!("{number:.*e}", decimals + 20).contains("50000000000000000000e");
+    let number = if is_half { number.abs().next_up().copysign(number) } else { number };
+    format!("{number:.decimals$e}").replace('e', "e+").replace("+-", "-")
+}
