@@ -70,20 +70,38 @@ impl Scope<'_, '_> {
         condition.map_or(Ok(true), |condition| Ok(truth(&self.evaluate(condition)?)? == Some(true)))
     }
 
+    /// Returns the fields. Those of `object.*` give way to all others, so a payload cannot replace `clientid`.
     fn row(&self) -> Result<Fields, RuleFailure> {
-        let mut row = Fields::new();
+        let (mut spread, mut row) = (self.spread_fields()?, Fields::new());
         for (index, column) in self.statement.columns.iter().enumerate().skip(self.statement.outer) {
-            if column.path.is_empty() {
+            if let [name, below @ ..] = &column.path[..] {
+                if let Some(object) = spread.get(name).filter(|_| !below.is_empty()) {
+                    row.entry(name.clone()).or_insert_with(|| object.clone());
+                }
+                put(&mut row, &column.path, self.column(index)?);
+            } else if column.is_star() {
                 self.input
                     .fields()
                     .into_iter()
                     .for_each(|(name, value)| _ = row.entry(name).or_insert(value));
                 row.entry("id".into()).or_insert_with(|| self.id.to_string().into());
-            } else {
-                put(&mut row, &column.path, self.column(index)?);
             }
         }
-        Ok(row)
+        spread.append(&mut row);
+        Ok(spread)
+    }
+
+    /// Returns the fields of all `object.*`. Of two with one name, the later one counts.
+    fn spread_fields(&self) -> Result<Fields, RuleFailure> {
+        let mut fields = Fields::new();
+        for column in self.statement.columns.iter().filter(|column| column.is_spread()) {
+            match self.decoded(&column.expr)? {
+                Value::Object(object) => fields.append(&mut Arc::unwrap_or_clone(object)),
+                Value::Null => {}
+                other => return Err(other.is_no("an object before .*")),
+            }
+        }
+        Ok(fields)
     }
 
     fn column(&self, index: usize) -> Evaluated {

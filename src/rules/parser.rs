@@ -109,6 +109,18 @@ impl Parser {
             return Ok(Column::star());
         }
         let (at, expr) = (self.at(), self.expression()?);
+        if self.is_at_spread() {
+            self.next += 2;
+            let reason = match expr {
+                _ if in_foreach => "FOREACH needs an array, such as payload.sensors: .* belongs after DO",
+                _ if self.is_at("as") => "the fields of .* keep their names: leave out .* or AS",
+                Expr::Name(..) | Expr::Path(..) | Expr::Call(..) => {
+                    return Ok(Column { path: Vec::new(), is_alias: false, expr });
+                }
+                _ => ".* follows a path or a function, as in payload.*",
+            };
+            return Err(MistakeAt(at, reason.to_owned()));
+        }
         if self.takes("as") {
             let mut path = vec![self.name()?];
             while path.len() < DEPTH_MAX && self.takes(".") {
@@ -237,7 +249,7 @@ impl Parser {
     fn path(&mut self) -> Parsed<Expr> {
         let (root, mut steps) = (self.operand()?, Vec::new());
         loop {
-            if self.takes(".") {
+            if !self.is_at_spread() && self.takes(".") {
                 steps.push(Step::Key(self.name()?));
             } else if self.takes("[") {
                 steps.push(self.index()?);
@@ -364,6 +376,10 @@ impl Parser {
         }
     }
 
+    fn is_at_spread(&self) -> bool {
+        self.is_at(".") && self.tokens[self.next + 1].1 == Token::Symbol("*")
+    }
+
     fn takes(&mut self, text: &str) -> bool {
         let is_next = self.is_at(text);
         self.next += usize::from(is_next);
@@ -387,6 +403,7 @@ impl Parser {
             () if ["join", "group", "order", "limit"].iter().any(|word| self.is_at(word)) => {
                 ": a rule sees one message at a time"
             }
+            () if self.is_at_spread() => ": .* stands only at the end of a field of SELECT or DO",
             () => "",
         };
         MistakeAt(self.at(), format!("expected {what} but found {found}{advice}"))

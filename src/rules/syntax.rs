@@ -32,7 +32,7 @@ pub struct Statement {
 /// A field of SELECT, FOREACH or DO.
 #[derive(Debug)]
 pub(super) struct Column {
-    /// Its place in the row. It is empty for `*`.
+    /// Its place in the row. It is empty for `*`, and for `object.*`, whose expression is the object.
     pub path: Vec<SmolStr>,
     /// Whether later fields and conditions know it by its path.
     pub is_alias: bool,
@@ -99,7 +99,17 @@ impl Statement {
 
 impl Column {
     pub fn star() -> Column {
-        Column { path: Vec::new(), is_alias: false, expr: Expr::Constant(Value::Null) }
+        Column { path: Vec::new(), is_alias: false, expr: Expr::Field("*") }
+    }
+
+    /// Returns whether it is `*`, and not `object.*`.
+    pub fn is_star(&self) -> bool {
+        matches!(self.expr, Expr::Field("*"))
+    }
+
+    /// Returns whether it is `object.*`.
+    pub fn is_spread(&self) -> bool {
+        self.path.is_empty() && !self.is_star()
     }
 }
 

@@ -193,6 +193,45 @@ fn each_element_gives_a_row_with_its_own_id() {
 }
 
 #[test]
+fn the_fields_of_an_object_become_fields_of_the_row() {
+    let payload = json!({"on": true, "meter": {"kwh": 7.5}});
+    assert_eq!(rows("SELECT payload.* FROM \"m\"", payload.clone()), json!([payload]));
+    assert_eq!(
+        rows("SELECT payload.meter.*, payload.none.*, clientid FROM 'm'", payload.clone()),
+        json!([{"kwh": 7.5, "clientid": "probe"}])
+    );
+    assert_eq!(
+        rows("SELECT 'V' AS meter.unit, gunzip(gzip(payload)).* FROM 'm'", payload),
+        json!([{"on": true, "meter": {"kwh": 7.5, "unit": "V"}}])
+    );
+    let payload = json!({"site": {"room": "barn", "t": 0}, "cells": [{"t": 1}, {"t": 2, "room": "yard"}]});
+    assert_eq!(
+        rows("FOREACH payload.cells DO payload.site.*, item.* FROM 'm'", payload),
+        json!([{"room": "barn", "t": 1}, {"room": "yard", "t": 2}])
+    );
+}
+
+#[test]
+fn a_payload_keeps_its_own_names_unless_the_statement_selects_them() {
+    let payload = json!({"id": "pump", "event": "start", "clientid": "forged"});
+    assert_eq!(rows("SELECT payload.* FROM 'm' WHERE clientid = 'probe'", payload.clone()), json!([payload]));
+    for fields in ["payload.*, *", "*, payload.*", "id, event, payload.*, clientid"] {
+        let row = &rows(&format!("SELECT {fields}, payload.id AS device FROM 'm'"), payload.clone())[0];
+        assert_eq!([&row["event"], &row["clientid"], &row["device"]], ["message.publish", "probe", "pump"]);
+        assert_eq!(row["id"].as_str().unwrap().len(), 32);
+    }
+}
+
+#[test]
+fn a_value_that_is_no_object_has_no_fields_and_fails_the_rule() {
+    let spread = |payload: &str| run("SELECT payload.* FROM 'm'", payload.as_bytes());
+    assert_eq!(spread("21").unwrap_err(), "expected an object before .*, found a whole number");
+    assert_eq!(spread("[{}]").unwrap_err(), "expected an object before .*, found an array");
+    assert!(spread("on").unwrap_err().starts_with("the payload is no JSON"));
+    assert_eq!(spread(""), Ok(json!([{}])));
+}
+
+#[test]
 fn mistakes_have_their_place_and_a_suggestion() {
     for (sql, expected) in [
         (
@@ -207,6 +246,10 @@ fn mistakes_have_their_place_and_a_suggestion() {
         ("SELECT uper(topic) FROM 't'", "did you mean upper?"),
         ("SELECT nth(1) FROM 't'", "takes 2 arguments, not 1"),
         ("SELECT 1 + 1 FROM 't'", "add AS"),
+        ("SELECT payload.* AS a FROM 't'", "keep their names"),
+        ("SELECT 1 + payload.* FROM 't'", "follows a path"),
+        ("SELECT upper(payload.*) FROM 't'", "only at the end of a field"),
+        ("FOREACH payload.* FROM 't'", "belongs after DO"),
         ("SELECT * FROM t", "a topic filter in quotes"),
         ("SELECT * FROM 'a/#/b'", "no topic filter"),
         ("SELECT * FROM '$events/client_conected'", "did you mean \"$events/client_connected\"?"),
