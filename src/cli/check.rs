@@ -43,7 +43,7 @@ pub(super) struct Check {
 /// The result in JSON.
 #[derive(Serialize)]
 struct Report {
-    /// Whether a node would start with this configuration, as far as that can be known.
+    /// Whether a node would start with this configuration and each rule can give a row, as far as that can be known.
     valid: bool,
     settings: Vec<Row>,
     errors: Vec<String>,
@@ -82,6 +82,9 @@ impl Check {
         }
         if errors.is_empty() {
             errors.extend(resolution.config.data_dir.iter().flat_map(|path| damage_in(path)));
+        }
+        if resolution.errors.is_empty() {
+            errors.extend(resolution.config.futile_rules(&resolution.config));
         }
         if errors.is_empty() && self.sinks {
             errors.extend(try_targets(&resolution.config)?);

@@ -79,9 +79,15 @@ impl CommonConfig {
 
     /// Returns the mistakes of a file at their places in it. `included` is its text with the content of its `acl_file`.
     pub fn mistakes_of_file(name: &str, text: &str, included: &str) -> Vec<String> {
-        let mut mistakes = CommonConfig::parse(name, text).1;
+        let (common, mut mistakes) = CommonConfig::parse(name, text);
         mistakes.retain(|mistake| !mistake.ends_with(NOT_INCLUDED));
+        mistakes.extend(common.objections(&Config::default()).iter().map(|it| format!("{name}: {it}")));
         if mistakes.is_empty() { CommonConfig::parse(name, included).1 } else { mistakes }
+    }
+
+    /// Returns the reasons for which a node refuses a new text, although it runs a stored one with a warning.
+    pub fn objections(&self, own: &Config) -> Vec<String> {
+        self.values.futile_rules(own)
     }
 
     /// Returns the configuration of a node whose own sources give `own`. The bridges of the cluster are not in it.

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use super::Config;
+use crate::rules::why_unseen;
 
 /// Most names that a warning lists.
 const MAX_NAMES: usize = 5;
@@ -47,6 +48,23 @@ impl Config {
             )
         });
         lost.chain(unmatched).collect()
+    }
+
+    /// Returns a sentence for each rule, and each sink's `topics`, that can never give a row on `node`. They fail `check`
+    /// and `apply`. A node runs with them, and warns.
+    pub(crate) fn futile_rules(&self, node: &Config) -> Vec<String> {
+        // A renaming may lead to any topic.
+        let delays = node.extras.max_delayed_messages > 0 && node.extras.rewrite.is_empty();
+        let of_rules = self.rule.iter().filter_map(|rule| {
+            Some(format!("rule {}: {}", rule.name, rule.statement.futility(&rule.sql, delays)?))
+        });
+        let of_sinks = self.sink.iter().filter_map(|sink| {
+            let rule = sink.own_rule()?;
+            let causes: Vec<_> =
+                rule.statement.filters.iter().map(|it| why_unseen(it, delays)).collect::<Option<_>>()?;
+            Some(format!("sink {}: its topics give no row, because {}", sink.name, causes.first()?))
+        });
+        of_rules.chain(of_sinks).collect()
     }
 
     fn doubts_about_tenants(&self) -> impl Iterator<Item = String> {

@@ -30,6 +30,9 @@ impl RuleEvent {
         RuleEvent::DeliveryDropped,
     ];
 
+    /// The fields that are true or false.
+    pub(super) const TRUTH_FIELDS: [&str; 1] = ["clean_start"];
+
     /// Returns the value of the field `event`, and the topic in FROM.
     pub fn names(self) -> (&'static str, &'static str) {
         match self {

@@ -6,11 +6,12 @@
 //! text -> lexer -> parser -> names -> Statement        Statement + Input -> evaluation -> fields -> Row
 //! ```
 //! `set` finds the rules of a topic or an event. `row` is the stored form of a result, and `template` fills topics, keys and
-//! paths from it.
+//! paths from it. `futility` finds statements that can never give a row.
 
 mod evaluation;
 mod event;
 mod functions;
+mod futility;
 mod input;
 mod json;
 mod lexer;
@@ -29,6 +30,7 @@ mod value;
 
 pub use event::RuleEvent;
 pub use functions::time::rfc3339;
+pub use futility::why_unseen;
 pub use input::{Input, PublishFields};
 pub use mistake::{RuleFailure, SqlMistake, nearest};
 pub use row::{ROW_BYTES_MAX, Row, RowId, RowIds, RowOrigin};
@@ -49,6 +51,7 @@ pub(crate) fn fuzz(data: &[u8]) {
     let sql = String::from_utf8_lossy(sql);
     let _ = RowTemplate::parse(&sql);
     let Ok(statement) = Statement::parse(&sql) else { return };
+    let _ = statement.futility(&sql, true);
     let input =
         Input::new(statement.first_event(), payload.get(1..).unwrap_or_default(), &|name| name.into(), 0);
     let _ = statement.run(&input, &mut RowId::default, &mut |id, fields| {

@@ -31,6 +31,12 @@ impl Operator {
         matches!((self, left), (Operator::Or, Value::Bool(true)) | (Operator::And, Value::Bool(false)))
     }
 
+    /// Returns whether it calculates or joins, and so never gives true or false.
+    pub fn is_arithmetic(self) -> bool {
+        use Operator::{Add, Divide, Multiply, Quotient, Remainder, Subtract};
+        matches!(self, Add | Subtract | Multiply | Divide | Quotient | Remainder)
+    }
+
     pub fn apply(self, left: &Value, right: &Value) -> Result<Value, RuleFailure> {
         let ordered = |holds: fn(Ordering) -> bool| Ok(order(left, right).map(holds).into());
         match self {

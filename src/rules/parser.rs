@@ -58,7 +58,9 @@ pub(super) fn parse(sql: &str) -> Parsed<Statement> {
     if !parser.takes("from") {
         return Err(parser.expected("a comma, AS or FROM"));
     }
+    statement.places.from = parser.at();
     parser.list(|parser| parser.source(&mut statement))?;
+    statement.places.condition = parser.after_next();
     statement.condition = parser.after("where")?;
     parser.takes(";");
     match (parser.peek(), &statement.condition) {
@@ -85,9 +87,10 @@ impl Parser {
         if !std::mem::replace(&mut array.is_alias, true) {
             array.path = vec!["item".into()];
         }
-        let item = Column { path: array.path.clone(), is_alias: false, expr: Expr::Item };
+        let item = Column { path: array.path.clone(), is_alias: false, expr: Expr::Item, at };
         statement.outer = columns.len();
         columns.extend(if self.takes("do") { self.columns(false)? } else { vec![Column::star(), item] });
+        statement.places.incase = self.after_next();
         (statement.columns, statement.incase) = (columns, self.after("incase")?);
         Ok(())
     }
@@ -115,7 +118,7 @@ impl Parser {
                 _ if in_foreach => "FOREACH needs an array, such as payload.sensors: .* belongs after DO",
                 _ if self.is_at("as") => "the fields of .* keep their names: leave out .* or AS",
                 Expr::Name(..) | Expr::Path(..) | Expr::Call(..) => {
-                    return Ok(Column { path: Vec::new(), is_alias: false, expr });
+                    return Ok(Column { path: Vec::new(), is_alias: false, expr, at });
                 }
                 _ => ".* follows a path or a function, as in payload.*",
             };
@@ -126,7 +129,7 @@ impl Parser {
             while path.len() < DEPTH_MAX && self.takes(".") {
                 path.push(self.name()?);
             }
-            return Ok(Column { path, is_alias: true, expr });
+            return Ok(Column { path, is_alias: true, expr, at });
         }
         let key = |step: &Step| if let Step::Key(key) = step { Some(key.clone()) } else { None };
         let path = match &expr {
@@ -143,7 +146,7 @@ impl Parser {
         let path = path.or(in_foreach.then(|| vec!["item".into()]));
         let path =
             path.ok_or_else(|| MistakeAt(at, "this field has no name: add AS and a name".to_owned()))?;
-        Ok(Column { path, is_alias: false, expr })
+        Ok(Column { path, is_alias: false, expr, at })
     }
 
     fn source(&mut self, statement: &mut Statement) -> Parsed<()> {
@@ -365,6 +368,11 @@ impl Parser {
 
     fn at(&self) -> usize {
         self.tokens[self.next].0
+    }
+
+    /// Returns the first byte of the token after the next one.
+    fn after_next(&self) -> usize {
+        self.tokens.get(self.next + 1).map_or(self.at(), |token| token.0)
     }
 
     /// Returns whether this keyword or symbol is next.

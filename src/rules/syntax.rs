@@ -27,6 +27,15 @@ pub struct Statement {
     pub(super) outer: usize,
     pub(super) incase: Option<Expr>,
     pub(super) condition: Option<Expr>,
+    pub(super) places: ClausePlaces,
+}
+
+/// The bytes of a statement at which the contents of its clauses begin.
+#[derive(Debug, Default)]
+pub(super) struct ClausePlaces {
+    pub from: usize,
+    pub incase: usize,
+    pub condition: usize,
 }
 
 /// A field of SELECT, FOREACH or DO.
@@ -37,6 +46,8 @@ pub(super) struct Column {
     /// Whether later fields and conditions know it by its path.
     pub is_alias: bool,
     pub expr: Expr,
+    /// The byte of the statement at which it begins.
+    pub at: usize,
 }
 
 #[derive(Debug)]
@@ -86,6 +97,12 @@ impl Statement {
         parser::parse(sql).and_then(names::resolve).map_err(|mistake| mistake.within(sql))
     }
 
+    /// Like [`Statement::parse`], and refuses a statement that gives no row on any node.
+    pub fn parse_new(sql: &str) -> Result<Statement, SqlMistake> {
+        let statement = Statement::parse(sql)?;
+        statement.futility(sql, false).map_or(Ok(statement), Err)
+    }
+
     /// Returns `SELECT *` for these topics.
     pub fn everything_of(filters: Vec<TopicFilter>) -> Statement {
         Statement { filters, columns: vec![Column::star()], ..Statement::default() }
@@ -99,7 +116,7 @@ impl Statement {
 
 impl Column {
     pub fn star() -> Column {
-        Column { path: Vec::new(), is_alias: false, expr: Expr::Field("*") }
+        Column { path: Vec::new(), is_alias: false, expr: Expr::Field("*"), at: 0 }
     }
 
     /// Returns whether it is `*`, and not `object.*`.

@@ -42,7 +42,7 @@ pub enum TrialError {
 impl TrialMessage {
     /// Returns the rows of a statement, or `None` if no filter of its FROM matches the topic.
     pub fn run(&self, sql: &str, payload: &[u8], now_ns: u64) -> Result<Option<Vec<Fields>>, TrialError> {
-        let statement = Statement::parse(sql)?;
+        let statement = Statement::parse_new(sql)?;
         let event = statement.first_event();
         let topic =
             Topic::new(if self.topic.is_empty() && event != RuleEvent::Publish { "t" } else { &self.topic });

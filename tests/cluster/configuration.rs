@@ -250,3 +250,49 @@ fn a_bridge_of_the_cluster_moves_with_its_messages_when_its_node_is_lost() {
     assert_eq!(nodes[0].call("POST", "/api/v1/config", r#"{"text": ""}"#).0, 200);
     awaits("its route is gone", PATIENCE, || nodes[0].matches("up/n").is_empty());
 }
+
+fn with_rule(sql: &str) -> String {
+    format!("[[rule]]\nname = 'r'\nsql = '{sql}'\nto = ['s']\n[[sink]]\nname = 's'\nrepublish = 'out'\n")
+}
+
+#[test]
+fn a_rule_without_rows_fails_check_and_apply_and_is_a_warning_at_a_start() {
+    const SQL: &str = "SELECT * FROM \"m\" WHERE 1";
+    const CAUSE: &str = "line 1, column 25 of the statement: no message can give a row";
+    let directory = directory("futile");
+    let file = write(&directory, "node.toml", &with_rule(SQL));
+    let node = Launch::new("n1").flag("--config", &file).start();
+    node.logs(&["WARN", "rule r", CAUSE]);
+    for command in [
+        &["check", "--config", &file][..],
+        &["apply", &file, "--http", &http(&node)],
+        &["rules", "test", "--sql", SQL, "--topic", "other"],
+    ] {
+        let (code, said) = rumormq(command);
+        assert!(code == Some(2) && said.contains(CAUSE), "{command:?}: {said}");
+    }
+    let (status, answer) = node.call("POST", "/api/v1/config", &json!({"text": with_rule(SQL)}).to_string());
+    assert!(status >= 400 && answer.to_string().contains(CAUSE), "{answer}");
+    let preview = node.call("POST", "/api/v1/rules/test", &json!({"sql": SQL, "messages": []}).to_string()).1;
+    assert!(preview["mistake"].as_str().is_some_and(|it| it.contains(CAUSE)), "{preview}");
+
+    write(&directory, "node.toml", "[[sink]]\nname = 's'\nrepublish = 'out'\ntopics = ['$bridges/#']");
+    node.hang_up();
+    node.logs(&["WARN", "sink s: its topics give no row"]);
+}
+
+#[test]
+fn a_stored_rule_without_rows_is_a_warning() {
+    let directory = directory("stored-futile");
+    let mut node = start(1, &directory).remove(0);
+    let file = write(&directory, "all.toml", &with_rule("SELECT * FROM \"$delayed/+/a\""));
+    let (code, said) = rumormq(&["apply", &file, "--http", &http(&node)]);
+    assert_eq!(code, Some(0), "without delayed messages, it is a topic like any other: {said}");
+    node.terminate();
+    node.wait();
+    node.restart_with(|launch| launch.flag("--max-delayed-messages", "10"));
+    node.logs(&["WARN", "rule r", "leave out $delayed/SECONDS/"]);
+    assert_eq!(node.call("GET", "/api/v1/sinks", "").1["rules"][0]["name"], "r");
+    let (code, said) = rumormq(&["apply", &file, "--http", &http(&node)]);
+    assert!(code != Some(0) && said.contains("leave out $delayed/SECONDS/"), "{said}");
+}

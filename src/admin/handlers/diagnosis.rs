@@ -134,7 +134,7 @@ pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
         return Err(ApiError::bad_request(format!("messages has at most {} entries", TEST_MAX.0)));
     }
     blocking(move || {
-        let filters = match Statement::parse(&sql) {
+        let filters = match Statement::parse_new(&sql) {
             Ok(statement) => statement.filters.iter().map(ToString::to_string).collect(),
             Err(mistake) => {
                 return Json(RuleTestView { mistake: Some(mistake.to_string()), ..RuleTestView::default() });

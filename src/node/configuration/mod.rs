@@ -80,6 +80,7 @@ impl Configuration {
         authentication: AuthenticationServices,
         broker: Arc<Broker>,
     ) -> Arc<Configuration> {
+        warn_of_futile_rules(&own);
         let in_force = watch::Sender::new(Arc::new(InForce::of(own, None)));
         Arc::new(Configuration {
             broker,
@@ -102,10 +103,10 @@ impl Configuration {
     /// Returns the reasons why this node would not run with a text, on the cluster's site `site`. It reads files.
     pub fn check(&self, text: &str, site: &str) -> Vec<String> {
         let revision = Revision { text: text.to_owned(), ..Revision::default() };
-        let InForce { mut unfit_bridges, mut faults, own, .. } =
+        let InForce { mut unfit_bridges, mut faults, own, common, .. } =
             InForce::of(self.in_force().own.clone(), Some(Arc::new(revision)));
         unfit_bridges.retain(|name, _| own.site == site && !self.has_bridge(name));
-        faults.extend(unfit_bridges.into_values());
+        faults.extend(common.objections(&own).into_iter().chain(unfit_bridges.into_values()));
         faults
     }
 
@@ -136,6 +137,7 @@ impl Configuration {
         if own.is_none() && revision == former.revision {
             return;
         }
+        own.iter().for_each(warn_of_futile_rules);
         let next = Arc::new(InForce::of(own.unwrap_or_else(|| former.own.clone()), revision));
         next.log();
         let config = &next.config;
@@ -199,11 +201,23 @@ impl InForce {
                 "the cluster's configuration beats this node's own value: remove that, or change it with `rumormq apply`"
             );
         }
+        for objection in self.common.objections(&self.own) {
+            tracing::warn!(
+                ?objection,
+                "the cluster's configuration runs, but would be refused if it were new: correct it, and apply it again"
+            );
+        }
         for fault in &self.faults {
             tracing::error!(
                 ?fault,
                 "a part of the cluster's configuration does not work on this node: correct that, and send SIGHUP"
             );
         }
+    }
+}
+
+fn warn_of_futile_rules(own: &Config) {
+    for advice in own.futile_rules(own) {
+        tracing::warn!("{advice}");
     }
 }

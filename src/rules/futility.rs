@@ -1,0 +1,376 @@
+//! Finds statements that can never give a row.
+//!
+//! It errs on one side only: an expression is taken to have any value that is not ruled out. No failure is caught in a
+//! statement, so a message on which an expression may fail needs no thought: it gives no row either.
+
+use std::cell::Cell;
+
+use super::functions::{Call, EXPANDED_BYTES_MAX, Function, entered};
+use super::mistake::MistakeAt;
+use super::operators::{Operator, are_equal, truth};
+use super::syntax::{Expr, Statement};
+use super::{RowId, RuleEvent, RuleFailure, SqlMistake, Value};
+use crate::topic::TopicFilter;
+
+/// The most bytes of a constant that is followed further.
+const CONSTANT_BYTES_MAX: usize = 4096;
+/// A value of each kind that conditions tell apart. The number stands for all other values.
+const KINDS: [Value; 4] = [Value::Bool(true), Value::Bool(false), Value::Null, Value::Int(0)];
+const ANY: Possible = Possible::Kinds([true; 4]);
+const TRUTH: Possible = Possible::Kinds([true, true, true, false]);
+const NO_TRUTH: Possible = Possible::Kinds([false, false, true, true]);
+
+/// The values that an expression may have.
+#[derive(Clone)]
+enum Possible {
+    Only(Value),
+    /// For each of [`KINDS`], whether it may be of that kind.
+    Kinds([bool; 4]),
+}
+
+/// The values of an expression, or the reason why it fails on every message.
+type Outlook = Result<Possible, RuleFailure>;
+
+impl Statement {
+    /// Returns the reason why the statement never gives a row, with its place in `sql`. `delays` is whether all
+    /// publishes to `$delayed/` are known to lose that prefix.
+    pub fn futility(&self, sql: &str, delays: bool) -> Option<SqlMistake> {
+        let MistakeAt(at, cause) = self.unseen_source(delays).or_else(|| Forecast::of(self).err())?;
+        Some(MistakeAt(at, format!("no message can give a row, because {cause}")).within(sql))
+    }
+
+    fn unseen_source(&self, delays: bool) -> Option<MistakeAt> {
+        let causes: Vec<_> =
+            self.filters.iter().map(|filter| why_unseen(filter, delays)).collect::<Option<_>>()?;
+        causes
+            .into_iter()
+            .next()
+            .filter(|_| self.events.is_empty())
+            .map(|cause| MistakeAt(self.places.from, cause))
+    }
+}
+
+/// Returns the reason why the messages that a filter is written for never reach a rule.
+pub fn why_unseen(filter: &TopicFilter, delays: bool) -> Option<String> {
+    let cause = match filter.literal_prefix().next()? {
+        "$bridges" => "is a source of EMQX: name the local topics of a [[bridge]]",
+        "$delayed" if delays && filter.as_str() != "$delayed" => {
+            "is not the topic of a delayed message when that is due: leave out $delayed/SECONDS/"
+        }
+        _ => return None,
+    };
+    Some(format!("{:?} {cause}", filter.as_str()))
+}
+
+struct Forecast {
+    columns: Vec<Outlook>,
+    expansion_left: Cell<usize>,
+}
+
+impl Forecast {
+    /// Checks the clauses in the order in which they run.
+    fn of(statement: &Statement) -> Result<(), MistakeAt> {
+        let mut forecast = Forecast { columns: Vec::new(), expansion_left: Cell::new(EXPANDED_BYTES_MAX) };
+        for column in &statement.columns {
+            forecast.columns.push(forecast.outlook(&column.expr));
+        }
+        let Statement { condition, incase, places, outer, columns, .. } = statement;
+        forecast
+            .check_condition("WHERE", condition.as_ref())
+            .map_err(|cause| MistakeAt(places.condition, cause))?;
+        if let Some(array) = outer.checked_sub(1) {
+            forecast.check_array(array).map_err(|cause| MistakeAt(columns[array].at, cause))?;
+        }
+        forecast
+            .check_condition("INCASE", incase.as_ref())
+            .map_err(|cause| MistakeAt(places.incase, cause))?;
+        for (column, outlook) in columns.iter().zip(&forecast.columns).skip(*outer) {
+            let failure = match outlook {
+                Err(failure) => failure.clone(),
+                Ok(Possible::Only(value))
+                    if column.is_spread() && !matches!(entered(value), Value::Object(_) | Value::Null) =>
+                {
+                    value.is_no("an object before .*")
+                }
+                Ok(_) => continue,
+            };
+            return Err(MistakeAt(column.at, format!("this field always fails: {failure}")));
+        }
+        Ok(())
+    }
+
+    fn check_condition(&self, keyword: &str, condition: Option<&Expr>) -> Result<(), String> {
+        match condition.map_or(Ok(ANY), |condition| self.outlook(condition)).map(|it| it.kinds()) {
+            Ok([true, ..]) => Ok(()),
+            Ok([_, false, _, true]) => {
+                Err(format!("the condition of {keyword} is neither true nor false: compare it with a value"))
+            }
+            Ok(_) => Err(format!("the condition of {keyword} is never true: change it, or leave it out")),
+            Err(failure) => Err(format!("the condition of {keyword} always fails: {failure}")),
+        }
+    }
+
+    fn check_array(&self, column: usize) -> Result<(), String> {
+        match &self.columns[column] {
+            Ok(Possible::Only(value)) if matches!(entered(value), Value::Array(items) if !items.is_empty()) => {
+                Ok(())
+            }
+            Ok(Possible::Kinds([.., true])) => Ok(()),
+            Ok(_) => Err("this is never an array with elements: name one such as payload.sensors".to_owned()),
+            Err(failure) => Err(format!("the array of FOREACH always fails: {failure}")),
+        }
+    }
+
+    fn outlook(&self, expr: &Expr) -> Outlook {
+        match expr {
+            Expr::Constant(value) => Ok(Possible::Only(value.clone())),
+            Expr::Field(name) if !RuleEvent::TRUTH_FIELDS.contains(name) => Ok(NO_TRUTH),
+            Expr::Field(_) | Expr::Name(..) | Expr::Item | Expr::Columns(_) => Ok(ANY),
+            Expr::Column(index) => self.columns[*index].clone(),
+            Expr::Path(root, steps) => {
+                self.outlook(root).map(|root| if steps.is_empty() { root } else { ANY })
+            }
+            Expr::Array(elements) => Ok(constants(&self.all(elements)?)
+                .map_or(NO_TRUTH, |values| Possible::of(values.into_iter().collect()))),
+            Expr::Not(operand) => {
+                let negated = |value: Value| Ok(Possible::Only(truth(&value)?.map(|truth| !truth).into()));
+                either(self.outlook(operand)?.samples().into_iter().map(negated))
+            }
+            Expr::Chain(first, rest) => {
+                rest.iter().try_fold(self.outlook(first)?, |left, (operator, right)| {
+                    applied(*operator, &left, &self.outlook(right))
+                })
+            }
+            Expr::In(operand, list) => self.is_in(&self.outlook(operand)?, list),
+            Expr::Case { subject, branches, otherwise } => self.case(subject.as_deref(), branches, otherwise),
+            Expr::Call(function, arguments, regex, _) => {
+                self.call(function, &self.all(arguments)?, regex.as_ref())
+            }
+        }
+    }
+
+    fn all(&self, list: &[Expr]) -> Result<Vec<Possible>, RuleFailure> {
+        list.iter().map(|expr| self.outlook(expr)).collect()
+    }
+
+    fn is_in(&self, operand: &Possible, list: &[Expr]) -> Outlook {
+        let Possible::Only(value) = operand else { return Ok(TRUTH) };
+        if value.is_null() {
+            return Ok(operand.clone());
+        }
+        let Some(list) = self.all(list).ok().and_then(|list| constants(&list)) else { return Ok(TRUTH) };
+        Ok(Possible::Only(list.iter().any(|element| are_equal(value, element)).into()))
+    }
+
+    fn case(&self, subject: Option<&Expr>, branches: &[(Expr, Expr)], otherwise: &Expr) -> Outlook {
+        let subject = subject.map(|subject| self.outlook(subject)).transpose()?;
+        let mut reachable = Vec::new();
+        for (when, then) in branches {
+            let when = self.outlook(when);
+            let chosen =
+                subject.as_ref().map_or(when.clone(), |subject| applied(Operator::Equal, subject, &when));
+            match chosen.map(|chosen| chosen.kinds()) {
+                Ok([true, false, false, _]) => {
+                    return either(reachable.into_iter().chain([self.outlook(then)]));
+                }
+                Ok([true, ..]) => reachable.push(self.outlook(then)),
+                // With a subject that is null, the branches are not looked at.
+                Err(failure) if subject.is_none() => {
+                    return either(reachable.into_iter().chain([Err(failure)]));
+                }
+                _ => {}
+            }
+        }
+        either(reachable.into_iter().chain([self.outlook(otherwise)]))
+    }
+
+    fn call(
+        &self,
+        function: &Function,
+        arguments: &[Possible],
+        regex: Option<&regex_lite::Regex>,
+    ) -> Outlook {
+        if !function.takes_null && arguments.iter().any(Possible::is_null) {
+            return Ok(Possible::Only(Value::Null));
+        }
+        let (unknown, expansion_left) =
+            (if function.may_give_truth { ANY } else { NO_TRUTH }, &self.expansion_left);
+        let Some(arguments) = constants(arguments).filter(|_| expansion_left.get() > 0) else {
+            return Ok(unknown);
+        };
+        let call =
+            Call { arguments: &arguments, regex, now_ns: 0, row: RowId::default(), at: 0, expansion_left };
+        match function.call(&call) {
+            // A message does not take all branches, and may stay within the limit.
+            _ if expansion_left.get() == 0 => Ok(unknown),
+            result => result.map(|value| if function.varies { unknown } else { Possible::of(value) }),
+        }
+    }
+}
+
+fn applied(operator: Operator, left: &Possible, right: &Outlook) -> Outlook {
+    if matches!(operator, Operator::And | Operator::Or) {
+        let with = |left: Value| match operator.is_decided_by(&left) {
+            true => Ok(Possible::Only(left)),
+            false => either(
+                right.clone()?.samples().iter().map(|it| operator.apply(&left, it).map(Possible::Only)),
+            ),
+        };
+        return either(left.samples().into_iter().map(with));
+    }
+    match (left, &right.clone()?) {
+        (Possible::Only(left), Possible::Only(right)) => operator.apply(left, right).map(Possible::of),
+        (left, right) if left.is_null() || right.is_null() => Ok(Possible::Only(Value::Null)),
+        _ => Ok(if operator.is_arithmetic() { NO_TRUTH } else { TRUTH }),
+    }
+}
+
+/// Returns the outlook of an expression that has one of these. There is at least one.
+fn either(outlooks: impl Iterator<Item = Outlook>) -> Outlook {
+    let joined = outlooks.reduce(|one, other| match (one, other) {
+        (Ok(one), Ok(other)) => {
+            Ok(Possible::Kinds(std::array::from_fn(|at| one.kinds()[at] || other.kinds()[at])))
+        }
+        (one, other) => one.or(other),
+    });
+    joined.unwrap_or(Ok(ANY))
+}
+
+fn constants(list: &[Possible]) -> Option<Vec<Value>> {
+    list.iter().map(|it| if let Possible::Only(value) = it { Some(value.clone()) } else { None }).collect()
+}
+
+impl Possible {
+    /// Returns a result of constants. A long one is forgotten, so that the check stays quick.
+    fn of(value: Value) -> Possible {
+        match value.to_bytes().is_ok_and(|bytes| bytes.len() <= CONSTANT_BYTES_MAX) {
+            true => Possible::Only(value),
+            false => NO_TRUTH,
+        }
+    }
+
+    fn is_null(&self) -> bool {
+        matches!(self, Possible::Only(Value::Null))
+    }
+
+    fn kinds(&self) -> [bool; 4] {
+        match self {
+            Possible::Kinds(kinds) => *kinds,
+            Possible::Only(value) => {
+                let kind = KINDS.iter().position(|kind| kind == value).unwrap_or(KINDS.len() - 1);
+                std::array::from_fn(|at| at == kind)
+            }
+        }
+    }
+
+    /// Returns a value of each possible kind.
+    fn samples(&self) -> Vec<Value> {
+        match self {
+            Possible::Only(value) => vec![value.clone()],
+            Possible::Kinds(kinds) => {
+                KINDS.into_iter().zip(kinds).filter(|it| *it.1).map(|it| it.0).collect()
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use crate::rules::Statement;
+    use crate::rules::tests::run;
+
+    fn futility(sql: &str, delays: bool) -> Option<String> {
+        Statement::parse(sql).unwrap().futility(sql, delays).map(|mistake| mistake.to_string())
+    }
+
+    #[test]
+    fn a_statement_without_rows_has_its_place_and_cause() {
+        for (sql, column, cause) in [
+            ("SELECT * FROM 'm' WHERE 1", 25, "WHERE is neither true nor false"),
+            ("SELECT * FROM 'm' WHERE topic", 25, "neither true nor false"),
+            ("SELECT * FROM 'm' WHERE bitand(payload.a, 4)", 25, "neither true nor false"),
+            ("SELECT * FROM 'm' WHERE null", 25, "never true"),
+            ("SELECT * FROM 'm' WHERE qos = 1 AND 'a' IN ('b')", 25, "never true"),
+            ("SELECT * FROM 'm' WHERE NOT (payload.a OR true)", 25, "never true"),
+            ("SELECT 2 AS n FROM 'm' WHERE n > 3", 30, "never true"),
+            ("SELECT * FROM 'm' WHERE qos > 1 / 0", 25, "always fails: division by zero"),
+            ("SELECT qos, now_timestamp('ms') FROM 'm'", 13, "field always fails: now_timestamp: argument 1"),
+            ("SELECT upper('a').* FROM 'm'", 8, "expected an object"),
+            ("FOREACH [] FROM 'm'", 9, "never an array"),
+            ("FOREACH payload.a INCASE item + 1 FROM 'm'", 26, "INCASE is neither"),
+            ("SELECT * FROM \"$bridges/mqtt:in\"", 15, "local topics of a [[bridge]]"),
+            ("SELECT * FROM '$delayed/#', '$bridges/#'", 15, "leave out $delayed/SECONDS/"),
+        ] {
+            let found = futility(sql, true).unwrap_or_default();
+            assert!(
+                found.starts_with(&format!("line 1, column {column} ")) && found.contains(cause),
+                "{sql}: {found}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_statement_that_may_give_a_row_passes() {
+        for sql in [
+            "SELECT * FROM 'm' WHERE true",
+            "SELECT * FROM 'm' WHERE payload.on OR 1",
+            "SELECT * FROM 'm' WHERE flags.retain AND random() < 0.1 AND now_timestamp() > 1800000000",
+            "SELECT * FROM '$events/client_connected' WHERE clean_start",
+            "SELECT payload.a / 0 AS null_if_missing, CASE WHEN qos = 2 THEN 1 / 0 END AS b FROM 'm'",
+            "FOREACH 1 / 0 AS unused, '[1]' FROM 'm'",
+            "SELECT * FROM '$bridges/#', 'm'",
+            "SELECT * FROM '$bridges/#', '$events/#'",
+            "SELECT * FROM '$SYS/#'",
+            "SELECT * FROM '$delayed/#'",
+        ] {
+            assert_eq!(futility(sql, false), None, "{sql}");
+        }
+    }
+
+    fn expression() -> impl Strategy<Value = String> {
+        let leaves =
+            &["true", "false", "(1 + null)", "0", "1", "'true'", "topic", "qos", "payload.a", "payload.b"];
+        let forms = &[
+            "(A and B)",
+            "(A or B)",
+            "(not A)",
+            "(A = B)",
+            "(A < B)",
+            "(A + B)",
+            "(A / B)",
+            "(A in (B, C))",
+            "[A, B]",
+            "(A is null)",
+            "coalesce(A, B)",
+            "bool(A)",
+            "int(A)",
+            "first(A)",
+            "case when A then B else C end",
+            "case A when B then C else true end",
+        ];
+        let leaf = prop::sample::select(&leaves[..]).prop_map(str::to_owned);
+        leaf.prop_recursive(3, 12, 3, move |inner| {
+            (prop::sample::select(&forms[..]), [inner.clone(), inner.clone(), inner])
+                .prop_map(|(form, [a, b, c])| form.replace('A', &a).replace('B', &b).replace('C', &c))
+        })
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(2000))]
+
+        #[test]
+        fn no_message_gives_a_row_of_a_futile_statement(expression in expression(), clause in 0..3usize) {
+            let sql = ["SELECT qos FROM 'm' WHERE ?", "SELECT ? AS a FROM 'm'", "FOREACH ? FROM 'm'"][clause];
+            let sql = sql.replace('?', &expression);
+            if futility(&sql, false).is_some() {
+                let values = ["true", "false", "null", "1", "[true]"];
+                for payload in values.iter().flat_map(|a| values.map(|b| format!("{{\"a\":{a},\"b\":{b}}}"))) {
+                    let rows = run(&sql, payload.as_bytes()).unwrap_or_default();
+                    prop_assert!(rows[0].is_null(), "{} with {}", sql, payload);
+                }
+            }
+        }
+    }
+}
