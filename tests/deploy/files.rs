@@ -128,7 +128,8 @@ fn settings_in_prose_exist() {
         for name in text.split('`').skip(1).step_by(2) {
             let looks_like_one =
                 ["drain_", "forget_", "join_", "trusted_"].iter().any(|it| name.starts_with(it));
-            assert!(!looks_like_one || is_setting(name), "{file}: {name}");
+            let is_function = name.contains('(');
+            assert!(!looks_like_one || is_function || is_setting(name), "{file}: {name}");
         }
     }
 }
