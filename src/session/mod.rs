@@ -251,6 +251,7 @@ impl Session {
     /// Acknowledges a publish that was routed. The acknowledgement is sent after `pending` confirmations, and after the
     /// acknowledgements of earlier publishes.
     pub fn acknowledge(&mut self, owed: Owed, pending: u32) -> Option<Slot> {
+        self.free_if_refused(owed);
         if pending == 0 && self.acks.is_empty() {
             self.send_owed(owed);
             return None;
@@ -261,9 +262,7 @@ impl Session {
     /// Like [`Session::acknowledge`], for a publish from an earlier connection. The acknowledgement is only sent if the
     /// client sends the publish again on the current one.
     pub fn acknowledge_former(&mut self, owed: Owed, pending: u32) -> Option<Slot> {
-        if owed.qos == QoS::ExactlyOnce && owed.reason.is_error() {
-            self.unreleased.remove(&owed.packet_id);
-        }
+        self.free_if_refused(owed);
         let asked_again_for = owed.qos == QoS::ExactlyOnce && pending > 0 && !owed.reason.is_error();
         asked_again_for.then(|| self.acks.allocate().push(owed, pending, false))
     }
@@ -522,15 +521,17 @@ impl Session {
         std::mem::take(&mut self.sent)
     }
 
+    /// Frees the identifier of a refused message [MQTT-4.3.3-9]. That must not wait for the PUBREC: if the connection
+    /// ends before it, the repeated message would count as received.
+    fn free_if_refused(&mut self, owed: Owed) {
+        if owed.qos == QoS::ExactlyOnce && owed.reason.is_error() {
+            self.unreleased.remove(&owed.packet_id);
+        }
+    }
+
     fn send_owed(&mut self, owed: Owed) {
         match owed.qos {
-            QoS::ExactlyOnce => {
-                if owed.reason.is_error() {
-                    // The identifier of a refused message is free again [MQTT-4.3.3-9].
-                    self.unreleased.remove(&owed.packet_id);
-                }
-                self.send_pubrec(owed.packet_id, owed.reason);
-            }
+            QoS::ExactlyOnce => self.send_pubrec(owed.packet_id, owed.reason),
             _ => {
                 self.sent.puback += u32::from(self.answer(Packet::PubAck, owed.packet_id, owed.reason));
             }

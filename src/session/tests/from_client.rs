@@ -88,6 +88,20 @@ fn a_refused_qos_2_publish_ends_with_its_pubrec() {
 }
 
 #[test]
+fn a_refused_qos_2_publish_is_new_if_its_pubrec_was_never_sent() {
+    run("
+        * connect
+        > PUBLISH 6 q1 pending=1
+        > PUBLISH 7 q2 refused
+        * lost
+        * confirm 6
+        * connect
+        > PUBLISH 7 q2 dup refused
+        < PUBREC 7 0x97
+    ");
+}
+
+#[test]
 fn the_old_protocol_has_no_reason_codes() {
     run("
         * connect v3.1.1
