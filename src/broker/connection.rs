@@ -432,11 +432,11 @@ impl ClientConnection {
         batch: &mut Batch,
     ) -> Result<(), End> {
         let (reason, disconnects) = match rejection {
-            Rejection::Refused(reason) => {
+            Rejection::Refused(reason) if !rejection.is_for_now() => {
                 (reason, reason == ReasonCode::PayloadFormatInvalid && publisher.is_none())
             }
             Rejection::Forbidden => (ReasonCode::NotAuthorized, true),
-            Rejection::DiskFull | Rejection::ForwardFull => {
+            Rejection::Refused(_) | Rejection::DiskFull | Rejection::ForwardFull => {
                 let reason = ReasonCode::QuotaExceeded;
                 // A client of 3.1.1 is disconnected: the only answer to its publish is an acknowledgement, which would
                 // promise delivery [MQTT-3.3.5-2 of 3.1.1]. It may send the publish again with the same identifier.

@@ -72,6 +72,16 @@ pub(crate) enum Rejection {
     ForwardFull,
 }
 
+impl Rejection {
+    /// Returns whether the node only lacks room, so that it may accept the message later.
+    pub(crate) fn is_for_now(self) -> bool {
+        matches!(
+            self,
+            Rejection::Refused(ReasonCode::QuotaExceeded) | Rejection::DiskFull | Rejection::ForwardFull
+        )
+    }
+}
+
 impl Broker {
     /// Renames, authorizes, delays, retains and distributes a message, and runs its rules. Returns whether it has a subscriber now. The
     /// source's publisher gets its acknowledgement as soon as the message is safe. After an error, the caller answers.
