@@ -15,7 +15,7 @@ use super::subscribe::LongRequest;
 use super::{Broker, Limits};
 use crate::access::ListenerScope;
 use crate::access::callout::actions::Action;
-use crate::codec::packet::{Disconnect, Packet, Properties, Publish, QoS, ReasonCode, Subscribe};
+use crate::codec::packet::{Disconnect, Packet, PacketId, Properties, Publish, QoS, ReasonCode, Subscribe};
 use crate::codec::{AckKind, PlainAck};
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening, TraceEvent};
@@ -44,6 +44,9 @@ pub struct ClientConnection {
     mounted: Option<Arc<ListenerScope>>,
     /// Whether the client is a bridge of 3.1 or 3.1.1. Its subscriptions get the options that bridges of 5.0 request.
     is_bridge: bool,
+    /// Whether the client has sent [`KEEP_ORDER`](super::KEEP_ORDER), and the refused publish that it has to repeat.
+    keeps_order: bool,
+    first_refused: Option<PacketId>,
 }
 
 /// The reason why a connection ends after a packet.
@@ -80,18 +83,21 @@ impl ClientConnection {
             long_request: None,
             mounted,
             is_bridge: false,
+            keeps_order: false,
+            first_refused: None,
         }
     }
 
     /// Creates the state of a connection that was just accepted, with the rules for its client.
     pub fn of(broker: &Broker, connected: Connected) -> ClientConnection {
         let reauthentication = connected.method.map(|method| Box::new(ReAuthentication::new(method)));
-        let Connected { client, epoch, limits, is_bridge, .. } = connected;
+        let Connected { client, epoch, limits, is_bridge, keeps_order, .. } = connected;
         let authorizer = Authorizer::new(&broker.permissions, &client);
         ClientConnection {
             authorizer,
             reauthentication,
             is_bridge,
+            keeps_order,
             ..ClientConnection::new(client, epoch, limits)
         }
     }
@@ -403,6 +409,16 @@ impl ClientConnection {
         {
             return Ok(());
         }
+        if let Some(first) = self.first_refused
+            && let Some(packet_id) = publish.packet_id
+        {
+            std::hint::cold_path();
+            if packet_id != first {
+                acknowledge(publisher, publish.qos, ReasonCode::QuotaExceeded, batch);
+                return Ok(());
+            }
+            self.first_refused = None;
+        }
         let properties = &*publish.properties;
         let expiry = properties.message_expiry_interval_secs.map(|secs| Duration::from_secs(secs.into()));
         let Publish { payload, qos, retain, .. } = *publish;
@@ -418,7 +434,12 @@ impl ClientConnection {
         };
         match broker.submit(source, message, batch) {
             Ok(_) => Ok(()),
-            Err(rejection) => self.reject(rejection, publisher, qos, batch),
+            Err(rejection) => {
+                self.first_refused = self
+                    .first_refused
+                    .or(publish.packet_id.filter(|_| self.keeps_order && rejection.is_for_now()));
+                self.reject(rejection, publisher, qos, batch)
+            }
         }
     }
 

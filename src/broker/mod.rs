@@ -50,7 +50,7 @@ pub use auth::{AccessNotRestored, BansFull, Permissions, Revision, UserRefused};
 use batch::Batch;
 pub use client::DurabilityGate;
 pub use connect::{
-    BRIDGE_CLIENTS, BRIDGE_MARK, Capabilities, ConnectProgress, Connected, Ending, Intake, Load,
+    BRIDGE_CLIENTS, BRIDGE_MARK, Capabilities, ConnectProgress, Connected, Ending, Intake, KEEP_ORDER, Load,
     PendingConnect, Refused, Request, ResponseTopic, ServerReference, Whereabouts,
 };
 pub use context::BrokerContext;

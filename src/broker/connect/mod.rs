@@ -23,7 +23,7 @@ pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
 use contested_ids::ContestedIds;
 use drain::DrainTargets;
 pub use drain::Whereabouts;
-pub use open::{BRIDGE_CLIENTS, BRIDGE_MARK, Connected, Ending};
+pub use open::{BRIDGE_CLIENTS, BRIDGE_MARK, Connected, Ending, KEEP_ORDER};
 pub use overload::Load;
 use overload::Overload;
 pub use pending_connect::PendingConnect;

@@ -41,6 +41,8 @@ pub struct Connected {
     pub limits: Arc<Limits>,
     /// Whether the client is a bridge of 3.1 or 3.1.1, according to the bridge bit or its will.
     pub is_bridge: bool,
+    /// Whether the client has sent [`KEEP_ORDER`].
+    pub keeps_order: bool,
 }
 
 impl Connected {
@@ -219,7 +221,8 @@ impl Broker {
                 let is_bridge =
                     will.is_some_and(|will| observe::is_own_bridge_state(will.topic.as_str(), id));
                 let limits = limits.clone();
-                return Ok(Connected { client, epoch, silence_max, method, limits, is_bridge });
+                let keeps_order = connect.properties.user_properties.contains(&KEEP_ORDER);
+                return Ok(Connected { client, epoch, silence_max, method, limits, is_bridge, keeps_order });
             }
         }
     }
@@ -490,6 +493,10 @@ pub const BRIDGE_CLIENTS: &str = "$bridge/";
 /// The user property with which bridges name clusters: in CONNECT their own, in CONNACK the one that they have reached,
 /// and in messages those that the message has passed.
 pub const BRIDGE_MARK: &str = "rumormq-bridge";
+
+/// The user property of CONNECT with which a bridge promises to repeat a publish that is refused with 0x97. Until it
+/// does, the node refuses its later QoS 1 and 2 publishes as well, so that none of them overtakes.
+pub const KEEP_ORDER: (&str, &str) = ("rumormq-keep-order", "1");
 
 /// The way in which a connection ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
