@@ -21,6 +21,8 @@ pub enum LossReason {
     Abandoned,
     /// Their block is damaged or gone, on all nodes.
     Damage,
+    /// A bridge could not pass them on.
+    Bridge,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -56,8 +58,13 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 4] =
-        [LossReason::Budget, LossReason::Limit, LossReason::Abandoned, LossReason::Damage];
+    pub const ALL: [LossReason; 5] = [
+        LossReason::Budget,
+        LossReason::Limit,
+        LossReason::Abandoned,
+        LossReason::Damage,
+        LossReason::Bridge,
+    ];
 
     /// Returns the value of the `reason` label in metrics.
     pub fn label(self) -> &'static str {
@@ -66,6 +73,7 @@ impl LossReason {
             LossReason::Limit => "limit",
             LossReason::Abandoned => "abandoned",
             LossReason::Damage => "damage",
+            LossReason::Bridge => "bridge",
         }
     }
 
@@ -76,6 +84,7 @@ impl LossReason {
             LossReason::Limit => "raise or remove the limits max_queued_*, forward_* and shared_buffer_bytes",
             LossReason::Abandoned => "bring nodes back sooner, or raise forward_buffer_age",
             LossReason::Damage => "check the disk, and the data directory with `rumormq check --data-dir`",
+            LossReason::Bridge => "check [[bridge]], and the limits and permissions of both brokers",
         }
     }
 }

@@ -1,9 +1,11 @@
 //! Joins the pure parts of a bridge for one pair of connections.
 //!
 //! ```text
-//! this node -> relay -> gate -> the other broker        `subscriptions` adds requests before the gate
-//! this node <- relay <--------- the other broker        `retained` watches both ways, and adds what an outage has lost
+//! this node ----------> relay -> window -> gate -> the other broker
+//! this node <- window <- relay <------------------- the other broker
 //! ```
+//!
+//! `subscriptions` adds requests before the gate. `retained` watches both ways, and adds what an outage has lost.
 //!
 //! `handle_*` takes input, and `poll` gives output.
 
@@ -12,7 +14,8 @@ use std::time::{Duration, Instant};
 
 use super::gate::{Gate, GateOutcome, GateSubject};
 use super::relay::{BridgeRelay, RelayError};
-use super::retained::{CatchUp, Fate, IncomingRetained, Ledger, Near, RetainedOrigin, digest};
+use super::retained::{CatchUp, Fate, IncomingRetained, Ledger, Lull, Near, RetainedOrigin, digest};
+use super::send_window::{AckVerdict, SendWindow};
 use super::subscriptions::{RequestPurpose, Subscriptions};
 use super::suspects::{Cause, Suspects};
 use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
@@ -33,8 +36,12 @@ pub struct Lasting {
 
 /// The traffic of one pair of connections.
 pub struct BridgeExchange {
-    /// Has the bytes for this node, and the counters.
+    /// Has the counters.
     pub relay: BridgeRelay,
+    /// Has the unfinished messages for the other broker.
+    pub outward: SendWindow,
+    /// Has the unfinished messages for this node.
+    pub inward: SendWindow,
     /// Has the bytes for the other broker.
     pub gate: Gate,
     catch_up: CatchUp,
@@ -45,18 +52,35 @@ pub struct BridgeExchange {
     backlog: usize,
     /// Whether a PINGREQ was sent since the other broker has been quiet.
     has_asked: bool,
+    /// Whether the other broker was free to send a message since that PINGREQ, and has not.
+    is_drained: bool,
+    /// The number of the other broker's PUBRELs that this node has not answered.
+    releasing: usize,
 }
 
 impl BridgeExchange {
     /// Creates the exchange of new connections. `backlog` is the number of messages in the bridge's session.
     pub fn new(
         relay: BridgeRelay,
+        (outward, inward): (SendWindow, SendWindow),
         gate: Gate,
         catch_up: CatchUp,
         identifier: Option<NonZeroU32>,
         backlog: usize,
     ) -> BridgeExchange {
-        BridgeExchange { relay, gate, catch_up, identifier, has_suback: false, backlog, has_asked: false }
+        BridgeExchange {
+            relay,
+            outward,
+            inward,
+            gate,
+            catch_up,
+            identifier,
+            has_suback: false,
+            backlog,
+            has_asked: false,
+            is_drained: false,
+            releasing: 0,
+        }
     }
 
     /// Handles a whole packet from this node.
@@ -68,11 +92,20 @@ impl BridgeExchange {
         now: Instant,
     ) -> Result<(), RelayError> {
         let packet = self.relay.decode_local(frame)?;
-        if matches!(packet, Packet::PingResp) {
-            self.catch_up.handle_stored(&mut lasting.ledger, near);
-        }
-        if matches!(packet, Packet::Publish(Publish { packet_id: Some(_), .. }) | Packet::PubRel(_)) {
-            self.backlog = self.backlog.saturating_sub(1);
+        match &packet {
+            Packet::PingResp => self.catch_up.handle_stored(&mut lasting.ledger, near),
+            Packet::Publish(Publish { packet_id: Some(_), .. }) | Packet::PubRel(_) => {
+                self.backlog = self.backlog.saturating_sub(1);
+            }
+            Packet::PubComp(_) => self.releasing = self.releasing.saturating_sub(1),
+            Packet::PubAck(ack) | Packet::PubRec(ack) => {
+                let verdict = self.inward.handle_answer(ack, now);
+                report(&verdict, "this node", ack.reason);
+                if let AckVerdict::Kept { .. } = verdict {
+                    return Ok(());
+                }
+            }
+            _ => {}
         }
         self.relay.handle_local(&packet, now)
     }
@@ -85,11 +118,27 @@ impl BridgeExchange {
         near: &impl Near,
         now: Instant,
     ) -> Result<(), RelayError> {
-        let packet = self.relay.decode_remote(frame)?;
-        if let Packet::Publish(publish) = &packet {
-            return self.handle_publish(publish, lasting, near, now);
+        let mut packet = self.relay.decode_remote(frame)?;
+        match &mut packet {
+            Packet::Publish(publish) => return self.handle_publish(publish, lasting, near, now),
+            Packet::SubAck(_) => self.has_suback = true,
+            Packet::PubRel(_) => (self.releasing, self.is_drained) = (self.releasing + 1, false),
+            Packet::PubAck(ack) | Packet::PubRec(ack) => {
+                let verdict = self.outward.handle_answer(ack, now);
+                report(&verdict, "the other broker", ack.reason);
+                match verdict {
+                    AckVerdict::Accepted if ack.reason.is_error() => ack.reason = ReasonCode::Success,
+                    AckVerdict::Accepted | AckVerdict::Lost { .. } => {}
+                    AckVerdict::Kept { .. } => {
+                        // For the gate the message has ended, but its outcome is still open.
+                        self.gate.handle_remote(&packet, &mut lasting.suspects, now);
+                        self.gate.events.clear();
+                        return Ok(());
+                    }
+                }
+            }
+            _ => {}
         }
-        self.has_suback |= matches!(packet, Packet::SubAck(_));
         self.gate.handle_remote(&packet, &mut lasting.suspects, now);
         self.handle_events(lasting, now);
         self.relay.handle_remote(&packet, now)
@@ -114,22 +163,41 @@ impl BridgeExchange {
 
     /// Does the work that is due. Returns when to call it again if no input comes.
     pub fn poll(&mut self, lasting: &mut Lasting, near: &impl Near, now: Instant) -> Option<Instant> {
+        // The catch-up's PINGREQ has to follow the acknowledgements.
+        self.forward(&mut lasting.ledger, now);
         let has_more = self.catch_up.is_busy() && self.poll_catch_up(lasting, near, now);
         let held_until = self.relay.poll_held(now);
-        if held_until.is_none() && self.catch_up.poll_ping() {
+        if held_until.is_none() && !self.inward.is_behind() && self.catch_up.poll_ping() {
             self.relay.ping_local();
         }
         lasting.subscriptions.poll(now);
         self.gate.handle_output(&std::mem::take(&mut lasting.subscriptions.to_remote), |_| ());
-        self.gate.handle_output(&std::mem::take(&mut self.relay.to_remote), |subject| {
-            if let Some(value) = subject.retained {
-                self.catch_up.handle_sending(&mut lasting.ledger, &subject.name, value);
-            }
-        });
+        let paused_until = self.forward(&mut lasting.ledger, now);
         self.gate.poll(&mut lasting.suspects, now);
+        // A message that is held back or set aside makes room in the window.
+        let has_more = has_more || !self.gate.events.is_empty();
         self.handle_events(lasting, now);
         let tick = (self.gate.is_busy() || self.catch_up.is_busy()).then_some(now + TICK);
-        [has_more.then_some(now), held_until, tick].into_iter().flatten().min()
+        [has_more.then_some(now), held_until, paused_until, tick].into_iter().flatten().min()
+    }
+
+    /// Takes the bytes for this node.
+    pub fn take_for_local(&mut self, now: Instant) -> Vec<u8> {
+        self.inward.handle_output(&std::mem::take(&mut self.relay.to_local), now);
+        std::mem::take(&mut self.inward.output)
+    }
+
+    /// Moves the relay's packets through the windows. Returns when the next pause ends.
+    fn forward(&mut self, ledger: &mut Ledger, now: Instant) -> Option<Instant> {
+        self.inward.handle_output(&std::mem::take(&mut self.relay.to_local), now);
+        self.outward.handle_output(&std::mem::take(&mut self.relay.to_remote), now);
+        let paused_until = self.inward.poll(now).into_iter().chain(self.outward.poll(now)).min();
+        self.gate.handle_output(&std::mem::take(&mut self.outward.output), |subject| {
+            if let Some(value) = subject.retained {
+                self.catch_up.handle_sending(ledger, &subject.name, value);
+            }
+        });
+        paused_until
     }
 
     fn poll_catch_up(&mut self, lasting: &mut Lasting, near: &impl Near, now: Instant) -> bool {
@@ -137,10 +205,12 @@ impl BridgeExchange {
         let is_quiet = subscriptions.is_answered() && self.catch_up.is_quiet(now);
         if is_quiet && !self.has_asked {
             self.gate.ping();
+            self.is_drained = self.inward.bytes() == 0 && self.releasing == 0 && !self.relay.holds_inward();
         }
         let has_ended = is_quiet && self.gate.is_ping_answered();
         self.has_asked = is_quiet && !has_ended;
-        self.catch_up.poll_inward(ledger, subscriptions, near, has_ended, now);
+        let lull = has_ended.then_some(if self.is_drained { Lull::Drained } else { Lull::Busy });
+        self.catch_up.poll_inward(ledger, subscriptions, near, lull, now);
         for name in std::mem::take(&mut self.catch_up.cleared) {
             let clear = Publish {
                 dup: false,
@@ -154,7 +224,7 @@ impl BridgeExchange {
             // Only a DISCONNECT is an error.
             let _ = self.relay.handle_remote(&Packet::Publish(clear), now);
         }
-        if self.backlog > 0 && near.backlog() > 0 {
+        if self.backlog > 0 && near.backlog() > 0 || self.outward.is_behind() {
             return false;
         }
         self.backlog = 0;
@@ -176,7 +246,8 @@ impl BridgeExchange {
             None if self.has_suback => RetainedOrigin::Either,
             _ => RetainedOrigin::Earlier,
         };
-        self.catch_up.handle_traffic(now);
+        self.is_drained &= publish.qos == QoS::AtMostOnce;
+        self.catch_up.handle_traffic(source, now);
         let retained = publish.topic.filter(|_| publish.retain);
         let message = retained.map(|topic| IncomingRetained {
             topic,
@@ -222,13 +293,9 @@ impl BridgeExchange {
     ) {
         let GateSubject { name: topic, bytes, .. } = subject;
         match outcome {
-            GateOutcome::Answered(reason) if reason.is_error() => tracing::warn!(
-                topic,
-                ?reason,
-                "the other broker refuses a message of the bridge: allow it there, or remove the topic from [[bridge]]"
-            ),
             GateOutcome::Answered(_) => {}
             GateOutcome::Held => {
+                subject.packet_id.into_iter().for_each(|id| self.outward.handle_held(id));
                 return tracing::warn!(
                     topic,
                     bytes,
@@ -243,6 +310,7 @@ impl BridgeExchange {
                     "the other broker hangs up on a message, so the bridge sets it aside, and it will not arrive: check \
                      the limits and permissions there"
                 );
+                subject.packet_id.into_iter().for_each(|id| self.outward.handle_set_aside(id));
                 self.relay.set_aside(qos, subject.packet_id);
             }
         }
@@ -278,5 +346,21 @@ impl BridgeExchange {
             Some(RequestPurpose::Probe) => self.catch_up.handle_refused(Some(filter)),
             Some(RequestPurpose::Removal) | None => {}
         }
+    }
+}
+
+/// Logs a refusal by this side.
+fn report(verdict: &AckVerdict, side: &str, reason: ReasonCode) {
+    match verdict {
+        AckVerdict::Kept { is_news: true } => tracing::warn!(
+            ?reason,
+            "{side} refuses messages of the bridge for now, so they wait: check its backlogs, disk and quotas"
+        ),
+        AckVerdict::Lost { topic } => tracing::warn!(
+            topic,
+            ?reason,
+            "{side} refuses a message of the bridge: allow it there, or remove the topic from [[bridge]]"
+        ),
+        AckVerdict::Kept { is_news: false } | AckVerdict::Accepted => {}
     }
 }

@@ -11,7 +11,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
 use super::retained::{Digest, digest};
-use super::suspects::{Break, RetryPlan, Suspects};
+use super::suspects::{Break, FAILING_ALIKE_MAX, RetryPlan, Suspects};
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
 
@@ -20,7 +20,7 @@ const PINGREQ: [u8; 2] = [0xC0, 0];
 const RETAIN: u8 = 1;
 /// Most PINGREQs of a line test that are not answered yet.
 const PINGS_MAX: u64 = 16 << 10;
-/// Most messages that are held back.
+/// Most messages with QoS 0 that are held back. The window limits the others.
 const HELD_MAX: usize = 8;
 /// How long a suspect, and the packets behind it, wait for a broker that answers PINGREQ but not an earlier packet.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
@@ -281,11 +281,17 @@ impl Gate {
         item.subject.was_held = true;
         self.events.push((item.subject.clone(), GateOutcome::Held));
         self.held.push(item);
-        let messages = || self.held.iter().filter(|item| item.subject.qos.is_some());
-        let bytes: usize = messages().map(|item| item.frame.len()).sum();
-        let is_full =
-            messages().count() >= self.window.messages.min(HELD_MAX + 1) || bytes >= self.window.bytes / 2;
-        if is_full && let Some(oldest) = self.held.iter().position(|item| item.subject.qos.is_some()) {
+        let is_qos_0 = |item: &Item| item.subject.qos == Some(QoS::AtMostOnce);
+        let is_in_window = |item: &Item| item.subject.qos > Some(QoS::AtMostOnce);
+        let in_window = || self.held.iter().filter(|item| is_in_window(item));
+        let (count, bytes) = (in_window().count(), in_window().map(|item| item.frame.len()).sum::<usize>());
+        let is_full = count >= self.window.messages || bytes >= self.window.bytes / 2;
+        let oldest = if self.held.iter().filter(|item| is_qos_0(item)).count() > HELD_MAX {
+            self.held.iter().position(is_qos_0)
+        } else {
+            self.held.iter().position(is_in_window).filter(|_| is_full && count <= FAILING_ALIKE_MAX)
+        };
+        if let Some(oldest) = oldest {
             let oldest = self.held.remove(oldest);
             self.set_aside(oldest, suspects);
         }

@@ -29,21 +29,28 @@ pub struct Accepted {
 }
 
 impl Accepted {
-    /// Reads the limits from a CONNACK.
-    pub fn of(connack: &ConnAck<'_>, version: ProtocolVersion, keep_alive: Duration) -> Accepted {
+    /// Reads the limits from a CONNACK. `max_inflight` is the limit of this node.
+    pub fn of(
+        connack: &ConnAck<'_>,
+        version: ProtocolVersion,
+        keep_alive: Duration,
+        max_inflight: NonZeroU16,
+    ) -> Accepted {
         let said = &connack.properties;
         let cluster = mark(connack).filter(|name| !name.is_empty());
         let server_keep_alive = said.server_keep_alive_secs.map(|secs| Duration::from_secs(secs.into()));
+        let receive_maximum = said.receive_maximum.unwrap_or(RECEIVE_MAXIMUM);
         Accepted {
             peer: RemoteBroker {
                 version,
                 max_packet_size: said.maximum_packet_size.map_or(u32::MAX, |size| size.get()),
                 maximum_qos: said.maximum_qos.unwrap_or(QoS::ExactlyOnce),
+                window: receive_maximum.min(max_inflight).get().into(),
                 retain: said.retain_available != Some(false),
                 is_rumormq: mark(connack).is_some(),
                 cluster: cluster.map(str::to_owned),
             },
-            receive_maximum: said.receive_maximum.unwrap_or(RECEIVE_MAXIMUM),
+            receive_maximum,
             session_present: connack.session_present,
             has_identifiers: version == ProtocolVersion::V500
                 && said.subscription_identifiers_available != Some(false),
@@ -84,7 +91,7 @@ mod tests {
             reason: crate::codec::packet::ReasonCode::Success,
             properties: PropertySet::EMPTY.into(),
         };
-        let accepted = Accepted::of(&connack, ProtocolVersion::V311, Duration::from_secs(9));
+        let accepted = Accepted::of(&connack, ProtocolVersion::V311, Duration::from_secs(9), NonZeroU16::MAX);
         assert_eq!(
             (accepted.receive_maximum, accepted.peer.maximum_qos),
             (RECEIVE_MAXIMUM, QoS::ExactlyOnce)

@@ -10,7 +10,7 @@ use super::greeting::subscribe;
 use super::relay::LOCAL_VERSION;
 use super::retained::{Digest, NONE, Near, digest};
 use super::subscriptions::Options;
-use crate::broker::{BRIDGE_CLIENTS, Broker, Kick};
+use crate::broker::{BRIDGE_CLIENTS, Broker, KEEP_ORDER, Kick};
 use crate::codec;
 use crate::codec::encoded;
 use crate::codec::packet::{
@@ -92,6 +92,7 @@ impl LocalSession {
             properties: PropertySet {
                 session_expiry_interval_secs: Some(u32::MAX),
                 receive_maximum: Some(receive_maximum),
+                user_properties: vec![KEEP_ORDER],
                 ..PropertySet::EMPTY
             }
             .into(),

@@ -2,15 +2,17 @@
 //!
 //! A bridge is a client of this node, through a pipe instead of a socket, and also a client of the other broker.
 //! `relay` passes each packet from one side to the other. It renames the topic and keeps the *packet identifier*, so an
-//! acknowledgement from one side is the acknowledgement for the other. So the bridge stores no messages itself.
-//! Messages for the other broker wait in the bridge's own session on this node, with the usual limits of a session,
-//! until the other broker has acknowledged them. In the other direction they wait there. If either connection breaks,
-//! both are opened again, and both sides send their unacknowledged messages again.
+//! acknowledgement from one side is the acknowledgement for the other. Messages for the other broker
+//! wait in the bridge's own session on this node, with the usual limits of a session, until the other broker has
+//! acknowledged them. In the other direction they wait there. The bridge itself has only copies of those in flight, for
+//! a target that refuses them for now. If either connection breaks, both are opened again, and both sides send their
+//! unacknowledged messages again.
 //!
 //! `run` is the task of a bridge. `exchange` joins the pure parts that it feeds, and has their picture.
 //!
 //! Each node that has a bridge in its own configuration runs it. `common` runs those of the cluster that it is given. This module knows no routing and no cluster.
 
+mod backoff;
 mod common;
 mod config;
 mod exchange;
@@ -23,6 +25,7 @@ mod relay;
 mod remote;
 mod retained;
 mod run;
+mod send_window;
 mod subscriptions;
 mod suspects;
 mod topics;
@@ -40,6 +43,7 @@ pub use common::CommonBridges;
 pub use config::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use remote::RemoteError;
 
+use crate::backlog::LossReason;
 use crate::broker::{BRIDGE_CLIENTS, Broker};
 use crate::machine::{clock, spawn_blocking};
 use crate::store::DataDir;
@@ -190,6 +194,20 @@ impl BridgeStates {
             Some((bridge.to_owned(), gauge.get_gauge().get_value() > 0.0 && !is_behind))
         };
         self.0.metrics.up.collect().iter().flat_map(|family| family.get_metric()).filter_map(state).collect()
+    }
+}
+
+impl Node {
+    /// Counts the messages of a bridge, and announces those that are lost.
+    fn count(&self, bridge: &str, counts: relay::RelayCounts) {
+        self.metrics.count(bridge, counts);
+        if counts.lost > 0 {
+            self.broker.context.blocks.losses.note(
+                LossReason::Bridge,
+                &format!("bridge {bridge}"),
+                counts.lost,
+            );
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::time::Instant;
 
 use super::loop_detector::LoopDetector;
+use super::send_window::publish_head;
 use super::topics::BridgedTopics;
 use crate::broker::BRIDGE_MARK;
 use crate::codec::packet::{
@@ -26,6 +27,8 @@ pub struct RemoteBroker {
     pub max_packet_size: u32,
     /// Highest QoS that it accepts.
     pub maximum_qos: QoS,
+    /// Most unacknowledged messages that it is sent.
+    pub window: usize,
     /// Whether it accepts retained messages.
     pub retain: bool,
     /// Whether it is a RumorMQ. These keep the marks in messages.
@@ -60,6 +63,10 @@ struct Way {
     hasher: RandomState,
     /// Publishes that the loop detector holds back, encoded.
     held: Vec<u8>,
+    /// The number of those that have QoS 1 or 2.
+    held_unacknowledged: usize,
+    /// The number of unacknowledged messages at which the source may send no more.
+    window: usize,
     /// Whether the operator was told of a message that looped.
     has_told: bool,
     /// Messages with QoS 2 that were passed on with QoS 1, and are not acknowledged yet.
@@ -68,6 +75,8 @@ struct Way {
 
 /// Most bytes that are held back.
 const HELD_MAX: usize = 256 << 10;
+/// A broker does not say how many unacknowledged messages it sends. The usual ones send at least this many.
+const REMOTE_WINDOW_MIN: usize = 10;
 
 /// The limits of this node.
 #[derive(Clone, Copy, Debug)]
@@ -101,6 +110,8 @@ pub struct RelayCounts {
     pub set_aside: u64,
     /// Retained messages that this side has had before.
     pub unchanged: u64,
+    /// Those of the dropped messages that had QoS 1 or 2 and were meant to arrive.
+    pub lost: u64,
 }
 
 /// The reason why a relay ends.
@@ -160,7 +171,8 @@ impl BridgeRelay {
         let (to_remote, to_local, counts) = (Vec::new(), Vec::new(), RelayCounts::default());
         let arrival = arrival(&cluster);
         // Any other broker may pass messages on in 3.1.1, which cannot carry marks.
-        let (outward, inward) = (Way::new(outward, peer.is_rumormq), Way::new(inward, peer.is_rumormq));
+        let outward = Way::new(outward, peer.is_rumormq, peer.window);
+        let inward = Way::new(inward, peer.is_rumormq, REMOTE_WINDOW_MIN);
         BridgeRelay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
     }
 
@@ -215,7 +227,7 @@ impl BridgeRelay {
                 );
             }
         }
-        self.end_delivery(Side::Remote, qos, packet_id);
+        self.lose(Side::Remote, qos, packet_id);
         true
     }
 
@@ -223,7 +235,7 @@ impl BridgeRelay {
     pub fn set_aside(&mut self, qos: QoS, packet_id: Option<PacketId>) {
         self.counts.set_aside += 1;
         let was_lowered = packet_id.is_some_and(|id| self.outward.lowered.remove(&id));
-        self.end_delivery(Side::Local, if was_lowered { QoS::ExactlyOnce } else { qos }, packet_id);
+        self.lose(Side::Local, if was_lowered { QoS::ExactlyOnce } else { qos }, packet_id);
     }
 
     /// Passes on messages that were held back for long enough. Returns when to call it again, if there are more.
@@ -231,6 +243,11 @@ impl BridgeRelay {
         let outward = self.outward.poll_held(&mut self.to_remote, now);
         let inward = self.inward.poll_held(&mut self.to_local, now);
         outward.into_iter().chain(inward).min()
+    }
+
+    /// Returns whether messages of the other broker are held back.
+    pub fn holds_inward(&self) -> bool {
+        !self.inward.held.is_empty()
     }
 
     fn handle(&mut self, from: Side, packet: &Packet<'_>, now: Instant) -> Result<(), RelayError> {
@@ -291,11 +308,16 @@ impl BridgeRelay {
                 true => self.counts.loops += 1,
                 false => self.counts.unmatched += 1,
             }
+            // The other broker sends such topics only for a subscription that is no longer wanted.
+            if !seen && from == Side::Local {
+                return self.lose(from, publish.qos, publish.packet_id);
+            }
             return self.end_delivery(from, publish.qos, publish.packet_id);
         };
         if way.is_loop(topic, publish.payload, now) {
             self.counts.loops += 1;
-            return self.end_delivery(from, publish.qos, publish.packet_id);
+            // Unlike a mark, the timing does not prove that the message has arrived before.
+            return self.lose(from, publish.qos, publish.packet_id);
         }
         let mut set = PropertySet::clone(&publish.properties);
         set.subscription_identifiers = Vec::new();
@@ -317,13 +339,15 @@ impl BridgeRelay {
             Side::Remote => (&mut self.to_remote, self.peer.version, self.peer.max_packet_size),
         };
         let way = if to == Side::Remote { &mut self.outward } else { &mut self.inward };
-        let out = if way.poll_held(out, now).is_some() { &mut way.held } else { out };
+        let is_held = way.poll_held(out, now).is_some();
+        way.held_unacknowledged += usize::from(is_held && packet_id.is_some());
+        let out = if is_held { &mut way.held } else { out };
         match (codec::encode(&Packet::Publish(passed_on), version, limit, out), to) {
             (Ok(()), Side::Remote) => self.counts.outward += 1,
             (Ok(()), Side::Local) => self.counts.inward += 1,
             (Err(_), _) => {
                 self.count_too_large(to, topic.as_str(), publish.payload.len());
-                return self.end_delivery(from, publish.qos, publish.packet_id);
+                return self.lose(from, publish.qos, publish.packet_id);
             }
         }
         match packet_id {
@@ -341,6 +365,12 @@ impl BridgeRelay {
             bytes,
             "the bridge drops a message that is too large for {side}: raise its max_packet_size"
         );
+    }
+
+    /// Ends the delivery of a message that was meant to arrive, and will not.
+    fn lose(&mut self, from: Side, qos: QoS, packet_id: Option<PacketId>) {
+        self.counts.lost += u64::from(packet_id.is_some());
+        self.end_delivery(from, qos, packet_id);
     }
 
     /// Ends the delivery of a message whose acknowledgement does not come from the target side.
@@ -362,6 +392,7 @@ impl BridgeRelay {
     }
 
     fn count_refused(&mut self, by: Side, reason: ReasonCode) {
+        self.counts.lost += u64::from(reason.is_error());
         match by {
             _ if !reason.is_error() => {}
             Side::Local => self.counts.refused_here += 1,
@@ -379,13 +410,15 @@ impl BridgeRelay {
 }
 
 impl Way {
-    fn new(topics: BridgedTopics, marks_stay: bool) -> Way {
+    fn new(topics: BridgedTopics, marks_stay: bool, window: usize) -> Way {
         let loop_detector = (!marks_stay).then(LoopDetector::default);
         Way {
             topics,
             loop_detector,
             hasher: RandomState::new(),
             held: Vec::new(),
+            held_unacknowledged: 0,
+            window,
             has_told: false,
             lowered: HashSet::new(),
         }
@@ -409,12 +442,14 @@ impl Way {
     /// Appends messages that were held back for long enough to `out`. Returns the time until which the rest is held.
     fn poll_held(&mut self, out: &mut Vec<u8>, now: Instant) -> Option<Instant> {
         let loop_detector = self.loop_detector.as_mut()?;
-        if self.held.len() > HELD_MAX {
+        // The copies of a source that waits for acknowledgements also come only after the others were passed on.
+        if self.held.len() > HELD_MAX || self.held_unacknowledged >= self.window {
             loop_detector.release(now);
         }
         let until = loop_detector.held_until(now);
         if until.is_none() {
             out.append(&mut self.held);
+            self.held_unacknowledged = 0;
         }
         until
     }
@@ -422,19 +457,6 @@ impl Way {
 
 fn decode(from: Side, frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, RelayError> {
     codec::decode(frame, version).map_err(|error| RelayError::Undecodable { side: from.name(), error })
-}
-
-/// Returns the QoS, the topic and the packet identifier from the beginning of a PUBLISH, which need not be valid.
-fn publish_head(bytes: &[u8]) -> Option<(QoS, &[u8], Option<PacketId>)> {
-    let (first, rest) = bytes.split_first()?;
-    let qos = QoS::from_bits(first >> 1 & 0b11)?;
-    let length_width = rest.iter().position(|byte| byte & 0x80 == 0)? + 1;
-    let (topic_len, rest) = rest[length_width..].split_first_chunk()?;
-    let (topic, rest) = rest.split_at_checked(u16::from_be_bytes(*topic_len).into())?;
-    match qos {
-        QoS::AtMostOnce => Some((qos, topic, None)),
-        _ => Some((qos, topic, PacketId::new(u16::from_be_bytes(*rest.first_chunk()?)))),
-    }
 }
 
 /// Returns whether a message has this mark. A bridge adds a user property with the name of each cluster that the

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | the other broker sends the value that the ledger has | it is not passed on again |
 //! | the other broker sends another value | it is passed on, also if this side has changed |
-//! | the other broker sends none, not even for a subscription to the topic alone | it is cleared here |
+//! | the other broker sends none, not even for a subscription to the topic alone while it has no backlog | it is cleared here |
 //! | this side has another value than the ledger, or none | that is sent, after the messages that have waited |
 
 use std::collections::{HashMap, HashSet};
@@ -128,6 +128,15 @@ pub enum Fate {
     Unfit,
 }
 
+/// The state of the other broker when it answers a PINGREQ after a pause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lull {
+    /// It had all acknowledgements and has sent no message with QoS 1 or 2, so none waits there.
+    Drained,
+    /// Messages may wait there, and the answers to probes behind them.
+    Busy,
+}
+
 /// The comparison on one connection.
 pub struct CatchUp {
     outward: BridgedTopics,
@@ -147,6 +156,9 @@ pub struct CatchUp {
     /// How often the current probes have had no answer, and whether messages have come since they were last sent.
     silent_probes: u32,
     has_traffic: bool,
+    /// Whether the other broker had no backlog at the last lull, and whether a message that has waited has come since.
+    is_drained: bool,
+    has_backlog: bool,
     /// Whether the other broker has sent the retained messages of the subscriptions.
     is_settled: bool,
     began: Instant,
@@ -198,6 +210,8 @@ impl CatchUp {
             probes: Vec::new(),
             silent_probes: 0,
             has_traffic: false,
+            is_drained: false,
+            has_backlog: false,
             is_settled: false,
             began: now,
             quiet_since: now,
@@ -206,7 +220,8 @@ impl CatchUp {
     }
 
     /// Notes that the other broker has sent a message.
-    pub fn handle_traffic(&mut self, now: Instant) {
+    pub fn handle_traffic(&mut self, source: RetainedOrigin, now: Instant) {
+        self.has_backlog |= source == RetainedOrigin::Earlier;
         self.has_traffic = true;
         if now < self.began + BUSY_MAX && !self.is_settled {
             self.quiet_since = now;
@@ -354,19 +369,24 @@ impl CatchUp {
 
     /// Returns whether the other broker has been quiet for long enough. A PINGRESP then shows that it is not just slow.
     pub fn is_quiet(&self, now: Instant) -> bool {
-        (!self.is_settled || !self.probes.is_empty()) && now >= self.quiet_since + QUIET
+        !(self.is_settled && self.probes.is_empty() && self.missing.is_empty())
+            && now >= self.quiet_since + QUIET
     }
 
-    /// Looks for messages that the other broker has cleared. `has_ended` says that the other broker has sent all that
-    /// was requested.
+    /// Looks for messages that the other broker has cleared. A `lull` ends the wait for requested messages.
     pub fn poll_inward(
         &mut self,
         ledger: &mut Ledger,
         subscriptions: &mut Subscriptions,
         near: &impl Near,
-        has_ended: bool,
+        lull: Option<Lull>,
         now: Instant,
     ) {
+        let has_ended = lull.is_some();
+        if has_ended {
+            self.is_drained = !std::mem::take(&mut self.has_backlog) && lull == Some(Lull::Drained);
+            self.quiet_since = now;
+        }
         if has_ended && !self.is_settled {
             self.settle(ledger);
         }
@@ -375,7 +395,7 @@ impl CatchUp {
             ledger.probe_pause = Duration::ZERO;
             self.end_probes(ledger, subscriptions, near);
         }
-        if !self.probes.is_empty() || now < self.began + ledger.probe_pause {
+        if !self.probes.is_empty() || !self.is_drained || now < self.began + ledger.probe_pause {
             return;
         }
         while self.probes.len() < PROBES_MAX
@@ -415,11 +435,12 @@ impl CatchUp {
     }
 
     /// A broker drops the answer to a probe if its queue for the bridge is full, be it with other answers. So a topic
-    /// is probed again unless none of the probes was answered.
+    /// is probed again unless none of the probes was answered. Silence proves nothing while answers may still wait there.
     fn end_probes(&mut self, ledger: &mut Ledger, subscriptions: &mut Subscriptions, near: &impl Near) {
         let is_silent = self.probes.iter().all(|topic| self.awaited.contains_key(topic));
-        self.silent_probes = if is_silent { self.silent_probes + 1 } else { 0 };
-        let is_certain = is_silent && (!self.has_traffic || self.silent_probes >= BUSY_PROBES);
+        self.silent_probes = if is_silent { self.silent_probes + u32::from(self.is_drained) } else { 0 };
+        let is_certain =
+            is_silent && self.is_drained && (!self.has_traffic || self.silent_probes >= BUSY_PROBES);
         for name in std::mem::take(&mut self.probes) {
             subscriptions.end_probe(&name);
             if self.is_missing(ledger, &name, near) {

@@ -10,19 +10,21 @@ use tokio::sync::{mpsc, watch};
 use tracing::Instrument;
 
 use super::Node;
+use super::backoff::Backoff;
 use super::config::{BridgeConfig, BridgeTopic};
 use super::exchange::{BridgeExchange, Lasting};
 use super::gate::{Gate, GateWindow};
 use super::greeting::{Accepted, mark};
 use super::local::{self, LocalError, LocalSession};
 use super::memory::{Memory, Saved};
-use super::relay::{BridgeRelay, Here, RelayError};
+use super::relay::{BridgeRelay, Here, RelayCounts, RelayError};
 use super::remote::{Remote, RemoteError};
 use super::retained::{CatchUp, Ledger, Near};
+use super::send_window::SendWindow;
 use super::subscriptions::{Options, Subscriptions};
 use super::suspects::{Cause, Suspects};
 use super::topics::BridgedTopics;
-use crate::broker::{BRIDGE_MARK, Capabilities};
+use crate::broker::{BRIDGE_MARK, Capabilities, KEEP_ORDER};
 use crate::codec::encoded;
 use crate::codec::packet::{
     Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode, RetainHandling,
@@ -37,12 +39,12 @@ use crate::text_file;
 const CONNECT_MAX: Duration = Duration::from_secs(10);
 /// Longest time for the other broker to answer whether it is a RumorMQ.
 const QUESTION_MAX: Duration = Duration::from_secs(3);
-/// The pause after the first failure. It doubles after each further one.
-const RETRY_MIN: Duration = Duration::from_millis(250);
-/// The longest pause.
+/// The longest pause between two connections.
 const RETRY_MAX: Duration = Duration::from_secs(30);
 /// Most bytes that wait for one side. Above it the other side is not read.
 const BACKLOG_MAX: usize = 256 << 10;
+/// Most bytes of messages that this node has not accepted yet. Above it the other broker is not read.
+const UNACCEPTED_MAX: usize = 32 << 20;
 /// How long the other broker keeps the session of the bridge, in seconds.
 const SESSION_SECS: u32 = 7 * 24 * 3600;
 
@@ -61,10 +63,11 @@ pub struct Bridge {
     inward: Vec<(String, QoS)>,
     /// Whether the other broker accepts the bridge bit, as far as is known.
     bridge_bit: bool,
-    /// Whether the bridge has been connected before.
-    begun: bool,
-    /// The pause before the next connection.
-    wait: Duration,
+    /// Whether the session on this node is new, and has not been used with the other broker.
+    is_new: bool,
+    /// Whether the other broker had too much when the last connection ended.
+    was_overloaded: bool,
+    backoff: Backoff,
     lasting: Lasting,
     memory: Option<Memory>,
 }
@@ -147,11 +150,12 @@ impl Bridge {
                 &node.name,
                 pick(|topic| topic.out, BridgeTopic::local),
             ),
-            own_mark: format!("{}/{:016x}", node.cluster, getrandom::u64().unwrap_or_default()),
+            own_mark: format!("{}/{:016x}", node.cluster, random()),
             inward: pick(|topic| topic.into, BridgeTopic::remote),
             bridge_bit: config.version == ProtocolVersion::V311,
-            begun: false,
-            wait: RETRY_MIN,
+            is_new: true,
+            was_overloaded: false,
+            backoff: Backoff::new(RETRY_MAX, random()),
             lasting: Lasting {
                 subscriptions: Subscriptions::new(Vec::new(), Default::default()),
                 ledger: Ledger::default(),
@@ -194,8 +198,11 @@ impl Bridge {
             tracing::error!(bridge = name, "{error}: raise the limit in this message, and restart the node");
             (false, 0)
         });
+        self.is_new = !was_present;
         if dropped > 0 {
-            self.node.metrics.dropped.with_label_values(&[name, "unmatched"]).inc_by(dropped as u64);
+            let dropped = dropped as u64;
+            self.node
+                .count(name, RelayCounts { unmatched: dropped, lost: dropped, ..RelayCounts::default() });
             tracing::warn!(
                 bridge = name,
                 messages = dropped,
@@ -229,21 +236,21 @@ impl Bridge {
                 continue;
             }
             if clock::since(began) > RETRY_MAX {
-                self.wait = RETRY_MIN;
+                self.backoff.reset();
             }
-            tracing::warn!(bridge = name, retry_in = ?self.wait, "{error}; the bridge tries again: check [[bridge]] and the other broker");
+            let pause = self.backoff.pause();
+            tracing::warn!(bridge = name, retry_in = ?pause, "{error}; the bridge tries again: check [[bridge]] and the other broker");
             if let Some(memory) = &mut self.memory {
                 memory.flush(&mut self.lasting).await;
             }
-            tokio::time::sleep(self.wait).await;
-            self.wait = RETRY_MAX.min(self.wait * 2);
+            tokio::time::sleep(pause).await;
         }
     }
 
     async fn connect_and_relay(&mut self) -> Result<Infallible, RunError> {
         let opening = tokio::time::timeout(CONNECT_MAX, self.connect_remote());
         let (mut remote, accepted) = opening.await.unwrap_or(Err(RunError::Silent))?;
-        self.begun = true;
+        self.is_new = false;
         let (mut local, _) = self.local.connect(accepted.receive_maximum).await?;
         self.local.subscribe(&mut local, accepted.peer.maximum_qos);
         let keep_alive = accepted.keep_alive;
@@ -256,17 +263,18 @@ impl Bridge {
             self.relay(&mut exchange, &mut remote, &mut local, keep_alive).instrument(span).await;
         drop(remote);
         let ended = clock::now();
-        self.node.metrics.count(&self.config.name, exchange.relay.counts);
-        local.output.extend_from_slice(&exchange.relay.to_local);
+        self.node.count(&self.config.name, exchange.relay.counts);
+        self.was_overloaded = error.cause().is_overload() || exchange.outward.is_throttled(ended);
+        local.output.extend_from_slice(&exchange.take_for_local(ended));
         local::close(local).await;
         if exchange.handle_break(error.cause(), &mut self.lasting, &self.local, ended) {
-            self.wait = RETRY_MIN;
+            self.backoff.reset();
         }
         Err(error)
     }
 
     async fn begin_exchange(&mut self, accepted: Accepted) -> BridgeExchange {
-        let Accepted { mut peer, receive_maximum, session_present, has_identifiers, .. } = accepted;
+        let Accepted { mut peer, session_present, has_identifiers, .. } = accepted;
         // If this node refuses a message, it closes the local connection, and the message would come again on the next
         // one.
         let limits = self.node.broker.context.limits();
@@ -289,10 +297,14 @@ impl Bridge {
         let ways = (if_retained(&outward, retain && peer.retain), if_retained(&inward, retain));
         let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, clock::now());
 
-        let messages = receive_maximum.min(limits.session.max_inflight).get().into();
+        let mut to_remote = SendWindow::new(peer.window, random(), clock::now());
+        if self.was_overloaded {
+            to_remote.throttle(clock::now());
+        }
+        let to_local = SendWindow::new(limits.session.receive_maximum.get().into(), random(), clock::now());
         let gate = Gate::new(
             peer.version,
-            GateWindow { messages, bytes: limits.session.max_inflight_bytes() },
+            GateWindow { messages: peer.window, bytes: limits.session.max_inflight_bytes() },
             clock::now(),
         );
         let cluster = match peer.cluster.take_if(|name| *name == self.node.cluster) {
@@ -301,6 +313,7 @@ impl Bridge {
         };
         BridgeExchange::new(
             BridgeRelay::new(outward, inward, cluster, peer, here),
+            (to_remote, to_local),
             gate,
             catch_up,
             identifier,
@@ -316,10 +329,9 @@ impl Bridge {
         let mut remote = PacketStream::new(stream, limits.max_packet_size);
         let connect = Connect {
             version,
-            // After a restart the node does not know which messages are unacknowledged there, and would mistake their
-            // packet identifiers for those of new messages. But messages that wait there for the bridge must not be
-            // lost.
-            clean_start: !self.begun && self.inward.is_empty(),
+            // The other broker may have packet identifiers of a session that is gone, and would take new messages for
+            // repetitions. But messages that wait there for the bridge must not be lost.
+            clean_start: self.is_new && self.inward.is_empty(),
             keep_alive_secs: u16::try_from(self.config.keep_alive.as_secs()).unwrap_or(u16::MAX),
             client_id: &self.client_id,
             will: None,
@@ -328,8 +340,8 @@ impl Bridge {
             properties: PropertySet {
                 session_expiry_interval_secs: Some(SESSION_SECS),
                 receive_maximum: Some(limits.session.receive_maximum),
-                maximum_packet_size: NonZeroU32::new(limits.max_packet_size),
-                user_properties: vec![(BRIDGE_MARK, &self.node.cluster)],
+                // No Maximum Packet Size: the other broker would drop larger messages without a word [MQTT-3.1.2-25].
+                user_properties: vec![(BRIDGE_MARK, &self.node.cluster), KEEP_ORDER],
                 ..PropertySet::EMPTY
             }
             .into(),
@@ -350,7 +362,7 @@ impl Bridge {
             reason @ ReasonCode::UnsupportedProtocolVersion => return Err(or_bit(RunError::Refused(reason))),
             reason => return Err(RunError::Refused(reason)),
         }
-        let accepted = Accepted::of(&connack, version, self.config.keep_alive);
+        let accepted = Accepted::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
         // If 3.1.1 is configured, both clusters may have the same name.
         let must_differ = self.config.version == ProtocolVersion::V500;
         match accepted.peer.cluster.as_ref().filter(|name| must_differ && **name == self.node.cluster) {
@@ -424,9 +436,9 @@ impl Bridge {
                 self.memory.as_mut().and_then(|memory| memory.poll(&mut self.lasting, clock::now()));
             let due = due.into_iter().chain(write_due).min();
             remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
-            local.output.extend_from_slice(&std::mem::take(&mut exchange.relay.to_local));
-            self.node.metrics.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
-            let read_remote = local.output.len() < BACKLOG_MAX;
+            local.output.extend_from_slice(&exchange.take_for_local(clock::now()));
+            self.node.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
+            let read_remote = local.output.len() < BACKLOG_MAX && exchange.inward.bytes() < UNACCEPTED_MAX;
             let read_local = remote.output.len() + exchange.gate.waiting_bytes() < BACKLOG_MAX;
             tokio::select! {
                 progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == StreamProgress::Read {
@@ -436,13 +448,14 @@ impl Bridge {
                 progress = local.progress(read_local) => drop(progress.map_err(LocalError::Lost)?),
                 () = tokio::time::sleep_until(due.unwrap_or(heard).into()), if due.is_some() => {}
                 _ = pings.tick() => {
-                    if clock::since(heard) > keep_alive * 3 / 2 {
+                    if read_remote && clock::since(heard) > keep_alive * 3 / 2 {
                         return Err(RunError::Silent);
                     }
                     exchange.gate.ping();
                 }
             }
             if !read_remote {
+                heard = clock::now();
                 exchange.handle_delay(clock::now());
             }
         }
@@ -481,6 +494,10 @@ impl Bridge {
             }
         }
     }
+}
+
+fn random() -> u64 {
+    getrandom::u64().unwrap_or_default()
 }
 
 /// Returns whether these bytes begin a PUBLISH with a valid QoS.

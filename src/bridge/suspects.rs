@@ -21,6 +21,9 @@ use super::gate::GateSubject;
 use crate::codec::packet::ReasonCode;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 
+/// If more messages than this fail alike and none passes, the other broker is at fault, and all wait. If fewer fill its
+/// window, no other can be tried, so the oldest is given up.
+pub const FAILING_ALIKE_MAX: usize = 8;
 /// One of this many trials begins with a line test.
 const ROUND: u32 = 3;
 /// The number of hang-ups that convict a suspect, and the most after breaks in line tests.
@@ -225,6 +228,17 @@ impl Suspects {
             "the other broker hangs up on a retained message, so the bridge leaves out the retain flag for an hour: \
              allow retained messages there"
         );
+    }
+}
+
+impl Cause {
+    /// Returns whether the other broker has said that it gets too much.
+    pub fn is_overload(self) -> bool {
+        use ReasonCode::{MessageRateTooHigh, QuotaExceeded, ReceiveMaximumExceeded, ServerBusy};
+        matches!(
+            self,
+            Cause::HangUp(Some(MessageRateTooHigh | QuotaExceeded | ReceiveMaximumExceeded | ServerBusy))
+        )
     }
 }
 

@@ -16,6 +16,7 @@ fn a_message_that_is_too_large_there_blocks_nothing() {
         assert_eq!(until(&mut far, "second"), ["first"]);
         awaits("it is counted", LONG, || site.dropped("set_aside") + site.dropped("too_large") == 1.0);
         site.node.logs(&["t/large", "bytes=20"]);
+        site.await_lost(1);
     });
 }
 
@@ -27,6 +28,7 @@ fn a_message_that_is_too_large_here_blocks_nothing() {
         send(site.far(), Q1, "sync/in", &"x".repeat(2 << 20));
         send(site.far(), Q1, "sync/in", "small");
         assert_eq!(until(&mut near, "small"), [""; 0]);
+        site.await_lost(1);
     });
 }
 

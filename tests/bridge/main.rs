@@ -8,10 +8,13 @@ mod certificates;
 mod hang_ups;
 mod incoming;
 mod line;
+mod mock;
 mod mosquitto;
 #[path = "../processes/mod.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod processes;
+mod reconnects;
+mod refusals;
 mod removed;
 mod replacement;
 mod retained;

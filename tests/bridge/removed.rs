@@ -26,6 +26,7 @@ fn a_removed_topic_leaves_the_queue_here() {
         site.line.heal();
         assert_eq!(until(&mut far, "after"), ["before"]);
         site.node.logs(&["WARN", "no longer go out", "messages="]);
+        site.await_lost(1100);
         site.stop();
         site.start_with(&[("kept", "in", 1)]);
         assert_eq!(site.node.metric("subscriptions", &[]), 0.0);

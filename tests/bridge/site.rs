@@ -105,6 +105,12 @@ impl Site {
         self.node.metric("bridge_dropped_total", &[&format!("reason=\"{reason}\"")])
     }
 
+    #[track_caller]
+    pub fn await_lost(&self, messages: u32) {
+        let lost = || self.node.metric("messages_lost_total", &["reason=\"bridge\""]);
+        awaits("the loss is announced", LONG / 3, || lost() == f64::from(messages));
+    }
+
     /// Waits until the other broker has handled all that the bridge has sent, and the bridge has the answers. The
     /// bridge must carry `sync/out` and `sync/in`.
     pub fn sync(&self) {

@@ -112,7 +112,7 @@ fn only_the_messages_that_the_broker_hangs_up_on_are_set_aside() {
 }
 
 #[test]
-fn more_bad_messages_in_a_row_than_can_be_held_block_nothing() {
+fn many_bad_messages_in_a_row_block_nothing() {
     let bad: Vec<String> = (0..12).map(|n| format!("bad {n}")).collect();
     let mut world = World::with(&bad.iter().map(String::as_str).chain(["good"]).collect::<Vec<_>>(), false);
     world.drain(CLOSED, is_bad);
@@ -142,6 +142,16 @@ fn a_broker_that_takes_no_message_for_a_while_loses_none() {
         world.drain(cause, |_| false);
         assert_eq!(world.payloads(), ["1", "2", "3"]);
     }
+}
+
+/// A full broker of 3.1.1 can only hang up.
+#[test]
+fn a_broker_that_hangs_up_on_a_whole_window_loses_none() {
+    let payloads: Vec<String> = (0..20).map(|n| n.to_string()).collect();
+    let mut world = World::with(&payloads.iter().map(String::as_str).collect::<Vec<_>>(), false);
+    (0..400).for_each(|_| world.connect(STEADY, CLOSED, |_| true));
+    world.drain(CLOSED, |_| false);
+    assert_eq!((world.arrived.len(), world.set_aside.len()), (20, 0));
 }
 
 /// Each line breaks after a random number of bytes or a random time. Some never carry the large message.

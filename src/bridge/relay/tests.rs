@@ -37,6 +37,7 @@ fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> Brid
         version,
         max_packet_size: 200,
         maximum_qos: QoS::ExactlyOnce,
+        window: 20,
         retain: true,
         is_rumormq,
         cluster,
@@ -150,7 +151,7 @@ fn a_message_that_cannot_be_passed_on_is_acknowledged() {
     relay.local(&bytes(&Packet::Publish(large.clone()), V500), Instant::now()).unwrap();
     let refusal = bytes(&Packet::PubRec(ack(ReasonCode::ImplementationSpecificError)), V500);
     assert_eq!((&relay.to_local, relay.to_remote.len()), (&refusal, 0));
-    assert_eq!(relay.counts, RelayCounts { too_large: 1, ..RelayCounts::default() });
+    assert_eq!(relay.counts, RelayCounts { too_large: 1, lost: 1, ..RelayCounts::default() });
     relay
         .remote(&bytes(&Packet::Publish(publish(QoS::AtLeastOnce, "s", &[])), V500), Instant::now())
         .unwrap();
@@ -163,7 +164,7 @@ fn refusals_are_counted_and_passed_on() {
     let mut relay = relay(V500, None);
     relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500));
-    assert_eq!(relay.counts, RelayCounts { refused: 1, ..RelayCounts::default() });
+    assert_eq!(relay.counts, RelayCounts { refused: 1, lost: 1, ..RelayCounts::default() });
 }
 
 #[test]
@@ -211,6 +212,24 @@ fn a_loop_without_marks_ends() {
     assert_eq!(relay.counts.loops, 1);
 }
 
+/// The session sends a message for each acknowledgement, so its copies come only after the others were passed on.
+#[test]
+fn a_message_that_recurs_in_a_backlog_is_no_loop() {
+    let (mut relay, mut now) = (relay(V311, None), Instant::now());
+    for round in 0..1000 {
+        for number in 0..relay.peer.window {
+            let payload = if number == 0 { "alive".to_owned() } else { format!("{round} {number}") };
+            let message = Publish { payload: payload.as_bytes(), ..publish(QoS::AtLeastOnce, "t/1", &[]) };
+            relay.local(&bytes(&Packet::Publish(message), V500), now).unwrap();
+        }
+        while let Some(until) = relay.poll_held(now) {
+            now = until;
+        }
+        now += std::time::Duration::from_millis(20);
+    }
+    assert_eq!((relay.counts.loops, relay.counts.outward), (0, 20_000));
+}
+
 #[test]
 fn a_message_above_the_highest_qos_is_lowered() {
     let message = bytes(&Packet::Publish(publish(QoS::ExactlyOnce, "t/1", &[])), V500);
@@ -239,5 +258,5 @@ fn an_unreadable_message_is_acknowledged_by_its_beginning() {
     assert!((0..10).all(|len| !relay.skip_unreadable(&frame[..len], frame.len())));
     assert!(relay.skip_unreadable(&frame[..10], frame.len()));
     assert_eq!(relay.to_remote, bytes(&Packet::PubAck(ack(ReasonCode::Success)), V311));
-    assert_eq!(relay.counts, RelayCounts { too_large: 1, ..RelayCounts::default() });
+    assert_eq!(relay.counts, RelayCounts { too_large: 1, lost: 1, ..RelayCounts::default() });
 }

@@ -1,0 +1,304 @@
+//! The QoS 1 and 2 messages of one direction, until their target has answered for good. It is pure.
+//!
+//! A refusal for now is not passed to the source, which would take it for the end of the delivery [MQTT-4.4.0-2]. The
+//! window waits for the answers to the other messages in flight, pauses, and sends the refused ones again in order.
+//! The connections stay open, so the other direction goes on.
+//!
+//! | answer | the message is |
+//! |---|---|
+//! | 0x97 | kept; messages go one at a time until none has been refused for [`CALM`] |
+//! | 0x80, 0x83, 0x91, which name no cause | kept; but lost if it is refused again after a later message was accepted |
+//! | any other error | lost |
+//!
+//! A RumorMQ that has refused a message with 0x97 accepts no later one before it, see
+//! [`KEEP_ORDER`](crate::broker::KEEP_ORDER). Another broker may. A message with QoS 1 that has overtaken in this way is
+//! sent again in its place.
+//!
+//! `handle_*` takes input, and fills `output` as `poll` does.
+
+use std::collections::{HashSet, VecDeque};
+use std::time::{Duration, Instant};
+
+use super::backoff::Backoff;
+use super::suspects::FAILING_ALIKE_MAX;
+use crate::codec;
+use crate::codec::packet::{Ack, PacketId, QoS, ReasonCode};
+use crate::codec::{AckKind, PlainAck};
+
+/// The longest pause after a refusal.
+const PAUSE_MAX: Duration = Duration::from_secs(5);
+/// The time after a refusal for now in which messages go one at a time, so that none can overtake.
+const CALM: Duration = Duration::from_secs(10);
+/// The number of refusals without a cause after which a message is lost if no other can be tried.
+const REFUSALS_MAX: u32 = 8;
+/// The flags in the first byte of a PUBLISH.
+const RETAIN: u8 = 0b0001;
+const DUP: u8 = 0b1000;
+
+/// The window of one direction on one pair of connections.
+pub struct SendWindow {
+    /// Most messages in flight.
+    capacity: usize,
+    /// The messages, oldest first in each: those with an answer that are to be sent again, those in flight, and those
+    /// that are to be sent.
+    refused: Vec<Unfinished>,
+    sent: VecDeque<Unfinished>,
+    waiting: VecDeque<Unfinished>,
+    /// Messages that the [gate](super::gate) holds back. No other waits for them.
+    held: Vec<Unfinished>,
+    /// The packet identifiers and the bytes of all these messages.
+    ids: HashSet<PacketId>,
+    bytes: usize,
+    numbered: u64,
+    backoff: Backoff,
+    paused_until: Instant,
+    throttled_until: Instant,
+    /// Packets for the target.
+    pub output: Vec<u8>,
+}
+
+struct Unfinished {
+    /// The place in the order of messages.
+    number: u64,
+    id: PacketId,
+    qos: QoS,
+    frame: Vec<u8>,
+    refusal: Option<ReasonCode>,
+    refusals: u32,
+    /// Whether a later message was accepted since this one was refused.
+    is_overtaken: bool,
+}
+
+/// The meaning of a PUBACK or PUBREC.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum AckVerdict {
+    /// The target has the message.
+    Accepted,
+    /// The message is sent again, so its source must not get the answer.
+    Kept {
+        /// Whether the refusal is the first for some time.
+        is_news: bool,
+    },
+    /// The message will not arrive.
+    Lost {
+        /// The topic at the target, if the message was sent on this connection.
+        topic: Option<String>,
+    },
+}
+
+impl SendWindow {
+    /// Creates the window for a target that takes `capacity` unacknowledged messages. `seed` varies the pauses.
+    pub fn new(capacity: usize, seed: u64, now: Instant) -> SendWindow {
+        SendWindow {
+            capacity,
+            refused: Vec::new(),
+            sent: VecDeque::new(),
+            waiting: VecDeque::new(),
+            held: Vec::new(),
+            ids: HashSet::new(),
+            bytes: 0,
+            numbered: 0,
+            backoff: Backoff::new(PAUSE_MAX, seed),
+            paused_until: now,
+            throttled_until: now,
+            output: Vec::new(),
+        }
+    }
+
+    /// Handles whole packets for the target. Only messages with QoS 1 or 2 may wait.
+    pub fn handle_output(&mut self, mut frames: &[u8], now: Instant) {
+        while let Ok(Some(len)) = codec::frame_len(frames, u32::MAX)
+            && let Some((frame, rest)) = frames.split_at_checked(len)
+        {
+            frames = rest;
+            match Some(frame).filter(|frame| codec::is_publish(frame)).and_then(publish_head) {
+                Some((qos, _, Some(id))) => self.push(id, qos, frame, now),
+                _ => self.pass(frame),
+            }
+        }
+    }
+
+    /// Handles a PUBACK or PUBREC of the target.
+    pub fn handle_answer(&mut self, ack: &Ack<'_>, now: Instant) -> AckVerdict {
+        use ReasonCode::{
+            ImplementationSpecificError, PacketIdentifierInUse, QuotaExceeded, UnspecifiedError,
+        };
+        let Some(message) = self.take_sent(ack.packet_id) else {
+            return match ack.reason {
+                QuotaExceeded => AckVerdict::Kept { is_news: false },
+                reason if reason.is_error() => AckVerdict::Lost { topic: None },
+                _ => AckVerdict::Accepted,
+            };
+        };
+        let is_small = self.capacity <= FAILING_ALIKE_MAX;
+        let is_at_fault = message.is_overtaken || is_small && message.refusals >= REFUSALS_MAX;
+        match ack.reason {
+            reason if !reason.is_error() => self.handle_accepted(message),
+            // This is how EMQX says that it has had the message on an earlier connection.
+            PacketIdentifierInUse if message.qos == QoS::ExactlyOnce && message.frame[0] & DUP != 0 => {
+                self.handle_accepted(message)
+            }
+            QuotaExceeded => self.keep(message, ack.reason, now),
+            UnspecifiedError | ImplementationSpecificError | PacketIdentifierInUse if !is_at_fault => {
+                self.keep(message, ack.reason, now)
+            }
+            _ => {
+                self.finish(&message);
+                let topic = topic_of(&message.frame).map(|topic| String::from_utf8_lossy(topic).into_owned());
+                AckVerdict::Lost { topic }
+            }
+        }
+    }
+
+    /// Handles a message that the gate holds back.
+    pub fn handle_held(&mut self, id: PacketId) {
+        let message = self.take_sent(id);
+        self.held.extend(message);
+    }
+
+    /// Handles a message that the gate sets aside.
+    pub fn handle_set_aside(&mut self, id: PacketId) {
+        if let Some(message) = self.take_sent(id) {
+            self.finish(&message);
+        }
+    }
+
+    /// Sends messages one at a time for a while.
+    pub fn throttle(&mut self, now: Instant) {
+        self.throttled_until = now + CALM;
+    }
+
+    /// Sends the messages that may go now. Returns when to call it again if no answer comes.
+    pub fn poll(&mut self, now: Instant) -> Option<Instant> {
+        if !self.refused.is_empty() {
+            if !self.sent.is_empty() || now < self.paused_until {
+                return self.sent.is_empty().then_some(self.paused_until);
+            }
+            self.refused.sort_unstable_by_key(|message| message.number);
+            self.refused.drain(..).rev().for_each(|message| self.waiting.push_front(message));
+        }
+        let limit = if self.is_throttled(now) { 1 } else { self.capacity };
+        while self.sent.len() < limit
+            && let Some(message) = self.waiting.pop_front()
+        {
+            self.output.extend_from_slice(&message.frame);
+            self.sent.push_back(message);
+        }
+        None
+    }
+
+    /// Returns whether messages go one at a time.
+    pub fn is_throttled(&self, now: Instant) -> bool {
+        now < self.throttled_until
+    }
+
+    /// Returns whether a message waits to be sent.
+    pub fn is_behind(&self) -> bool {
+        !(self.refused.is_empty() && self.waiting.is_empty())
+    }
+
+    /// Returns the bytes of the messages that the target has not answered for good.
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    fn push(&mut self, id: PacketId, qos: QoS, frame: &[u8], now: Instant) {
+        // Brokers of 3.1.1 may repeat a message whose acknowledgement is late.
+        if !self.ids.insert(id) && frame[0] & DUP != 0 {
+            return;
+        }
+        (self.numbered, self.bytes) = (self.numbered + 1, self.bytes + frame.len());
+        let (number, frame) = (self.numbered, frame.to_vec());
+        let message = Unfinished { number, id, qos, frame, refusal: None, refusals: 0, is_overtaken: false };
+        self.waiting.push_back(message);
+        self.poll(now);
+    }
+
+    fn pass(&mut self, frame: &[u8]) {
+        // A repetition that has crossed the PUBREC would be a new message after the PUBREL.
+        if let Some((ack, _)) = PlainAck::split(frame).filter(|(ack, _)| matches!(ack.kind, AckKind::PubRel))
+            && let id = ack.to_ack().packet_id
+            && self.ids.contains(&id)
+            && let Some(at) = self.waiting.iter().position(|message| message.id == id)
+            && let Some(repetition) = self.waiting.remove(at)
+        {
+            self.finish(&repetition);
+        }
+        let earlier = self.refused.iter_mut().chain(&mut self.sent).chain(&mut self.waiting);
+        supersede(earlier, frame);
+        self.output.extend_from_slice(frame);
+    }
+
+    fn take_sent(&mut self, id: PacketId) -> Option<Unfinished> {
+        match self.sent.iter().position(|message| message.id == id) {
+            Some(at) => self.sent.remove(at),
+            None => self.held.extract_if(.., |message| message.id == id).next(),
+        }
+    }
+
+    fn handle_accepted(&mut self, message: Unfinished) -> AckVerdict {
+        self.backoff.reset();
+        let is_earlier = |other: &Unfinished| other.number < message.number;
+        let mut has_left_its_place = false;
+        for earlier in self.refused.iter_mut().filter(|other| is_earlier(other)) {
+            earlier.is_overtaken = earlier.refusal.is_some_and(|reason| reason != ReasonCode::QuotaExceeded);
+            has_left_its_place |= earlier.refusal == Some(ReasonCode::QuotaExceeded);
+        }
+        if has_left_its_place && message.qos == QoS::AtLeastOnce {
+            self.refused.push(Unfinished { refusal: None, ..message });
+            return AckVerdict::Kept { is_news: false };
+        }
+        supersede(self.refused.iter_mut().filter(|other| is_earlier(other)), &message.frame);
+        self.finish(&message);
+        AckVerdict::Accepted
+    }
+
+    fn keep(&mut self, message: Unfinished, reason: ReasonCode, now: Instant) -> AckVerdict {
+        let is_first = self.refused.is_empty();
+        let is_news = is_first && message.refusals == 0 && !self.is_throttled(now);
+        if is_first {
+            self.paused_until = now + self.backoff.pause();
+        }
+        if reason == ReasonCode::QuotaExceeded {
+            self.throttle(now);
+        }
+        let refusals = message.refusals.saturating_add(1);
+        self.refused.push(Unfinished { refusal: Some(reason), refusals, ..message });
+        AckVerdict::Kept { is_news }
+    }
+
+    fn finish(&mut self, message: &Unfinished) {
+        self.ids.remove(&message.id);
+        self.bytes -= message.frame.len();
+    }
+}
+
+/// Removes the retain flag from the `earlier` messages whose value the packet `newer` replaces.
+fn supersede<'a>(earlier: impl Iterator<Item = &'a mut Unfinished>, newer: &[u8]) {
+    if codec::is_publish(newer) && newer[0] & RETAIN != 0 {
+        let topic = topic_of(newer);
+        for message in earlier.filter(|it| it.frame[0] & RETAIN != 0 && topic_of(&it.frame) == topic) {
+            message.frame[0] &= !RETAIN;
+        }
+    }
+}
+
+fn topic_of(frame: &[u8]) -> Option<&[u8]> {
+    publish_head(frame).map(|(_, topic, _)| topic)
+}
+
+/// Returns the QoS, the topic and the packet identifier from the beginning of a PUBLISH, which need not be valid.
+pub fn publish_head(bytes: &[u8]) -> Option<(QoS, &[u8], Option<PacketId>)> {
+    let (first, rest) = bytes.split_first()?;
+    let qos = QoS::from_bits(first >> 1 & 0b11)?;
+    let length_width = rest.iter().position(|byte| byte & 0x80 == 0)? + 1;
+    let (topic_len, rest) = rest[length_width..].split_first_chunk()?;
+    let (topic, rest) = rest.split_at_checked(u16::from_be_bytes(*topic_len).into())?;
+    match qos {
+        QoS::AtMostOnce => Some((qos, topic, None)),
+        _ => Some((qos, topic, PacketId::new(u16::from_be_bytes(*rest.first_chunk()?)))),
+    }
+}
+
+#[cfg(test)]
+mod tests;
