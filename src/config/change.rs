@@ -34,7 +34,7 @@ impl Setting {
             (_, "log_level" | "acl_file" | "acl_url" | "acl_header_file" | "deny_ignored_actions") => {
                 Counts::Now
             }
-            (_, "http_token_file" | "http_read_token_file") => Counts::Now,
+            (_, "http_token_file" | "http_read_token_file" | "secret_sources") => Counts::Now,
             (_, "slow_subscriber_threshold" | "refuse_wide_subscriptions") => Counts::Now,
             (_, "tls_client_crl_file" | "cluster_tls_crl_file") => Counts::Now,
             (Section::Tls | Section::Access, _) | (_, "allow_anonymous" | "cookie_file") => {
@@ -87,6 +87,10 @@ impl Config {
     /// Returns this configuration with all changes of `new` that can take effect without a restart.
     pub fn adopting(&self, new: &Config) -> Config {
         let mut adopting = Config { rule: new.rule.clone(), sink: new.sink.clone(), ..self.clone() };
+        // A file that is no longer named may still have a secret that other nodes accept.
+        adopting
+            .secret_files
+            .extend(new.secret_files.iter().filter(|it| !self.secret_files.contains(it)).cloned());
         for setting in SETTINGS.iter().filter(|setting| setting.counts() != Counts::Restart) {
             setting.copy(new, &mut adopting);
         }

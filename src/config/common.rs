@@ -1,15 +1,18 @@
 //! The part of a configuration that is set once for all nodes of a cluster. It beats each node's own sources.
 
+mod secret_source;
+
 use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
-use toml::de::{DeTable, DeValue};
+use toml::de::DeTable;
 
-use super::element::Element;
+pub use self::secret_source::{InvalidSecretSource, SecretSource};
 use super::file::ConfigFile;
 use super::table_edit::multiline_string;
 use super::{Acl, BridgeConfig, Config, Counts, SETTINGS, Section, Setting};
+use crate::sink::SecretGate;
 use crate::text_file::{self, Kind};
 
 /// The most bytes of the text, with its access rules.
@@ -61,9 +64,6 @@ impl CommonConfig {
                 "{place}: [[{list}]] is set on each node, and not for the cluster: leave it out"
             ));
         }
-        mistakes.extend(sinks_with_secrets(&table).map(|sink| {
-            format!("{name}: sink {sink} has a secret: put it into a file on each node, and name that as password_file, token_file or header_file")
-        }));
         (common, mistakes)
     }
 
@@ -87,7 +87,23 @@ impl CommonConfig {
 
     /// Returns the reasons for which a node refuses a new text, although it runs a stored one with a warning.
     pub fn objections(&self, own: &Config) -> Vec<String> {
-        self.values.futile_rules(own)
+        [self.values.futile_rules(own), self.literal_secrets()].concat()
+    }
+
+    /// Returns a sentence for each secret that the text has written out.
+    pub fn literal_secrets(&self) -> Vec<String> {
+        let bridges = self.bridges().iter().filter(|bridge| bridge.address.contains('@')).map(|bridge| {
+            format!(
+                "bridge {} has a secret in its address: give username and password_file in its place",
+                bridge.name
+            )
+        });
+        self.values.sink.iter().flat_map(|sink| sink.literal_secrets.clone()).chain(bridges).collect()
+    }
+
+    /// Has the sinks pass this gate whenever they read their files and variables.
+    pub fn confine(&mut self, gate: Arc<dyn SecretGate>) {
+        self.values.sink.iter_mut().for_each(|sink| sink.confine(gate.clone()));
     }
 
     /// Returns the configuration of a node whose own sources give `own`. The bridges of the cluster are not in it.
@@ -145,32 +161,6 @@ fn access_entry<'a>(table: &'a DeTable<'_>, key: &str) -> Option<(Range<usize>, 
     Some((key.span().start..value.span().end, value.get_ref().as_str()))
 }
 
-/// Returns the names of the sinks that have a password in their address, or a header that looks like a credential.
-fn sinks_with_secrets<'a>(table: &'a DeTable<'_>) -> impl Iterator<Item = &'a str> {
-    let has_secret = |(key, value): (&str, &Element<'_>)| match value.get_ref() {
-        DeValue::String(url) if ["http", "influxdb", "postgres"].contains(&key) => {
-            let authority = url.split('/').nth(2).and_then(|authority| authority.rsplit_once('@'));
-            authority.is_some_and(|(user, _)| user.contains(':'))
-                || ["password=", "token=", "secret=", "key="]
-                    .iter()
-                    .any(|name| url.to_ascii_lowercase().contains(name))
-        }
-        DeValue::Table(headers) => {
-            headers.keys().map(|name| name.get_ref().to_ascii_lowercase()).any(|name| {
-                ["authorization", "api-key", "apikey", "token", "secret", "password"]
-                    .iter()
-                    .any(|word| name.ends_with(word))
-            })
-        }
-        _ => false,
-    };
-    let sinks = table.get("sink").and_then(|sinks| sinks.get_ref().as_array()).into_iter().flatten();
-    sinks
-        .filter_map(|sink| sink.get_ref().as_table())
-        .filter(move |sink| sink.iter().any(|(key, value)| has_secret((key.get_ref(), value))))
-        .map(|sink| sink.get("name").and_then(|name| name.get_ref().as_str()).unwrap_or_default())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -200,12 +190,14 @@ mod tests {
                 .starts_with("c.toml:6:")
         );
         assert!(mistakes("[limits]\nbacklog_disk = 5").contains("set on each node"));
-        for target in ["http = 'http://a:b@h/'", "http = 'http://h/'\nheaders = {X-Api-Key = 'k'}"] {
-            assert!(
-                mistakes(&format!("[[sink]]\nname = 's'\n{target}")).contains("sink s has a secret"),
-                "{target}"
-            );
-        }
+        let text = "[[sink]]\nname = 's'\nhttp = 'http://h/?sig=k'\n[[bridge]]\nname = 'b'\naddress = 'u:k@h:1'\n\
+                    topics = [{filter = 'a', direction = 'in'}]";
+        let refused = CommonConfig::mistakes_of_file("c", text, text);
+        assert!(
+            refused[0].starts_with("c: sink s has a secret")
+                && refused[1].starts_with("c: bridge b has a secret")
+        );
+        assert_eq!(mistakes(text), "", "a stored text runs");
     }
 
     #[test]

@@ -44,6 +44,7 @@ pub use advertise::advertised;
 pub use change::{Change, Counts};
 pub use client_listeners::ClientListener;
 pub(crate) use common::{CommonConfig, TEXT_MAX as COMMON_TEXT_MAX};
+pub use common::{InvalidSecretSource, SecretSource};
 pub use default_file::default_file;
 pub use error::{ConfigError, ConfigErrors, Origin, Place};
 pub use host_port::{HostPort, InvalidHostPort};
@@ -229,6 +230,14 @@ pub struct Config {
     /// The secrets that protect the traffic between nodes, one in each line of the file. The first one seals, and all
     /// are accepted. Empty: the traffic is not sealed, which is allowed on loopback only.
     pub cookies: Vec<Cookie>,
+    /// The files and variables that sinks and bridges of the cluster's configuration may name on this node:
+    /// `file:/PATH` for a file or a directory, `env:NAME`, `env:PREFIX*`, or `none`. Empty: all of them, so an operator who
+    /// may apply a configuration can have them sent anywhere. The node's own secrets and its data directory are never among
+    /// them.
+    pub secret_sources: Vec<SecretSource>,
+    /// The files from which secret settings were read, and the configuration file.
+    #[doc(hidden)]
+    pub secret_files: Vec<PathBuf>,
     /// The certificate that this node shows to other nodes if links use TLS: a PEM file with the node's certificate,
     /// which names the node or its host, followed by those that lead to an authority that the other nodes trust. Set
     /// all three files, or none.
@@ -413,6 +422,8 @@ impl Default for Config {
             certificate_as_username: false,
             cluster_name: "rumormq".to_owned(),
             cookies: Vec::new(),
+            secret_sources: Vec::new(),
+            secret_files: Vec::new(),
             cluster_tls_certificate_file: None,
             cluster_tls_key_file: None,
             cluster_tls_ca_file: None,

@@ -62,7 +62,17 @@ impl Setting {
 
     /// Returns whether it has several values, separated by commas.
     pub fn is_list(&self) -> bool {
-        matches!(self.name, "join" | "trusted_proxies" | "ws_origins" | "authenticators" | "local_topics")
+        matches!(
+            self.name,
+            "join" | "trusted_proxies" | "ws_origins" | "authenticators" | "local_topics" | "secret_sources"
+        )
+    }
+
+    /// Returns whether its text is the path of a file with secrets, of which [`Config`] has only the content.
+    pub(super) fn is_secret_file(&self) -> bool {
+        matches!(self.name, "cookie_file" | "password_file" | "jwt_key_file")
+            || self.name.ends_with("_token_file")
+            || self.name.ends_with("_header_file")
     }
 
     /// Sets the field to the value of `text`. The error says what is wrong with the text.

@@ -262,6 +262,13 @@ pub const SETTINGS: &[Setting] = &[
     ),
     text(
         Cluster,
+        "secret_sources",
+        "SOURCE",
+        "What the cluster's configuration may name here: file:/PATH, env:NAME, env:PREFIX* or none; may be repeated",
+        |c| &mut c.secret_sources,
+    ),
+    text(
+        Cluster,
         "cluster_tls_certificate_file",
         "FILE",
         "The node's certificate for other nodes, followed by its chain; PEM",

@@ -77,7 +77,9 @@ impl Sources<'_> {
         let named = (self.environment)(Sources::FILE_VARIABLE);
         let named = named.as_deref().map(unquoted).filter(|name| !name.is_empty()).map(PathBuf::from);
         let mut config = Config::default();
-        let file = match self.file.or(named.as_deref()) {
+        let path = self.file.or(named.as_deref());
+        config.secret_files.extend(path.map(Path::to_owned));
+        let file = match path {
             Some(path) => ConfigFile::read(path, &mut config),
             None => ConfigFile::default(),
         };
@@ -93,6 +95,7 @@ impl Sources<'_> {
                 .and_then(|text| setting.set(&mut config, &text).map(|()| text));
             match read {
                 Ok(text) => {
+                    config.secret_files.extend(setting.is_secret_file().then(|| PathBuf::from(&text)));
                     given.insert(setting.name, (origin, text));
                 }
                 Err(reason) => {

@@ -80,6 +80,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "cluster_name" | "zone" | "site" => ["a", "b", "c"],
         "wait_for" => ["cluster", "cluster", "cluster"],
         "local_topics" => ["a/#,b", "+/c", "d"],
+        "secret_sources" => ["file:/a,env:B", "env:C*", "none"],
         "line_rate" => ["1000", "2000", "3000"],
         "line_compression" => ["false", "false", "false"],
         "copy_across_line" => ["true", "true", "true"],
@@ -191,6 +192,7 @@ fn every_field_has_a_setting() {
     let nested = ["limits", "rates", "session", "extras", "capabilities"];
     let names: BTreeSet<&str> = fields
         .filter(|name| !nested.contains(name) && !list::LISTS.iter().any(|list| list.name == *name))
+        .filter(|name| *name != "secret_files") // It follows from the settings.
         .map(|name| match name {
             "cookies" => "cookie_file",
             "http_token" => "http_token_file",
@@ -703,7 +705,8 @@ fn the_default_file_explains_every_setting_and_has_its_default() {
     let uncommented = TempFile::new("uncommented.toml", &uncommented);
     for file in [commented, uncommented] {
         let config = resolve(&[], &[], Some(&file.0)).unwrap();
-        assert_eq!(format!("{config:?}"), format!("{:?}", Config::default()));
+        let expected = Config { secret_files: vec![file.0.clone()], ..Config::default() };
+        assert_eq!(format!("{config:?}"), format!("{expected:?}"));
     }
     for setting in SETTINGS {
         let section = match setting.section {

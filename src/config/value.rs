@@ -12,7 +12,7 @@ use std::time::Duration;
 use super::{
     AdminToken, ClientCertificates, Cookie, ForwardOverflow, Fsync, HostPort, LogFilter, LogFormat, NodeName,
 };
-use super::{TopicFilter, WaitFor};
+use super::{SecretSource, TopicFilter, WaitFor};
 use crate::access::Authenticator;
 use crate::access::acl::Acl;
 use crate::access::jwt::JwtKeys;
@@ -102,6 +102,7 @@ texts! {
 
     Vec<HostPort>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
     Vec<PageOrigin>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
+    Vec<SecretSource>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
     Vec<IpNet>: |text| items(text).map(network).collect(), |it| show_all(it);
     Vec<TopicFilter>: |text| items(text).map(local_filter).collect(), |it| show_all(it);
     Vec<Authenticator>: authenticators, |it| show_all(it);

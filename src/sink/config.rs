@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::credentials::{Credentials, Secret};
+use super::credentials::{Credentials, Secret, SecretGate, literal_secrets, references_in};
 use super::target::TargetConfig;
 use crate::cluster::sites::SiteGreeting;
 use crate::rules::{RowTemplate, RuleConfig, Statement, check_name};
@@ -62,6 +62,8 @@ pub struct SinkConfig {
     /// The key that names the target.
     #[serde(skip)]
     pub(super) kind: &'static str,
+    /// A sentence for each secret that the table has written out.
+    pub(crate) literal_secrets: Vec<String>,
     /// It changes with the table, and does not show the passwords that an address may have.
     checksum: u32,
 }
@@ -122,6 +124,11 @@ impl SinkConfig {
         self.site.as_deref()
     }
 
+    /// Has the sink pass this gate whenever it reads its files and variables.
+    pub(crate) fn confine(&mut self, gate: Arc<dyn SecretGate>) {
+        self.credentials.gate = Some(gate);
+    }
+
     /// Returns the rule that `topics` stands for. No other rule can have its name.
     pub(crate) fn own_rule(&self) -> Option<RuleConfig> {
         let statement = Arc::new(Statement::everything_of(self.topics.clone()));
@@ -143,6 +150,7 @@ impl SinkTable {
     fn parse(&self) -> Result<SinkConfig, String> {
         let all = serde_json::to_value(self).map_err(|error| error.to_string())?;
         let kind = kind_of(&all)?;
+        check_references(&all)?;
         let within = |key: &str, value: u64, least: u64, most: u64| match (least..=most).contains(&value) {
             true => Ok(value),
             false => Err(format!("{key} is from {least} to {most}")),
@@ -163,6 +171,7 @@ impl SinkTable {
             credentials: self.credentials()?,
             target: TargetConfig::of(kind, self)?,
             kind,
+            literal_secrets: literal_secrets(self),
             checksum: crc32fast::hash(all.to_string().as_bytes()),
         })
     }
@@ -177,7 +186,10 @@ impl SinkTable {
         if self.postgres.is_none() && password.is_some() != self.username.is_some() {
             return Err("username goes together with password_file or password_env".to_owned());
         }
+        let texts = self.http.iter().chain(self.headers.iter().flat_map(BTreeMap::values));
         Ok(Credentials {
+            references: texts.flat_map(|text| references_in(text)).collect(),
+            gate: None,
             username: self.username.clone(),
             password,
             token: Secret::of("token", &self.token_file, &self.token_env)?,
@@ -212,6 +224,18 @@ fn kind_of(table: &serde_json::Value) -> Result<&'static str, String> {
     match table.as_object().into_iter().flatten().find(|(key, value)| !value.is_null() && !suits(key)) {
         Some((key, _)) => Err(format!("{key} has no meaning with {kind}, whose keys are {}", own.join(", "))),
         None => Ok(kind),
+    }
+}
+
+/// Checks that a table refers to secrets only where they are filled in.
+fn check_references(table: &serde_json::Value) -> Result<(), String> {
+    let mut others = table.as_object().into_iter().flatten().filter(|(key, _)| *key != "http");
+    match others.find(|(_, value)| value.as_str().is_some_and(|text| references_in(text).next().is_some())) {
+        Some((key, _)) => Err(format!(
+            "{key} cannot have ${{env:...}} or ${{file:...}}, which are for http and headers: a password has \
+             password_file or password_env"
+        )),
+        None => Ok(()),
     }
 }
 

@@ -28,6 +28,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 pub use config::SinkConfig;
+pub(crate) use credentials::{Secret, SecretGate};
 pub use dead_letters::{SinkActed, SinkAction};
 use delivery::Sink;
 pub use delivery::SinkStatus;

@@ -38,6 +38,7 @@ mod relay;
 mod retained;
 mod route_cost;
 mod route_table;
+mod secrets;
 mod shared;
 mod takeover;
 mod tls_links;

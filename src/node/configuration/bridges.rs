@@ -78,13 +78,14 @@ impl BridgePlacement {
             in_force.own.bridge.iter().all(|own| own.name != bridge.name)
                 && self.runs_here(placed, &bridge.name, &in_force, now)
         });
+        here.retain(|bridge| !in_force.forbidden_bridges.contains_key(&bridge.name));
         let mut faults = placed.bridges.run_only(&here).await;
         let may_come = |name: &str| {
             let home = self.home_of(placed, name, &in_force);
             here.iter().all(|it| it.name != name) && home.is_some_and(|it| !self.cluster.context.is_far(&it))
         };
-        faults
-            .extend(in_force.unfit_bridges.iter().filter(|(name, _)| may_come(name)).map(|it| it.1.clone()));
+        let unable = in_force.unfit_bridges.iter().chain(&in_force.forbidden_bridges);
+        faults.extend(unable.filter(|(name, _)| may_come(name)).map(|it| it.1.clone()));
         let former = std::mem::replace(&mut *self.faults.lock(), faults.clone());
         for fault in faults.iter().filter(|fault| !former.contains(fault)) {
             tracing::error!(

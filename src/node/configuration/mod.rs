@@ -4,6 +4,7 @@
 
 mod bridges;
 mod reload;
+mod secret_policy;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -12,11 +13,12 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 
 pub(super) use bridges::BridgePlacement;
+use secret_policy::SecretPolicy;
 
 use super::authentication::AuthenticationServices;
 use super::{listeners, preflight};
 use crate::broker::{Broker, Revision};
-use crate::config::{CommonConfig, Config, ConfigError, Origin};
+use crate::config::{BridgeConfig, CommonConfig, Config, ConfigError, Origin};
 use crate::machine::spawn_blocking;
 use crate::sink::{SinkConfig, Sinks};
 
@@ -45,6 +47,8 @@ pub(super) struct InForce {
     pub faults: Vec<String>,
     /// The bridges of the cluster whose files this node lacks, each with the reason.
     unfit_bridges: BTreeMap<String, String>,
+    /// The bridges of the cluster that name files which they may not read here, each with the reason. They do not run.
+    forbidden_bridges: BTreeMap<String, String>,
     /// The values that should be the same on all nodes of the site.
     pub agreed: BTreeMap<String, String>,
 }
@@ -52,8 +56,10 @@ pub(super) struct InForce {
 impl InForce {
     /// Joins the two sources. It reads files.
     fn of(own: Config, revision: Option<Arc<Revision>>) -> InForce {
-        let (common, mut faults) =
+        let (mut common, mut faults) =
             CommonConfig::parse(COMMON, revision.as_ref().map_or("", |revision| &revision.text));
+        let policy = Arc::new(SecretPolicy::of(&own));
+        common.confine(policy.clone());
         let config = common.over(&own);
         if revision.is_some() {
             let whole = Config { bridge: [&own.bridge, common.bridges()].concat(), ..config.clone() };
@@ -65,11 +71,20 @@ impl InForce {
                 error => error.to_string(),
             }));
         }
-        let bridges = common.bridges().iter();
-        let unfit_bridges = bridges
-            .filter_map(|it| Some((it.name.clone(), crate::bridge::check(it).err()?.to_string())))
-            .collect();
-        InForce { agreed: config.agreed_values(), own, revision, common, config, faults, unfit_bridges }
+        let (mut unfit_bridges, mut forbidden_bridges) = (BTreeMap::new(), BTreeMap::new());
+        for bridge in common.bridges() {
+            if let Err(reason) = policy.check_bridge(bridge) {
+                forbidden_bridges.insert(bridge.name.clone(), reason);
+            } else if let Err(error) = crate::bridge::check(bridge) {
+                unfit_bridges.insert(bridge.name.clone(), error.to_string());
+            }
+        }
+        let agreed = config.agreed_values();
+        InForce { agreed, own, revision, common, config, faults, unfit_bridges, forbidden_bridges }
+    }
+
+    fn bridge(&self, name: &str) -> Option<&BridgeConfig> {
+        self.common.bridges().iter().find(|bridge| bridge.name == name)
     }
 }
 
@@ -103,14 +118,23 @@ impl Configuration {
     /// Returns the reasons why this node would not run with a text, on the cluster's site `site`. It reads files.
     pub fn check(&self, text: &str, site: &str) -> Vec<String> {
         let revision = Revision { text: text.to_owned(), ..Revision::default() };
-        let InForce { mut unfit_bridges, mut faults, own, common, .. } =
-            InForce::of(self.in_force().own.clone(), Some(Arc::new(revision)));
-        unfit_bridges.retain(|name, _| own.site == site && !self.has_bridge(name));
-        faults.extend(common.objections(&own).into_iter().chain(unfit_bridges.into_values()));
-        faults
+        let former = self.in_force();
+        let next = InForce::of(former.own.clone(), Some(Arc::new(revision)));
+        // A new bridge begins in the site that is asked. One that the cluster has already may run in any site.
+        let begins_here = |name: &str| next.own.site == site && former.bridge(name).is_none();
+        let has_other_files = |name: &str| {
+            let both = former.bridge(name).zip(next.bridge(name));
+            both.is_some_and(|(one, other)| one.password_file != other.password_file || one.tls != other.tls)
+        };
+        let unfit = next.unfit_bridges.iter().filter(|(name, _)| begins_here(name));
+        let forbidden =
+            next.forbidden_bridges.iter().filter(|(name, _)| begins_here(name) || has_other_files(name));
+        let of_bridges = unfit.chain(forbidden).map(|(_, reason)| reason.clone());
+        next.faults.iter().cloned().chain(next.common.objections(&next.own)).chain(of_bridges).collect()
     }
 
-    /// Returns the sink with this name as the node would run it with a text, or the faults of the text. It reads files.
+    /// Returns the sink with this name as the node would run it with a text, or the faults of the text. The sink may
+    /// read only what the cluster's configuration may name. It reads files.
     pub fn sink_with(&self, text: String, name: &str) -> Result<SinkConfig, String> {
         let revision = Revision { text, ..Revision::default() };
         let InForce { config, faults, .. } =
@@ -123,11 +147,6 @@ impl Configuration {
             .into_iter()
             .find(|sink| sink.name == name)
             .ok_or_else(|| format!("there is no sink {name}"))
-    }
-
-    /// Returns whether the cluster has this bridge already. It may run in any site.
-    fn has_bridge(&self, name: &str) -> bool {
-        self.in_force().common.bridges().iter().any(|bridge| bridge.name == name)
     }
 
     /// Puts the latest revision into force, with a new configuration of the node if there is one. It may take a while.

@@ -26,8 +26,9 @@ pub(super) fn summary(view: &OverviewView) -> String {
     }
 }
 
-/// Returns the findings, the worst first. `revisions` has the one in force, and those that have lost.
-pub(super) fn of(view: &OverviewView, revisions: &[Arc<Revision>]) -> Vec<Finding> {
+/// Returns the findings, the worst first. `revisions` has the one in force, and those that have lost. `secrets`
+/// describes the secrets that the one in force has written out.
+pub(super) fn of(view: &OverviewView, revisions: &[Arc<Revision>], secrets: &[String]) -> Vec<Finding> {
     let mut found = Findings { view, all: Vec::new() };
     found.members();
     found.admission();
@@ -35,6 +36,11 @@ pub(super) fn of(view: &OverviewView, revisions: &[Arc<Revision>]) -> Vec<Findin
     found.backlogs();
     found.sinks_and_bridges();
     found.configuration(revisions);
+    if let Some(secret) = secrets.first() {
+        let advice =
+            format!("All nodes and backups keep it. Take it out, and apply the file again: {secret}");
+        found.add(false, "config", "The cluster's configuration has a secret.".to_owned(), &advice);
+    }
     found.all.sort_by_key(|finding| !finding.critical);
     found.all
 }
@@ -356,7 +362,7 @@ mod tests {
 
     fn sentence(nodes: Vec<NodeOverview>) -> String {
         let mut view = OverviewView { nodes, ..OverviewView::default() };
-        view.findings = of(&view, &[]);
+        view.findings = of(&view, &[], &[]);
         summary(&view)
     }
 

@@ -190,7 +190,11 @@ impl Inspector {
             ..OverviewView::default()
         };
         view.stranded = cluster.transport.is_stranded();
-        view.findings = findings::of(&view, &self.node.broker.permissions.revisions());
+        view.findings = findings::of(
+            &view,
+            &self.node.broker.permissions.revisions(),
+            &in_force.common.literal_secrets(),
+        );
         view.summary = findings::summary(&view);
         view
     }

@@ -5,18 +5,17 @@ use std::time::Duration;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HeaderName, HeaderValue, RETRY_AFTER};
 use hyper::{HeaderMap, Method};
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_encode};
+use percent_encoding::percent_encode;
 
 use super::content;
-use crate::http_client::{HttpClient, ServiceHeaders, ServiceUrl, read_body};
+use crate::http_client::{HttpClient, ServiceUrl, read_body};
 use crate::machine::clock;
 use crate::rules::{Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::config::{SinkTable, one_of};
-use crate::sink::credentials::Secrets;
+pub(super) use crate::sink::credentials::RESERVED;
+use crate::sink::credentials::{Redaction, Secrets, replace_references};
 use crate::sink::writing::{Away, SendError, Target};
 
-/// The characters that are escaped in a path or a query.
-pub(super) const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 /// The statuses with which a service says that the content is wrong.
 const REFUSED: [u16; 4] = [400, 409, 413, 422];
 /// The codes of ClickHouse's errors that are about a row. It sends them with the status 500, too.
@@ -28,10 +27,13 @@ const SHOWN_MAX: usize = 300;
 
 #[derive(Clone)]
 pub struct HttpConfig {
+    /// The address as it is written, with its references.
+    address: String,
+    /// The address for rows to fill. Only a [`Webhook`] has the values of the references in it.
     url: RowTemplate,
     method: Method,
     format: Format,
-    headers: ServiceHeaders,
+    headers: Vec<(HeaderName, String)>,
     refused_statuses: Vec<u16>,
     value: Option<RowTemplate>,
 }
@@ -57,6 +59,7 @@ pub struct HttpItem(Option<ServiceUrl>, RowId, Vec<u8>);
 pub(super) struct Service {
     client: HttpClient,
     pub headers: HeaderMap,
+    redaction: Redaction,
 }
 
 /// An answer with a status other than 2xx.
@@ -64,29 +67,33 @@ pub(super) struct Declined {
     pub status: u16,
     pub text: String,
     retry_after: Duration,
+    redaction: Redaction,
 }
 
 impl HttpConfig {
     pub(in crate::sink) fn of(table: &SinkTable) -> Result<HttpConfig, String> {
-        let url = RowTemplate::parse(table.http.as_deref().unwrap_or_default())?;
-        check_url("http", &url.example("x"), table)?;
-        if !url.is_constant() && url.beginning().matches('/').count() < 3 {
-            return Err("http has a ${...} before its path: rows cannot choose the host".to_owned());
+        let address = table.http.clone().unwrap_or_default();
+        if address.split_once("${").is_some_and(|(before, _)| before.matches('/').count() < 3) {
+            return Err(
+                "http has a ${...} before its path: rows and secrets cannot choose the host".to_owned()
+            );
         }
+        let url = RowTemplate::parse(&replace_references(&address, |_| "x".to_owned()))?;
+        check_url("http", &url.example("x"), table)?;
         let formats = [("array", Format::Array), ("lines", Format::Lines), ("row", Format::Row)];
         let (format, value) = (one_of("format", table.format.as_deref(), &formats)?, table.value()?);
         if value.is_some() && format != Format::Row {
             return Err("value needs format = \"row\"".to_owned());
         }
-        let mut headers = HeaderMap::new();
+        let mut headers = Vec::new();
         for (name, value) in constant_headers(table)? {
             let header = name.parse::<HeaderName>().ok().zip(value.parse::<HeaderValue>().ok());
             let is_own = |(name, _): &(HeaderName, _)| {
                 !matches!(name.as_str(), "content-length" | "transfer-encoding")
             };
-            let (name, value) =
+            let (name, _) =
                 header.filter(is_own).ok_or_else(|| format!("headers: {name:?} cannot be sent"))?;
-            headers.insert(name, value);
+            headers.push((name, value));
         }
         Ok(HttpConfig {
             method: one_of(
@@ -94,7 +101,8 @@ impl HttpConfig {
                 table.method.as_deref(),
                 &[("POST", Method::POST), ("PUT", Method::PUT)],
             )?,
-            headers: headers.into(),
+            headers,
+            address,
             refused_statuses: table.refused_statuses.clone().unwrap_or(REFUSED.into()),
             url,
             format,
@@ -112,10 +120,10 @@ pub(super) fn check_url(key: &str, url: &str, table: &SinkTable) -> Result<Servi
     }
 }
 
-/// Returns the headers of a table, which rows cannot fill.
+/// Returns the headers of a table, which rows cannot fill. They may refer to secrets.
 pub(super) fn constant_headers(table: &SinkTable) -> Result<Vec<(String, String)>, String> {
     let headers: Vec<_> = table.headers.clone().into_iter().flatten().collect();
-    match headers.iter().find(|(_, value)| value.contains("${")) {
+    match headers.iter().find(|(_, value)| replace_references(value, |_| "x".to_owned()).contains("${")) {
         Some((name, _)) => {
             Err(format!("the header {name} has a ${{...}}: headers are the same for all rows"))
         }
@@ -125,6 +133,15 @@ pub(super) fn constant_headers(table: &SinkTable) -> Result<Vec<(String, String)
 
 impl Webhook {
     pub(in crate::sink) fn new(config: &HttpConfig, secrets: Secrets) -> Result<Webhook, Away> {
+        let url = RowTemplate::parse(&secrets.references.fill_address(&config.address));
+        let config = &HttpConfig {
+            url: url.map_err(|_| Away::because("the address is not valid"))?,
+            ..config.clone()
+        };
+        let mut headers = HeaderMap::new();
+        for (name, value) in &config.headers {
+            headers.insert(name, secrets.references.fill(value).parse().map_err(Away::because)?);
+        }
         let mut service = Service::new(secrets, "Bearer")?;
         let media_type = match config.format {
             _ if config.value.is_some() => "application/octet-stream",
@@ -132,7 +149,7 @@ impl Webhook {
             Format::Array | Format::Row => "application/json",
         };
         service.headers.insert(CONTENT_TYPE, HeaderValue::from_static(media_type));
-        service.headers.extend(HeaderMap::from(config.headers.clone()));
+        service.headers.extend(headers);
         let url = config.url.beginning().parse().ok().filter(|_| config.url.is_constant());
         Ok(Webhook { config: config.clone(), service, url })
     }
@@ -213,6 +230,7 @@ impl Target for Webhook {
 impl Service {
     /// Prepares requests with a user and a password, or with a token after this word.
     pub fn new(secrets: Secrets, scheme: &str) -> Result<Service, Away> {
+        let redaction = secrets.redaction();
         let login =
             secrets.username.zip(secrets.password).map(|(user, password)| format!("{user}:{}", *password));
         let basic = login.map(|login| format!("Basic {}", BASE64_STANDARD.encode(login)));
@@ -223,7 +241,7 @@ impl Service {
                 value.parse().map_err(|_| Away::because("the token has a control character"))?,
             );
         }
-        Ok(Service { client: HttpClient::with_tls(secrets.tls), headers })
+        Ok(Service { client: HttpClient::with_tls(secrets.tls), headers, redaction })
     }
 
     /// Sends a request. Returns the answer unless it is a success.
@@ -247,14 +265,15 @@ impl Service {
             status,
             text,
             retry_after: retry_after.unwrap_or_default(),
+            redaction: self.redaction.clone(),
         }))
     }
 }
 
 impl Declined {
     pub fn reason(&self) -> String {
-        let reason =
-            format!("status {}: {}", self.status, &self.text[..self.text.floor_char_boundary(SHOWN_MAX)]);
+        let text = self.redaction.apply(&self.text);
+        let reason = format!("status {}: {}", self.status, &text[..text.floor_char_boundary(SHOWN_MAX)]);
         reason.trim_end_matches([':', ' ']).to_owned()
     }
 }

@@ -35,7 +35,7 @@ pub struct KafkaConfig {
     topic: RowTemplate,
     key: Option<RowTemplate>,
     value: Option<RowTemplate>,
-    headers: Vec<(String, Bytes)>,
+    headers: Vec<(String, String)>,
     has_tls: bool,
     login: Login,
     compression: Compression,
@@ -43,6 +43,8 @@ pub struct KafkaConfig {
 
 pub struct KafkaProducer {
     config: KafkaConfig,
+    /// The headers, with the values of their references.
+    headers: Vec<(String, Bytes)>,
     /// It is `None` only while it is dropped.
     producer: Option<Producer>,
     missing: ExpiringMap<String, ()>,
@@ -80,7 +82,7 @@ impl KafkaConfig {
             topic,
             key: table.key.as_deref().map(RowTemplate::parse).transpose()?,
             value: table.value()?,
-            headers: constant_headers(table)?.into_iter().map(|(name, value)| (name, value.into())).collect(),
+            headers: constant_headers(table)?,
             has_tls: table.tls.unwrap_or(has_files),
             login: one_of("sasl", table.sasl.as_deref(), &logins)?,
             compression: one_of("compression", table.compression.as_deref(), &compressions)?,
@@ -105,6 +107,8 @@ impl KafkaProducer {
         sink: &SinkConfig,
         secrets: Secrets,
     ) -> Result<KafkaProducer, Away> {
+        let filled = |(name, value): &(String, String)| (name.clone(), secrets.references.fill(value).into());
+        let headers = config.headers.iter().map(filled).collect();
         let login = secrets
             .username
             .zip(secrets.password)
@@ -132,6 +136,7 @@ impl KafkaProducer {
         let producer = Some(producer.build().await.map_err(Away::because)?);
         let opened = KafkaProducer {
             config: config.clone(),
+            headers,
             producer,
             missing: ExpiringMap::new(MISSING.1, WhenFull::ReplaceEarliest),
         };
@@ -175,11 +180,8 @@ impl Target for KafkaProducer {
         let record = record
             .key(key.unwrap_or_else(|| row.origin.client.as_bytes().to_vec()))
             .header("id", row.id.to_string());
-        let record = self
-            .config
-            .headers
-            .iter()
-            .fold(record, |record, (name, value)| record.header(name, value.clone()));
+        let record =
+            self.headers.iter().fold(record, |record, (name, value)| record.header(name, value.clone()));
         match record.estimated_size() > ROW_BYTES_MAX {
             true => Err("the record is too large".into()),
             false => Ok(Some(record)),

@@ -1,16 +1,29 @@
 //! The secrets and certificates of a sink. They are read for each new connection, so they can be replaced at any time.
 
-use std::path::PathBuf;
+mod literal;
+mod redaction;
+mod reference;
+#[cfg(test)]
+mod tests;
 
+use std::fmt;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use hyper::HeaderMap;
 use tokio_rustls::rustls::ClientConfig;
 use zeroize::Zeroizing;
 
+pub(super) use self::literal::literal_secrets;
+pub(super) use self::redaction::Redaction;
+pub(super) use self::reference::{RESERVED, References, references_in, replace_references};
 use crate::http_client::ServiceHeaders;
 use crate::pki;
 use crate::text_file::{self, Kind};
 
 /// The places of a sink's secrets and certificates.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(super) struct Credentials {
     pub username: Option<String>,
     pub password: Option<Secret>,
@@ -19,27 +32,42 @@ pub(super) struct Credentials {
     pub ca_file: Option<PathBuf>,
     /// The certificate and its key.
     pub identity: Option<(PathBuf, PathBuf)>,
+    /// The secrets to which the address and the headers refer.
+    pub references: Vec<Secret>,
+    /// The gate for all of these, if the sink is one of the cluster's configuration.
+    pub gate: Option<Arc<dyn SecretGate>>,
 }
 
-#[derive(Clone, Debug)]
-pub(super) enum Secret {
-    /// The first line of a file.
+/// The place of a secret.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Secret {
+    /// A file. A password or a token is its first line.
     File(PathBuf),
     Variable(String),
 }
 
-/// Their content.
+/// A limit on the files and variables that a sink may read.
+pub(crate) trait SecretGate: Send + Sync {
+    /// Returns the reason why a secret must not be read, if there is one. It blocks.
+    fn check(&self, secret: &Secret) -> Result<(), String>;
+}
+
+/// The content of a sink's secrets and certificates.
 pub(super) struct Secrets {
     pub username: Option<String>,
     pub password: Option<Zeroizing<String>>,
     pub token: Option<Zeroizing<String>>,
     pub headers: ServiceHeaders,
     pub tls: ClientConfig,
+    pub references: References,
 }
 
 impl Credentials {
     /// Reads the files and variables. It blocks.
     pub fn read(&self) -> Result<Secrets, String> {
+        if let Some(gate) = &self.gate {
+            self.all().try_for_each(|secret| gate.check(&secret))?;
+        }
         let headers = self.header_file.as_ref().map(|path| {
             let text = text_file::read(path, Kind::SECRET).map_err(|error| error.to_string());
             let headers =
@@ -53,13 +81,37 @@ impl Credentials {
             headers: headers.transpose()?.unwrap_or_default(),
             tls: pki::client_config(self.ca_file.as_deref(), self.identity.as_ref())
                 .map_err(|error| error.to_string())?,
+            references: References::read(&self.references)?,
         })
+    }
+
+    /// Returns all files and variables that are read.
+    fn all(&self) -> impl Iterator<Item = Secret> {
+        // A new field does not compile until it is listed here.
+        let Credentials { username: _, password, token, header_file, ca_file, identity, references, gate: _ } =
+            self;
+        let identity = identity.iter().flat_map(|(certificate, key)| [certificate, key]);
+        let files = header_file.iter().chain(ca_file).chain(identity).cloned().map(Secret::File);
+        password.iter().chain(token).chain(references).cloned().chain(files)
+    }
+}
+
+impl Secrets {
+    /// Returns what hides these secrets in the answers of a target.
+    pub fn redaction(&self) -> Redaction {
+        let login = self.username.as_ref().zip(self.password.as_deref());
+        let basic = login.map(|(user, password)| BASE64_STANDARD.encode(format!("{user}:{password}")));
+        let headers = HeaderMap::from(self.headers.clone());
+        // The secret of a header may follow a scheme.
+        let of_headers = headers.values().filter_map(|value| value.to_str().ok()?.rsplit(' ').next());
+        let own = self.password.iter().chain(&self.token).map(|secret| secret.trim());
+        Redaction::of(own.chain(basic.as_deref()).chain(of_headers).chain(self.references.values()))
     }
 }
 
 impl Secret {
     /// Returns the secret that the keys `NAME_file` and `NAME_env` give.
-    pub fn of(
+    pub(super) fn of(
         name: &str,
         file: &Option<PathBuf>,
         variable: &Option<String>,
@@ -83,5 +135,14 @@ impl Secret {
             }
         };
         secret.map(Zeroizing::new)
+    }
+}
+
+impl fmt::Display for Secret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Secret::File(path) => write!(f, "the file {}", path.display()),
+            Secret::Variable(name) => write!(f, "the variable {name}"),
+        }
     }
 }

@@ -1,0 +1,164 @@
+//! Decides which of the node's files and variables the cluster's configuration may name.
+//!
+//! A sink or a bridge sends what it names to a server of its author's choice. So a file is judged by what it is, and
+//! not by its name: links are followed, files are compared by their inodes, and the cookie and the tokens by content, too.
+
+use std::fs::{self, Metadata};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Component, Path, PathBuf};
+
+use zeroize::Zeroizing;
+
+use crate::config::{AdminToken, BridgeConfig, Config, Cookie, SETTINGS, SecretSource, Sources, unquoted};
+use crate::sink::{Secret, SecretGate};
+use crate::text_file::{self, Kind};
+
+const NOT_LISTED: &str = "it is not among the node's secret_sources: name one that is, or add it there";
+const OWN_SECRET: &str = "it has a secret of the node itself: give the target a secret of its own";
+const OF_DATA_DIR: &str = "it is in the node's data directory: keep secrets elsewhere";
+const NOT_PLAIN: &str = "it is not a plain file";
+
+/// The node's own secrets, and the sources that its operator allows.
+pub(super) struct SecretPolicy {
+    sources: Vec<SecretSource>,
+    own_files: Vec<PathBuf>,
+    data_dir: Option<PathBuf>,
+    cookies: Vec<Cookie>,
+    tokens: Vec<AdminToken>,
+}
+
+impl SecretPolicy {
+    /// Returns the policy of a node whose own sources give this configuration.
+    pub fn of(own: &Config) -> SecretPolicy {
+        let of_listeners =
+            own.listener.iter().filter_map(|it| it.own_text("tls_key_file")).map(PathBuf::from);
+        let keys = own.tls_key_file.iter().chain(&own.cluster_tls_key_file);
+        SecretPolicy {
+            sources: own.secret_sources.clone(),
+            own_files: keys.chain(&own.secret_files).cloned().chain(of_listeners).collect(),
+            data_dir: own.data_dir.clone(),
+            cookies: own.cookies.clone(),
+            tokens: own.http_token.iter().chain(&own.http_read_token).cloned().collect(),
+        }
+    }
+
+    /// Checks all files of a bridge. It blocks.
+    pub fn check_bridge(&self, bridge: &BridgeConfig) -> Result<(), String> {
+        let tls = bridge.tls.iter().flat_map(|tls| {
+            tls.identity.iter().flat_map(|(certificate, key)| [certificate, key]).chain([&tls.ca_file])
+        });
+        let checked =
+            tls.chain(&bridge.password_file).try_for_each(|path| self.check(&Secret::File(path.clone())));
+        checked.map_err(|reason| format!("bridge {}: {reason}", bridge.name))
+    }
+
+    fn check_variable(&self, name: &str) -> Result<(), &'static str> {
+        self.check_listed(|source| match source {
+            SecretSource::Variable(listed) => {
+                listed.strip_suffix('*').map_or(name == listed, |prefix| name.starts_with(prefix))
+            }
+            _ => false,
+        })?;
+        // The C library answers `A=b` with the rest of a variable A that begins with `b=`.
+        if name.contains('=') {
+            return Err("that is not the name of a variable");
+        }
+        let is_own = name == Sources::COOKIE_VARIABLE || SETTINGS.iter().any(|it| it.variable() == name);
+        let value = std::env::var(name).map(Zeroizing::new);
+        if is_own || value.is_ok_and(|value| self.has_own_secret(value.as_bytes())) {
+            Err(OWN_SECRET)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Checks a file. One that is missing passes if its place does, and fails when it is read.
+    fn check_file(&self, path: &Path) -> Result<(), &'static str> {
+        let real = resolved(path);
+        self.check_listed(|source| match (source, &real) {
+            (SecretSource::File(listed), Some(real)) => {
+                resolved(listed).is_some_and(|it| real.starts_with(it))
+            }
+            _ => false,
+        })?;
+        let real = real.ok_or("its directory is missing")?;
+        if ["/proc", "/sys"].iter().any(|system| real.starts_with(system)) {
+            return Err(NOT_PLAIN);
+        }
+        if self.data_dir.iter().any(|data| real.ancestors().any(|above| is_same_file(above, data))) {
+            return Err(OF_DATA_DIR);
+        }
+        let Ok(file) = fs::metadata(path) else { return Ok(()) };
+        // The links in /proc lead to other files than their texts say.
+        if !file.is_file() || !is_same_file(path, &real) {
+            return Err(NOT_PLAIN);
+        }
+        if file.nlink() > 1 && self.data_dir.iter().any(|data| has_file(data, &file)) {
+            return Err(OF_DATA_DIR);
+        }
+        let content = text_file::read_bytes(path, Kind::SECRET).map(Zeroizing::new);
+        let is_own = self.own_files.iter().any(|own| is_same_file(own, path));
+        if is_own || content.is_ok_and(|content| self.has_own_secret(&content)) {
+            Err(OWN_SECRET)
+        } else {
+            Ok(())
+        }
+    }
+
+    fn check_listed(&self, allows: impl Fn(&SecretSource) -> bool) -> Result<(), &'static str> {
+        if self.sources.is_empty() || self.sources.iter().any(allows) { Ok(()) } else { Err(NOT_LISTED) }
+    }
+
+    /// Returns whether a line is a cookie or a token, or ends with one as in a header or a file of variables.
+    fn has_own_secret(&self, content: &[u8]) -> bool {
+        let is_own = |text: &[u8]| {
+            let text = str::from_utf8(text).map_or(text.trim_ascii(), |text| unquoted(text).as_bytes());
+            self.tokens.iter().any(|token| token.is(text))
+                || Cookie::new(text).is_ok_and(|cookie| self.cookies.contains(&cookie))
+        };
+        content.split(|byte| b"\r\n".contains(byte)).map(<[u8]>::trim_ascii).any(|line| {
+            let value = line.splitn(2, |byte| b"=:".contains(byte)).last();
+            let last_word = line.rsplit(u8::is_ascii_whitespace).next();
+            [line].into_iter().chain(value).chain(last_word).any(is_own)
+        })
+    }
+}
+
+impl SecretGate for SecretPolicy {
+    fn check(&self, secret: &Secret) -> Result<(), String> {
+        let checked = match secret {
+            Secret::File(path) => self.check_file(path),
+            Secret::Variable(name) => self.check_variable(name),
+        };
+        checked
+            .map_err(|reason| format!("the cluster's configuration may not name {secret}, because {reason}"))
+    }
+}
+
+/// Returns an absolute path without links and `..`. Its end may be missing, unless that has `..`.
+fn resolved(path: &Path) -> Option<PathBuf> {
+    let path = std::path::absolute(path).ok()?;
+    let (real, missing) = path
+        .ancestors()
+        .find_map(|above| Some((above.canonicalize().ok()?, path.strip_prefix(above).ok()?)))?;
+    missing
+        .components()
+        .try_fold(real, |real, part| matches!(part, Component::Normal(_)).then(|| real.join(part)))
+}
+
+fn is_same_file(one: &Path, other: &Path) -> bool {
+    fs::metadata(one).is_ok_and(|one| fs::metadata(other).is_ok_and(|other| inode(&one) == inode(&other)))
+}
+
+/// Returns whether a file is below a directory, under any name.
+fn has_file(directory: &Path, file: &Metadata) -> bool {
+    fs::read_dir(directory).into_iter().flatten().flatten().any(|entry| {
+        entry
+            .metadata()
+            .is_ok_and(|it| inode(&it) == inode(file) || it.is_dir() && has_file(&entry.path(), file))
+    })
+}
+
+fn inode(file: &Metadata) -> (u64, u64) {
+    (file.dev(), file.ino())
+}

@@ -1,0 +1,36 @@
+//! Removes secrets from the answers of targets, which may quote the request.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use percent_encoding::utf8_percent_encode;
+use zeroize::Zeroizing;
+
+use super::RESERVED;
+
+/// The fewest bytes of a secret that is hidden. A shorter one would be found in any text, and be given away by that.
+const LENGTH_MIN: usize = 4;
+
+/// The secrets of a connection in the forms in which an answer may have them, the longest first.
+#[derive(Clone, Default)]
+pub struct Redaction(Arc<[Zeroizing<String>]>);
+
+impl Redaction {
+    pub(super) fn of<'a>(secrets: impl Iterator<Item = &'a str>) -> Redaction {
+        let forms = |secret: &str| {
+            let json = secret.replace('\\', "\\\\").replace('"', "\\\"");
+            let html = secret.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+            let encoded = utf8_percent_encode(secret, RESERVED).to_string();
+            [secret.to_owned(), json.replace('/', "\\/"), json, html, encoded].map(Zeroizing::new)
+        };
+        let mut all: Vec<_> = secrets.filter(|secret| secret.len() >= LENGTH_MIN).flat_map(forms).collect();
+        all.sort_by_key(|form| Reverse(form.len()));
+        all.dedup();
+        Redaction(all.into())
+    }
+
+    /// Returns a text with `***` in place of each secret.
+    pub fn apply(&self, text: &str) -> String {
+        self.0.iter().fold(text.to_owned(), |text, secret| text.replace(secret.as_str(), "***"))
+    }
+}
