@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{StatusCode, Uri, header};
-use axum::middleware::from_fn_with_state;
+use axum::middleware::{from_fn_with_state, map_request};
 use axum::response::{IntoResponse, Response};
 
 use super::endpoint::{ApiEndpoint, document};
@@ -40,7 +40,7 @@ use super::view::{EditRequest, SinkTestView, TableEdit, TablesView};
 use super::view::{ForgetRequest, ForgottenView};
 use super::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
 use super::view::{SinkActedView, SinkRequest, SinksView};
-use super::{LeaveRequest, NodeView, Readiness, console};
+use super::{LeaveRequest, NodeView, Readiness, console, proxy};
 use crate::machine::spawn_blocking;
 
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.
@@ -55,11 +55,19 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
         };
         router = router.route(path, handler);
     }
-    router
+    let router = router
         .method_not_allowed_fallback(wrong_method)
         .fallback(unknown_path)
         .layer(from_fn_with_state(guard.clone(), guard::guard_reading))
-        .with_state(Shared { view, guard, watchers: Watchers::default(), revising: Arc::default(), document })
+        .with_state(Shared {
+            view,
+            guard,
+            watchers: Watchers::default(),
+            revising: Arc::default(),
+            document,
+        });
+    // A layer of the router itself would come after the choice of the path.
+    axum::Router::new().fallback_service(router).layer(map_request(proxy::encode_identifier))
 }
 
 /// Returns the table of paths.

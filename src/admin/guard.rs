@@ -5,19 +5,26 @@
 //! page cannot make. It must name a loopback host: a foreign host name that resolves to this machine is not one. And it
 //! must state that its content is JSON, which a page of another origin may not do without a preflight request.
 //!
+//! A reverse proxy runs on this machine, too, and sends requests for clients from anywhere. So a request with a sign of a
+//! proxy is not from this machine, unless the operator says that the proxy authenticates. A page can add such signs, so
+//! they never lift a condition.
+//!
 //! Anyone who reaches the address may read. If the address is loopback, a page must not read either by having its own
-//! host name resolve to it. So the request must name a loopback host, or no host, which browsers never do.
+//! host name resolve to it. So the request must name a loopback host, or no host, which browsers never do, or
+//! have the token.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use axum::extract::{Request, State};
-use axum::http::{HeaderMap, Method, StatusCode, header};
+use axum::http::{HeaderMap, Method, StatusCode, Uri, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use parking_lot::RwLock;
 use prometheus::IntCounter;
 
+use super::proxy::is_forwarded;
 use super::refusal::ApiError;
 use crate::config::AdminToken;
 
@@ -30,11 +37,23 @@ pub(super) struct Caller {
     pub(super) reached: SocketAddr,
 }
 
+/// The place from which a request comes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Source {
+    /// A program on this machine, or a proxy on it that authenticates.
+    Local,
+    /// Any other proxy on this machine.
+    Proxy,
+    Remote,
+}
+
 /// Decides which requests are allowed.
 #[derive(Clone, Debug, Default)]
 pub struct Guard {
     /// The current tokens.
     tokens: Arc<RwLock<Tokens>>,
+    /// Whether requests through a proxy on this machine count as local.
+    proxy_authenticates: Arc<AtomicBool>,
     /// The names of the node's own host.
     hosts: Arc<[String]>,
     /// Counts the refused requests.
@@ -56,8 +75,10 @@ enum Refused {
     NoToken,
     WrongToken,
     NotLocal,
+    Forwarded,
     ForeignHost,
     ForeignHostRead,
+    ForeignHostWithoutToken,
     FromElsewhere,
     NotJson,
     NoReadToken,
@@ -77,6 +98,11 @@ impl Guard {
         *self.tokens.write() = Tokens { change: token, read: read_token };
     }
 
+    /// Sets whether requests through a proxy on this machine count as local.
+    pub fn set_proxy_authenticates(&self, authenticates: bool) {
+        self.proxy_authenticates.store(authenticates, Ordering::Relaxed);
+    }
+
     /// Adds names of this machine that no other party can point at it.
     pub fn with_hosts(self, hosts: Vec<String>) -> Guard {
         Guard { hosts: hosts.into(), ..self }
@@ -87,13 +113,18 @@ impl Guard {
         Guard { refused: Some(refused), ..self }
     }
 
-    /// Returns the reason why a request with these headers may not make changes.
-    pub(super) fn refusal_of_changes(
-        &self,
-        caller: Option<IpAddr>,
-        headers: &HeaderMap,
-    ) -> Option<&'static str> {
-        self.check(caller, headers).err().map(|refused| refused.reason().1)
+    /// Returns the reason why a request like this one may not make changes.
+    pub(super) fn refusal_of_changes(&self, request: &Request) -> Option<&'static str> {
+        self.check(self.source_of(request), request.headers()).err().map(|refused| refused.reason().1)
+    }
+
+    fn source_of(&self, request: &Request) -> Source {
+        let is_proxied =
+            is_forwarded(request.version(), request.headers()) || is_of_foreign_page(request.headers());
+        match Source::of(address_of(request)) {
+            Source::Local if is_proxied && !self.proxy_authenticates.load(Ordering::Relaxed) => Source::Proxy,
+            source => source,
+        }
     }
 
     /// Checks a request that only reads.
@@ -110,14 +141,19 @@ impl Guard {
                 let is_own =
                     |host: &str| self.hosts.iter().any(|own| own.eq_ignore_ascii_case(without_port(host)));
                 let known = host.to_str().is_ok_and(|host| is_loopback(host) || is_own(host));
-                if known { Ok(()) } else { Err(Refused::ForeignHostRead) }
+                match (&tokens.change, bearer(headers)) {
+                    _ if known => Ok(()),
+                    (Some(token), Some(given)) => token.is(given).then_some(()).ok_or(Refused::WrongToken),
+                    (Some(_), None) => Err(Refused::ForeignHostWithoutToken),
+                    (None, _) => Err(Refused::ForeignHostRead),
+                }
             }
             _ => Ok(()),
         }
     }
 
     /// Checks a request that shows the data of clients. It must meet the conditions for changes and those for reading.
-    fn check_telling(&self, caller: Option<IpAddr>, headers: &HeaderMap) -> Result<(), Refused> {
+    fn check_telling(&self, source: Source, headers: &HeaderMap) -> Result<(), Refused> {
         let tokens = self.tokens.read();
         if let (None, Some(token)) = (&tokens.change, &tokens.read) {
             let given = bearer(headers).ok_or(Refused::NoReadToken)?;
@@ -126,13 +162,13 @@ impl Guard {
             }
         }
         drop(tokens);
-        self.check(caller, headers)
+        self.check(source, headers)
     }
 
     /// Logs and counts a refusal, and returns the answer.
-    fn refuse(&self, refused: Refused, caller: Option<IpAddr>, request: &Request) -> Response {
+    fn refuse(&self, refused: Refused, request: &Request) -> Response {
         let (status, error) = refused.reason();
-        let address = caller.map(tracing::field::display);
+        let address = address_of(request).map(tracing::field::display);
         let (method, path) = (request.method().as_str(), request.uri().path());
         tracing::info!(address, method, path, "HTTP request refused: {error}");
         if let Some(counter) = &self.refused {
@@ -148,13 +184,15 @@ impl Guard {
     }
 
     /// Checks a request that makes changes.
-    fn check(&self, caller: Option<IpAddr>, headers: &HeaderMap) -> Result<(), Refused> {
+    fn check(&self, source: Source, headers: &HeaderMap) -> Result<(), Refused> {
         if let Some(token) = &self.tokens.read().change {
             let given = bearer(headers).ok_or(Refused::NoToken)?;
             return if token.is(given) { Ok(()) } else { Err(Refused::WrongToken) };
         }
-        if !caller.is_some_and(|caller| caller.to_canonical().is_loopback()) {
-            return Err(Refused::NotLocal);
+        match source {
+            Source::Local => {}
+            Source::Proxy => return Err(Refused::Forwarded),
+            Source::Remote => return Err(Refused::NotLocal),
         }
         let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
         if !text(header::HOST).is_some_and(is_loopback) {
@@ -166,6 +204,20 @@ impl Guard {
         }
         Ok(())
     }
+}
+
+impl Source {
+    fn of(address: Option<IpAddr>) -> Source {
+        if address.is_some_and(|address| address.to_canonical().is_loopback()) {
+            Source::Local
+        } else {
+            Source::Remote
+        }
+    }
+}
+
+fn address_of(request: &Request) -> Option<IpAddr> {
+    request.extensions().get::<Caller>().map(|caller| caller.address.ip())
 }
 
 /// Returns the token in a request.
@@ -182,12 +234,11 @@ pub(super) async fn guard_reading(State(guard): State<Guard>, request: Request, 
     let tells_nothing = matches!(request.uri().path(), "/healthz" | "/readyz" | "/");
     if is_read && !tells_nothing {
         let caller = request.extensions().get::<Caller>().copied();
-        let caller_address = caller.map(|caller| caller.address.ip());
         if let Err(refused) = guard.check_read(caller, request.headers()) {
-            return guard.refuse(refused, caller_address, &request);
+            return guard.refuse(refused, &request);
         }
         if is_work(request.uri().path()) && is_from_elsewhere(request.headers()) {
-            return guard.refuse(Refused::FromElsewhere, caller_address, &request);
+            return guard.refuse(Refused::FromElsewhere, &request);
         }
     }
     next.run(request).await
@@ -195,16 +246,16 @@ pub(super) async fn guard_reading(State(guard): State<Guard>, request: Request, 
 
 /// The middleware of paths that make changes.
 pub(super) async fn guard_changing(State(guard): State<Guard>, request: Request, next: Next) -> Response {
-    let caller = request.extensions().get::<Caller>().map(|caller| caller.address.ip());
+    let source = guard.source_of(&request);
     let checked = match request.uri().path().ends_with("/trace") {
-        true => guard.check_telling(caller, request.headers()),
-        false => guard.check(caller, request.headers()),
+        true => guard.check_telling(source, request.headers()),
+        false => guard.check(source, request.headers()),
     };
     match checked {
         // A page of another origin can send a GET, but cannot read its answer.
         Err(Refused::NotJson) if request.method() == Method::GET => next.run(request).await,
         Ok(()) => next.run(request).await,
-        Err(refused) => guard.refuse(refused, caller, &request),
+        Err(refused) => guard.refuse(refused, &request),
     }
 }
 
@@ -219,6 +270,16 @@ fn is_work(path: &str) -> bool {
 fn is_from_elsewhere(headers: &HeaderMap) -> bool {
     let site = headers.get("sec-fetch-site").map(|site| site.as_bytes());
     site.is_some_and(|site| site != b"same-origin" && site != b"none")
+}
+
+/// Returns whether a browser states that its page is not from this machine, though the request names this machine. Then
+/// a proxy has replaced the name.
+fn is_of_foreign_page(headers: &HeaderMap) -> bool {
+    let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
+    let origin = text(header::ORIGIN).and_then(|origin| origin.parse::<Uri>().ok());
+    let origin = origin.filter(|origin| matches!(origin.scheme_str(), Some("http" | "https")));
+    origin.is_some_and(|origin| !origin.host().is_some_and(is_loopback))
+        && text(header::HOST).is_some_and(is_loopback)
 }
 
 /// Returns whether the value of a Host header names this machine by a name that no other party can point at it.
@@ -246,12 +307,21 @@ impl Refused {
                 StatusCode::FORBIDDEN,
                 "without an admin token only callers on this machine's loopback address change anything: give the node --http-token-file, or ask there",
             ),
-            Refused::ForeignHost => {
-                (StatusCode::FORBIDDEN, "the Host header has to name localhost or a loopback address")
-            }
+            Refused::Forwarded => (
+                StatusCode::FORBIDDEN,
+                "this request has come through a proxy, so it is not from this machine: give the node --http-token-file, or --http-proxy-authenticates if the proxy lets only operators pass",
+            ),
+            Refused::ForeignHost => (
+                StatusCode::FORBIDDEN,
+                "the Host header has to name localhost or a loopback address: have a proxy send that, or give the node --http-token-file",
+            ),
+            Refused::ForeignHostWithoutToken => (
+                StatusCode::UNAUTHORIZED,
+                "with a Host header that names another machine, this needs Authorization: Bearer and the admin token",
+            ),
             Refused::ForeignHostRead => (
                 StatusCode::FORBIDDEN,
-                "on a loopback address the Host header has to name localhost, a loopback address or the node's own host",
+                "on a loopback address the Host header has to name localhost, a loopback address or the node's own host: behind a proxy, give the node --http-token-file",
             ),
             Refused::FromElsewhere => (StatusCode::FORBIDDEN, "a page of another origin may not ask this"),
             Refused::NotJson => {
@@ -281,7 +351,7 @@ mod tests {
         let guard = Guard::default();
         let check = |caller: &str, host: &str, media_type: &str| {
             let headers = headers(&[(header::HOST, host), (header::CONTENT_TYPE, media_type)]);
-            guard.check(caller.parse().ok(), &headers)
+            guard.check(Source::of(caller.parse().ok()), &headers)
         };
         for caller in ["127.0.0.1", "127.3.2.1", "::1", "::ffff:127.0.0.1"] {
             for host in ["localhost", "LOCALHOST:18083", "127.0.0.1:18083", "[::1]:18083", "[::1]"] {
@@ -307,15 +377,23 @@ mod tests {
         for media_type in ["text/plain", "", "application/jsonp", "application/x-www-form-urlencoded"] {
             assert_eq!(check("127.0.0.1", "localhost", media_type), Err(Refused::NotJson), "{media_type}");
         }
-        assert_eq!(guard.check("127.0.0.1".parse().ok(), &HeaderMap::new()), Err(Refused::ForeignHost));
+        assert_eq!(guard.check(Source::Local, &HeaderMap::new()), Err(Refused::ForeignHost));
+    }
+
+    #[test]
+    fn a_page_of_another_host_shows_a_proxy() {
+        let of =
+            |origin| is_of_foreign_page(&headers(&[(header::HOST, "127.0.0.1:1"), (header::ORIGIN, origin)]));
+        let origins =
+            ["https://example.org", "http://localhost:1", "http://[::1]:1", "null", "moz-extension://a"];
+        assert_eq!(origins.map(of), [true, false, false, false, false]);
     }
 
     #[test]
     fn with_a_token_the_address_does_not_matter() {
         let token = AdminToken::parse_file(b"0123456789abcdef\n").unwrap();
         let guard = Guard::new(Some(token), None);
-        let check =
-            |value: &str| guard.check("10.0.0.1".parse().ok(), &headers(&[(header::AUTHORIZATION, value)]));
+        let check = |value: &str| guard.check(Source::Remote, &headers(&[(header::AUTHORIZATION, value)]));
         assert_eq!(check("Bearer 0123456789abcdef"), Ok(()));
         assert_eq!(check("bearer 0123456789abcdef"), Ok(()));
         for wrong in
@@ -329,7 +407,7 @@ mod tests {
             assert_eq!(check(none), Err(Refused::NoToken), "{none}");
         }
         let local = headers(&[(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")]);
-        assert_eq!(guard.check("127.0.0.1".parse().ok(), &local), Err(Refused::NoToken));
+        assert_eq!(guard.check(Source::Local, &local), Err(Refused::NoToken));
     }
 
     #[test]
@@ -373,13 +451,13 @@ mod tests {
         assert_eq!(check("Basic abc"), Err(Refused::NoReadToken));
         assert_eq!(guard.check_read(None, &HeaderMap::new()), Err(Refused::NoReadToken));
         let reader = headers(&[(header::AUTHORIZATION, "Bearer 0123456789abcdef-read")]);
-        assert_eq!(guard.check("127.0.0.1".parse().ok(), &reader), Err(Refused::WrongToken));
+        assert_eq!(guard.check(Source::Local, &reader), Err(Refused::WrongToken));
     }
 
     #[test]
     fn a_client_that_may_not_read_gets_no_messages() {
         let guard = Guard::new(None, AdminToken::parse_file(b"0123456789abcdef-read").ok());
-        let local = "127.0.0.1".parse().ok();
+        let local = Source::Local;
         let request = [(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")];
         assert_eq!(guard.check(local, &headers(&request)), Ok(()));
         assert_eq!(guard.check_telling(local, &headers(&request)), Err(Refused::NoReadToken));

@@ -19,6 +19,7 @@ mod handlers;
 mod inspection;
 mod page;
 pub(crate) mod parameters;
+mod proxy;
 mod question;
 mod refusal;
 #[cfg(test)]

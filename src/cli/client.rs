@@ -176,7 +176,7 @@ impl AskedNode {
                 (self.base(), "check --http, and that the name you ask about is not too long");
             Failure::Usage(format!("{base} cannot be asked for this: {reason}; {advice}"))
         };
-        let (base, basic) = without_user(self.base());
+        let (base, basic) = without_user(self.url());
         let url: ServiceUrl = format!("{base}{path}").parse().map_err(|_| unusable("it is no valid URL"))?;
         let mut headers = HeaderMap::new();
         if let Some(value) = token.map(|token| format!("Bearer {token}")).or(basic) {
@@ -208,8 +208,13 @@ impl AskedNode {
         Ok(Some(token.trim().to_owned()))
     }
 
-    /// Returns the URL of the node. An address without a scheme is accepted, too.
+    /// Returns the URL of the node without a user and a password.
     pub(super) fn base(&self) -> String {
+        without_user(self.url()).0
+    }
+
+    /// Returns the URL as it is given. An address without a scheme is accepted, too.
+    fn url(&self) -> String {
         let url = self.http.trim_end_matches('/');
         if url.contains("://") { url.to_owned() } else { format!("http://{url}") }
     }

@@ -140,6 +140,9 @@ pub struct Config {
     pub http_token: Option<AdminToken>,
     /// The secret that HTTP requests must have to read anything. None: anyone who reaches the address may read.
     pub http_read_token: Option<AdminToken>,
+    /// Count requests through a reverse proxy on this machine as those of its own programs. Without `http_token`, every
+    /// client that the proxy lets pass may then change anything. The proxy must send `Host: localhost`.
+    pub http_proxy_authenticates: bool,
     /// The address that other nodes are told to connect to. It is needed behind address translation, or if the host in
     /// the node's name is not an address. A wrong one leaves the node without links. None: the host in the node's name
     /// with the bound port.
@@ -392,6 +395,7 @@ impl Default for Config {
             http: loopback(18083),
             http_token: None,
             http_read_token: None,
+            http_proxy_authenticates: false,
             advertise_cluster: None,
             advertise_mqtt: None,
             advertise_http: None,

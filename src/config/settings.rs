@@ -109,6 +109,13 @@ pub const SETTINGS: &[Setting] = &[
         "The secret that HTTP requests must have to read anything",
         |c| &mut c.http_read_token,
     ),
+    text(
+        Listen,
+        "http_proxy_authenticates",
+        "",
+        "Let HTTP requests through a proxy on this machine change anything without a token",
+        |c| &mut c.http_proxy_authenticates,
+    ),
     text(Listen, "advertise_mqtt", "HOST:PORT", "Address that clients are told to connect to", |c| {
         &mut c.advertise_mqtt
     }),

@@ -312,6 +312,7 @@ impl Node {
         let guard = Guard::new(config.http_token.clone(), config.http_read_token.clone())
             .with_hosts(hosts)
             .with_counter(broker.context.metrics.http_refused.clone());
+        guard.set_proxy_authenticates(config.http_proxy_authenticates);
         let http_server = http.spawn(view.clone(), guard.clone());
         let mut tasks = vec![
             tokio::spawn(tick(broker.clone())),

@@ -7,7 +7,7 @@
 pub mod http;
 pub mod launch;
 pub mod netns;
-mod ports;
+pub mod ports;
 mod process;
 
 use std::net::{Ipv4Addr, SocketAddr};

@@ -3,16 +3,14 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
+use axum::Json;
 use axum::body::Body;
 use axum::extract::rejection::PathRejection;
-use axum::extract::{Path, State};
-use axum::http::HeaderMap;
-use axum::{Extension, Json};
+use axum::extract::{Path, Request, State};
 
 use crate::access::explanation::Attempt;
 use crate::access::origin::ClientOrigin;
 use crate::admin::body::{json, whole};
-use crate::admin::guard::Caller;
 use crate::admin::inspection::{self, InspectionQuestion};
 use crate::admin::parameters::{
     AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, Scope, SearchParameters, part,
@@ -119,12 +117,8 @@ pub(in crate::admin) async fn access(State(shared): ApiView, given: AccessParame
     .await
 }
 
-pub(in crate::admin) async fn rights(
-    State(shared): ApiView,
-    caller: Option<Extension<Caller>>,
-    headers: HeaderMap,
-) -> Json<RightsView> {
-    let reason = shared.guard.refusal_of_changes(caller.map(|caller| caller.address.ip()), &headers);
+pub(in crate::admin) async fn rights(State(shared): ApiView, request: Request) -> Json<RightsView> {
+    let reason = shared.guard.refusal_of_changes(&request);
     Json(RightsView { may_change: reason.is_none(), reason: reason.map(str::to_owned) })
 }
 

@@ -11,7 +11,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::body::Body;
 use axum::extract::State;
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use futures_util::stream;
 use serde::Serialize;
@@ -68,8 +68,14 @@ pub(in crate::admin) async fn watch(
         _permit: permit,
     };
     let body = Body::from_stream(stream::unfold(watcher, Watcher::tell));
-    let headers = [(header::CONTENT_TYPE, "text/event-stream"), (header::CACHE_CONTROL, "no-store")];
-    Ok((headers, body).into_response())
+    Ok(event_stream(body))
+}
+
+/// Returns an answer with server-sent events. It asks proxies to pass each one on at once.
+pub(in crate::admin) fn event_stream(body: Body) -> Response {
+    let headers =
+        [("content-type", "text/event-stream"), ("cache-control", "no-store"), ("x-accel-buffering", "no")];
+    (headers, body).into_response()
 }
 
 /// A client that watches events.

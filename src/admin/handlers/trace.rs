@@ -12,12 +12,12 @@ use std::time::Duration;
 
 use axum::body::Body;
 use axum::extract::State;
-use axum::http::{StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::http::StatusCode;
+use axum::response::Response;
 use futures_util::stream;
 use tokio::time::{Instant, sleep_until, timeout};
 
-use super::stream::{WATCH_MAX, append, message};
+use super::stream::{WATCH_MAX, append, event_stream, message};
 use crate::admin::body::whole;
 use crate::admin::parameters::{Scope, ScopeParameter};
 use crate::admin::question::{Question, Reply};
@@ -104,8 +104,7 @@ pub(in crate::admin) async fn trace(
     watcher.tell_events(None, first.events);
     watcher.begin_on_others().await;
     let body = Body::from_stream(stream::unfold(watcher, Watcher::tell));
-    let headers = [(header::CONTENT_TYPE, "text/event-stream"), (header::CACHE_CONTROL, "no-store")];
-    Ok((headers, body).into_response())
+    Ok(event_stream(body))
 }
 
 /// Returns whether there are probably more events than these.

@@ -57,6 +57,7 @@ impl Node {
             );
         }
         self.guard.replace(next.http_token.clone(), next.http_read_token.clone());
+        self.guard.set_proxy_authenticates(next.http_proxy_authenticates);
         let configuration = self.configuration.clone();
         spawn_blocking(move || configuration.update(Some(next))).await.map_err(|_| ReloadError::Panicked)?;
         Ok(changes)

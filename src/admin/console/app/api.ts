@@ -32,8 +32,11 @@ async function send(method: string, to: string, body?: unknown, signal?: AbortSi
     throw new Refusal(0, "The node does not answer.");
   });
   if (response.ok) return response;
-  const answer = await response.json().catch(() => ({ error: response.statusText }));
-  throw new Refusal(response.status, answer.error);
+  // An answer without the node's sentence is that of a proxy.
+  const answer = await response.json().catch(() => undefined);
+  if (answer?.error) throw new Refusal(response.status, answer.error);
+  if (response.status >= 502) throw new Refusal(0, "The node does not answer its proxy.");
+  throw new Refusal(response.status, `A proxy refuses this with status ${response.status}.`);
 }
 
 export async function call<T>(method: "GET" | "POST" | "DELETE", to: string, body?: unknown): Promise<T> {
