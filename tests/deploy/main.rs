@@ -20,6 +20,7 @@ mod support {
     pub mod client;
     pub mod describe;
 }
+mod unit;
 
 use std::process::Command;
 

@@ -1,7 +1,8 @@
 //! Options and counters of a TCP connection that belongs to other code by now.
 
-use std::io::Read;
+use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
+use std::sync::Once;
 
 use socket2::{Domain, Protocol, SockRef, Socket, Type};
 
@@ -42,7 +43,17 @@ impl SocketControl {
         const TCP_INFO: u16 = 2;
         let socket = self.0.as_ref()?;
         let (local, remote) = (socket.local_addr().ok()?.as_socket()?, socket.peer_addr().ok()?.as_socket()?);
-        let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1))).ok()?;
+        let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1)));
+        let warn = |error: &io::Error| {
+            static WARNED: Once = Once::new();
+            WARNED.call_once(|| {
+                tracing::warn!(
+                    %error,
+                    "lines cannot count their packets: allow AF_NETLINK (RestrictAddressFamilies= of systemd)"
+                );
+            });
+        };
+        let diag = diag.inspect_err(warn).ok()?;
         diag.set_nonblocking(true).and_then(|()| diag.send(&diag_request(local, remote))).ok()?;
         let mut answer = [0; 2048];
         let length = (&diag).read(&mut answer).ok()?;
