@@ -1,13 +1,14 @@
 //! Requests to services that the operator names, by HTTP or HTTPS. Connections are kept for the next request. The time
 //! of a request and the length of its answer are limited, and credentials go to no server but the one named.
 
+mod connector;
 mod headers;
 mod redirect;
 
 use std::error::Error;
-use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
+use std::{fmt, io};
 
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
@@ -17,12 +18,12 @@ use hyper::{HeaderMap, Method, Request, Response, Uri};
 use hyper_rustls::builderstates::WantsSchemes;
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 use tokio::time::timeout;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::rustls::{ClientConfig, Error as TlsError, RootCertStore};
 
 use crate::pki::tls_cryptography;
+pub use connector::Connector;
 pub use headers::{HeaderError, ServiceHeaders};
 
 /// How long a connection is kept without a request.
@@ -57,7 +58,7 @@ pub struct InvalidServiceUrl;
 /// Sends requests. Clones share their connections.
 #[derive(Clone)]
 pub struct HttpClient {
-    client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    client: Client<HttpsConnector<Connector>, Full<Bytes>>,
     /// Whether a GET without TLS follows a redirect to another server without TLS.
     follows_open: bool,
 }
@@ -87,9 +88,12 @@ pub struct HttpAnswer {
 /// The reason why a service has not given a usable answer.
 #[derive(Debug, thiserror::Error)]
 pub enum HttpError {
-    /// The service cannot be reached, or the connection failed.
+    /// The service cannot be reached.
     #[error("{0}")]
     Connection(String),
+    /// The connection has ended before the answer.
+    #[error("{0}")]
+    Broken(String),
     /// The answer took too long.
     #[error("it did not answer in time")]
     Timeout,
@@ -116,7 +120,7 @@ impl HttpClient {
             );
             trusting_nobody()
         });
-        HttpClient::with(connector)
+        HttpClient::with(connector, Connector::default())
     }
 
     /// Creates a client for a command that asks a node at this address. It reads the authorities of the system only if
@@ -124,20 +128,22 @@ impl HttpClient {
     pub fn for_command(url: &ServiceUrl) -> HttpClient {
         match url.0.scheme_str() {
             Some("https") => HttpClient::new(),
-            _ => HttpClient { follows_open: true, ..HttpClient::with(trusting_nobody()) },
+            _ => {
+                HttpClient { follows_open: true, ..HttpClient::with(trusting_nobody(), Connector::default()) }
+            }
         }
     }
 
     /// Creates a client with its own authorities and certificate.
-    pub fn with_tls(config: ClientConfig) -> HttpClient {
-        HttpClient::with(HttpsConnectorBuilder::new().with_tls_config(config))
+    pub fn with_tls(config: ClientConfig, connector: Connector) -> HttpClient {
+        HttpClient::with(HttpsConnectorBuilder::new().with_tls_config(config), connector)
     }
 
-    fn with(connector: HttpsConnectorBuilder<WantsSchemes>) -> HttpClient {
+    fn with(tls: HttpsConnectorBuilder<WantsSchemes>, connector: Connector) -> HttpClient {
         let mut builder = Client::builder(TokioExecutor::new());
         builder.pool_idle_timeout(IDLE_MAX).pool_timer(TokioTimer::new());
         HttpClient {
-            client: builder.build(connector.https_or_http().enable_http1().build()),
+            client: builder.build(tls.https_or_http().enable_http1().wrap_connector(connector)),
             follows_open: false,
         }
     }
@@ -193,7 +199,11 @@ impl HttpClient {
                 headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
             }
             headers.extend(credentials.cloned().unwrap_or_default());
-            let response = self.client.request(request).await.map_err(|error| failure(&error))?;
+            let response = self.client.request(request).await.map_err(|error| {
+                (if error.is_connect() { HttpError::Connection } else { HttpError::Broken })(explanation(
+                    &error,
+                ))
+            })?;
             let (status, location) = (response.status(), response.headers().get(LOCATION).cloned());
             let Some(location) = location.filter(|_| status.is_redirection()) else { return Ok(response) };
             let _ = read_body(response.into_body(), REDIRECT_LENGTH_MAX).await; // This keeps the connection.
@@ -202,6 +212,20 @@ impl HttpClient {
             credentials = credentials.filter(|_| url.has_origin_of(first_url));
         }
         Err(HttpError::Redirect("again and again"))
+    }
+
+    /// Returns whether the address has no TLS, and its port has. The caller limits the time.
+    pub async fn lacks_tls(&self, url: &ServiceUrl) -> bool {
+        let secure =
+            format!("https://{}:{}/", url.0.host().unwrap_or_default(), url.0.port_u16().unwrap_or(80));
+        let request = Request::head(secure).body(Full::default());
+        let Some(request) = request.ok().filter(|_| url.0.scheme_str() == Some("http")) else { return false };
+        self.client.request(request).await.err().is_none_or(|error| {
+            matches!(
+                innermost(&error).downcast_ref(),
+                Some(TlsError::InvalidCertificate(_) | TlsError::AlertReceived(_))
+            )
+        })
     }
 }
 
@@ -223,7 +247,7 @@ pub async fn read_body(body: Incoming, length_max: usize) -> Result<Bytes, HttpE
     match Limited::new(body, length_max).collect().await {
         Ok(body) => Ok(body.to_bytes()),
         Err(error) if error.is::<LengthLimitError>() => Err(HttpError::TooLong),
-        Err(error) => Err(failure(&*error)),
+        Err(error) => Err(HttpError::Broken(explanation(&*error))),
     }
 }
 
@@ -241,11 +265,17 @@ impl Default for HttpClient {
 }
 
 /// Returns the innermost cause, which says what went wrong.
-fn failure(mut error: &(dyn Error + 'static)) -> HttpError {
-    while let Some(cause) = error.source() {
+fn innermost<'a>(mut error: &'a (dyn Error + 'static)) -> &'a (dyn Error + 'static) {
+    while let Some(cause) =
+        error.downcast_ref::<io::Error>().and_then(|it| Some(it.get_ref()? as _)).or(error.source())
+    {
         error = cause;
     }
-    HttpError::Connection(crate::pki::explain(error))
+    error
+}
+
+fn explanation(error: &(dyn Error + 'static)) -> String {
+    crate::pki::explain(innermost(error))
 }
 
 /// Returns the value of `max-age` in a Cache-Control header.

@@ -21,6 +21,7 @@ pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
         kind: status.kind.map(str::to_owned),
         failing: status.is_failing.then(|| node.to_owned()).into_iter().collect(),
         written: status.written,
+        skipped: status.skipped,
         refused: status.refused,
         errors: status.errors,
         waiting: status.waiting.messages as u64,
@@ -109,6 +110,7 @@ async fn ask<T: DeserializeOwned>(
 fn add_sink(sum: &mut SinkView, part: SinkView) -> bool {
     add([
         (&mut sum.written, part.written),
+        (&mut sum.skipped, part.skipped),
         (&mut sum.refused, part.refused),
         (&mut sum.errors, part.errors),
         (&mut sum.waiting, part.waiting),

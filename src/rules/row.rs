@@ -1,12 +1,14 @@
-//! A row as backlogs store it and nodes send it: a version, a head, and the tokens of its fields, each in postcard.
+//! A row as backlogs store it and nodes send it: a version, a head, the tokens of its fields, and perhaps the
+//! properties of its publish, each in postcard. Release 5ee85b1 does not read beyond the fields.
 
 use std::fmt;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::value::BoundedBuffer;
-use super::{Fields, RuleEvent, RuleFailure, Value};
+use super::{Fields, PublishProperties, RuleEvent, RuleFailure, Value};
 
 /// The most bytes of a row, and of any value. A frame between nodes has room for them.
 pub const ROW_BYTES_MAX: usize = 15 << 20;
@@ -38,10 +40,13 @@ pub struct RowOrigin {
     pub is_of_event: bool,
     /// Set if the rule has failed. The fields are then those of this occasion.
     pub failed_on: Option<RuleEvent>,
+    /// The properties of the publish, if a sink of the rule keeps them.
+    #[serde(skip)]
+    pub properties: Option<Arc<PublishProperties>>,
 }
 
 /// The identifier of a row. It is written as 32 hexadecimal digits, which begin with the time.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RowId {
     /// About when the row was made, in nanoseconds since 1970. No other row of its source has the same.
     pub at_ns: u64,
@@ -71,13 +76,16 @@ impl Row {
     pub fn encode(&self) -> Result<Vec<u8>, RuleFailure> {
         let mut out = BoundedBuffer(Vec::with_capacity(256));
         write(&(VERSION, self.id, &self.origin, &self.reason, self.fields.len()), &mut out)?;
-        write_fields(&self.fields, &mut out, LEVELS_MAX).map(|()| out.0)
+        write_fields(&self.fields, &mut out, LEVELS_MAX)?;
+        self.origin.properties.iter().try_for_each(|properties| write(properties, &mut out)).map(|()| out.0)
     }
 
     /// Reads the stored form.
     pub fn decode(mut bytes: &[u8]) -> Option<Row> {
         let (VERSION, id, origin, reason, count) = read(&mut bytes)? else { return None };
-        Some(Row { id, origin, fields: read_fields(&mut bytes, count, LEVELS_MAX)?, reason })
+        let fields = read_fields(&mut bytes, count, LEVELS_MAX)?;
+        let properties = if bytes.is_empty() { None } else { Some(read(&mut bytes)?) };
+        Some(Row { id, origin: RowOrigin { properties, ..origin }, fields, reason })
     }
 
     /// Reads only the identifier of the stored form.

@@ -43,6 +43,8 @@ pub struct Rule {
     pub statement: Arc<Statement>,
     /// The backlogs of its sinks.
     pub sinks: Vec<SinkKeys>,
+    /// Whether one of them needs the properties of each publish.
+    pub keeps_properties: bool,
     /// Its counts since the start of the node.
     pub counts: Arc<RuleCounts>,
 }
@@ -151,15 +153,17 @@ impl SinkKeys {
 }
 
 impl RuleSet {
-    /// Creates the set. Rules go on with the counts of those in `former` that have their names.
-    pub fn new(configs: impl IntoIterator<Item = RuleConfig>, former: &RuleSet) -> RuleSet {
+    /// Creates the set. Rules go on with the counts of those in `former` that have their names. `keeping` names the sinks
+    /// that need the properties of each publish.
+    pub fn new(configs: impl IntoIterator<Item = RuleConfig>, keeping: &[&str], former: &RuleSet) -> RuleSet {
         let counts: std::collections::HashMap<_, _> =
             former.rules.iter().map(|it| (&*it.name, &it.counts)).collect();
         let mut set = RuleSet::default();
         for RuleConfig { name, statement, to, .. } in configs {
             let counts = counts.get(&*name).map(|counts| Arc::clone(counts)).unwrap_or_default();
             let sinks = to.iter().filter_map(|sink| SinkKeys::of(sink)).collect();
-            let rule = Arc::new(Rule { name: name.into(), statement, sinks, counts });
+            let keeps_properties = to.iter().any(|sink| keeping.contains(&sink.as_str()));
+            let rule = Arc::new(Rule { name: name.into(), statement, sinks, keeps_properties, counts });
             for filter in &rule.statement.filters {
                 let root = *set.root.get_or_insert_with(|| set.index.add_root());
                 set.index.value_mut(root, filter, |_| false).push(set.rules.len());

@@ -44,6 +44,11 @@ impl RowTemplate {
         self.places.first().map_or(&self.end, |(before, _)| before)
     }
 
+    /// Returns whether a place is this field as a whole.
+    pub fn uses(&self, field: &str) -> bool {
+        self.places.iter().any(|(_, path)| matches!(&path[..], [name] if name == field))
+    }
+
     /// Returns the text with this word in each place.
     pub fn example(&self, word: &str) -> String {
         self.places.iter().flat_map(|(before, _)| [before, word]).chain([&*self.end]).collect()
@@ -55,6 +60,14 @@ impl RowTemplate {
             [(before, path)] if before.is_empty() && self.end.is_empty() => Some(find(fields, path)),
             _ => None,
         }
+    }
+
+    /// Fills the places with the bytes of their values.
+    pub fn fill_as_is(&self, fields: &Fields) -> Result<Vec<u8>, RuleFailure> {
+        self.fill(fields, |_, value, filled| {
+            filled.extend_from_slice(value);
+            Ok(())
+        })
     }
 
     /// Fills the places. `escape` gets the name of a place, unless that has dots, and its bytes, and appends them.

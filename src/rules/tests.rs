@@ -320,7 +320,8 @@ fn identifiers_differ_when_the_clock_stands_or_is_set_back() {
 #[test]
 fn a_rule_is_found_once_by_topic_and_by_event() {
     let rule = |name, from| RuleConfig::new(name, &format!("SELECT * FROM {from}"), &["s"]).unwrap();
-    let set = RuleSet::new([rule("a", "'a/#', '+/b'"), rule("b", "'#', '$events/#'")], &RuleSet::default());
+    let set =
+        RuleSet::new([rule("a", "'a/#', '+/b'"), rule("b", "'#', '$events/#'")], &[], &RuleSet::default());
     let found = |topic| {
         set.of_topic(Topic::new(topic).unwrap()).iter().map(|it| it.name.to_string()).collect::<String>()
     };

@@ -98,7 +98,7 @@ impl Value {
     }
 
     /// Returns a number, or the number that a text spells.
-    pub(super) fn to_number(&self) -> Option<Value> {
+    pub fn to_number(&self) -> Option<Value> {
         match self {
             Value::Int(_) | Value::Float(_) => Some(self.clone()),
             Value::Text(text) => {

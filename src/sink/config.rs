@@ -33,15 +33,29 @@ const TARGETS: [(&str, &[&str]); 5] = [
             "token_env",
             "refused_statuses",
             "value",
+            "times",
+            "use_proxy",
         ],
     ),
     (
         "influxdb",
-        &["database", "version", "org", "token_file", "token_env", "measurement", "tags", "integers", "time"],
+        &[
+            "database",
+            "version",
+            "org",
+            "token_file",
+            "token_env",
+            "measurement",
+            "field_names",
+            "tags",
+            "integers",
+            "time",
+            "use_proxy",
+        ],
     ),
-    ("kafka", &["topic", "key", "value", "headers", "tls", "sasl", "compression"]),
-    ("postgres", &["table"]),
-    ("republish", &["value", "qos", "retain"]),
+    ("kafka", &["topic", "key", "value", "times", "headers", "tls", "sasl", "compression"]),
+    ("postgres", &["table", "update_on", "newer_by"]),
+    ("republish", &["value", "times", "qos", "retain", "keep_properties"]),
 ];
 
 /// A table `[[sink]]`. A program makes one by deserializing such a table.
@@ -57,6 +71,8 @@ pub struct SinkConfig {
     /// The longest time for one request.
     pub(super) timeout: Duration,
     pub(super) dead_letters: Option<String>,
+    /// Whether requests go through the proxy that the environment names.
+    pub(super) uses_proxy: bool,
     pub(super) credentials: Credentials,
     pub(super) target: TargetConfig,
     /// The key that names the target.
@@ -92,13 +108,17 @@ pub(super) struct SinkTable {
     pub tls: Option<bool>,
     pub tls_ca_file: Option<PathBuf>,
     pub tls_certificate_file: Option<PathBuf>,
-    tls_key_file: Option<PathBuf>,
+    pub tls_key_file: Option<PathBuf>,
+    use_proxy: Option<bool>,
     pub format: Option<String>,
     pub method: Option<String>,
     pub headers: Option<BTreeMap<String, String>>,
     pub refused_statuses: Option<Vec<u16>>,
     value: Option<String>,
+    pub times: Option<Vec<String>>,
     pub table: Option<String>,
+    pub update_on: Option<Vec<String>>,
+    pub newer_by: Option<String>,
     pub topic: Option<String>,
     pub key: Option<String>,
     pub sasl: Option<String>,
@@ -107,11 +127,13 @@ pub(super) struct SinkTable {
     pub version: Option<u8>,
     pub org: Option<String>,
     pub measurement: Option<String>,
+    pub field_names: Option<BTreeMap<String, String>>,
     pub tags: Option<Vec<String>>,
     pub integers: Option<Vec<String>>,
     pub time: Option<String>,
     pub qos: Option<u8>,
     pub retain: Option<bool>,
+    pub keep_properties: Option<bool>,
 }
 
 impl SinkConfig {
@@ -129,6 +151,11 @@ impl SinkConfig {
         self.credentials.gate = Some(gate);
     }
 
+    /// Returns whether its rows need the properties of their publishes.
+    pub(super) fn keeps_properties(&self) -> bool {
+        matches!(&self.target, TargetConfig::Republish(config) if config.keeps_properties)
+    }
+
     /// Returns the rule that `topics` stands for. No other rule can have its name.
     pub(crate) fn own_rule(&self) -> Option<RuleConfig> {
         let statement = Arc::new(Statement::everything_of(self.topics.clone()));
@@ -140,15 +167,17 @@ impl SinkConfig {
 impl TryFrom<SinkTable> for SinkConfig {
     type Error = String;
 
-    fn try_from(table: SinkTable) -> Result<SinkConfig, String> {
+    fn try_from(mut table: SinkTable) -> Result<SinkConfig, String> {
         check_name(&table.name)?;
         table.parse().map_err(|reason| format!("sink {}: {reason}", table.name))
     }
 }
 
 impl SinkTable {
-    fn parse(&self) -> Result<SinkConfig, String> {
-        let all = serde_json::to_value(self).map_err(|error| error.to_string())?;
+    fn parse(&mut self) -> Result<SinkConfig, String> {
+        #[cfg(feature = "postgres")]
+        super::target::postgres::move_files_to_keys(self)?;
+        let all = serde_json::to_value(&self).map_err(|error| error.to_string())?;
         let kind = kind_of(&all)?;
         check_references(&all)?;
         let within = |key: &str, value: u64, least: u64, most: u64| match (least..=most).contains(&value) {
@@ -168,11 +197,12 @@ impl SinkTable {
             batch_wait: Duration::from_millis(within("batch_wait_ms", batch_wait_ms, 0, 60_000)?),
             timeout: Duration::from_secs(within("timeout_secs", self.timeout_secs.unwrap_or(30), 1, 600)?),
             dead_letters: self.dead_letters.clone(),
+            uses_proxy: self.use_proxy.unwrap_or(false),
             credentials: self.credentials()?,
             target: TargetConfig::of(kind, self)?,
             kind,
             literal_secrets: literal_secrets(self),
-            checksum: crc32fast::hash(all.to_string().as_bytes()),
+            checksum: checksum(all),
         })
     }
 
@@ -211,6 +241,16 @@ impl SinkTable {
             false => RowTemplate::parse(&format!("${{{name}}}")).map(Some),
         }
     }
+}
+
+/// Returns the checksum of a table. Nodes compare it, so keys that 5ee85b1 did not have count only if they are given.
+fn checksum(mut table: serde_json::Value) -> u32 {
+    const LATER: [&str; 6] =
+        ["use_proxy", "times", "update_on", "newer_by", "field_names", "keep_properties"];
+    if let Some(keys) = table.as_object_mut() {
+        keys.retain(|key, value| !value.is_null() || !LATER.contains(&key.as_str()));
+    }
+    crc32fast::hash(table.to_string().as_bytes())
 }
 
 /// Returns the target of a table, if it has one, and only keys that suit it.

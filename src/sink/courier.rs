@@ -1,15 +1,16 @@
 //! Has another node write rows: one in the target's site, or one that has a sink which is not configured here.
 //!
 //! The rows stay in their backlog until the target has them. So the other node stores nothing, and any node can take its
-//! place.
+//! place. It makes one attempt, and the node that has the rows draws the conclusions.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use serde_bytes::Bytes;
 
 use super::delivery::{BATCH_BYTES, Sink};
-use super::writing::{Away, Progress};
+use super::writing::{Attempt, Away, Blame, Failure, Purpose};
 use super::{SinkConfig, Sinks};
 use crate::broker::StoredRow;
 use crate::cluster::IncomingCall;
@@ -22,6 +23,25 @@ const PACE: Duration = Duration::from_secs(1);
 /// The longest reason of a refusal in an answer, in bytes. The answer has room for those of a whole batch.
 const REASON_MAX: usize = 500;
 const ROWS_MAX: usize = 1000;
+/// The time for a request of a sink that is not configured here.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The beginning of an answer. A node of release 5ee85b1 sends and reads nothing more.
+#[derive(Serialize, Deserialize)]
+struct Progress {
+    done: usize,
+    refused: Vec<(usize, String)>,
+    away: Option<Away>,
+}
+
+/// The rest of an answer.
+#[derive(Default, Serialize, Deserialize)]
+struct Details {
+    skipped: usize,
+    is_rehearsal: bool,
+    blame: Blame,
+    among: usize,
+}
 
 /// The sending end.
 pub(super) struct Courier {
@@ -37,7 +57,13 @@ impl Default for Courier {
 }
 
 impl Courier {
-    pub async fn send(&mut self, sink: &Sink, config: Option<&SinkConfig>, rows: &[StoredRow]) -> Progress {
+    pub async fn send(
+        &mut self,
+        sink: &Sink,
+        config: Option<&SinkConfig>,
+        rows: &[StoredRow],
+        purpose: Purpose,
+    ) -> Attempt {
         let context = &sink.cluster.context;
         let site = config.and_then(SinkConfig::site).unwrap_or(context.site().name());
         let mut peers = context.peers();
@@ -50,22 +76,25 @@ impl Courier {
                 .into();
         };
         let rows: Vec<&Bytes> = rows.iter().take(ROWS_MAX).map(|(_, row)| Bytes::new(row)).collect();
-        let (question, began) =
-            (postcard::to_stdvec(&(sink.keys.sink(), rows)).unwrap_or_default(), clock::now());
-        let (length, writing) = (question.len(), config.map_or(30 * PACE, |config| config.timeout));
-        let answer = sink.cluster.call(peer, question, 3 * writing).await;
-        let from_peer = |reason: &dyn std::fmt::Display| format!("{}: {reason}", peer.name());
-        let mut progress = match answer.map(|answer| postcard::from_bytes::<Option<Progress>>(&answer)) {
-            Ok(Ok(Some(progress))) => progress,
-            Ok(_) if config.is_none() => unknown().into(),
-            Ok(_) => Away::because("it does not run this sink: give it the same [[sink]]").into(),
+        let question =
+            postcard::to_stdvec(&(sink.keys.sink(), &rows, purpose)).expect("memory takes any bytes");
+        let (length, began) = (question.len(), clock::now());
+        let answer =
+            sink.cluster.call(peer, question, 3 * config.map_or(TIMEOUT, |config| config.timeout)).await;
+        let mut attempt = match answer.map(|answer| decode(&answer, rows.len())) {
+            Ok(Some(attempt)) => attempt,
+            Ok(None) if config.is_none() => unknown().into(),
+            Ok(None) => Away::because("it does not run this sink: give it the same [[sink]]").into(),
             Err(unanswered) => Away::because(unanswered).into(),
         };
         let pace = PACE + 2 * context.sites.round_trip();
-        match &mut progress.away {
-            Some(away) => {
-                away.reason = from_peer(&away.reason);
-                (self.turn, self.batch_bytes) = (self.turn + 1, FIRST_BYTES);
+        match &mut attempt.failure {
+            Some(failure) => {
+                self.turn += 1;
+                if failure.blame == Blame::Target {
+                    failure.away.reason = format!("{}: {}", peer.name(), failure.away.reason);
+                    self.batch_bytes = FIRST_BYTES;
+                }
             }
             None if clock::since(began) > 2 * pace => self.batch_bytes = FIRST_BYTES.max(length / 2),
             None if clock::since(began) < pace => {
@@ -73,27 +102,90 @@ impl Courier {
             }
             None => {}
         }
-        progress
+        attempt
     }
 }
 
-/// Writes the rows of another node, and tells it the result.
+/// Sends the rows of another node to the target, and tells that node the result.
 pub(super) async fn answer(sinks: Arc<Sinks>, call: IncomingCall) {
-    let Ok((name, rows)) = postcard::from_bytes::<(&str, Vec<&Bytes>)>(call.body()) else {
+    let Ok(((name, rows), rest)) = postcard::take_from_bytes::<(&str, Vec<&Bytes>)>(call.body()) else {
         return call.answer(Vec::new());
     };
     let rows: Vec<Row> = rows.iter().take(ROWS_MAX).map_while(|row| Row::decode(row)).collect();
-    let progress = match sinks.find(name).and_then(|sink| Some((sink.own_target()?, sink))) {
-        Some(_) if rows.is_empty() => Some(Away::because("it cannot read the rows: upgrade it").into()),
-        Some((config, sink)) => Some(sink.write(config, &rows).await),
-        None => None,
+    let target = sinks.find(name).and_then(|sink| Some((sink.own_target()?, sink)));
+    let attempt = match (target, postcard::from_bytes(rest)) {
+        (Some(_), _) if rows.is_empty() => Some(Away::because("it cannot read the rows: upgrade it").into()),
+        (Some((config, sink)), Ok(purpose)) => Some(sink.attempt(config, &rows, purpose).await),
+        (Some((config, sink)), Err(_)) => Some(write_for_5ee85b1(&sink, config, &rows).await),
+        (None, _) => None,
     };
-    let shortened = progress.map(|mut progress| {
-        progress
-            .refused
-            .iter_mut()
-            .for_each(|(_, reason)| reason.truncate(reason.floor_char_boundary(REASON_MAX)));
-        progress
+    call.answer(encode(attempt));
+}
+
+/// Writes the rows of a node that holds no inquiry, and expects this node to find the rows that the target calls bad.
+async fn write_for_5ee85b1(sink: &Sink, config: Arc<SinkConfig>, mut rows: &[Row]) -> Attempt {
+    loop {
+        let mut attempt = sink.attempt(config.clone(), rows, Purpose::Write).await;
+        match attempt.failure.take_if(|failure| failure.blame >= Blame::Request) {
+            Some(Failure { among: among @ 2.., .. }) if attempt.done == 0 => rows = &rows[..among / 2],
+            Some(failure) if attempt.done == 0 => {
+                return Attempt { done: 1, refused: vec![(0, failure.away.reason)], ..attempt };
+            }
+            _ => return attempt,
+        }
+    }
+}
+
+fn encode(attempt: Option<Attempt>) -> Vec<u8> {
+    let parts = attempt.map(|Attempt { done, mut refused, skipped, is_rehearsal, failure }| {
+        refused.iter_mut().for_each(|(_, reason)| reason.truncate(reason.floor_char_boundary(REASON_MAX)));
+        let (blame, among) = failure.as_ref().map(|it| (it.blame, it.among)).unwrap_or_default();
+        (
+            Progress { done, refused, away: failure.map(|it| it.away) },
+            Details { skipped, is_rehearsal, blame, among },
+        )
     });
-    call.answer(postcard::to_stdvec(&shortened).unwrap_or_default());
+    postcard::to_stdvec(&parts).expect("memory takes any bytes")
+}
+
+/// Reads the answer for so many rows. Returns `None` if it is no result for them.
+fn decode(answer: &[u8], rows: usize) -> Option<Attempt> {
+    let (progress, rest) = postcard::take_from_bytes::<Option<Progress>>(answer).ok()?;
+    let Progress { done, refused, away } = progress?;
+    let Details { skipped, is_rehearsal, blame, among } = postcard::from_bytes(rest).unwrap_or_default();
+    let failure = away.map(|away| Failure { away, blame, among: among.max(1) });
+    let fits = failure.as_ref().map_or(0, |it| it.among) <= rows.checked_sub(done)?
+        && skipped <= done.checked_sub(refused.len())?
+        && refused.iter().all(|(index, _)| *index < done);
+    fits.then_some(Attempt { done, refused, skipped, is_rehearsal, failure })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn attempt() -> Attempt {
+        let failure = Some(Failure::of(Blame::Data, 2, "no"));
+        Attempt { done: 3, refused: vec![(1, "x".to_owned())], skipped: 1, is_rehearsal: true, failure }
+    }
+
+    #[test]
+    fn answers_are_read_by_the_release_before_and_from_it() {
+        let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0];
+        assert!(encode(Some(attempt())).starts_with(&released));
+        let failure = Some(Away::because("no").into());
+        assert_eq!(
+            decode(&released, 5),
+            Some(Attempt { skipped: 0, is_rehearsal: false, failure, ..attempt() })
+        );
+    }
+
+    #[test]
+    fn an_answer_about_more_rows_than_were_sent_is_none() {
+        let answer = encode(Some(attempt()));
+        assert_eq!(
+            (decode(&answer, 5), decode(&answer, 4), decode(&answer, 2)),
+            (Some(attempt()), None, None)
+        );
+    }
 }

@@ -114,7 +114,10 @@ impl Sink {
                 }
                 self.letter(&row, 0).to_json()
             });
-            (message(topic, &payload.unwrap_or_default(), QoS::AtLeastOnce, false, &row), row.origin)
+            (
+                message(topic, &payload.unwrap_or_default(), QoS::AtLeastOnce, &Default::default(), &row),
+                row.origin,
+            )
         };
         // A letter that cannot be read is removed with those before it.
         let rows = match from {
@@ -122,7 +125,7 @@ impl Sink {
             _ => stored.iter().map_while(|(_, bytes)| Row::decode(bytes)).collect(),
         };
         let messages: Vec<_> = rows.into_iter().take_while(has_receiver).map(publishable).collect();
-        let published = self.broker.republish(&messages).await.unwrap_or(0);
+        let published = self.broker.republish(messages.iter().collect()).await.unwrap_or(0);
         match stored[..published].last() {
             Some((place, _)) if !hands_over => *unpublished = place + 1,
             _ => self.remove_letters(&stored[..published]),

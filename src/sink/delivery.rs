@@ -1,17 +1,17 @@
 //! One sink, and the task that takes its rows to the target.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
-use super::batch_size::BatchSize;
-use super::courier::Courier;
+use super::courier::{self, Courier};
 use super::dead_letters::Order;
+use super::inquiry::{Inquiry, PAUSES, Request, Ruling, Timing};
 use super::target::Connection;
-use super::writing::{Away, Progress};
+use super::writing::{Attempt, Blame, Purpose};
 use super::{REVIEW_EVERY, SinkConfig};
 use crate::backlog::{BacklogSize, LossReason};
 use crate::broker::{Broker, StoredRow};
@@ -23,9 +23,6 @@ use crate::topic::SubscriptionFilter;
 
 /// The most bytes of a batch with more than one row.
 pub(super) const BATCH_BYTES: usize = 1 << 20;
-/// The first and the longest pause after a failure, and the longest that a target may ask for.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(5));
-const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
 /// The most orders of operators that wait for one sink.
 const ORDERS_MAX: usize = 8;
 
@@ -37,9 +34,15 @@ pub(super) struct Sink {
     /// `None` while rows wait for a sink that is not configured here.
     pub config: watch::Sender<Option<Arc<SinkConfig>>>,
     pub orders: mpsc::Sender<Order>,
-    /// The connection, with the configuration for which it was opened.
-    connection: tokio::sync::Mutex<Option<(Arc<SinkConfig>, Connection)>>,
+    connection: tokio::sync::Mutex<Option<OpenConnection>>,
     status: Mutex<SinkStatus>,
+}
+
+struct OpenConnection {
+    connection: Connection,
+    /// The configuration for which it was opened, and the time.
+    config: Arc<SinkConfig>,
+    opened: Instant,
 }
 
 /// The state of a sink on one node. The counts are of that node's rows, since its start.
@@ -53,6 +56,8 @@ pub struct SinkStatus {
     pub is_failing: bool,
     /// The rows that the target has taken.
     pub written: u64,
+    /// The rows that have changed nothing, because the target has them or newer ones.
+    pub skipped: u64,
     /// The rows that it has refused.
     pub refused: u64,
     /// The attempts that have failed.
@@ -96,19 +101,24 @@ impl Sink {
             .filter(|config| config.is_reached_from(self.cluster.context.site().name()))
     }
 
-    /// Writes rows of this node or another one to the target.
-    pub async fn write(&self, config: Arc<SinkConfig>, rows: &[Row]) -> Progress {
+    /// Sends rows of this node or another one to the target.
+    pub async fn attempt(&self, config: Arc<SinkConfig>, rows: &[Row], purpose: Purpose) -> Attempt {
         let mut slot = self.connection.lock().await;
-        let mut connection = match slot.take().filter(|(former, _)| Arc::ptr_eq(former, &config)) {
-            Some((_, connection)) => connection,
+        let mut open = match slot.take().filter(|open| Arc::ptr_eq(&open.config, &config)) {
+            Some(open) => open,
             None => match Connection::open(&config, &self.broker).await {
-                Ok(connection) => connection,
+                Ok(connection) => OpenConnection { connection, config, opened: clock::now() },
                 Err(away) => return away.into(),
             },
         };
-        let progress = connection.write(rows, config.timeout).await;
-        *slot = progress.away.is_none().then_some((config, connection));
-        progress
+        let attempt = open.connection.attempt(rows, purpose, open.config.timeout).await;
+        // A new connection reads the secrets again, and may reach another server.
+        let is_kept = attempt.failure.as_ref().is_none_or(|failure| match failure.blame {
+            Blame::Target | Blame::NoAnswer => false,
+            _ => clock::since(open.opened) < PAUSES.1,
+        });
+        *slot = is_kept.then_some(open);
+        attempt
     }
 
     /// Decodes the rows up to the first that cannot be read. If that is the oldest, it is removed as a loss.
@@ -121,69 +131,93 @@ impl Sink {
         rows
     }
 
+    /// Reads the rows of a request, within the limits of a batch.
+    async fn read(&self, request: Request, batch_rows: usize, bytes: usize) -> Vec<StoredRow> {
+        let (from, count) = match request {
+            Request::Oldest(count) => (0, count.min(batch_rows)),
+            Request::After(place) => (place + 1, 1),
+            Request::Newest => (self.broker.newest_row_place(&self.keys.rows), 1),
+        };
+        self.broker.rows_from(&self.keys.rows, from, count, bytes).await
+    }
+
     /// Removes the rows that are done, after the refused ones have become dead letters.
-    fn settle(&self, stored: &[StoredRow], progress: &Progress) {
-        let done = &stored[..progress.done.min(stored.len())];
-        for (index, reason) in &progress.refused {
-            if let Some(row) = done.get(*index).and_then(|(_, bytes)| Row::decode(bytes)) {
+    fn settle(&self, stored: &[StoredRow], ruling: &Ruling) {
+        let done = &stored[..ruling.done];
+        for (index, reason) in &ruling.refused {
+            if let Some(row) = Row::decode(&done[*index].1) {
                 self.broker.context.keep_dead_letter(&self.keys, row, reason);
             }
         }
         done.last().inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.rows, *place));
         let mut status = self.status.lock();
-        status.written += done.len().saturating_sub(progress.refused.len()) as u64;
-        status.refused += progress.refused.len() as u64;
-        status.errors += u64::from(progress.away.is_some());
-        if std::mem::replace(&mut status.is_failing, progress.away.is_some()) && progress.away.is_none() {
+        status.written += (done.len() - ruling.refused.len() - ruling.skipped) as u64;
+        status.skipped += ruling.skipped as u64;
+        status.refused += ruling.refused.len() as u64;
+        if ruling.waiting_for.is_some() {
+            (status.errors, status.is_failing) = (status.errors + 1, true);
+        } else if !done.is_empty() && std::mem::take(&mut status.is_failing) && ruling.refused.is_empty() {
             tracing::info!(sink = self.keys.sink(), "the target takes rows again");
         }
-        if let Some(reason) =
-            progress.away.as_ref().map(|away| &away.reason).or(progress.refused.last().map(|it| &it.1))
-        {
+        if let Some(reason) = ruling.waiting_for.as_ref().or(ruling.refused.last().map(|it| &it.1)) {
             status.last_error = Some((wall_clock_ms(), reason.clone()));
         }
     }
 }
 
-/// Takes the rows of a sink to its target, one batch at a time, for ever.
+/// Takes the rows of a sink to its target, one request at a time, for ever.
 pub(super) async fn run(sink: Arc<Sink>) {
     let (mut changes, mut begun) = (sink.config.subscribe(), sink.broker.context.rules.watch_backlogs());
-    let (mut courier, mut pause, mut log) = (Courier::default(), PAUSES.0, ProblemLog::default());
-    let mut size = BatchSize::UNLIMITED;
+    let (mut courier, mut inquiry, mut log) = (Courier::default(), Inquiry::default(), ProblemLog::default());
+    let mut config = None;
     loop {
-        let (config, waiting) =
-            (changes.borrow_and_update().clone(), sink.broker.waiting_rows(&sink.keys.rows));
-        let (batch_rows, wait) =
-            config.as_ref().map_or((1000, Duration::ZERO), |it| (it.batch_rows, it.batch_wait));
+        let latest = changes.borrow_and_update().clone();
+        if latest.as_ref().map(Arc::as_ptr) != config.as_ref().map(Arc::as_ptr) {
+            // The evidence was about another target.
+            (config, inquiry) = (latest, Inquiry::default());
+        }
+        let (request, waiting) = (inquiry.poll_request(), sink.broker.waiting_rows(&sink.keys.rows));
+        let (batch_rows, wait, limit) =
+            config.as_ref().map_or((1000, Duration::ZERO, courier::TIMEOUT), |it| {
+                (it.batch_rows, it.batch_wait, it.timeout)
+            });
         if (1..batch_rows).contains(&waiting.messages) && waiting.oldest < wait {
             tokio::time::sleep((wait - waiting.oldest).min(REVIEW_EVERY / 20)).await;
             continue;
         }
-        let target = sink.own_target();
+        let (target, purpose) = (sink.own_target(), request.purpose());
         let bytes = if target.is_some() { BATCH_BYTES } else { courier.batch_bytes };
-        let stored = sink.broker.first_rows(&sink.keys.rows, batch_rows.min(size.0), bytes).await;
-        if stored.is_empty() {
-            let _ =
-                timeout(if waiting.messages > 0 { PAUSES.0 } else { REVIEW_EVERY }, begun.changed()).await;
-            continue;
-        }
-        let began = clock::now();
-        let progress = match target {
-            Some(config) => sink.write(config, &sink.decode(&sink.keys.rows, &stored)).await,
-            None => courier.send(&sink, config.as_deref(), &stored).await,
+        let stored = sink.read(request, batch_rows, bytes).await;
+        let ruling = match (purpose, stored.first()) {
+            (Purpose::Write, None) => {
+                let patience = if waiting.messages > 0 { PAUSES.0 } else { REVIEW_EVERY };
+                let _ = timeout(patience, begun.changed()).await;
+                continue;
+            }
+            (Purpose::Write, Some((place, _))) if let Some(ruling) = inquiry.handle_oldest(*place) => ruling,
+            (Purpose::Evidence, None) => inquiry.handle_no_row(waiting.messages, clock::now()),
+            _ => {
+                let began = clock::now();
+                let attempt = match (target, purpose) {
+                    (None, _) => courier.send(&sink, config.as_deref(), &stored, purpose).await,
+                    (Some(config), Purpose::Write) => {
+                        sink.attempt(config, &sink.decode(&sink.keys.rows, &stored), purpose).await
+                    }
+                    (Some(config), Purpose::Evidence) => {
+                        sink.attempt(config, Row::decode(&stored[0].1).as_slice(), purpose).await
+                    }
+                };
+                let places: Vec<u64> = stored.iter().map(|(place, _)| *place).collect();
+                let timing = Timing { took: clock::since(began), timeout: limit, now: clock::now() };
+                inquiry.handle_attempt(&places, attempt, timing)
+            }
         };
-        if let Some(config) = &config {
-            size.handle_attempt(stored.len(), clock::since(began), config.timeout, progress.away.as_ref());
+        sink.settle(&stored, &ruling);
+        log.note(sink.keys.sink(), &ruling);
+        match ruling.pause {
+            Duration::ZERO => tokio::task::yield_now().await,
+            pause => _ = timeout(pause, changes.changed()).await,
         }
-        sink.settle(&stored, &progress);
-        log.note(sink.keys.sink(), &progress);
-        let Some(Away { retry_after, .. }) = progress.away else {
-            pause = PAUSES.0;
-            tokio::task::yield_now().await;
-            continue;
-        };
-        let _ = timeout(pause.max(retry_after.min(RETRY_AFTER_MAX)), changes.changed()).await;
-        pause = PAUSES.1.min(2 * pause);
     }
 }
 
@@ -194,8 +228,8 @@ struct ProblemLog {
 }
 
 impl ProblemLog {
-    fn note(&mut self, sink: &str, progress: &Progress) {
-        if let Some(Away { reason, .. }) = &progress.away
+    fn note(&mut self, sink: &str, ruling: &Ruling) {
+        if let Some(reason) = &ruling.waiting_for
             && self.away.admit(clock::now()).is_some()
         {
             tracing::warn!(
@@ -204,7 +238,7 @@ impl ProblemLog {
                 "rows wait, and the sink tries again: check its target and [[sink]]"
             );
         }
-        if let Some((_, reason)) = progress.refused.first()
+        if let Some((_, reason)) = ruling.refused.first()
             && self.refused.admit(clock::now()).is_some()
         {
             tracing::warn!(

@@ -6,18 +6,19 @@
 //! | file | job |
 //! |---|---|
 //! | `config`, `credentials` | a table `[[sink]]`; its secrets and certificates |
-//! | `delivery`, `batch_size` | the task that empties a backlog; how much it takes at a time |
-//! | `writing` | finds the rows that a target refuses |
-//! | `target` | encodes and sends rows |
+//! | `delivery` | the task that empties a backlog |
+//! | `inquiry` | decides what to send next, and whether a row or the target is at fault |
+//! | `writing` | one attempt, and its result |
+//! | `target` | encodes and sends rows, and says what an answer means |
 //! | `courier` | has another node write rows, if the target is in another site |
 //! | `dead_letters` | the task that publishes dead letters, or tries them again |
 
-mod batch_size;
 mod config;
 mod courier;
 mod credentials;
 mod dead_letters;
 mod delivery;
+mod inquiry;
 mod target;
 #[cfg(test)]
 mod tests;
@@ -78,7 +79,11 @@ impl Sinks {
                     .send_replace(sinks.iter().find(|config| config.name == *name).cloned().map(Arc::new));
             }
         }
-        self.broker.replace_rules(rules.iter().cloned().chain(sinks.iter().filter_map(SinkConfig::own_rule)));
+        let keeping: Vec<_> = sinks.iter().filter(|it| it.keeps_properties()).map(|it| &*it.name).collect();
+        self.broker.replace_rules(
+            rules.iter().cloned().chain(sinks.iter().filter_map(SinkConfig::own_rule)),
+            &keeping,
+        );
     }
 
     /// Returns the state of each sink on this node, by name.

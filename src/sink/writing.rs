@@ -1,4 +1,4 @@
-//! Writes a batch to a target, and finds the rows that it refuses by halving.
+//! One attempt to write rows to a target, and its result. The [`Inquiry`](super::inquiry::Inquiry) decides what follows.
 
 use std::time::Duration;
 
@@ -7,30 +7,76 @@ use serde::{Deserialize, Serialize};
 use crate::machine::clock;
 use crate::rules::{Row, RuleFailure};
 
-/// After this time, a batch that needs many requests reports what is done.
+/// After this time, an attempt that needs many requests reports what is done.
 const REPORT_AFTER: Duration = Duration::from_secs(1);
 
 /// A connection to a target.
 pub(super) trait Target: Send {
     /// A row in the target's form.
-    type Item: Send;
+    type Item: Send + Sync;
+
+    /// Whether the target can say if it would take items, without keeping them.
+    const REHEARSES: bool = false;
 
     /// Encodes a row, or says why the target cannot have it as it is.
     fn encode(&mut self, row: &Row) -> Result<Self::Item, RuleFailure>;
 
-    /// Sends the first items, at least one. Returns how many the target has safely.
-    fn send(&mut self, items: &mut [Self::Item]) -> impl Future<Output = Result<usize, SendError>> + Send;
+    /// Sends the first items, at least one.
+    fn send(
+        &mut self,
+        items: &[Self::Item],
+        purpose: Purpose,
+    ) -> impl Future<Output = Result<Sent, Failure>> + Send;
 }
 
-/// The reason why a target has not taken items.
-#[derive(Debug)]
-pub(super) enum SendError {
-    Away(Away),
-    /// It refuses at least one of the first so many, and would always do so.
-    Refused(usize, String),
+/// The reason why rows are sent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Purpose {
+    /// It is their turn.
+    Write,
+    /// They show whether the target takes other rows than one that fails. A target that rehearses does not keep them.
+    Evidence,
 }
 
-/// A failure that is not about a row, and may pass.
+/// A target's confirmation of the first items of a request.
+#[derive(Debug, Default)]
+pub(super) struct Sent {
+    /// The number of items that it concerns.
+    pub count: usize,
+    /// The number of those that have changed nothing, because the target has them or newer ones.
+    pub skipped: usize,
+    /// The indexes of those that the target has named as bad while it took others, with its reasons.
+    pub refused: Vec<(usize, String)>,
+}
+
+/// A request that has failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Failure {
+    pub away: Away,
+    pub blame: Blame,
+    /// The number of items or rows in the request.
+    pub among: usize,
+}
+
+/// The party at fault, as far as one answer says. Later variants point more to a row.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) enum Blame {
+    /// No row can be the cause: the target cannot be reached, refuses the login or asks for a pause.
+    #[default]
+    Target,
+    /// The target has got the request, and has not answered.
+    NoAnswer,
+    /// The answer does not say.
+    Unclear,
+    /// The answer calls the request bad. A wrong address causes that, too.
+    Request,
+    /// The answer calls a row bad. A change at the target can cause that for all rows.
+    Data,
+    /// A row is the cause, by the operator's word or beyond doubt.
+    Row,
+}
+
+/// The reason why rows wait.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Away {
     pub reason: String,
@@ -38,47 +84,97 @@ pub(super) struct Away {
     pub retry_after: Duration,
 }
 
-/// The result of a batch.
-#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Progress {
-    /// The number of rows at its beginning that are written or refused.
+/// The result of an attempt.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Attempt {
+    /// The number of rows at its beginning that are written, skipped or refused.
     pub done: usize,
     /// The indexes of the refused ones, with the reasons.
     pub refused: Vec<(usize, String)>,
-    /// The reason why the next row is not written.
-    pub away: Option<Away>,
+    /// The number of the skipped ones.
+    pub skipped: usize,
+    /// Whether the target has not kept the rows, because they were sent as evidence.
+    pub is_rehearsal: bool,
+    /// The failure of the rows that follow.
+    pub failure: Option<Failure>,
 }
 
-/// Writes rows in their order, until the target is away. Each request may take `timeout`.
-pub(super) async fn write<T: Target>(target: &mut T, rows: &[Row], timeout: Duration) -> Progress {
-    let (mut items, mut indexes, mut progress) = (Vec::new(), Vec::new(), Progress::default());
+/// Writes rows in their order, until a request fails. Each request may take `timeout`.
+pub(super) async fn attempt<T: Target>(
+    target: &mut T,
+    rows: &[Row],
+    purpose: Purpose,
+    timeout: Duration,
+) -> Attempt {
+    let is_rehearsal = T::REHEARSES && purpose == Purpose::Evidence;
+    let (mut items, mut indexes, mut result) =
+        (Vec::new(), Vec::new(), Attempt { is_rehearsal, ..Attempt::default() });
     for (index, row) in rows.iter().enumerate() {
         match target.encode(row) {
             Ok(item) => {
                 items.push(item);
                 indexes.push(index);
             }
-            Err(failure) => progress.refused.push((index, failure.0)),
+            Err(failure) => result.refused.push((index, failure.0)),
         }
     }
-    let (began, mut next, mut size) = (clock::now(), 0, items.len());
-    while next < items.len() && progress.away.is_none() && (next == 0 || clock::since(began) < REPORT_AFTER) {
-        let end = items.len().min(next + size);
-        match tokio::time::timeout(timeout, target.send(&mut items[next..end])).await {
-            Ok(Ok(taken)) => (next, size) = (next + taken, items.len().min(2 * size)),
-            Ok(Err(SendError::Refused(among @ 2.., _))) => size = among / 2,
-            Ok(Err(SendError::Refused(_, reason))) => {
-                progress.refused.push((indexes[next], reason));
-                next += 1;
+    let (began, mut next) = (clock::now(), 0);
+    while next < items.len() && result.failure.is_none() && (next == 0 || clock::since(began) < REPORT_AFTER)
+    {
+        let late = |_| Err(Failure::of(Blame::NoAnswer, items.len() - next, Away::late(timeout).reason));
+        match tokio::time::timeout(timeout, target.send(&items[next..], purpose)).await.unwrap_or_else(late) {
+            Ok(Sent { count, skipped, refused }) => {
+                result.refused.extend(refused.into_iter().map(|(at, reason)| (indexes[next + at], reason)));
+                (next, result.skipped) = (next + count, result.skipped + skipped);
             }
-            Ok(Err(SendError::Away(away))) => progress.away = Some(away),
-            Err(_) => progress.away = Some(Away::late(timeout)),
+            Err(mut failure) => {
+                failure.among = indexes[next + failure.among - 1] - indexes[next] + 1;
+                // A dead letter that is tried again has had its inquiry.
+                let is_as_before = rows[indexes[next]].reason.as_ref().is_some_and(|it| failure.is_like(it));
+                if is_as_before && failure.blame != Blame::Target {
+                    failure.blame = Blame::Row;
+                }
+                result.failure = Some(failure);
+            }
         }
     }
-    let done = indexes.get(next).copied().unwrap_or(rows.len());
-    progress.refused.retain(|(index, _)| *index < done);
-    progress.refused.sort();
-    Progress { done, ..progress }
+    result.done = indexes.get(next).copied().unwrap_or(rows.len());
+    result.refused.retain(|(index, _)| *index < result.done);
+    result.refused.sort();
+    result
+}
+
+impl Attempt {
+    /// Returns whether the target has confirmed a row.
+    pub fn has_passed(&self) -> bool {
+        self.done > self.refused.len()
+    }
+}
+
+impl Sent {
+    pub fn all(count: usize) -> Sent {
+        Sent { count, ..Sent::default() }
+    }
+}
+
+impl Failure {
+    pub fn of(blame: Blame, among: usize, reason: impl ToString) -> Failure {
+        Failure { away: Away::because(reason), blame, among }
+    }
+
+    /// Returns whether another failure has the same reason. Words with digits or slashes and remarks in parentheses do not count,
+    /// because they are times, numbers of requests and names that vary from row to row.
+    pub fn is_like(&self, reason: &str) -> bool {
+        fn words(reason: &str) -> impl Iterator<Item = &str> {
+            let outside = reason.split('(').map(|part| part.split_once(')').map_or(part, |(_, after)| after));
+            let words =
+                outside.flat_map(|part| part.split(|it: char| it.is_whitespace() || "\",;".contains(it)));
+            words.filter(|word| {
+                !word.is_empty() && !word.contains(|it: char| it.is_ascii_digit() || it == '/')
+            })
+        }
+        words(&self.away.reason).eq(words(reason))
+    }
 }
 
 impl Away {
@@ -91,14 +187,14 @@ impl Away {
     }
 }
 
-impl From<Away> for SendError {
-    fn from(away: Away) -> SendError {
-        SendError::Away(away)
+impl From<Away> for Failure {
+    fn from(away: Away) -> Failure {
+        Failure { away, blame: Blame::Target, among: 1 }
     }
 }
 
-impl From<Away> for Progress {
-    fn from(away: Away) -> Progress {
-        Progress { away: Some(away), ..Progress::default() }
+impl From<Away> for Attempt {
+    fn from(away: Away) -> Attempt {
+        Attempt { failure: Some(away.into()), ..Attempt::default() }
     }
 }

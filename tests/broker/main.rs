@@ -17,6 +17,7 @@ mod jwt;
 mod observation;
 mod publish;
 mod rates;
+mod republish;
 mod retained;
 mod rewrite;
 mod session_expiry;

@@ -86,7 +86,9 @@ impl Service {
             });
         }
         let failure = match &answer {
-            Err(error @ (HttpError::Connection(_) | HttpError::Timeout)) => Some(error.to_string()),
+            Err(error @ (HttpError::Connection(_) | HttpError::Broken(_) | HttpError::Timeout)) => {
+                Some(error.to_string())
+            }
             // A service that answers is not away, whatever it answers to the question of a single client.
             _ => None,
         };

@@ -97,8 +97,8 @@ impl Broker {
 
     /// Publishes the messages of a sink, each with the origin of its row, up to the first that is refused. Returns how
     /// many are safe.
-    pub async fn republish(&self, messages: &[(Message, RowOrigin)]) -> Result<usize, NotPublished> {
-        let messages: Vec<_> = messages.iter().map(|(message, cause)| (message, Some(cause))).collect();
+    pub async fn republish(&self, messages: Vec<&(Message, RowOrigin)>) -> Result<usize, NotPublished> {
+        let messages: Vec<_> = messages.into_iter().map(|(message, cause)| (message, Some(cause))).collect();
         self.publish_all(&messages)
             .await
             .map(|(count, published)| if published.acknowledged { count } else { 0 })

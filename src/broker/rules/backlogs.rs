@@ -89,6 +89,15 @@ impl Broker {
         })
     }
 
+    /// Returns the place of the newest row of a backlog, or 0 if that is empty.
+    pub fn newest_row_place(&self, key: &SubscriptionFilter) -> u64 {
+        self.with_groups(|waiting| {
+            let Some(backlog) = waiting.backlog(key) else { return 0 };
+            let (loose, run) = (backlog.loose().back(), backlog.runs().next_back());
+            loose.map_or(0, |entry| entry.place).max(run.map_or(0, |run| run.last()))
+        })
+    }
+
     /// Removes the rows of a backlog up to this place. Returns their number.
     pub fn remove_rows(&self, key: &Arc<SubscriptionFilter>, through: u64) -> usize {
         let remove = |backlog: &mut crate::backlog::Backlog<_>| {

@@ -52,10 +52,11 @@ impl RuleState {
 }
 
 impl Broker {
-    /// Puts these rules into force, in place of all others. Rows that wait stay.
-    pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>) {
+    /// Puts these rules into force, in place of all others. Rows that wait stay. `keeping` names the sinks that need
+    /// the properties of each publish.
+    pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>, keeping: &[&str]) {
         let state = &self.context.rules;
-        let set = Arc::new(RuleSet::new(rules, &state.set()));
+        let set = Arc::new(RuleSet::new(rules, keeping, &state.set()));
         self.storage.note_rules(!set.all().is_empty());
         let heard = RuleEvent::NAMED.into_iter().filter(|event| !set.of_event(*event).is_empty());
         state.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);

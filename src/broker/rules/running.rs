@@ -17,7 +17,9 @@ use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::Match;
 use crate::rules::RowId;
-use crate::rules::{Input, PublishFields, Row, RowOrigin, Rule, RuleEvent, RuleFailure, Value};
+use crate::rules::{
+    Input, PublishFields, PublishProperties, Row, RowOrigin, Rule, RuleEvent, RuleFailure, Value,
+};
 
 /// The most rows of one rule for one message, and their bytes.
 const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
@@ -80,6 +82,7 @@ impl Broker {
             name: rule.name.clone(),
             statement: rule.statement.clone(),
             sinks,
+            keeps_properties: rule.keeps_properties,
             counts: rule.counts.clone(),
         };
         let field = |name: &str| letter.fields.get(name).cloned().unwrap_or_default();
@@ -126,6 +129,10 @@ impl BrokerContext {
     ) -> Verdict {
         rule.counts.matched.fetch_add(1, Relaxed);
         let (mut rows, mut bytes) = (SmallVec::<[Bytes; 1]>::new(), 0);
+        let origin = RowOrigin {
+            properties: rule.keeps_properties.then(|| PublishProperties::of(input).into()),
+            ..origin
+        };
         let mut row = Row { id: Default::default(), origin, fields: Default::default(), reason: None };
         let result = rule.statement.run(input, &mut next_id, &mut |id, fields| {
             (row.id, row.fields) = (id, fields);

@@ -147,7 +147,7 @@ fn beside_rules() -> Round {
     let rule =
         |number| RuleConfig::new(&format!("r{number}"), &format!("SELECT * FROM 'site/{number}/#'"), &["s"]);
     let broker = broker();
-    broker.replace_rules((0..1000).map(|number| rule(number).expect("a rule")));
+    broker.replace_rules((0..1000).map(|number| rule(number).expect("a rule")), &[]);
     pass_on(broker, QoS::AtMostOnce, 0)
 }
 

@@ -101,6 +101,7 @@ fn sinks(sinks: &[SinkView]) -> TextTable {
         "ERRORS",
         "REFUSED",
         "DEAD LETTERS",
+        "SKIPPED",
     ]);
     for sink in sinks {
         table.push(vec![
@@ -118,6 +119,7 @@ fn sinks(sinks: &[SinkView]) -> TextTable {
             sink.errors.to_string(),
             sink.refused.to_string(),
             sink.dead_letters.to_string(),
+            sink.skipped.to_string(),
         ]);
     }
     table.within(terminal_width())

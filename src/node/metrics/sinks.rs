@@ -14,8 +14,9 @@ const GAUGES: [Metric<SinkView, f64>; 4] = [
     ("sink_dead_letters", "Dead letters that wait.", |it| it.dead_letters as f64),
 ];
 
-const SINK_COUNTERS: [Metric<SinkView, u64>; 3] = [
+const SINK_COUNTERS: [Metric<SinkView, u64>; 4] = [
     ("sink_written_total", "Rows of this node that the target has taken.", |it| it.written),
+    ("sink_skipped_total", "Rows of this node that have changed nothing at the target.", |it| it.skipped),
     ("sink_refused_total", "Rows of this node that the target has refused.", |it| it.refused),
     ("sink_errors_total", "Attempts that have failed, and are repeated.", |it| it.errors),
 ];

@@ -19,6 +19,11 @@ pub fn rfc3339(nanoseconds: i128) -> Option<String> {
     OffsetDateTime::from_unix_timestamp_nanos(nanoseconds).ok()?.format(&Rfc3339).ok()
 }
 
+/// Returns the nanoseconds since 1970 of a time in RFC 3339.
+pub fn parse_rfc3339(text: &str) -> Option<i128> {
+    OffsetDateTime::parse(text, &Rfc3339).ok().map(OffsetDateTime::unix_timestamp_nanos)
+}
+
 pub(super) fn now_timestamp(call: &Call<'_>) -> Outcome {
     Ok(Value::Int(i128::from(call.now_ns) / unit(call, 0)?.0))
 }

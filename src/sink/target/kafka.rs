@@ -1,31 +1,32 @@
 //! A topic of Apache Kafka, by an idempotent producer that waits for all replicas.
 
+use std::collections::HashSet;
 use std::path::Path;
 use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
+use krafka::admin::{AdminClient, DescribeTopicsOptions};
 use krafka::auth::{AuthConfig, TlsConfig};
 use krafka::error::ErrorCode;
 use krafka::producer::{Acks, Producer};
 use krafka::{CloseOptions, Compression, Kafka, KrafkaError, Record};
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
-use super::content;
+use super::content::Content;
 use super::http::constant_headers;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::{clock, spawn_blocking};
+use crate::machine::spawn_blocking;
 use crate::pki::{FileError, files};
-use crate::rules::{ROW_BYTES_MAX, Row, RowTemplate, RuleFailure};
+use crate::rules::{ROW_BYTES_MAX, Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::config::{SinkTable, one_of};
 use crate::sink::credentials::{Credentials, Secrets};
-use crate::sink::writing::{Away, SendError, Target};
+use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
 
 /// The longest wait for the partitions of a topic.
 const METADATA_MAX: Duration = Duration::from_secs(3);
-/// How long a topic that a row has named counts as missing, and how many such topics are remembered.
-const MISSING: (Duration, usize) = (Duration::from_secs(30), 1000);
+/// The most topics, and the most rows ahead of their turn, that a producer remembers.
+const REMEMBERED_MAX: usize = 10_000;
 
 type Login = fn(String, String) -> AuthConfig;
 
@@ -34,7 +35,7 @@ pub struct KafkaConfig {
     servers: String,
     topic: RowTemplate,
     key: Option<RowTemplate>,
-    value: Option<RowTemplate>,
+    content: Content,
     headers: Vec<(String, String)>,
     has_tls: bool,
     login: Login,
@@ -47,7 +48,11 @@ pub struct KafkaProducer {
     headers: Vec<(String, Bytes)>,
     /// It is `None` only while it is dropped.
     producer: Option<Producer>,
-    missing: ExpiringMap<String, ()>,
+    admin: AdminClient,
+    /// The topics that rows have named, and that exist.
+    known_topics: HashSet<String>,
+    /// The rows that Kafka has taken behind one that has failed.
+    ahead: HashSet<RowId>,
 }
 
 impl KafkaConfig {
@@ -81,7 +86,7 @@ impl KafkaConfig {
             servers: servers.join(","),
             topic,
             key: table.key.as_deref().map(RowTemplate::parse).transpose()?,
-            value: table.value()?,
+            content: Content::of(table)?,
             headers: constant_headers(table)?,
             has_tls: table.tls.unwrap_or(has_files),
             login: one_of("sasl", table.sasl.as_deref(), &logins)?,
@@ -138,7 +143,9 @@ impl KafkaProducer {
             config: config.clone(),
             headers,
             producer,
-            missing: ExpiringMap::new(MISSING.1, WhenFull::ReplaceEarliest),
+            admin: client.admin(),
+            known_topics: HashSet::new(),
+            ahead: HashSet::new(),
         };
         if let Some(producer) = opened.producer.as_ref().filter(|_| config.topic.is_constant()) {
             producer.partitions_for(config.topic.beginning()).await.map_err(Away::because)?;
@@ -146,37 +153,53 @@ impl KafkaProducer {
         Ok(opened)
     }
 
-    /// Returns whether an error is about a record, and not about the cluster.
-    fn is_of_record(&self, error: &KrafkaError) -> bool {
+    /// Checks that the topic of a row exists. The producer would wait for a missing one, and hold up all other rows.
+    async fn find_topic(&mut self, topic: &str) -> Result<(), KrafkaError> {
+        if self.config.topic.is_constant() || self.known_topics.contains(topic) {
+            return Ok(());
+        }
+        self.admin
+            .describe_topics([topic], DescribeTopicsOptions::default())
+            .await?
+            .remove(topic)
+            .transpose()?;
+        if self.known_topics.len() == REMEMBERED_MAX {
+            self.known_topics.clear();
+        }
+        self.known_topics.insert(topic.to_owned());
+        Ok(())
+    }
+
+    /// Returns the failure of so many records, of which the first is for this topic.
+    fn failure(&mut self, error: &KrafkaError, among: usize, topic: &str) -> Failure {
         use ErrorCode::*;
-        match error {
-            KrafkaError::Broker {
-                code: MessageTooLarge | RecordListTooLarge | InvalidRecord | InvalidTimestamp,
-                ..
-            } => true,
-            KrafkaError::Broker {
-                code: InvalidTopic | TopicAuthorizationFailed | UnknownTopicOrPartition,
-                ..
+        let code = match error {
+            KrafkaError::Broker { code, .. } => *code,
+            KrafkaError::UnknownTopic { .. } => UnknownTopicOrPartition,
+            _ => return Failure::of(Blame::Target, among, error),
+        };
+        match code {
+            MessageTooLarge | RecordListTooLarge | InvalidRecord | InvalidTimestamp => {
+                Failure::of(Blame::Data, among, error)
             }
-            | KrafkaError::UnknownTopic { .. } => !self.config.topic.is_constant(),
-            _ => false,
+            InvalidTopic | TopicAuthorizationFailed | UnknownTopicOrPartition | UnknownTopicId => {
+                self.known_topics.remove(topic);
+                let blame = if self.config.topic.is_constant() { Blame::Target } else { Blame::Data };
+                Failure::of(blame, 1, format!("Kafka says {code:?} of the topic ({topic})"))
+            }
+            _ => Failure::of(if code.is_retriable() { Blame::Target } else { Blame::Unclear }, among, error),
         }
     }
 }
 
 impl Target for KafkaProducer {
-    /// It is `None` once Kafka has it.
-    type Item = Option<Record>;
+    type Item = (RowId, Record);
 
-    fn encode(&mut self, row: &Row) -> Result<Option<Record>, RuleFailure> {
-        let as_it_is = |_: &str, value: &[u8], out: &mut Vec<u8>| {
-            out.extend_from_slice(value);
-            Ok(())
-        };
-        let topic = self.config.topic.fill(&row.fields, as_it_is)?;
+    fn encode(&mut self, row: &Row) -> Result<Self::Item, RuleFailure> {
+        let topic = self.config.topic.fill_as_is(&row.fields)?;
         check_topic(&topic)?;
-        let key = self.config.key.as_ref().map(|key| key.fill(&row.fields, as_it_is)).transpose()?;
-        let record = Record::new(String::from_utf8_lossy(&topic), content(row, self.config.value.as_ref())?);
+        let key = self.config.key.as_ref().map(|key| key.fill_as_is(&row.fields)).transpose()?;
+        let record = Record::new(String::from_utf8_lossy(&topic), self.config.content.bytes(row)?);
         let record = record
             .key(key.unwrap_or_else(|| row.origin.client.as_bytes().to_vec()))
             .header("id", row.id.to_string());
@@ -184,26 +207,20 @@ impl Target for KafkaProducer {
             self.headers.iter().fold(record, |record, (name, value)| record.header(name, value.clone()));
         match record.estimated_size() > ROW_BYTES_MAX {
             true => Err("the record is too large".into()),
-            false => Ok(Some(record)),
+            false => Ok((row.id, record)),
         }
     }
 
-    async fn send(&mut self, records: &mut [Option<Record>]) -> Result<usize, SendError> {
-        let Some(producer) = &self.producer else {
-            return Err(Away::because("the producer has ended").into());
-        };
+    async fn send(&mut self, records: &[Self::Item], _: Purpose) -> Result<Sent, Failure> {
         let (mut deliveries, mut failure) = (Vec::new(), None);
-        for (index, record) in
-            records.iter().enumerate().filter_map(|(index, record)| Some((index, record.clone()?)))
-        {
-            let topic = (!self.config.topic.is_constant()).then(|| record.topic.clone());
-            let queued = match topic.clone().filter(|topic| self.missing.get(topic, clock::now()).is_some()) {
-                Some(topic) => Err(KrafkaError::unknown_topic(topic)),
-                None => producer.enqueue(record).await.inspect_err(|error| {
-                    if let Some(topic) = topic.filter(|_| matches!(error, KrafkaError::UnknownTopic { .. })) {
-                        self.missing.insert(topic, (), clock::now() + MISSING.0, clock::now());
-                    }
-                }),
+        for (index, (id, record)) in records.iter().enumerate() {
+            if self.ahead.contains(id) {
+                continue;
+            }
+            let queued = match (self.find_topic(&record.topic).await, &self.producer) {
+                (Ok(()), Some(producer)) => producer.enqueue(record.clone()).await,
+                (Ok(()), None) => return Err(Away::because("the producer has ended").into()),
+                (Err(error), _) => Err(error),
             };
             match queued {
                 Ok(delivery) => deliveries.push((index, delivery)),
@@ -213,20 +230,25 @@ impl Target for KafkaProducer {
                 }
             }
         }
+        let mut delivered = Vec::new();
         for (index, delivery) in deliveries.into_iter().rev() {
             match delivery.await {
-                Ok(_) => records[index] = None,
+                Ok(_) => delivered.push(index),
                 // Kafka refuses a record together with its neighbours.
                 Err(error) => failure = Some((index, records.len(), error)),
             }
         }
+        let count = failure.as_ref().map_or(records.len(), |(index, ..)| *index);
+        if !self.ahead.is_empty() {
+            records[..count].iter().for_each(|(id, _)| _ = self.ahead.remove(id));
+        }
+        let room = REMEMBERED_MAX - self.ahead.len();
+        self.ahead.extend(
+            delivered.into_iter().filter(|index| *index > count).take(room).map(|index| records[index].0),
+        );
         match failure {
-            None => Ok(records.len()),
-            Some((0, among, error)) if self.is_of_record(&error) => {
-                Err(SendError::Refused(among, error.to_string()))
-            }
-            Some((0, _, error)) => Err(Away::because(error).into()),
-            Some((index, ..)) => Ok(index),
+            Some((0, among, error)) => Err(self.failure(&error, among, &records[0].1.topic)),
+            _ => Ok(Sent::all(count)),
         }
     }
 }

@@ -1,12 +1,15 @@
 //! The targets. Each encodes typed values in its own way, so nothing that a device sends can change the shape of a request.
 
+mod content;
 mod http;
 mod influxdb;
 #[cfg(feature = "kafka")]
 mod kafka;
 #[cfg(feature = "postgres")]
-mod postgres;
+pub(super) mod postgres;
 pub(super) mod republish;
+mod service;
+mod times;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,10 +17,10 @@ use std::time::Duration;
 use super::SinkConfig;
 use super::config::SinkTable;
 use super::credentials::Secrets;
-use super::writing::{Away, Progress, write};
+use super::writing::{Attempt, Away, Purpose, attempt};
 use crate::broker::Broker;
 use crate::machine::spawn_blocking;
-use crate::rules::{Row, RowTemplate, RuleFailure, Value};
+use crate::rules::Row;
 
 /// The target of a sink.
 #[derive(Clone)]
@@ -71,7 +74,7 @@ impl Connection {
                     Connection::Http(webhook) => webhook.probe().await,
                     Connection::InfluxDb(database) => database.probe().await,
                     #[cfg(feature = "postgres")]
-                    Connection::Postgres(mut table) => table.probe().await,
+                    Connection::Postgres(table) => table.probe().await,
                     _ => Ok(()),
                 },
             }
@@ -79,26 +82,28 @@ impl Connection {
         within(config.timeout, trial).await
     }
 
-    pub async fn write(&mut self, rows: &[Row], timeout: Duration) -> Progress {
+    pub async fn attempt(&mut self, rows: &[Row], purpose: Purpose, timeout: Duration) -> Attempt {
         match self {
-            Connection::Http(target) => write(target, rows, timeout).await,
-            Connection::InfluxDb(target) => write(target, rows, timeout).await,
+            Connection::Http(target) => attempt(target, rows, purpose, timeout).await,
+            Connection::InfluxDb(target) => attempt(target, rows, purpose, timeout).await,
             #[cfg(feature = "kafka")]
-            Connection::Kafka(target) => write(target, rows, timeout).await,
+            Connection::Kafka(target) => attempt(target, rows, purpose, timeout).await,
             #[cfg(feature = "postgres")]
             Connection::Postgres(target) => match within(timeout, target.refresh(rows)).await {
-                Ok(()) => write(target, rows, timeout).await,
+                Ok(()) => attempt(target, rows, purpose, timeout).await,
                 Err(away) => away.into(),
             },
-            Connection::Republish(target) => write(target, rows, timeout).await,
+            Connection::Republish(target) => attempt(target, rows, purpose, timeout).await,
         }
     }
 
     async fn open_with(config: &SinkConfig, broker: Option<&Arc<Broker>>) -> Result<Connection, Away> {
         Ok(match &config.target {
-            TargetConfig::Http(http) => Connection::Http(http::Webhook::new(http, secrets(config).await?)?),
+            TargetConfig::Http(http) => {
+                Connection::Http(http::Webhook::new(http, config, secrets(config).await?)?)
+            }
             TargetConfig::InfluxDb(influx) => {
-                Connection::InfluxDb(influxdb::InfluxDb::new(influx, secrets(config).await?)?)
+                Connection::InfluxDb(influxdb::InfluxDb::new(influx, config, secrets(config).await?)?)
             }
             #[cfg(feature = "kafka")]
             TargetConfig::Kafka(kafka) => {
@@ -123,26 +128,4 @@ async fn within<T>(timeout: Duration, work: impl Future<Output = Result<T, Away>
 async fn secrets(config: &SinkConfig) -> Result<Secrets, Away> {
     let credentials = config.credentials.clone();
     spawn_blocking(move || credentials.read()).await.map_err(Away::because)?.map_err(Away::because)
-}
-
-/// Returns the field that `value` names as it is, or else the row as JSON.
-fn content(row: &Row, value: Option<&RowTemplate>) -> Result<Vec<u8>, RuleFailure> {
-    match value.and_then(|value| value.whole(&row.fields)) {
-        Some(field) => Ok(field?.to_bytes()?.into_owned()),
-        None => serde_json::to_vec(&row.fields).map_err(|error| RuleFailure(error.to_string())),
-    }
-}
-
-/// Returns the nanoseconds since 1970 of a number. Its size tells seconds from milli-, micro- and nanoseconds, for the
-/// times from 1973 to 5138.
-fn nanoseconds(time: &Value) -> Option<i128> {
-    let size = time.as_float()?.abs();
-    let factor =
-        [(1e11, 1_000_000_000), (1e14, 1_000_000), (1e17, 1000)].into_iter().find(|(below, _)| size < *below);
-    let factor = factor.map_or(1, |(_, factor)| factor);
-    match time {
-        Value::Int(time) => time.checked_mul(factor),
-        // A float has no more digits than those of microseconds.
-        _ => ((time.as_float()? * factor as f64 / 1e3).round() as i128).checked_mul(1000),
-    }
 }

@@ -1,17 +1,19 @@
 //! The broker itself as a target.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use percent_encoding::percent_encode_byte;
 
-use super::content;
+use super::content::Content;
 use crate::broker::{Broker, NotPublished, Unpublished};
 use crate::codec::packet::PropertySet;
 use crate::codec::packet::QoS;
+use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
-use crate::rules::{EVENT_MARK, Row, RowOrigin, RowTemplate, RuleFailure};
+use crate::rules::{EVENT_MARK, PublishProperties, Row, RowOrigin, RowTemplate, RuleFailure};
 use crate::sink::config::{SinkTable, check_topic};
-use crate::sink::writing::{Away, SendError, Target};
+use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
 use crate::topic::{Topic, discouraged_character};
 
 /// The most messages of one turn.
@@ -20,9 +22,10 @@ const TURN: usize = 256;
 #[derive(Clone)]
 pub struct RepublishConfig {
     topic: RowTemplate,
-    value: Option<RowTemplate>,
+    content: Content,
     qos: QoS,
-    retain: bool,
+    retain: Option<bool>,
+    pub(in crate::sink) keeps_properties: bool,
 }
 
 pub struct Republisher {
@@ -38,32 +41,57 @@ impl RepublishConfig {
             return Err("republish begins with $, so its first level cannot have a ${...}".to_owned());
         }
         let qos = QoS::from_bits(table.qos.unwrap_or(1)).ok_or("qos is 0, 1 or 2")?;
-        Ok(RepublishConfig { topic, value: table.value()?, qos, retain: table.retain.unwrap_or(false) })
+        let keeps_properties = table.keep_properties.unwrap_or(false);
+        Ok(RepublishConfig {
+            topic,
+            content: Content::of(table)?,
+            qos,
+            retain: table.retain,
+            keeps_properties,
+        })
     }
 }
 
 impl Target for Republisher {
-    type Item = (Message, RowOrigin);
+    /// It is `None` if the message has expired.
+    type Item = Option<(Message, RowOrigin)>;
 
     fn encode(&mut self, row: &Row) -> Result<Self::Item, RuleFailure> {
-        let RepublishConfig { topic, value, qos, retain } = &self.config;
+        let RepublishConfig { topic, content, qos, retain, keeps_properties } = &self.config;
         let topic = String::from_utf8(topic.fill(&row.fields, escape)?).unwrap_or_default();
         let topic =
             Topic::new(&topic).map_err(|error| RuleFailure(format!("the topic is not valid: {error}")))?;
-        let message = message(topic, &content(row, value.as_ref())?, *qos, *retain, row);
+        let mut kept =
+            row.origin.properties.as_deref().filter(|_| *keeps_properties).cloned().unwrap_or_default();
+        if let Some(seconds) = &mut kept.expiry_secs {
+            let waited = Duration::from_nanos(clock::wall_ns().saturating_sub(row.id.at_ns)).as_secs();
+            // An interval of 0 lets the message reach the subscribers that are there.
+            let Some(left) = u64::from(*seconds).checked_sub(waited).filter(|left| *left > 0 || waited == 0)
+            else {
+                return Ok(None);
+            };
+            *seconds = left as u32;
+        }
+        let payload = content.bytes(row)?;
+        kept.retain = retain.unwrap_or(kept.retain);
+        kept.content_type = kept.content_type.filter(|_| content.is_payload());
+        kept.is_utf8 = kept.is_utf8.filter(|_| content.is_payload() && str::from_utf8(&payload).is_ok());
+        let message = message(topic, &payload, *qos, &kept, row);
         match self.broker.check_message(&message) {
             Err(error @ Unpublished::TooLarge(_)) => Err(RuleFailure(error.to_string())),
-            _ => Ok((message, row.origin.clone())),
+            _ => Ok(Some((message, row.origin.clone()))),
         }
     }
 
-    async fn send(&mut self, items: &mut [Self::Item]) -> Result<usize, SendError> {
-        self.broker.check_message(&items[0].0).map_err(Away::because)?;
-        match self.broker.republish(&items[..items.len().min(TURN)]).await {
+    async fn send(&mut self, items: &[Self::Item], _: Purpose) -> Result<Sent, Failure> {
+        let messages: Vec<_> = items.iter().take(TURN).map_while(Option::as_ref).collect();
+        let Some((first, _)) = messages.first() else { return Ok(Sent { skipped: 1, ..Sent::all(1) }) };
+        self.broker.check_message(first).map_err(Away::because)?;
+        match self.broker.republish(messages).await {
             Ok(0) => Err(Away::because("the receivers have not confirmed the messages in time").into()),
-            Ok(count) => Ok(count),
+            Ok(count) => Ok(Sent::all(count)),
             Err(NotPublished::Other(error @ (Unpublished::Topic | Unpublished::SystemTopic))) => {
-                Err(SendError::Refused(1, error.to_string()))
+                Err(Failure::of(Blame::Row, 1, error))
             }
             Err(NotPublished::Other(Unpublished::DelayedFull)) => {
                 Err(Away::because("a budget for backlogs is used up").into())
@@ -89,17 +117,33 @@ fn escape(name: &str, value: &[u8], topic: &mut Vec<u8>) -> Result<(), RuleFailu
     Ok(())
 }
 
-/// Returns the message for a row. The user property `id` has the row's identifier.
+/// Returns the message for a row. The user property `id` has the row's identifier, unless `kept` has one of that name.
 pub(in crate::sink) fn message(
     topic: Topic<'_>,
     payload: &[u8],
     qos: QoS,
-    retain: bool,
+    kept: &PublishProperties,
     row: &Row,
 ) -> Message {
-    let id = row.id.to_string();
-    let marks = [Some(("id", &*id)), row.origin.is_of_event.then(|| (EVENT_MARK, row.rule()))];
-    let properties =
-        &PropertySet { user_properties: marks.into_iter().flatten().collect(), ..PropertySet::EMPTY };
-    ApplicationMessage { retain, properties, ..ApplicationMessage::plain(topic, payload, qos) }.to_message()
+    let (id, users) =
+        (row.id.to_string(), kept.users.iter().map(|(name, value)| (name.as_str(), value.as_str())));
+    let own_id = users.clone().all(|(name, _)| name != "id").then_some(("id", &*id));
+    let mark = row.origin.is_of_event.then(|| (EVENT_MARK, row.rule()));
+    let properties = &PropertySet {
+        payload_format_indicator: kept.is_utf8,
+        message_expiry_interval_secs: kept.expiry_secs,
+        content_type: kept.content_type.as_deref(),
+        response_topic: kept.response_topic.as_deref().and_then(|topic| Topic::new(topic).ok()),
+        correlation_data: kept.correlation_data.as_deref(),
+        user_properties: users.filter(|(name, _)| *name != EVENT_MARK).chain(own_id).chain(mark).collect(),
+        ..PropertySet::EMPTY
+    };
+    let expires_at = kept.expiry_secs.map(|seconds| clock::now() + Duration::from_secs(seconds.into()));
+    ApplicationMessage {
+        retain: kept.retain,
+        properties,
+        expires_at,
+        ..ApplicationMessage::plain(topic, payload, qos)
+    }
+    .to_message()
 }

@@ -27,6 +27,10 @@ const PANELS: &[Panel] = &[
                 "{{sink}} written",
             ),
             query(
+                "sum by (sink) (rate(rumormq_sink_skipped_total{@}[$__rate_interval]))",
+                "{{sink}} skipped",
+            ),
+            query(
                 "sum by (sink) (rate(rumormq_sink_refused_total{@}[$__rate_interval]))",
                 "{{sink}} refused",
             ),
@@ -35,8 +39,8 @@ const PANELS: &[Panel] = &[
                 "{{sink}} failed attempts",
             ),
         ],
-        shows: "Rows that the targets take and refuse, and attempts that are repeated.",
-        healthy: "only written rows.",
+        shows: "Rows that the targets take, skip and refuse, and attempts that are repeated.",
+        healthy: "written rows, and skipped ones for a table of last values.",
         ..LINES
     },
     Panel {

@@ -1,0 +1,164 @@
+//! The servers of a sink, and the connection to the first that answers.
+
+use std::net::IpAddr;
+use std::path::PathBuf;
+use std::sync::LazyLock;
+use std::time::Duration;
+
+use percent_encoding::percent_decode_str;
+use regex_lite::Regex;
+use tokio::task::JoinSet;
+use tokio_postgres::config::{Host, LoadBalanceHosts, SslMode, TargetSessionAttrs};
+use tokio_postgres::{Client, Config};
+use tokio_postgres_rustls::MakeRustlsConnect;
+
+use super::errors::cause;
+use crate::sink::config::SinkTable;
+use crate::sink::credentials::Secrets;
+use crate::sink::writing::Away;
+
+/// The next server is asked after this time, while the sink still waits for the former ones.
+const HEAD_START: Duration = Duration::from_secs(2);
+
+/// A parameter for a file, in an address such as `postgres://...?a=b` or `host=... a='b'`.
+static FILE_PARAMETER: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = r"([?&])(sslrootcert|sslcert|sslkey)=([^&]*)&?|(^|\s)(sslrootcert|sslcert|sslkey)\s*=\s*('[^']*'|\S+)";
+    Regex::new(pattern).expect("the pattern is valid")
+});
+
+/// The address of a sink.
+#[derive(Clone)]
+pub(super) struct Servers(Config);
+
+/// Moves libpq's parameters for certificates from the address to the keys that mean the same.
+pub(in crate::sink) fn move_files_to_keys(table: &mut SinkTable) -> Result<(), String> {
+    let Some(address) = &mut table.postgres else { return Ok(()) };
+    while let Some(found) = FILE_PARAMETER.captures(address) {
+        let (before, name, value) = match found.get(1) {
+            Some(before) => (before.as_str(), &found[2], percent_decode_str(&found[3]).decode_utf8_lossy()),
+            None => ("", &found[5], found[6].trim_matches('\'').into()),
+        };
+        let (key, file) = match name {
+            "sslrootcert" => ("tls_ca_file", &mut table.tls_ca_file),
+            "sslcert" => ("tls_certificate_file", &mut table.tls_certificate_file),
+            _ => ("tls_key_file", &mut table.tls_key_file),
+        };
+        if file.is_some() {
+            return Err(format!("give {name} in the address or {key}, and not both"));
+        }
+        *file = (value != "system" || name != "sslrootcert").then(|| PathBuf::from(&*value));
+        *address = address.replacen(&found[0], before, 1).trim_end_matches(['?', '&']).to_owned();
+    }
+    Ok(())
+}
+
+impl Servers {
+    pub fn of(table: &SinkTable) -> Result<Servers, String> {
+        // The certificate and the name of a server are checked with any TLS.
+        let url = table.postgres.as_deref().unwrap_or_default();
+        let url = url
+            .replace("sslmode=verify-full", "sslmode=require")
+            .replace("sslmode=verify-ca", "sslmode=require");
+        let advice = "postgres is not an address such as postgres://user@host/database";
+        let mut all: Config = url.parse().map_err(|error| format!("{advice}: {}", cause(&error)))?;
+        let hosts = all.get_hosts().len();
+        if hosts == 0 {
+            return Err(format!("{advice}: it names no host"));
+        }
+        if ![0, 1, hosts].contains(&all.get_ports().len()) || ![0, hosts].contains(&all.get_hostaddrs().len())
+        {
+            return Err(format!("{advice}: it has not one port and one hostaddr for each host"));
+        }
+        let has_files = table.tls_ca_file.is_some() || table.tls_certificate_file.is_some();
+        match all.get_ssl_mode() {
+            SslMode::Disable if has_files => {
+                return Err("with sslmode=disable, the certificates would not be used".to_owned());
+            }
+            SslMode::Prefer if !has_files && all.get_hosts().iter().all(is_local) => {
+                all.ssl_mode(SslMode::Disable)
+            }
+            SslMode::Prefer => all.ssl_mode(SslMode::Require),
+            _ => &mut all,
+        };
+        table.username.as_ref().inspect(|user| _ = all.user(*user));
+        if hosts > 1 {
+            // A standby takes no rows.
+            all.target_session_attrs(TargetSessionAttrs::ReadWrite);
+        }
+        Ok(Servers(all))
+    }
+
+    /// Connects to the first server that takes the login. The task serves the connection.
+    pub async fn connect(&self, secrets: Secrets, timeout: Duration) -> Result<(Client, JoinSet<()>), Away> {
+        let count = self.0.get_hosts().len();
+        let is_random = self.0.get_load_balance_hosts() == LoadBalanceHosts::Random;
+        let first = if is_random { getrandom::u32().unwrap_or_default() as usize } else { 0 };
+        let mut servers =
+            (0..count).map(|turn| self.one((first + turn) % count, &secrets, timeout)).peekable();
+        let (tls, mut attempts, mut failures) =
+            (MakeRustlsConnect::new(secrets.tls.clone()), JoinSet::new(), Vec::new());
+        let head_start = HEAD_START.min(timeout / (count as u32 + 1));
+        loop {
+            if let Some(server) = servers.next() {
+                let tls = tls.clone();
+                attempts.spawn(async move { server.connect(tls).await });
+            }
+            let patience = if servers.peek().is_some() { head_start } else { timeout };
+            match tokio::time::timeout(patience, attempts.join_next()).await {
+                Ok(Some(Ok(Ok((client, connection))))) => {
+                    let mut task = JoinSet::new();
+                    // The client gets the error of a connection that ends.
+                    task.spawn(async move { drop(connection.await) });
+                    return Ok((client, task));
+                }
+                Ok(Some(Ok(Err(error)))) if error.to_string().contains("TLS") => failures.push(format!(
+                    "{}; give tls_ca_file, or add ?sslmode=disable to go without TLS",
+                    cause(&error)
+                )),
+                Ok(Some(Ok(Err(error)))) => failures.push(cause(&error)),
+                Ok(Some(Err(error))) => failures.push(error.to_string()),
+                Ok(None) => return Err(Away::because(failures.join("; "))),
+                Err(_) => {}
+            }
+        }
+    }
+
+    /// Returns the settings for one of the servers. The library would wait for a silent one, and never ask the next.
+    fn one(&self, index: usize, secrets: &Secrets, timeout: Duration) -> Config {
+        let (all, mut one) = (&self.0, Config::new());
+        match &all.get_hosts()[index] {
+            Host::Tcp(name) => one.host(name),
+            Host::Unix(path) => one.host_path(path),
+        };
+        all.get_hostaddrs().get(index).inspect(|address| _ = one.hostaddr(**address));
+        all.get_ports().get(index).or(all.get_ports().first()).inspect(|port| _ = one.port(**port));
+        all.get_user().inspect(|user| _ = one.user(*user));
+        let password = secrets.password.as_ref().map(|password| password.as_bytes());
+        password.or(all.get_password()).inspect(|password| _ = one.password(password));
+        all.get_dbname().inspect(|name| _ = one.dbname(*name));
+        all.get_options().inspect(|options| _ = one.options(*options));
+        all.get_tcp_user_timeout().inspect(|time| _ = one.tcp_user_timeout(**time));
+        all.get_keepalives_interval().inspect(|time| _ = one.keepalives_interval(*time));
+        all.get_keepalives_retries().inspect(|count| _ = one.keepalives_retries(*count));
+        one.application_name(all.get_application_name().unwrap_or("rumormq"))
+            // A name may have several addresses, which are tried in turn.
+            .connect_timeout(all.get_connect_timeout().copied().unwrap_or(timeout / 3))
+            .keepalives(all.get_keepalives())
+            .keepalives_idle(all.get_keepalives_idle())
+            .ssl_mode(all.get_ssl_mode())
+            .ssl_negotiation(all.get_ssl_negotiation())
+            .channel_binding(all.get_channel_binding())
+            .load_balance_hosts(all.get_load_balance_hosts())
+            .target_session_attrs(all.get_target_session_attrs());
+        one
+    }
+}
+
+fn is_local(host: &Host) -> bool {
+    match host {
+        Host::Tcp(name) => {
+            name == "localhost" || name.parse().is_ok_and(|address: IpAddr| address.is_loopback())
+        }
+        Host::Unix(_) => true,
+    }
+}

@@ -1,0 +1,146 @@
+"""Nodes with default settings and a configuration of a test's own, and a mock of a service."""
+
+import http.server
+import json
+import os
+import shutil
+import ssl
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+from unittest import mock
+
+sys.path.append(str(Path(__file__).parents[1] / "week"))
+from publisher import Publisher
+from servers import listens, make_secrets, until
+
+from cluster import Cluster, free_ports
+
+BINARY = os.environ["RUMORMQ_BINARY"]
+PATIENCE = int(os.environ.get("PATIENCE", "120"))
+PORTS = free_ports()
+
+
+def require(is_there, what):
+    if not is_there:
+        assert os.environ.get("RUMORMQ_REQUIRE_CLIENTS") != "1", f"{what} is missing"
+        raise unittest.SkipTest(f"SKIPPED: no {what}; see CONTRIBUTING.md")
+
+
+def program(name):
+    path = shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin")
+    require(path, name)
+    return path
+
+
+def sink(name, target, fields="payload.n AS n"):
+    """Returns a sink with a rule for the topics from `name` on."""
+    return f"[[rule]]\nname = '{name}'\nsql = '''SELECT {fields} FROM \"{name}/#\"'''\nto = ['{name}']\n[[sink]]\nname = '{name}'\n{target}\n"
+
+
+class Node:
+    """A node that is a cluster of its own."""
+
+    def __init__(self, test, configuration, environment=None):
+        directory = Path(test.enterContext(tempfile.TemporaryDirectory()))
+        self.file, self.environment = directory / "rumormq.toml", environment or {}
+        self.file.write_text(configuration)
+        self.cluster = Cluster(BINARY, directory, True, False)
+        self.node = self.cluster.nodes[0]
+        test.addCleanup(self.cluster.close)
+
+    def start(self):
+        settings = {"node": "n@127.0.0.1", "data-dir": self.node.disk, "config": self.file}
+        settings |= {name: f"127.0.0.1:{getattr(self.node, name)}" for name in ("mqtt", "cluster", "http")}
+        command = [BINARY, "run", *(f"--{name}={value}" for name, value in settings.items())]
+        with open(self.node.log, "a") as log:
+            self.node.process = subprocess.Popen(command, stdout=log, stderr=log, env=os.environ | self.environment)
+        until("the node is ready", lambda: self.node.process.poll() is not None or self.node.get("/readyz"))
+        assert self.node.process.poll() is None, self.node.log.read_text()
+        return self
+
+    def check(self):
+        """Returns the complaints of `check --sinks`."""
+        command = [BINARY, "check", "--sinks", "--config", self.file]
+        result = subprocess.run(command, capture_output=True, text=True, check=False, env=os.environ | self.environment)
+        return result.stderr if result.returncode else ""
+
+    def command(self, words):
+        command = [BINARY, *words.split(), "--http", f"127.0.0.1:{self.node.http}"]
+        return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
+    def publish(self, topic, payloads):
+        publisher = Publisher(self.node.mqtt, "device")
+        with publisher.socket, publisher.answers:
+            publisher.publish([(topic, json.dumps(payload).encode()) for payload in payloads])
+
+    def await_sink(self, name, what, holds):
+        def view():
+            return next(it for it in self.node.view("sinks")["sinks"] if it["name"] == name)
+
+        try:
+            return until(what, lambda: holds(it := view()) and it, PATIENCE)
+        except AssertionError as error:
+            raise AssertionError(f"{error}: {view()}") from None
+
+    def await_empty(self, name):
+        return self.await_sink(name, "no row waits", lambda it: it["waiting"] == 0)
+
+    def await_failures(self, name, count=7):
+        """Returns the state of a sink when it has paused so often, which is more than any row needs for a verdict."""
+        state = self.await_sink(name, "it fails", lambda it: it["errors"] >= count or it["waiting"] == 0)
+        assert state["dead_letters"] == 0 and state["failing"], state
+        return state
+
+
+class Case(unittest.TestCase):
+    """`directory` has the files of `make_secrets`."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        make_secrets(cls.directory)
+        without_proxies = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
+        cls.enterClassContext(mock.patch.dict(os.environ, without_proxies, clear=True))
+
+    def serve(self, answer, has_tls=False):
+        """Starts a service, and returns its port. `answer` gets a request and its body, and returns a status, a body and
+        headers, or None to hang up."""
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                if result := answer(self, self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()):
+                    self.send_response(result[0])
+                    for name, value in result[2].items():
+                        self.send_header(name, value)
+                    self.end_headers()
+                    self.wfile.write(result[1].encode())
+
+            do_CONNECT = do_POST
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        if has_tls:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(self.directory / "server.pem")
+            server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=[0.02], daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return server.server_port
+
+    def spawn(self, command, port, **options):
+        """Starts a server that listens at this port, until the test ends."""
+        process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **options)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.terminate)
+        until("the server listens", lambda: listens(port))
+
+
+def numbers(values):
+    return [{"n": n} for n in values]
