@@ -18,7 +18,7 @@ pub(super) fn of(config: &Config) -> Budget {
     let set = |bytes: usize| (bytes > 0).then_some(bytes);
     let limit = || {
         least(memory_limits().chain([config.limits.rates.max_memory as u64])).unwrap_or_else(|| {
-            tracing::warn!("the system does not tell its memory, and 1 GiB is assumed: set backlog_memory");
+            tracing::warn!("the system does not tell its memory, and 1 GiB is assumed: give backlog_memory");
             ASSUMED_MEMORY
         })
     };
@@ -34,7 +34,7 @@ pub(super) fn with_disk(budget: Budget, state: &StateFile) -> Budget {
     let assume = || {
         if budget.disk.is_none() {
             tracing::warn!(
-                "the volume does not tell its free space, and 8 GiB are assumed: set backlog_disk"
+                "the volume does not tell its free space, and 8 GiB are assumed: give backlog_disk"
             );
         }
         ASSUMED_FREE

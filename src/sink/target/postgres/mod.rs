@@ -161,7 +161,7 @@ impl Target for PostgresTable {
         if item.as_ref().is_ok_and(|item| self.table.updates_blindly(&item.shape)) && self.is_new_remark("") {
             tracing::warn!(
                 sink = self.sink,
-                "the table cannot tell a late row from a new one: add a column id of type uuid, or name one with newer_by"
+                "the table cannot tell a late row from a new one: give it a column id of type uuid, or name one with newer_by"
             );
         }
         item
