@@ -52,7 +52,7 @@ impl HttpConfig {
         let address = table.http.clone().unwrap_or_default();
         if address.split_once("${").is_some_and(|(before, _)| before.matches('/').count() < 3) {
             return Err(
-                "http has a ${...} before its path: rows and secrets cannot choose the host".to_owned()
+                "http has a ${...} before its path: rows and references cannot choose the host".to_owned()
             );
         }
         let url = RowTemplate::parse(&replace_references(&address, |_| "x".to_owned()))?;
