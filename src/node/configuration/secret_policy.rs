@@ -22,6 +22,8 @@ const NOT_PLAIN: &str = "it is not a plain file";
 pub(super) struct SecretPolicy {
     sources: Vec<SecretSource>,
     own_files: Vec<PathBuf>,
+    /// The keys of its certificates. A sink or a bridge may use them for TLS, and for nothing else.
+    own_keys: Vec<PathBuf>,
     data_dir: Option<PathBuf>,
     cookies: Vec<Cookie>,
     tokens: Vec<AdminToken>,
@@ -35,7 +37,8 @@ impl SecretPolicy {
         let keys = own.tls_key_file.iter().chain(&own.cluster_tls_key_file);
         SecretPolicy {
             sources: own.secret_sources.clone(),
-            own_files: keys.chain(&own.secret_files).cloned().chain(of_listeners).collect(),
+            own_files: own.secret_files.clone(),
+            own_keys: keys.cloned().chain(of_listeners).collect(),
             data_dir: own.data_dir.clone(),
             cookies: own.cookies.clone(),
             tokens: own.http_token.iter().chain(&own.http_read_token).cloned().collect(),
@@ -44,11 +47,12 @@ impl SecretPolicy {
 
     /// Checks all files of a bridge. It blocks.
     pub fn check_bridge(&self, bridge: &BridgeConfig) -> Result<(), String> {
-        let tls = bridge.tls.iter().flat_map(|tls| {
-            tls.identity.iter().flat_map(|(certificate, key)| [certificate, key]).chain([&tls.ca_file])
-        });
-        let checked =
-            tls.chain(&bridge.password_file).try_for_each(|path| self.check(&Secret::File(path.clone())));
+        let identities = bridge.tls.iter().flat_map(|tls| &tls.identity);
+        let mut identity = identities.flat_map(|(certificate, key)| [certificate, key]);
+        let mut others = bridge.tls.iter().map(|tls| &tls.ca_file).chain(&bridge.password_file);
+        let checked = identity
+            .try_for_each(|path| self.check_identity(path))
+            .and_then(|()| others.try_for_each(|path| self.check(&Secret::File(path.clone()))));
         checked.map_err(|reason| format!("bridge {}: {reason}", bridge.name))
     }
 
@@ -72,8 +76,9 @@ impl SecretPolicy {
         }
     }
 
-    /// Checks a file. One that is missing passes if its place does, and fails when it is read.
-    fn check_file(&self, path: &Path) -> Result<(), &'static str> {
+    /// Checks a file. One that is missing passes if its place does, and fails when it is read. It must not be among
+    /// `keys`.
+    fn check_file(&self, path: &Path, keys: &[PathBuf]) -> Result<(), &'static str> {
         let real = resolved(path);
         self.check_listed(|source| match (source, &real) {
             (SecretSource::File(listed), Some(real)) => {
@@ -97,7 +102,7 @@ impl SecretPolicy {
             return Err(OF_DATA_DIR);
         }
         let content = text_file::read_bytes(path, Kind::SECRET).map(Zeroizing::new);
-        let is_own = self.own_files.iter().any(|own| is_same_file(own, path));
+        let is_own = self.own_files.iter().chain(keys).any(|own| is_same_file(own, path));
         if is_own || content.is_ok_and(|content| self.has_own_secret(&content)) {
             Err(OWN_SECRET)
         } else {
@@ -127,12 +132,19 @@ impl SecretPolicy {
 impl SecretGate for SecretPolicy {
     fn check(&self, secret: &Secret) -> Result<(), String> {
         let checked = match secret {
-            Secret::File(path) => self.check_file(path),
+            Secret::File(path) => self.check_file(path, &self.own_keys),
             Secret::Variable(name) => self.check_variable(name),
         };
-        checked
-            .map_err(|reason| format!("the cluster's configuration may not name {secret}, because {reason}"))
+        checked.map_err(|reason| refusal(secret, reason))
     }
+
+    fn check_identity(&self, path: &Path) -> Result<(), String> {
+        self.check_file(path, &[]).map_err(|reason| refusal(&Secret::File(path.to_owned()), reason))
+    }
+}
+
+fn refusal(secret: &Secret, reason: &str) -> String {
+    format!("the cluster's configuration may not name {secret}, because {reason}")
 }
 
 /// Returns an absolute path without links and `..`. Its end may be missing, unless that has `..`.

@@ -7,7 +7,7 @@ mod reference;
 mod tests;
 
 use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -50,6 +50,11 @@ pub(crate) enum Secret {
 pub(crate) trait SecretGate: Send + Sync {
     /// Returns the reason why a secret must not be read, if there is one. It blocks.
     fn check(&self, secret: &Secret) -> Result<(), String>;
+
+    /// Like [`SecretGate::check`], for the certificate or the key of a TLS client. A handshake does not send the key.
+    fn check_identity(&self, path: &Path) -> Result<(), String> {
+        self.check(&Secret::File(path.to_owned()))
+    }
 }
 
 /// The content of a sink's secrets and certificates.
@@ -67,6 +72,8 @@ impl Credentials {
     pub fn read(&self) -> Result<Secrets, String> {
         if let Some(gate) = &self.gate {
             self.all().try_for_each(|secret| gate.check(&secret))?;
+            let mut identity = self.identity.iter().flat_map(|(certificate, key)| [certificate, key]);
+            identity.try_for_each(|path| gate.check_identity(path))?;
         }
         let headers = self.header_file.as_ref().map(|path| {
             let text = text_file::read(path, Kind::SECRET).map_err(|error| error.to_string());
@@ -85,13 +92,20 @@ impl Credentials {
         })
     }
 
-    /// Returns all files and variables that are read.
+    /// Returns all files and variables that are read, but for those of `identity`.
     fn all(&self) -> impl Iterator<Item = Secret> {
         // A new field does not compile until it is listed here.
-        let Credentials { username: _, password, token, header_file, ca_file, identity, references, gate: _ } =
-            self;
-        let identity = identity.iter().flat_map(|(certificate, key)| [certificate, key]);
-        let files = header_file.iter().chain(ca_file).chain(identity).cloned().map(Secret::File);
+        let Credentials {
+            username: _,
+            password,
+            token,
+            header_file,
+            ca_file,
+            identity: _,
+            references,
+            gate: _,
+        } = self;
+        let files = header_file.iter().chain(ca_file).cloned().map(Secret::File);
         password.iter().chain(token).chain(references).cloned().chain(files)
     }
 }
