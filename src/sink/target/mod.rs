@@ -39,7 +39,7 @@ pub(super) enum Connection {
     Http(http::Webhook),
     InfluxDb(influxdb::InfluxDb),
     #[cfg(feature = "kafka")]
-    Kafka(kafka::KafkaProducer),
+    Kafka(Box<kafka::KafkaProducer>),
     #[cfg(feature = "postgres")]
     Postgres(postgres::PostgresTable),
     Republish(republish::Republisher),
@@ -87,7 +87,7 @@ impl Connection {
             Connection::Http(target) => attempt(target, rows, purpose, timeout).await,
             Connection::InfluxDb(target) => attempt(target, rows, purpose, timeout).await,
             #[cfg(feature = "kafka")]
-            Connection::Kafka(target) => attempt(target, rows, purpose, timeout).await,
+            Connection::Kafka(target) => attempt(&mut **target, rows, purpose, timeout).await,
             #[cfg(feature = "postgres")]
             Connection::Postgres(target) => match within(timeout, target.refresh(rows)).await {
                 Ok(()) => attempt(target, rows, purpose, timeout).await,
@@ -106,9 +106,9 @@ impl Connection {
                 Connection::InfluxDb(influxdb::InfluxDb::new(influx, config, secrets(config).await?)?)
             }
             #[cfg(feature = "kafka")]
-            TargetConfig::Kafka(kafka) => {
-                Connection::Kafka(kafka::KafkaProducer::open(kafka, config, secrets(config).await?).await?)
-            }
+            TargetConfig::Kafka(kafka) => Connection::Kafka(Box::new(
+                kafka::KafkaProducer::open(kafka, config, secrets(config).await?).await?,
+            )),
             #[cfg(feature = "postgres")]
             TargetConfig::Postgres(postgres) => Connection::Postgres(
                 postgres::PostgresTable::open(postgres, config, secrets(config).await?).await?,
