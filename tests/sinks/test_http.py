@@ -40,8 +40,20 @@ class HttpCases(Case):
 
     def test_rows_that_all_fail_alike_wait(self):
         mended = threading.Event()
+
+        def outage(failure):
+            """It ends between two searches. The unit tests of the inquiry end it at every other request, too."""
+            is_over = threading.Event()
+
+            def answer(rows):
+                if mended.is_set() and rows == [0]:
+                    is_over.set()
+                return TAKEN if is_over.is_set() else failure
+
+            return answer
+
         answers = {str(it): (it, "not now", {}) for it in (400, 404, 422, 500)} | {"busy": (409, "", {"Retry-After": "0"})}
-        hooks = {name: self.webhook(lambda _, it=it: TAKEN if mended.is_set() else it) for name, it in answers.items()}
+        hooks = {name: self.webhook(outage(it)) for name, it in answers.items()}
         targets = {name: f'http = "http://127.0.0.1:{port}"\nformat = "row"' for name, (port, _) in hooks.items()}
         node = Node(self, "".join(sink(name, target) for name, target in targets.items())).start()
         for name in hooks:
@@ -147,4 +159,5 @@ class HttpCases(Case):
         with lock:
             session.query("CREATE TABLE air (id String, timestamp DateTime64(3), n Int8, four IPv4, six IPv6) ENGINE = Log")
         self.assertEqual(node.await_empty("s")["dead_letters"], 2)
-        self.assertEqual(str(session.query("SELECT n FROM air WHERE abs(now() - toDateTime(timestamp)) < 3600")).split(), list("0245"))
+        present = session.query("SELECT n FROM air WHERE abs(now() - toDateTime(timestamp)) < 3600 SETTINGS max_threads = 1")
+        self.assertEqual(str(present).split(), list("0245"))
