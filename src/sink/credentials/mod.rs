@@ -71,9 +71,10 @@ impl Credentials {
     /// Reads the files and variables. It blocks.
     pub fn read(&self) -> Result<Secrets, String> {
         if let Some(gate) = &self.gate {
-            self.all().try_for_each(|secret| gate.check(&secret))?;
-            let mut identity = self.identity.iter().flat_map(|(certificate, key)| [certificate, key]);
-            identity.try_for_each(|path| gate.check_identity(path))?;
+            self.all().try_for_each(|(secret, is_identity)| match &secret {
+                Secret::File(path) if is_identity => gate.check_identity(path),
+                _ => gate.check(&secret),
+            })?;
         }
         let headers = self.header_file.as_ref().map(|path| {
             let text = text_file::read(path, Kind::SECRET).map_err(|error| error.to_string());
@@ -92,21 +93,15 @@ impl Credentials {
         })
     }
 
-    /// Returns all files and variables that are read, but for those of `identity`.
-    fn all(&self) -> impl Iterator<Item = Secret> {
+    /// Returns all files and variables that are read, each with whether it is the certificate or its key.
+    fn all(&self) -> impl Iterator<Item = (Secret, bool)> {
         // A new field does not compile until it is listed here.
-        let Credentials {
-            username: _,
-            password,
-            token,
-            header_file,
-            ca_file,
-            identity: _,
-            references,
-            gate: _,
-        } = self;
+        let Credentials { username: _, password, token, header_file, ca_file, identity, references, gate: _ } =
+            self;
         let files = header_file.iter().chain(ca_file).cloned().map(Secret::File);
-        password.iter().chain(token).chain(references).cloned().chain(files)
+        let others = password.iter().chain(token).chain(references).cloned().chain(files);
+        let identity = identity.iter().flat_map(|(certificate, key)| [certificate, key]);
+        others.map(|secret| (secret, false)).chain(identity.map(|path| (Secret::File(path.clone()), true)))
     }
 }
 
