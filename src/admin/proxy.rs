@@ -1,4 +1,4 @@
-//! What a reverse proxy does to requests: the signs that it leaves, and the paths that it decodes.
+//! The effects of a reverse proxy on requests: the signs that it leaves, and the paths that it decodes.
 
 use axum::extract::Request;
 use axum::http::{HeaderMap, Method, Uri, Version, header};
