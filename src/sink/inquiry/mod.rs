@@ -184,7 +184,8 @@ impl Inquiry {
             Credit::Proven => *blame >= Blame::Request,
             Credit::Spent(reason) => *blame >= Blame::Request && !case.failure.is_like(reason),
         };
-        let is_settled = case.has_outlasted_others && (*blame >= Blame::Request || case.searches > 0);
+        // An outage may have begun after the earlier rows, so they only support an answer that calls the row bad.
+        let is_settled = case.has_outlasted_others && *blame >= Blame::Request;
         if waiting == 1 && (is_settled || is_credible && case.searches >= LONE_SEARCHES) {
             self.credit = Credit::Spent(away.reason.clone());
             return self.confirm([case.place].into());
@@ -295,6 +296,7 @@ impl Inquiry {
             // The target calls two rows bad for two reasons, so it looks at them.
             Some(failure)
                 if is_called_bad
+                    && failure.blame >= Blame::Request
                     && search.is_at_neighbour(&case)
                     && !failure.is_like(&case.failure.away.reason) =>
             {

@@ -118,7 +118,10 @@ fn bad_rows_become_dead_letters_wherever_they_are_and_the_others_keep_their_orde
     {
         for rehearses in [false, true] {
             let mut bench = Bench { rehearses, ..Bench::picky(blame, is_bad) };
-            bench.run(0..1000, 120).assert_sorted_out(0..1000, is_bad);
+            // The last row may need another behind it.
+            bench.run(0..1000, 120).run(1001..1002, 10);
+            assert_eq!(bench.arrived.pop(), Some(1001));
+            bench.assert_sorted_out(0..1000, is_bad);
         }
     }
 }
@@ -193,6 +196,27 @@ fn an_outage_that_begins_while_a_bad_row_is_sought_convicts_no_other_row() {
             (requests > from && at.as_secs() < 100 || rows.contains(&9)).then_some((blame, "no"))
         });
         bench.run(0..50, 200).assert_sorted_out(0..50, |row| row == 9);
+    }
+}
+
+#[test]
+fn an_earlier_row_that_passes_is_no_evidence_against_an_unclear_answer() {
+    for blame in [Blame::NoAnswer, Blame::Unclear] {
+        let mut bench = Bench::new(|rows, at| (rows != [0] && at.as_secs() < 25).then_some((blame, "down")));
+        bench.run(0..2, 60).assert_sorted_out(0..2, |_| false);
+    }
+}
+
+#[test]
+fn an_outage_that_changes_its_answer_makes_no_dead_letter() {
+    for from in 1..40 {
+        let mut requests = 0;
+        let mut bench = Bench::new(|_, at| {
+            requests += 1;
+            let answer = if requests > from { (Blame::Unclear, "down") } else { (Blame::Data, "bad") };
+            (at.as_secs() < 25).then_some(answer)
+        });
+        assert_eq!(bench.run(0..20, 60).letters.len(), 0, "{from}");
     }
 }
 
