@@ -1,14 +1,20 @@
-//! A row that fails alone, and the search for another row that passes.
+//! A row that fails alone, and the searches for another row that passes.
+//!
+//! Each search begins right behind that row, because a failure in an earlier search may have been that of an outage.
+//! Searches grow until one has tried all rows. Afterwards every second is short, every fourth is twice as long, and so on.
 
-use std::time::Instant;
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
 
 use super::Request;
-use crate::sink::writing::Failure;
+use crate::sink::writing::{Blame, Failure};
 
-/// The most rows that a case tries in their order. Beyond them it asks the newest row of the backlog.
-pub(super) const TRIED_MAX: usize = 1024;
-/// The rows behind the first that each search tries again. They may have failed in an outage that has ended.
-const RECHECKS: usize = 2;
+/// The rows of a short search, and the most that a search tries in their order. Beyond them it asks the newest row.
+const SEARCH_ROWS: (usize, usize) = (4, 1024);
+/// The wait after a search is so many times as long as its requests take, up to [`WAIT_MAX`].
+const SEARCH_SHARE: u32 = 50;
+/// The longest wait for a search.
+pub(super) const WAIT_MAX: Duration = Duration::from_secs(300);
 
 /// The oldest row of a backlog, which has failed alone.
 pub(super) struct Case {
@@ -18,84 +24,116 @@ pub(super) struct Case {
     pub failures: u32,
     /// Whether other rows of a batch that has failed with it have passed since.
     pub has_outlasted_others: bool,
-    /// The number of searches that have ended, and the earliest time of the next.
+    /// The number of searches that have ended.
     pub searches: u32,
-    pub next_search: Instant,
-    /// The places of this row and of later ones that have failed alone, in order.
-    suspects: Vec<u64>,
-    /// The number of later rows that were tried, and the place of the last.
-    tried: usize,
-    last_tried: u64,
+    /// The time of the fastest request from the last search on. A single slow answer says little about the next.
+    pace: Duration,
+    /// The beginning of the wait for the next search, and its length in multiples of `pace`.
+    wait: (Instant, u32),
+    /// The most rows that a search has tried.
+    reach: usize,
+    /// Whether a search that was not short has found no further row to try.
+    has_tried_all: bool,
 }
 
 /// One pass over the rows behind that of a [`Case`], one row at a time.
 pub(super) struct Search {
-    pub began: Instant,
     /// The next row is the first behind this place.
     after: u64,
-    /// The rows that may still be tried: again, and for the first time.
-    rechecks: usize,
-    new_rows: usize,
+    /// The number of rows that were tried, and the most.
+    tried: usize,
+    rows: usize,
+    /// The places of the case's row and of the later ones that have failed in this search, in order.
+    suspects: VecDeque<u64>,
 }
 
 impl Case {
-    pub fn new(place: u64, failure: Failure, has_outlasted_others: bool, next_search: Instant) -> Case {
-        let suspects = vec![place];
+    /// Opens a case. If `is_wary`, the first search waits, too.
+    pub fn new(
+        place: u64,
+        failure: Failure,
+        has_outlasted_others: bool,
+        is_wary: bool,
+        now: Instant,
+    ) -> Case {
         Case {
             place,
             failure,
             failures: 0,
             has_outlasted_others,
             searches: 0,
-            next_search,
-            suspects,
-            tried: 0,
-            last_tried: place,
+            pace: Duration::MAX,
+            wait: (now, if is_wary { SEARCH_SHARE / 2 } else { 0 }),
+            reach: 0,
+            has_tried_all: false,
         }
     }
 
-    /// Returns a search that tries up to this number of rows for the first time.
-    pub fn search(&self, new_rows: usize, now: Instant) -> Search {
-        Search { began: now, after: self.place, rechecks: RECHECKS, new_rows }
+    /// Handles the time that a request with one row has taken.
+    pub fn handle_request(&mut self, took: Duration) {
+        self.pace = self.pace.min(took);
+    }
+
+    pub fn is_search_due(&self, now: Instant) -> bool {
+        now >= self.wait.0 + WAIT_MAX.min(self.pace.saturating_mul(self.wait.1))
+    }
+
+    /// Begins a search after a request that took this time. Bad rows come in runs: `last_run` is the length of the last.
+    pub fn begin_search(&mut self, last_run: usize, took: Duration) -> Search {
+        let affordable = WAIT_MAX.as_nanos() / (self.pace.as_nanos() * u128::from(SEARCH_SHARE)).max(1);
+        let affordable = usize::try_from(affordable).unwrap_or(usize::MAX);
+        let grown = (2 * self.reach.max(last_run)).clamp(SEARCH_ROWS.0, SEARCH_ROWS.1);
+        let rows = if self.is_eager() {
+            SEARCH_ROWS.1
+        } else if !self.has_tried_all && (grown <= affordable || self.searches == 0) {
+            grown
+        } else {
+            let doublings = (self.searches + 1).trailing_zeros().min(SEARCH_ROWS.1.ilog2());
+            SEARCH_ROWS.1.min(affordable.clamp(1, SEARCH_ROWS.0) << doublings)
+        };
+        self.pace = took;
+        Search { after: self.place, tried: 0, rows, suspects: [self.place].into() }
+    }
+
+    /// Ends a search in which no row has passed.
+    pub fn end_search(&mut self, search: &Search, now: Instant) {
+        let requests = if self.is_eager() { 0 } else { search.tried as u32 };
+        self.wait = (now, requests * SEARCH_SHARE);
+        self.has_tried_all |= search.tried > SEARCH_ROWS.0 && search.tried != search.rows;
+        (self.searches, self.reach) = (self.searches + 1, self.reach.max(search.tried));
     }
 
     /// Returns whether a later row was tried.
     pub fn has_others(&self) -> bool {
-        self.tried > 0
+        self.reach > 0
     }
 
-    /// Returns the places of the rows before this place that have failed alone.
-    pub fn suspects_before(&self, place: u64) -> impl Iterator<Item = u64> {
-        self.suspects.iter().copied().take_while(move |suspect| *suspect < place)
+    /// Returns whether a search tries all rows and needs no wait. It does once, if the answer calls the row bad.
+    fn is_eager(&self) -> bool {
+        self.failure.blame >= Blame::Request && !self.has_tried_all
     }
 }
 
 impl Search {
-    pub fn poll_request(&self, case: &Case) -> Request {
-        match self.after >= case.last_tried && case.tried >= TRIED_MAX {
-            true => Request::Newest,
-            false => Request::After(self.after),
-        }
+    pub fn poll_request(&self) -> Request {
+        if self.tried < SEARCH_ROWS.1 { Request::After(self.after) } else { Request::Newest }
     }
 
     /// Returns whether the search is at the row right behind that of the case.
-    pub fn is_at_neighbour(&self, case: &Case) -> bool {
-        self.after == case.place
+    pub fn is_at_neighbour(&self) -> bool {
+        self.tried == 0
     }
 
     /// Handles a row that has failed, or has shown nothing. Returns whether the search goes on.
-    pub fn handle_row(&mut self, case: &mut Case, place: u64, has_failed: bool) -> bool {
-        if self.poll_request(case) == Request::Newest {
-            return false;
-        }
-        if place <= case.last_tried {
-            self.rechecks = self.rechecks.saturating_sub(1);
-            self.after = if self.rechecks > 0 { place } else { case.last_tried };
-            return true;
-        }
-        case.suspects.extend(has_failed.then_some(place));
-        (case.tried, case.last_tried, self.after) = (case.tried + 1, place, place);
-        self.new_rows = self.new_rows.saturating_sub(1);
-        self.new_rows > 0 || case.tried == TRIED_MAX
+    pub fn handle_row(&mut self, place: u64, has_failed: bool) -> bool {
+        self.suspects.extend(has_failed.then_some(place));
+        (self.tried, self.after) = (self.tried + 1, place);
+        self.tried < self.rows || self.tried == SEARCH_ROWS.1
+    }
+
+    /// Returns the places of the rows before this place that have failed alone.
+    pub fn suspects_before(mut self, place: u64) -> VecDeque<u64> {
+        self.suspects.retain(|suspect| *suspect < place);
+        self.suspects
     }
 }

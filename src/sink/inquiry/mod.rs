@@ -24,7 +24,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use self::batch_size::{BatchSize, SLOW_FAILURE};
-use self::case::{Case, Search, TRIED_MAX};
+use self::case::{Case, Search};
 use super::writing::{Attempt, Away, Blame, Failure, Purpose};
 
 /// The first and the longest pause after a failure, and the longest that a target may ask for.
@@ -32,10 +32,6 @@ pub(super) const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Dur
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
 /// The pauses before the first search, if the answer does not call the row bad: the fewest, at first, and the most.
 const PATIENCE: (u32, u32, u32) = (1, 3, 12);
-/// Searches take at most one part in so many of the time in which the answers do not call a row bad.
-const SEARCH_SHARE: u32 = 50;
-/// The new rows of the first such search, and the most to which they grow from search to search.
-const SEARCH_ROWS: (usize, usize) = (4, 16);
 /// The searches without any other row, after which a row is judged by itself. They take three seconds.
 const LONE_SEARCHES: u32 = 5;
 
@@ -132,7 +128,7 @@ impl Inquiry {
         match &self.phase {
             Phase::Flowing if self.written.is_none() => Request::Oldest(self.size.0),
             Phase::Halving { rows, .. } => Request::Oldest((rows / 2).max(1)),
-            Phase::Searching(case, search) => search.poll_request(case),
+            Phase::Searching(_, search) => search.poll_request(),
             Phase::Flowing | Phase::Repeating(_) | Phase::Confirming { .. } => Request::Oldest(1),
         }
     }
@@ -149,7 +145,8 @@ impl Inquiry {
             self.credit = Credit::Proven;
         }
         match std::mem::replace(&mut self.phase, Phase::Flowing) {
-            Phase::Searching(case, search) => {
+            Phase::Searching(mut case, search) => {
+                case.handle_request(timing.took);
                 self.handle_evidence(case, search, places[0], attempt, timing.now)
             }
             phase => {
@@ -247,12 +244,11 @@ impl Inquiry {
                 case
             }
             _ => {
-                // A search takes at least as long as this attempt.
                 let is_wary = is_unclear && self.patience > PATIENCE.0;
-                let first_search = timing.now + timing.took * if is_wary { SEARCH_SHARE / 2 } else { 0 };
-                Case::new(place, failure, have_others_passed, first_search)
+                Case::new(place, failure, have_others_passed, is_wary, timing.now)
             }
         };
+        case.handle_request(timing.took);
         case.failures += 1;
         // The row is sent twice between two pauses, in case that a balancer has one bad server among its two.
         let (is_second, is_patient) = (case.failures % 2 == 0, case.failures <= 2 * self.patience);
@@ -260,12 +256,10 @@ impl Inquiry {
             self.phase = Phase::Repeating(case);
             return ruling;
         }
-        if is_unclear && is_patient || timing.now < case.next_search {
+        if is_unclear && is_patient || !case.is_search_due(timing.now) {
             return self.repeat_later(case, ruling);
         }
-        let growing = SEARCH_ROWS.1.min(SEARCH_ROWS.0 << case.searches.min(8));
-        let search =
-            case.search(if is_unclear { growing.max(2 * self.last_run) } else { TRIED_MAX }, timing.now);
+        let search = case.begin_search(self.last_run, timing.took);
         self.phase = Phase::Searching(case, search);
         ruling
     }
@@ -273,7 +267,7 @@ impl Inquiry {
     /// Handles the attempt with a later row, which is at this place.
     fn handle_evidence(
         &mut self,
-        mut case: Case,
+        case: Case,
         mut search: Search,
         place: u64,
         attempt: Attempt,
@@ -282,9 +276,9 @@ impl Inquiry {
         let is_called_bad = case.failure.blame >= Blame::Request;
         // A row that the target skips has not met all that may be broken there.
         if attempt.has_passed() && (is_called_bad || attempt.skipped == 0) {
-            let is_next = search.poll_request(&case) != Request::Newest;
+            let is_next = search.poll_request() != Request::Newest;
             self.written = (is_next && !attempt.is_rehearsal).then_some(place);
-            let suspects: VecDeque<u64> = case.suspects_before(place).collect();
+            let suspects = search.suspects_before(place);
             self.last_run = suspects.len();
             return self.confirm(suspects);
         }
@@ -297,14 +291,14 @@ impl Inquiry {
             Some(failure)
                 if is_called_bad
                     && failure.blame >= Blame::Request
-                    && search.is_at_neighbour(&case)
+                    && search.is_at_neighbour()
                     && !failure.is_like(&case.failure.away.reason) =>
             {
                 return self.confirm([case.place].into());
             }
             failure => failure.is_some(),
         };
-        if search.handle_row(&mut case, place, has_failed) {
+        if search.handle_row(place, has_failed) {
             self.phase = Phase::Searching(case, search);
             return Ruling::default();
         }
@@ -312,8 +306,7 @@ impl Inquiry {
     }
 
     fn end_search(&mut self, mut case: Case, search: &Search, now: Instant) -> Ruling {
-        let share = if case.failure.blame <= Blame::Unclear { SEARCH_SHARE } else { 0 };
-        (case.searches, case.next_search) = (case.searches + 1, now + (now - search.began) * share);
+        case.end_search(search, now);
         self.repeat_later(case, Ruling::default())
     }
 

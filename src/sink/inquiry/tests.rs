@@ -1,5 +1,6 @@
 //! An [`Inquiry`] against models of targets, in simulated time. Rows are numbers, which are also their places.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -143,7 +144,7 @@ fn rows_wait_through_an_outage_of_any_length_and_the_target_is_spared() {
         bench.run(0..10, 1).run(10..3000, seconds - 1);
         let reason = bench.waiting_for.clone().unwrap_or_default();
         assert!(reason.starts_with("down; the next rows fail"), "{reason}");
-        assert!(bench.requests < 1100 + 2 * seconds as usize, "{} requests", bench.requests);
+        assert!(bench.requests < 1100 + 4 * seconds as usize, "{} requests", bench.requests);
         bench.run(0..0, 60).assert_sorted_out(0..3000, |_| false);
     }
 }
@@ -166,7 +167,8 @@ fn an_outage_that_ends_with_any_request_makes_no_dead_letter_and_few_early_rows(
 #[test]
 fn few_outages_end_during_a_search_however_slow_the_failures_are() {
     let paces: [fn(usize) -> u64; 3] = [|_| 2, |_| 100, |_| 10_000];
-    for millis in paces {
+    // The limit of the wait gives the slowest searches a larger share.
+    for (millis, most) in paces.into_iter().zip([16, 16, 32]) {
         let has_early_row = |end: &u64| {
             let target = |_: &[u64], at: Duration| {
                 (at.as_millis() < u128::from(*end)).then_some((Blame::Unclear, "down"))
@@ -174,7 +176,7 @@ fn few_outages_end_during_a_search_however_slow_the_failures_are() {
             Bench { millis, ..Bench::new(target) }.run(0..200, 7200).arrived.len() > 200
         };
         let early = (1..=400).map(|step| step * 4999).filter(has_early_row).count();
-        assert!(early <= 16, "{early} of 400");
+        assert!(early <= most, "{early} of 400");
     }
 }
 
@@ -185,6 +187,38 @@ fn a_bad_row_that_meets_an_outage_is_found_afterwards() {
             Bench::new(|rows, at| (at.as_secs() < 600 || rows.contains(&0)).then_some((blame, "no")));
         bench.run(0..50, 630).assert_sorted_out(0..50, |row| row == 0);
     }
+}
+
+#[test]
+fn bad_rows_that_meet_an_outage_neither_block_nor_reorder_the_rows_behind_them() {
+    for (bad, rows, seconds) in [(3, 40, 10), (3, 50, 100), (4, 3000, 1000), (20, 3000, 1000)] {
+        for (of_rows, of_outage) in DOUBTFUL.into_iter().flat_map(|it| DOUBTFUL.map(|other| (it, other))) {
+            let mut bench = Bench::new(|rows, at| match at.as_secs() < seconds {
+                true => Some((of_outage, "no")),
+                false => (rows[0] < bad).then_some((of_rows, "no")),
+            });
+            bench.run(0..rows, seconds + 200);
+            let expected = (Vec::from_iter(0..bad), Vec::from_iter(bad..rows));
+            assert!((bench.letters, bench.arrived) == expected, "{bad} {rows} {of_rows:?} {of_outage:?}");
+        }
+    }
+}
+
+#[test]
+fn one_slow_answer_does_not_delay_the_search() {
+    thread_local!(static FAST_ANSWERS: Cell<i32> = const { Cell::new(0) });
+    let millis = |_| if FAST_ANSWERS.replace(FAST_ANSWERS.get() - 1) == 0 { 15_000 } else { 2 };
+    for slow in 0..40 {
+        FAST_ANSWERS.set(slow);
+        let mut bench = Bench { millis, ..Bench::picky(Blame::Unclear, |row| row < 6) };
+        bench.run(0..40, 20).assert_sorted_out(0..40, |row| row < 6);
+    }
+}
+
+#[test]
+fn the_wait_for_a_search_is_limited_if_all_answers_are_slow() {
+    let mut bench = Bench { millis: |_| 30_000, ..Bench::picky(Blame::NoAnswer, |row| row == 0) };
+    assert_eq!(bench.run(0..2, case::WAIT_MAX.as_secs() + 150).arrived, [1]);
 }
 
 #[test]
