@@ -1,7 +1,7 @@
 //! The effects of a reverse proxy on requests: the signs that it leaves, and the paths that it decodes.
 
 use axum::extract::Request;
-use axum::http::{HeaderMap, Method, Uri, Version, header};
+use axum::http::{HeaderMap, Method, Uri, Version};
 
 /// The headers in which proxies name themselves or their clients.
 const HEADERS: [&str; 4] = ["forwarded", "via", "cdn-loop", "x-remote-addr"];
@@ -21,10 +21,8 @@ pub(super) fn is_forwarded(version: Version, headers: &HeaderMap) -> bool {
             || BEGINNINGS.iter().any(|beginning| name.starts_with(beginning))
             || ENDS.iter().any(|end| name.ends_with(end))
     };
-    // A bare `proxy_pass` of nginx adds no such header. It speaks HTTP/1.0, and says what that version means anyway.
-    let closes =
-        headers.get(header::CONNECTION).is_some_and(|it| it.as_bytes().eq_ignore_ascii_case(b"close"));
-    headers.keys().any(|name| is_of_proxy(name.as_str())) || version == Version::HTTP_10 && closes
+    // A bare `proxy_pass` of nginx adds no such header, but speaks HTTP/1.0.
+    version == Version::HTTP_10 || headers.keys().any(|name| is_of_proxy(name.as_str()))
 }
 
 /// Encodes the slashes in the identifier of a path again, which nginx decodes when it removes a prefix.
@@ -58,9 +56,9 @@ mod tests {
         {
             assert!(is_forwarded(Version::HTTP_11, &with(name, "")), "{name}");
         }
-        assert!(is_forwarded(Version::HTTP_10, &with("connection", "close")));
+        assert!(is_forwarded(Version::HTTP_10, &with("connection", "upgrade")));
+        assert!(is_forwarded(Version::HTTP_10, &HeaderMap::new()));
         assert!(!is_forwarded(Version::HTTP_11, &with("connection", "close")));
-        assert!(!is_forwarded(Version::HTTP_10, &with("user-agent", "a script")));
     }
 
     #[test]
