@@ -12,6 +12,7 @@ use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use hyper::header::AUTHORIZATION;
 use hyper::{HeaderMap, Method, Response};
+use percent_encoding::percent_decode_str;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::runtime::{Builder, Runtime};
@@ -172,8 +173,10 @@ impl AskedNode {
         token: Option<String>,
     ) -> Result<Response<Incoming>, Failure> {
         let unusable = |reason| {
-            let (base, advice) =
-                (self.base(), "check --http, and that the name you ask about is not too long");
+            let (base, advice) = (
+                self.base(),
+                "check --http, where a slash in a password is %2F, and that the name you ask about is not too long",
+            );
             Failure::Usage(format!("{base} cannot be asked for this: {reason}; {advice}"))
         };
         let (base, basic) = without_user(self.url());
@@ -208,9 +211,14 @@ impl AskedNode {
         Ok(Some(token.trim().to_owned()))
     }
 
-    /// Returns the URL of the node without a user and a password.
+    /// Returns the URL of the node for messages, without a user and a password.
     pub(super) fn base(&self) -> String {
-        without_user(self.url()).0
+        let url = without_user(self.url()).0;
+        // An `@` in the path may be the end of a password whose slash is not encoded.
+        match (url.split_once("://"), url.rsplit_once('@')) {
+            (Some((scheme, _)), Some((_, rest))) => format!("{scheme}://...@{rest}"),
+            _ => url,
+        }
     }
 
     /// Returns the URL as it is given. An address without a scheme is accepted, too.
@@ -251,7 +259,8 @@ fn without_user(url: String) -> (String, Option<String>) {
         return (url, None);
     };
     let (user, password) = rest[..at].split_once(':').unwrap_or((&rest[..at], ""));
-    let basic = format!("Basic {}", BASE64_STANDARD.encode(format!("{user}:{password}")));
+    let login: Vec<u8> = percent_decode_str(&format!("{user}:{password}")).collect();
+    let basic = format!("Basic {}", BASE64_STANDARD.encode(login));
     (format!("{scheme}://{}", &rest[at + 1..]), Some(basic))
 }
 
@@ -293,6 +302,19 @@ mod tests {
     use std::net::TcpListener;
 
     use super::*;
+
+    #[test]
+    fn a_password_is_decoded_and_never_shown() {
+        let basic = format!("Basic {}", BASE64_STANDARD.encode("ann:a/b@c%"));
+        assert_eq!(without_user("https://ann:a%2Fb%40c%@host".into()), ("https://host".into(), Some(basic)));
+        for (http, shown) in [
+            ("https://ann:secret@host/x", "https://host/x"),
+            ("https://ann:se/cret@host/x", "https://...@host/x"),
+            ("ann:s@ec/ret@host", "http://...@host"),
+        ] {
+            assert_eq!(AskedNode { http: http.to_owned(), http_token_file: None }.base(), shown);
+        }
+    }
 
     #[test]
     fn a_user_in_the_address_becomes_a_header_and_parameters_are_encoded() {
