@@ -94,9 +94,13 @@ impl BridgeExchange {
         let packet = self.relay.decode_local(frame)?;
         match &packet {
             Packet::PingResp => self.catch_up.handle_stored(&mut lasting.ledger, near),
-            Packet::Publish(Publish { packet_id: Some(_), .. }) | Packet::PubRel(_) => {
+            Packet::Publish(Publish { packet_id: Some(_), retain, topic, .. }) => {
+                if let Some(topic) = topic.filter(|_| *retain && self.backlog > 0) {
+                    self.catch_up.handle_waited(topic, near);
+                }
                 self.backlog = self.backlog.saturating_sub(1);
             }
+            Packet::PubRel(_) => self.backlog = self.backlog.saturating_sub(1),
             Packet::PubComp(_) => self.releasing = self.releasing.saturating_sub(1),
             Packet::PubAck(ack) | Packet::PubRec(ack) => {
                 let verdict = self.inward.handle_answer(ack, now);

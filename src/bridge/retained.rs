@@ -150,6 +150,8 @@ pub struct CatchUp {
     /// Topics of this side to compare: those that only go out, and those that wait for the other broker's value.
     candidates: Vec<String>,
     later_candidates: Vec<String>,
+    /// Those that were added because a value has waited in the session, and is cleared by now.
+    outdated: HashSet<String>,
     /// Topics to probe, and those of the current probes.
     missing: Vec<String>,
     probes: Vec<String>,
@@ -206,6 +208,7 @@ impl CatchUp {
             storing: HashSet::new(),
             candidates,
             later_candidates,
+            outdated: HashSet::new(),
             missing: Vec::new(),
             probes: Vec::new(),
             silent_probes: 0,
@@ -317,6 +320,19 @@ impl CatchUp {
             if let Some((entry, here)) = ledger.entries.get(&name).copied().zip(here) {
                 ledger.set(&name, RetainedEntry { near: here, ..entry });
             }
+        }
+    }
+
+    /// Handles a value of this side's topic that has waited in the session. Its clearing may have gone ahead with QoS 0
+    /// or been dropped, and then neither the store nor the ledger names the topic.
+    pub fn handle_waited(&mut self, topic: Topic<'_>, near: &impl Near) {
+        let name = topic.as_str();
+        if near.value(topic) == NONE
+            && self.outdated.len() < ENTRIES_MAX
+            && self.outdated.insert(name.to_owned())
+        {
+            let is_later = !self.is_settled && self.inward.source(topic).is_some();
+            if is_later { &mut self.later_candidates } else { &mut self.candidates }.push(name.to_owned());
         }
     }
 
@@ -528,5 +544,54 @@ impl Ledger {
             None => drop(self.entries.insert(topic.to_owned(), entry)),
         }
         self.has_changed = true;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::RefCell;
+
+    use super::*;
+    use crate::bridge::config::BridgeTopic;
+    use crate::topic::TopicFilter;
+
+    /// A node without retained messages, and the topics that were offered to it.
+    #[derive(Default)]
+    struct Cleared(RefCell<Vec<String>>);
+
+    impl Near for Cleared {
+        fn value(&self, _: Topic<'_>) -> Digest {
+            NONE
+        }
+
+        fn offer(&self, topic: Topic<'_>, _: QoS) -> bool {
+            self.0.borrow_mut().push(topic.as_str().to_owned());
+            true
+        }
+
+        fn backlog(&self) -> usize {
+            0
+        }
+    }
+
+    #[test]
+    fn a_value_that_has_waited_and_is_cleared_here_is_cleared_there_afterwards() {
+        let topics = [BridgeTopic {
+            filter: TopicFilter::parse("t/#").unwrap(),
+            out: true,
+            into: false,
+            qos: QoS::AtLeastOnce,
+            local_prefix: String::new(),
+            remote_prefix: "r/".to_owned(),
+        }];
+        let ways = (BridgedTopics::outward(&topics), BridgedTopics::inward(&topics));
+        let (mut ledger, near) = (Ledger::default(), Cleared::default());
+        let mut catch_up = CatchUp::new(&mut ledger, ways, Vec::new(), true, Instant::now());
+        for value in [b"old", b"mid"] {
+            catch_up.handle_waited(Topic::new("t/b").unwrap(), &near);
+            catch_up.handle_sending(&mut ledger, "r/t/b", digest(value));
+        }
+        catch_up.poll_outward(&ledger, &near, QoS::ExactlyOnce);
+        assert_eq!(near.0.into_inner(), ["t/b"]);
     }
 }
