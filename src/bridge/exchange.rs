@@ -271,8 +271,10 @@ impl BridgeExchange {
         if let Some(message) = message {
             let fate = match after.loops + after.unchanged > before.loops + before.unchanged {
                 true => Fate::Known,
-                false if after.inward > before.inward => Fate::Passed,
-                false => Fate::Unfit,
+                false if after.unmatched + after.too_large > before.unmatched + before.too_large => {
+                    Fate::Unfit
+                }
+                false => Fate::Passed,
             };
             self.catch_up.handle_incoming(&mut lasting.ledger, message, fate, near, now);
         }

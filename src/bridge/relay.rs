@@ -92,9 +92,9 @@ pub struct Here {
 /// The counters of a relay.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RelayCounts {
-    /// Messages to the other broker.
+    /// Messages that the other broker has accepted, and those with QoS 0 that were sent to it.
     pub outward: u64,
-    /// Messages from the other broker.
+    /// Messages that this node has accepted, and those with QoS 0 that were sent to it.
     pub inward: u64,
     /// Messages that were dropped because they had been on the target side before.
     pub loops: u64,
@@ -256,7 +256,7 @@ impl BridgeRelay {
         match packet {
             Packet::Publish(publish) => self.handle_publish(from, publish, now),
             Packet::PubAck(ack) => {
-                self.count_refused(from, ack.reason);
+                self.count_outcome(from, ack.reason);
                 let way = if to == Side::Local { &mut self.outward } else { &mut self.inward };
                 match way.lowered.remove(&ack.packet_id) {
                     true => self.end_delivery(to, QoS::ExactlyOnce, Some(ack.packet_id)),
@@ -264,7 +264,7 @@ impl BridgeRelay {
                 }
             }
             Packet::PubRec(ack) => {
-                self.count_refused(from, ack.reason);
+                self.count_outcome(from, ack.reason);
                 self.pass_on(to, Packet::PubRec, ack);
             }
             Packet::PubRel(ack) => self.pass_on(to, Packet::PubRel, ack),
@@ -342,18 +342,17 @@ impl BridgeRelay {
         let is_held = way.poll_held(out, now).is_some();
         way.held_unacknowledged += usize::from(is_held && packet_id.is_some());
         let out = if is_held { &mut way.held } else { out };
-        match (codec::encode(&Packet::Publish(passed_on), version, limit, out), to) {
-            (Ok(()), Side::Remote) => self.counts.outward += 1,
-            (Ok(()), Side::Local) => self.counts.inward += 1,
-            (Err(_), _) => {
-                self.count_too_large(to, topic.as_str(), publish.payload.len());
-                return self.lose(from, publish.qos, publish.packet_id);
-            }
+        if codec::encode(&Packet::Publish(passed_on), version, limit, out).is_err() {
+            self.count_too_large(to, topic.as_str(), publish.payload.len());
+            return self.lose(from, publish.qos, publish.packet_id);
         }
         match packet_id {
             Some(id) if qos < publish.qos => drop(way.lowered.insert(id)),
             Some(_) => {}
-            None => self.end_delivery(from, publish.qos, publish.packet_id),
+            None => {
+                self.count_outcome(to, ReasonCode::Success);
+                self.end_delivery(from, publish.qos, publish.packet_id);
+            }
         }
     }
 
@@ -391,12 +390,14 @@ impl BridgeRelay {
         self.send(to, &packet(ack));
     }
 
-    fn count_refused(&mut self, by: Side, reason: ReasonCode) {
+    /// Counts a message when its target has answered for good, because it may be sent many times until then.
+    fn count_outcome(&mut self, target: Side, reason: ReasonCode) {
         self.counts.lost += u64::from(reason.is_error());
-        match by {
-            _ if !reason.is_error() => {}
-            Side::Local => self.counts.refused_here += 1,
-            Side::Remote => self.counts.refused += 1,
+        match (target, reason.is_error()) {
+            (Side::Local, false) => self.counts.inward += 1,
+            (Side::Remote, false) => self.counts.outward += 1,
+            (Side::Local, true) => self.counts.refused_here += 1,
+            (Side::Remote, true) => self.counts.refused += 1,
         }
     }
 

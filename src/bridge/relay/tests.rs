@@ -81,7 +81,6 @@ fn a_message_is_renamed_and_keeps_its_identifier() {
     relay.local(&bytes(&Packet::Publish(message.clone()), V500), Instant::now()).unwrap();
     let renamed = publish(QoS::ExactlyOnce, "r/t/1", &[("k", "v"), (BRIDGE_MARK, "here")]);
     assert_eq!(relay.to_remote, bytes(&Packet::Publish(renamed), V500));
-    assert_eq!(relay.counts, RelayCounts { outward: 1, ..RelayCounts::default() });
     relay.remote(&bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500));
 }
@@ -160,6 +159,19 @@ fn a_message_that_cannot_be_passed_on_is_acknowledged() {
 }
 
 #[test]
+fn a_message_counts_once_when_it_is_accepted_or_sent_with_qos_0() {
+    let (mut relay, now) = (relay(V500, Some("there")), Instant::now());
+    for dup in [false, true, true] {
+        let message = Publish { dup, ..publish(QoS::AtLeastOnce, "t/1", &[]) };
+        relay.local(&bytes(&Packet::Publish(message), V500), now).unwrap();
+    }
+    assert_eq!(relay.counts, RelayCounts::default());
+    relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::Success)), V500), now).unwrap();
+    relay.remote(&bytes(&Packet::Publish(publish(QoS::AtMostOnce, "r/t/1", &[])), V500), now).unwrap();
+    assert_eq!(relay.counts, RelayCounts { outward: 1, inward: 1, ..RelayCounts::default() });
+}
+
+#[test]
 fn refusals_are_counted_and_passed_on() {
     let mut relay = relay(V500, None);
     relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500), Instant::now()).unwrap();
@@ -227,7 +239,7 @@ fn a_message_that_recurs_in_a_backlog_is_no_loop() {
         }
         now += std::time::Duration::from_millis(20);
     }
-    assert_eq!((relay.counts.loops, relay.counts.outward), (0, 20_000));
+    assert_eq!(relay.counts, RelayCounts::default(), "nothing is dropped");
 }
 
 #[test]
