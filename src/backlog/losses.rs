@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
+use super::Publishes;
 use crate::machine::clock::Clocks;
 
 /// The most receivers that are named at a time. The losses of others are counted without a name.
@@ -32,8 +33,8 @@ pub struct Loss {
     pub reason: LossReason,
     /// The client or the node. `None` stands for several.
     pub receiver: Option<String>,
-    /// The number of messages.
-    pub messages: u64,
+    /// The messages.
+    pub publishes: Publishes,
 }
 
 /// The losses that no operator has confirmed to have seen.
@@ -51,7 +52,7 @@ pub struct Losses(Mutex<Ledger>);
 
 #[derive(Debug, Default)]
 struct Ledger {
-    new: BTreeMap<(LossReason, Option<String>), u64>,
+    new: BTreeMap<(LossReason, Option<String>), Publishes>,
     unseen: UnseenLosses,
     is_unsaved: bool,
 }
@@ -90,22 +91,21 @@ impl LossReason {
 }
 
 impl Losses {
-    /// Notes that a client or a node does not get this many messages.
-    pub fn note(&self, reason: LossReason, receiver: &str, messages: u64) {
-        if messages > 0 {
-            // The batch that stores the loss also stores that it is unseen.
-            let Ledger { new, unseen, is_unsaved } = &mut *self.0.lock();
-            *unseen = UnseenLosses { messages: unseen.messages + messages, last_ms: Clocks::read().wall_ms };
-            *is_unsaved = true;
-            let named = (reason, Some(receiver.to_owned()));
-            let key = if new.len() < NAMED_MAX || new.contains_key(&named) { named } else { (reason, None) };
-            *new.entry(key).or_default() += messages;
-        }
+    /// Counts a loss. Only [`Blocks::note_exit`](super::Blocks::note_exit) calls this.
+    pub(super) fn add(&self, reason: LossReason, receiver: String, publishes: &Publishes) {
+        // The batch that stores the loss also stores that it is unseen.
+        let Ledger { new, unseen, is_unsaved } = &mut *self.0.lock();
+        *unseen =
+            UnseenLosses { messages: unseen.messages + publishes.count(), last_ms: Clocks::read().wall_ms };
+        *is_unsaved = true;
+        let named = (reason, Some(receiver));
+        let key = if new.len() < NAMED_MAX || new.contains_key(&named) { named } else { (reason, None) };
+        new.entry(key).or_default().add(publishes);
     }
 
     /// Takes the losses that are still to be announced.
     pub fn take_new(&self) -> Vec<Loss> {
-        let loss = |((reason, receiver), messages)| Loss { reason, receiver, messages };
+        let loss = |((reason, receiver), publishes)| Loss { reason, receiver, publishes };
         std::mem::take(&mut self.0.lock().new).into_iter().map(loss).collect()
     }
 

@@ -7,6 +7,7 @@
 //! | [`Run`] | some hundred further messages. It says in which block each of them is, and has no bodies |
 //! | block | the bodies of messages, with a name that is the same on all nodes. It never changes |
 //! | [`Blocks`] | all blocks of a node, in its data directory or else in memory, and the node's budgets |
+//! | [`Exit`] | the reason why messages leave a place: a receipt, an end or a loss. [`Blocks::note_exit`] takes it |
 //!
 //! Runs are small, so they are stored, copied and moved with their session. Blocks follow on their own: a node that has a
 //! run and lacks one of its blocks fetches that from any node that has it. This module knows nothing of sessions or nodes.
@@ -14,8 +15,10 @@
 mod blocks;
 mod budget;
 mod entries;
+mod exit;
 mod losses;
 mod publish_set;
+mod publishes;
 mod reading;
 mod run;
 mod saved_runs;
@@ -26,8 +29,10 @@ mod tests;
 pub use blocks::{BlockRef, Blocks, UnusedBlock};
 pub use budget::{BacklogOverflow, BacklogSize, Budget, UNLIMITED, Usage};
 pub use entries::{Backlog, Entry, Item, interleave};
+pub use exit::{EndReason, Exit, Receiver, trace_name};
 pub use losses::{Loss, LossReason, Losses, UnseenLosses};
 pub use publish_set::PublishSet;
+pub use publishes::Publishes;
 pub use reading::LoadedRun;
 pub use run::{How, Run, Stub};
 pub use saved_runs::{RunChanges, SavedRuns};

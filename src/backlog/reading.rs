@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::blocks::Place;
-use super::{Blocks, Entry, Run, Stub};
+use super::{Blocks, Entry, Publishes, Run, Stub};
 use crate::machine::clock::Clocks;
 use crate::machine::spawn_blocking;
 use crate::message::PortableMessage;
@@ -107,8 +107,8 @@ impl Blocks {
 }
 
 impl LoadedRun {
-    /// Returns the entries, and the numbers of the messages that cannot be read.
-    pub fn entries<T: Entry>(&self, clocks: Clocks) -> (Vec<T>, Vec<u64>) {
+    /// Returns the entries, and the messages that cannot be read.
+    pub fn entries<T: Entry>(&self, clocks: Clocks) -> (Vec<T>, Publishes) {
         let decode = |bytes: &Option<Bytes>| postcard::from_bytes(bytes.as_ref()?).ok();
         let mut blocks: Vec<Option<(u64, Vec<Option<PortableMessage>>)>> =
             self.blocks.iter().map(decode).collect();
@@ -122,11 +122,11 @@ impl LoadedRun {
             message.taken_at = Some(clocks.to_past_instant(stub.times.oldest_ms));
             T::load(stub, message, clocks)
         };
-        let (mut entries, mut lost) = (Vec::new(), Vec::new());
+        let (mut entries, mut lost) = (Vec::new(), Publishes::default());
         for stub in self.run.stubs() {
             match entry(&stub) {
                 Some(entry) => entries.push(entry),
-                None => lost.push(stub.number),
+                None => lost.extend([stub.publish]),
             }
         }
         (entries, lost)

@@ -36,11 +36,27 @@ fn sealed(messages: &[Arc<Message>], blocks: &Blocks) -> Backlog<QueuedMessage> 
 fn take(backlog: &mut Backlog<QueuedMessage>, blocks: &Blocks) -> Option<u64> {
     if let Some(run) = backlog.poll_load(0, 1) {
         let (entries, lost) = blocks.load_now(&run).unwrap().entries(Clocks::read());
-        assert!(lost.is_empty() && backlog.handle_loaded(&run, entries));
+        assert!(lost.count() == 0 && backlog.handle_loaded(&run, entries));
     }
     let taken = backlog.pop()?;
     assert_eq!(taken.message.publish.map(|it| it.number), Some(taken.saved));
     taken.message.with_application(|it| std::str::from_utf8(it.payload).unwrap().trim().parse().unwrap())
+}
+
+#[test]
+fn the_names_of_messages_are_known_in_runs_and_in_memory() {
+    let blocks = blocks();
+    let mut backlog = sealed(&(1..=50).map(message).collect::<Vec<_>>(), &blocks);
+    [51, 53].into_iter().for_each(|number| backlog.push(entry(message(number), number)));
+    let origin = message(1).publish.unwrap().origin;
+    let named = backlog.publishes(2..=60);
+    assert_eq!((named.count(), named.to_string()), (51, format!("{origin:x}:2-51 {origin:x}:53")));
+    assert_eq!(format!("{named:.1}"), format!("{origin:x}:2-51 ..."));
+    let (all, mut removed) = (backlog.publishes(0..=60), Publishes::default());
+    while !backlog.is_empty() {
+        removed.add(&backlog.remove_oldest(drop));
+    }
+    assert_eq!((removed.count(), &removed), (52, &all));
 }
 
 #[test]
@@ -103,7 +119,8 @@ fn a_run_from_another_node_waits_for_its_block() {
     assert!(here.load_now(&run).is_none());
     here.give_up(here.next_missing().unwrap());
     let (entries, lost) = here.load_now(&run).unwrap().entries::<QueuedMessage>(Clocks::read());
-    assert_eq!((entries.len(), lost), (0, vec![1, 2]));
+    assert_eq!((entries.len(), &lost), (0, &backlog.publishes(0..=u64::MAX)));
+    assert_eq!(lost.count(), 2);
 
     // No change of one byte makes a node panic.
     for (at, byte) in (0..written.len()).flat_map(|at| [0, 1, 0x7f, 0xff].map(|byte| (at, byte))) {

@@ -43,7 +43,7 @@ pub use common::CommonBridges;
 pub use config::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use remote::RemoteError;
 
-use crate::backlog::LossReason;
+use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::broker::{BRIDGE_CLIENTS, Broker};
 use crate::machine::{clock, spawn_blocking};
 use crate::store::DataDir;
@@ -201,13 +201,8 @@ impl Node {
     /// Counts the messages of a bridge, and announces those that are lost.
     fn count(&self, bridge: &str, counts: relay::RelayCounts) {
         self.metrics.count(bridge, counts);
-        if counts.lost > 0 {
-            self.broker.context.blocks.losses.note(
-                LossReason::Bridge,
-                &format!("bridge {bridge}"),
-                counts.lost,
-            );
-        }
+        let lost = || Publishes::unnamed(counts.lost);
+        self.broker.context.blocks.note_exit(Exit::Loss(LossReason::Bridge), Receiver::Bridge(bridge), lost);
     }
 }
 

@@ -15,6 +15,7 @@ use super::subscribe::LongRequest;
 use super::{Broker, Limits};
 use crate::access::ListenerScope;
 use crate::access::callout::actions::Action;
+use crate::backlog::{Exit, Receiver};
 use crate::codec::packet::{Disconnect, Packet, PacketId, Properties, Publish, QoS, ReasonCode, Subscribe};
 use crate::codec::{AckKind, PlainAck};
 use crate::message::ApplicationMessage;
@@ -162,8 +163,14 @@ impl ClientConnection {
                     Some(scope) => self.handle_mounted(&scope.mountpoint, broker, publish, backing, batch),
                 };
             }
-            Packet::PubAck(ack) => self.with_session(batch, |session, _| session.handle_puback(ack, now)),
-            Packet::PubRec(ack) => self.with_session(batch, |session, _| session.handle_pubrec(ack, now)),
+            Packet::PubAck(ack) => self.with_session(batch, |session, _| {
+                self.note_receipt(broker, session, ack.packet_id);
+                session.handle_puback(ack, now);
+            }),
+            Packet::PubRec(ack) => self.with_session(batch, |session, _| {
+                self.note_receipt(broker, session, ack.packet_id);
+                session.handle_pubrec(ack, now);
+            }),
             Packet::PubRel(ack) => self.with_session(batch, |session, _| session.handle_pubrel(ack)),
             Packet::PubComp(ack) => self.with_session(batch, |session, _| session.handle_pubcomp(ack, now)),
             _ => return self.handle_rare(broker, packet, batch),
@@ -182,8 +189,14 @@ impl ClientConnection {
             while let Some((plain, rest)) = PlainAck::split(input).filter(|_| !batch.is_used_up()) {
                 let ack = &plain.to_ack();
                 match plain.kind {
-                    AckKind::PubAck => session.handle_puback(ack, batch.now),
-                    AckKind::PubRec => session.handle_pubrec(ack, batch.now),
+                    AckKind::PubAck => {
+                        self.note_receipt(broker, session, ack.packet_id);
+                        session.handle_puback(ack, batch.now);
+                    }
+                    AckKind::PubRec => {
+                        self.note_receipt(broker, session, ack.packet_id);
+                        session.handle_pubrec(ack, batch.now);
+                    }
                     AckKind::PubRel => session.handle_pubrel(ack),
                     AckKind::PubComp => session.handle_pubcomp(ack, batch.now),
                 }
@@ -192,6 +205,13 @@ impl ClientConnection {
             }
         });
         input
+    }
+
+    /// Notes that the client has acknowledged the message with this packet identifier.
+    #[inline(always)]
+    fn note_receipt(&self, broker: &Broker, session: &Session, packet_id: PacketId) {
+        let names = || session.published(packet_id).map(|message| message.publish).into_iter().collect();
+        broker.context.blocks.note_exit(Exit::Receipt, Receiver::Client(self.client.id()), names);
     }
 
     /// Handles a packet that does not belong to the delivery of a message. These are apart, so that the frequent ones

@@ -12,7 +12,7 @@ use super::blocking::blocking;
 use super::budget::with_disk;
 use super::configuration::Configuration;
 use super::disk::DiskWriter;
-use crate::backlog::{Budget, LossReason};
+use crate::backlog::{Budget, Exit, LossReason, Publishes, Receiver};
 use crate::broker::write_blocks;
 use crate::broker::{Broker, FullSync, Saving, Stored, write_changes};
 use crate::cluster::copies::{CopyBatch, CopyOutcome, CopyScope, Keeper};
@@ -158,7 +158,9 @@ async fn load(
         let restored = to.restore(&state, || configuration.update(None))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
-            to.context.blocks.losses.note(LossReason::Damage, "the data directory", 1);
+            to.context
+                .blocks
+                .note_exit(Exit::Loss(LossReason::Damage), Receiver::Unknown, || Publishes::unnamed(1));
         }
         if restored.unreadable > 0 {
             tracing::error!(

@@ -9,7 +9,8 @@ use crate::message::ApplicationMessage;
 pub struct Input<'a> {
     /// The occasion.
     pub event: RuleEvent,
-    payload: &'a [u8],
+    /// The payload of the message, if there is one.
+    pub payload: &'a [u8],
     /// Returns the fields other than `id`, `event`, `timestamp` and `payload`.
     field: &'a dyn Fn(&str) -> Value,
     /// The time, in nanoseconds since 1970.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Session;
-use crate::backlog::{Backlog, Blocks, Item, Run, Stub, UNLIMITED};
+use crate::backlog::{Backlog, Blocks, Item, Publishes, Run, Stub, UNLIMITED};
 use crate::machine::clock::Clocks;
 use crate::message::QueuedMessage;
 
@@ -84,16 +84,19 @@ impl Session {
         }
     }
 
-    /// Drops the oldest queued messages, until at least this many bytes are gone. Returns their number.
-    pub fn drop_oldest(&mut self, bytes: usize) -> usize {
+    /// Drops the oldest queued message, or the oldest run, and returns them.
+    pub fn drop_oldest(&mut self) -> Publishes {
         self.number_messages();
-        let Some(queue) = self.queue.if_allocated() else { return 0 };
-        let (before, rest) = (queue.len(), queue.bytes().saturating_sub(bytes));
-        while let Some(first) = queue.first_number().filter(|_| queue.bytes() > rest) {
-            let run = queue.unloaded_from(first).next().filter(|run| run.first() == first);
-            queue.backlog.remove_through(run.map_or(first, Run::last), |queued| queued.consume());
-        }
-        before - queue.len()
+        let Some(queue) = self.queue.if_allocated() else { return Publishes::default() };
+        queue.backlog.remove_oldest(|queued| queued.consume())
+    }
+
+    /// Returns the messages that the client has not acknowledged, sent or not. Those of shared subscriptions are left
+    /// out, because they go to other members.
+    pub fn owed(&self) -> Publishes {
+        let mut owed = self.queue.publishes_if(0..=u64::MAX, |queued| queued.token.is_none());
+        owed.extend(self.sent().filter(|it| it.token.is_none()).map(|it| it.message.publish));
+        owed
     }
 
     /// Appends messages from a backup, whatever the limits say, and sends the first.

@@ -9,7 +9,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::REVIEW_EVERY;
 use super::delivery::{BATCH_BYTES, Sink};
 use super::target::republish::message;
-use crate::backlog::LossReason;
+use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::StoredRow;
 use crate::codec::packet::QoS;
 use crate::rules::{Row, Value};
@@ -63,7 +63,9 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<Order>) {
             }
             SinkAction::Discard => {
                 let keys = [Some(dead), sink.config.borrow().is_none().then_some(rows)].into_iter().flatten();
-                acted.count = keys.map(|key| sink.broker.remove_rows(key, u64::MAX) as u64).sum();
+                acted.count = keys
+                    .map(|key| sink.broker.remove_rows(key, u64::MAX, Exit::End(EndReason::Discarded)) as u64)
+                    .sum();
             }
             SinkAction::Retry => {}
         }
@@ -110,7 +112,8 @@ impl Sink {
         let publishable = |row: Row| {
             let payload = self.letter(&row, usize::MAX).to_json().or_else(|_| {
                 if hands_over {
-                    self.broker.context.blocks.losses.note(LossReason::Limit, &self.keys.dead.to_string(), 1);
+                    let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&self.keys.dead));
+                    self.broker.context.blocks.note_exit(exit, receiver, || Publishes::unnamed(1));
                 }
                 self.letter(&row, 0).to_json()
             });
@@ -140,9 +143,9 @@ impl Sink {
             let letters = self.decode(&self.keys.dead, &stored);
             for (letter, (_, bytes)) in letters.iter().zip(&stored) {
                 match letter.origin.failed_on {
-                    None => self.broker.context.keep_row(&self.keys.rows, bytes.clone()),
+                    None => _ = self.broker.context.keep_row(&self.keys.rows, bytes.clone()),
                     Some(_) if self.broker.run_again(letter, self.keys.sink()) => {}
-                    Some(_) => self.broker.context.keep_row(&self.keys.dead, bytes.clone()),
+                    Some(_) => _ = self.broker.context.keep_row(&self.keys.dead, bytes.clone()),
                 }
             }
             self.remove_letters(&stored[..letters.len()]);
@@ -152,7 +155,9 @@ impl Sink {
     }
 
     fn remove_letters(&self, stored: &[StoredRow]) {
-        stored.last().inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.dead, *place));
+        stored
+            .last()
+            .inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.dead, *place, Exit::Receipt));
     }
 
     /// Returns a letter as its receivers get it. Its content is left out if that has more than `bytes_max` bytes.

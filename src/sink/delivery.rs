@@ -13,7 +13,7 @@ use super::inquiry::{Inquiry, PAUSES, Request, Ruling, Timing};
 use super::target::Connection;
 use super::writing::{Attempt, Blame, Purpose};
 use super::{REVIEW_EVERY, SinkConfig};
-use crate::backlog::{BacklogSize, LossReason};
+use crate::backlog::{BacklogSize, Exit, LossReason};
 use crate::broker::{Broker, StoredRow};
 use crate::cluster::{Cluster, wall_clock_ms};
 use crate::log_throttle::LogThrottle;
@@ -125,8 +125,7 @@ impl Sink {
     pub fn decode(&self, key: &Arc<SubscriptionFilter>, stored: &[StoredRow]) -> Vec<Row> {
         let rows: Vec<Row> = stored.iter().map_while(|(_, bytes)| Row::decode(bytes)).collect();
         if let Some((place, _)) = stored.first().filter(|_| rows.is_empty()) {
-            let lost = self.broker.remove_rows(key, *place) as u64;
-            self.broker.context.blocks.losses.note(LossReason::Damage, &key.to_string(), lost);
+            self.broker.remove_rows(key, *place, Exit::Loss(LossReason::Damage));
         }
         rows
     }
@@ -149,7 +148,7 @@ impl Sink {
                 self.broker.context.keep_dead_letter(&self.keys, row, reason);
             }
         }
-        done.last().inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.rows, *place));
+        done.last().inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.rows, *place, Exit::Receipt));
         let mut status = self.status.lock();
         status.written += (done.len() - ruling.refused.len() - ruling.skipped) as u64;
         status.skipped += ruling.skipped as u64;

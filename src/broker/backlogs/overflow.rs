@@ -6,8 +6,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use crate::backlog::{Backlog, Run};
-use crate::backlog::{Loss, LossReason};
+use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, Publishes, Receiver, Run};
 use crate::broker::Broker;
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::observe::{EventSubject, News};
@@ -23,6 +22,8 @@ const RELEASED_WITHIN: Duration = Duration::from_millis(700);
 const PURGE_EVERY: Duration = Duration::from_secs(30);
 /// The shortest time between two announcements of losses.
 const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
+/// The most ranges of publishes that one announcement names.
+const RANGES_MAX: usize = 20;
 
 /// When each kind of periodic work is due next.
 #[derive(Debug, Default)]
@@ -115,6 +116,8 @@ impl Broker {
             state.session.purge_runs(clocks);
             if let expired @ 1.. = state.session.take_expired() {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired);
+                let (exit, receiver) = (Exit::End(EndReason::Expired), Receiver::Client(client.id()));
+                self.context.blocks.note_exit(exit, receiver, || Publishes::unnamed(expired));
                 state.note_stored_form();
                 state.tend_backlog(&client, &self.context);
             }
@@ -167,31 +170,30 @@ impl Broker {
         if let Some((node, dropped)) =
             cluster.filter(|_| bytes > 0).and_then(|it| it.streams.drop_from_largest(bytes))
         {
-            blocks.losses.note(LossReason::Budget, node.as_str(), dropped);
+            blocks.note_exit(Exit::Loss(LossReason::Budget), Receiver::Node(node.as_str()), || dropped);
         }
     }
 
     fn drop_oldest_of(&self, client: &Arc<Client>) -> Paid {
         let mut state = client.lock();
-        let (freed, messages) =
-            (state.session.backlog().cost_of_oldest(), state.session.drop_oldest(1) as u64);
+        let (freed, dropped) = (state.session.backlog().cost_of_oldest(), state.session.drop_oldest());
+        let messages = dropped.count();
         state.note_stored_form();
         state.tend_backlog(client, &self.context);
-        self.context.blocks.losses.note(LossReason::Budget, client.id(), messages);
+        self.context
+            .blocks
+            .note_exit(Exit::Loss(LossReason::Budget), Receiver::Client(client.id()), || dropped);
         Paid { messages, freed, left: state.session.backlog().bytes() }
     }
 
     fn drop_oldest_of_group(&self, share: &Arc<SubscriptionFilter>) -> Paid {
-        let paid = self.with_groups(|it| {
-            let freed = it.backlog(share).map_or(0, Backlog::cost_of_oldest);
-            Paid {
-                freed,
-                messages: it.drop_oldest(share) as u64,
-                left: it.backlog(share).map_or(0, Backlog::bytes),
-            }
-        });
-        self.context.blocks.losses.note(LossReason::Budget, &share.to_string(), paid.messages);
-        paid
+        self.with_groups(|it| {
+            let (freed, dropped) =
+                (it.backlog(share).map_or(0, Backlog::cost_of_oldest), it.drop_oldest(share));
+            let messages = dropped.count();
+            self.context.blocks.note_exit(Exit::Loss(LossReason::Budget), Receiver::Group(share), || dropped);
+            Paid { freed, messages, left: it.backlog(share).map_or(0, Backlog::bytes) }
+        })
     }
 
     pub(in crate::broker) fn with_groups<T: Default>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
@@ -223,12 +225,20 @@ impl Broker {
     /// Announces the losses since the last call. Returns whether there were any.
     fn announce_losses(&self) -> bool {
         let losses = self.context.blocks.losses.take_new();
-        for Loss { reason, receiver, messages } in &losses {
-            self.context.metrics.messages_lost.with_label_values(&[reason.label()]).inc_by(*messages);
+        for Loss { reason, receiver, publishes } in &losses {
+            let (messages, publishes) = (publishes.count(), format!("{publishes:.RANGES_MAX$}"));
+            self.context.metrics.messages_lost.with_label_values(&[reason.label()]).inc_by(messages);
             let (receiver, cause) = (receiver.as_deref(), reason.label());
-            tracing::warn!(receiver, messages, cause, "acknowledged messages are lost: {}", reason.advice());
+            tracing::warn!(
+                receiver,
+                messages,
+                cause,
+                publishes,
+                "acknowledged messages are lost: {}",
+                reason.advice()
+            );
         }
-        let messages: u64 = losses.iter().map(|loss| loss.messages).sum();
+        let messages: u64 = losses.iter().map(|loss| loss.publishes.count()).sum();
         if let Some(first) = losses.first() {
             self.note_event(format!("{messages} acknowledged messages are lost: {}", first.reason.advice()));
         }

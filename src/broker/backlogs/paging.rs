@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::backlog::{LoadedRun, LossReason, Run};
+use crate::backlog::{EndReason, Exit, LoadedRun, LossReason, Receiver, Run};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::{Broker, BrokerContext};
@@ -73,6 +73,7 @@ impl Broker {
             Default::default()
         };
         let (mut batch, mut state) = (Batch::new(clocks.now), client.lock());
+        let (blocks, receiver) = (&self.context.blocks, Receiver::Client(client.id()));
         if loaded.run.is_doubtful() {
             let record = &state.record;
             let is_wanted = |topic: Topic<'_>| {
@@ -81,10 +82,13 @@ impl Broker {
                 is_subscribed && self.permissions.check_read(record, client.own_id(), topic).is_ok()
                     || automatic.iter().any(|automatic| automatic.filter.matches(topic))
             };
-            messages.retain(|queued| Topic::new(queued.message.topic()).is_ok_and(is_wanted));
+            let unwanted: Vec<_> =
+                messages.extract_if(.., |it| !Topic::new(it.message.topic()).is_ok_and(is_wanted)).collect();
+            let names = || unwanted.iter().map(|queued| queued.message.publish).collect();
+            blocks.note_exit(Exit::End(EndReason::Unwanted), receiver, names);
         }
         if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
-            self.context.blocks.losses.note(LossReason::Damage, client.id(), lost.len() as u64);
+            blocks.note_exit(Exit::Loss(LossReason::Damage), receiver, || lost);
             state.note_answered();
         }
         state.tend_backlog(client, &self.context);

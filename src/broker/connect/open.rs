@@ -9,6 +9,7 @@ use parking_lot::MutexGuard;
 use super::refused::Refused;
 use crate::access::Identity;
 use crate::access::actions::Actions;
+use crate::backlog::EndReason;
 use crate::broker::auth::Proof;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, Client, ClientState};
@@ -170,6 +171,7 @@ impl Broker {
                 // A session without expiry ends with its connection, whatever ends that [MQTT-3.1.2-6 of 3.1.1].
                 // Another user never gets the session, even with the same client identifier.
                 state.take_over();
+                self.note_session_end(&client, &state, EndReason::SessionEnded);
                 self.end_session(&client, state, batch); // [MQTT-3.1.2-4]
             } else {
                 let mut set = PropertySet {
@@ -399,6 +401,7 @@ impl Broker {
                 self.context.limits().max_session_expiry.min(Duration::from_secs(secs.into()));
         }
         if state.record.expiry.is_zero() {
+            self.note_session_end(client, &state, EndReason::SessionEnded);
             self.end_session(client, state, batch);
             return false;
         }

@@ -6,6 +6,7 @@ use std::time::Instant;
 use rumormq_gossip::Stamp;
 
 use super::subscriber::{Occasion, Subscriber, deliver_copy};
+use crate::backlog::trace_name;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::{Broker, BrokerContext};
@@ -41,17 +42,17 @@ impl Broker {
         let peers = &matches.peers;
         let is_matched = !matches.is_empty();
         let reason = if is_matched { ReasonCode::Success } else { ReasonCode::NoMatchingSubscribers };
-        // The message gets its identity before it is delivered, if it also goes to other nodes: its subscribers may
-        // move there.
+        // The message gets its identity before it is delivered: its subscribers may move, and a loss names it.
         let mut publication = None;
         if application.qos != QoS::AtMostOnce
             && let Some(cluster) = self.context.cluster.get()
-            && !peers.is_empty()
+            && !(peers.is_empty() && matches.locals.is_empty() && matches.groups.is_empty())
         {
             publication = Some(cluster.streams.next_publication(retained));
         }
         let publish = publication
             .and_then(|publication| Some(self.context.cluster.get()?.streams.publish_id(publication)));
+        publish.inspect(|publish| trace_name(*publish, application.topic.as_str(), application.payload));
         let mut message = self.deliver(application, publish, matches, batch);
         if batch.has_sealed {
             batch.has_sealed = false;
@@ -59,7 +60,7 @@ impl Broker {
         }
         let mut shares = Vec::new();
         if !matches.groups.is_empty() {
-            let for_others = self.share_out(application, matches, from, message, batch);
+            let for_others = self.share_out(application, publish, matches, from, message, batch);
             (shares, message) = (for_others.shares, for_others.message);
         }
         let cluster = match self.context.cluster.get() {
@@ -86,7 +87,7 @@ impl Broker {
             Some(Receipt { to, slot: slot?.0 })
         };
         if !destinations.is_empty() {
-            let message = message.unwrap_or_else(|| Arc::new(application.to_message()));
+            let message = message.unwrap_or_else(|| Arc::new(application.to_message().named(publish)));
             let publication = publication.unwrap_or_else(|| cluster.streams.next_publication(retained));
             if cluster.streams.forward(destinations, publication, message, receipt, batch.now) {
                 self.storage.gate.wake_writer();

@@ -53,7 +53,7 @@ impl Inbound for LinkInbound {
             broker.deliver(application, Some(publish), matches, &mut self.batch);
         }
         for share in addressees.shares {
-            broker.deliver_share(application, matches, share, &self.origin, &mut self.batch);
+            broker.deliver_share(application, publish, matches, share, &self.origin, &mut self.batch);
         }
         if let Some(traced) = traced {
             broker.context.trace_routed(&traced, application.topic, matches, false, &self.batch);

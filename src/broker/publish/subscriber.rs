@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use parking_lot::MutexGuard;
 
-use crate::backlog::LossReason;
+use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::BrokerContext;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
@@ -127,7 +127,7 @@ pub(crate) fn deliver_copy(
             if token.is_some() && matches!(unsent, Delivered::Dropped(_)) {
                 return Ok(unsent);
             }
-            note_unsent(permissions.context(), client, state, unsent, batch);
+            note_unsent(permissions.context(), client, state, frames, unsent, batch);
             begins_to_lose = state.record.note_outcome(unsent, batch.now);
             (false, batch.notes_crowd && token.is_none() && state.attachment.is_some())
         }
@@ -157,14 +157,17 @@ fn note_unsent(
     context: &BrokerContext,
     client: &Arc<Client>,
     state: &mut ClientState,
+    frames: &Frames<'_>,
     unsent: Delivered,
     batch: &mut Batch,
 ) {
+    let note_exit = |exit| {
+        context.blocks.note_exit(exit, Receiver::Client(client.id()), || Publishes::one(frames.publish()))
+    };
     match unsent {
         Delivered::Queued => batch.has_sealed |= state.tend_backlog(client, context),
-        Delivered::Dropped(DropReason::QueueFull) => {
-            context.blocks.losses.note(LossReason::Limit, client.id(), 1)
-        }
+        Delivered::Dropped(DropReason::QueueFull) => note_exit(Exit::Loss(LossReason::Limit)),
+        Delivered::Dropped(DropReason::PacketTooLarge) => note_exit(Exit::End(EndReason::TooLarge)),
         _ => {}
     }
 }

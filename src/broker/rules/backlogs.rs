@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use crate::backlog::{BacklogSize, LossReason};
+use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver};
 use crate::broker::{Broker, BrokerContext};
 use crate::cluster::shared::SharedMessage;
 use crate::machine::clock::{self, Clocks};
-use crate::message::Message;
+use crate::message::{Message, PublishId};
 use crate::rules::{Row, SinkKeys};
 use crate::topic::SubscriptionFilter;
 
@@ -21,21 +21,27 @@ const REASON_MAX: usize = 500;
 pub type StoredRow = (u64, Bytes);
 
 impl BrokerContext {
-    /// Appends an encoded row to a backlog.
-    pub fn keep_row(&self, key: &Arc<SubscriptionFilter>, row: Bytes) {
-        let Some(cluster) = self.cluster.get() else { return };
+    /// Appends an encoded row to a backlog. Returns the name of the row.
+    pub fn keep_row(&self, key: &Arc<SubscriptionFilter>, row: Bytes) -> Option<PublishId> {
+        let cluster = self.cluster.get()?;
         let message = Arc::new(Message::of_row(row, clock::now()));
-        if cluster.shared.keep(SharedMessage::new(message, key.clone(), 0), None).is_first {
+        let kept = cluster.shared.keep(SharedMessage::new(message, key.clone(), 0), None);
+        if kept.is_first {
             self.rules.begun.send_replace(());
         }
+        kept.name
     }
 
     /// Appends a row to the dead letters of a sink.
     pub fn keep_dead_letter(&self, keys: &SinkKeys, row: Row, reason: &str) {
         let reason = Some(reason[..reason.floor_char_boundary(REASON_MAX)].to_owned());
         match (Row { reason, ..row }).encode() {
-            Ok(letter) => self.keep_row(&keys.dead, letter.into()),
-            Err(_) => self.blocks.losses.note(LossReason::Limit, &keys.dead.to_string(), 1),
+            Ok(letter) => _ = self.keep_row(&keys.dead, letter.into()),
+            Err(_) => {
+                self.blocks.note_exit(Exit::Loss(LossReason::Limit), Receiver::Group(&keys.dead), || {
+                    Publishes::unnamed(1)
+                })
+            }
         }
     }
 }
@@ -99,9 +105,10 @@ impl Broker {
     }
 
     /// Removes the rows of a backlog up to this place. Returns their number.
-    pub fn remove_rows(&self, key: &Arc<SubscriptionFilter>, through: u64) -> usize {
+    pub fn remove_rows(&self, key: &Arc<SubscriptionFilter>, through: u64, exit: Exit) -> usize {
         let remove = |backlog: &mut crate::backlog::Backlog<_>| {
             let before = backlog.len();
+            self.context.blocks.note_exit(exit, Receiver::Group(key), || backlog.publishes(0..=through));
             backlog.remove_through(through.min(u64::MAX - 1), drop);
             before - backlog.len()
         };

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use smallvec::SmallVec;
 
 use super::ClientFields;
+use crate::backlog::trace_name;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
 use crate::broker::observe::TracedPublish;
@@ -156,7 +157,9 @@ impl BrokerContext {
         }
         rule.counts.rows.fetch_add(rows.len() as u64, Relaxed);
         for keys in &rule.sinks {
-            rows.iter().for_each(|row| self.keep_row(&keys.rows, row.clone()));
+            for name in rows.iter().filter_map(|row| self.keep_row(&keys.rows, row.clone())) {
+                trace_name(name, keys.rows.filter.as_str(), input.payload);
+            }
         }
         Ok(rows.len())
     }

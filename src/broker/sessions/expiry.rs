@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use parking_lot::MutexGuard;
 
 use super::timers::{Due, TimerKey};
+use crate::backlog::{EndReason, Exit, Receiver};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState, Close};
 use crate::broker::retained::OwedRetained;
@@ -51,6 +52,7 @@ impl Broker {
                 Due::SessionExpiry if state.record.timers.expiry == Some(key) => {
                     self.context.metrics.sessions_expired.inc();
                     state.tell(|_| TraceEvent::of(Happening::SessionExpired, client.id()));
+                    self.note_session_end(&client, &state, EndReason::SessionEnded);
                     self.end_session(&client, state, batch);
                 }
                 Due::TokenExpiry if state.record.timers.token == Some(key) => {
@@ -68,6 +70,13 @@ impl Broker {
     fn is_will_in_doubt(&self, id: &str) -> bool {
         self.context.is_returning()
             || self.context.cluster.get().is_some_and(|it| it.sets.is_owned_elsewhere(id))
+    }
+
+    /// Notes that the messages of a session end with it, and do not move to another place.
+    pub(crate) fn note_session_end(&self, client: &Client, state: &ClientState, reason: EndReason) {
+        self.context
+            .blocks
+            .note_exit(Exit::End(reason), Receiver::Client(client.id()), || state.session.owed());
     }
 
     /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::record::ConnectionRecord;
+use crate::backlog::EndReason;
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, Close};
 use crate::broker::{Broker, Sessions};
@@ -81,6 +82,7 @@ impl Broker {
             Kick::Session => {
                 let mut batch = Batch::new(clock::now());
                 state.kick();
+                self.note_session_end(&client, &state, EndReason::Discarded);
                 self.end_session(&client, state, &mut batch);
                 batch.flush();
                 batch.report(&self.context.metrics);

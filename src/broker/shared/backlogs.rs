@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::backlog::{LoadedRun, LossReason, Run};
+use crate::backlog::{Exit, LoadedRun, LossReason, Receiver, Run};
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::cluster::shared::{GroupEntry, SharedCopies, SharedMessage};
@@ -55,7 +55,7 @@ impl Broker {
         let Some(cluster) = self.context.cluster.get() else { return };
         let (entries, lost) = loaded.entries(Clocks::read());
         if cluster.shared.with_backlogs(|it| it.handle_loaded(share, &loaded.run, entries)) {
-            self.context.blocks.losses.note(LossReason::Damage, &share.to_string(), lost.len() as u64);
+            self.context.blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(share), || lost);
         }
         cluster.shared.note_room(share);
     }

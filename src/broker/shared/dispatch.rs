@@ -12,6 +12,7 @@ use rumormq_gossip::ReplicaId;
 
 use super::offer::Offer;
 use super::room::Room;
+use crate::backlog::trace_name;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
@@ -20,7 +21,9 @@ use crate::cluster::Peer;
 use crate::cluster::forward::wire::{ForwardedShare, Share};
 use crate::cluster::shared::SharedMessage;
 use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, DeliveryToken, Message, QueuedMessage, ShareOutcome, TokenOrigin};
+use crate::message::{
+    ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage, ShareOutcome, TokenOrigin,
+};
 use crate::router::{Choice, Match, MemberCount, PeerMembers, ShareGroup, ShareTarget, Strategy};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason};
@@ -76,6 +79,7 @@ impl Broker {
     pub(crate) fn share_out(
         &self,
         application: &ApplicationMessage<'_>,
+        publish: Option<PublishId>,
         matches: &Match<Subscriber>,
         from: Option<&Client>,
         message: Option<Arc<Message>>,
@@ -83,6 +87,7 @@ impl Broker {
     ) -> ForOthers {
         let mut frames = Frames::new(application, batch.now);
         frames.set_message(message);
+        publish.inspect(|publish| frames.set_publish(*publish));
         let key = self.shares.choice_key(application.topic.as_str(), from);
         let mut shares = Vec::new();
         for group in &matches.groups {
@@ -165,7 +170,9 @@ impl Broker {
                 let copy = self.shares.keep(kept, Some(&replica)).copy;
                 let destinations =
                     streams.destinations_of(&Default::default(), vec![(peer, Share { share, key, copy })]);
-                streams.forward(destinations, streams.next_publication(None), message, receipt, batch.now);
+                let publication = streams.next_publication(None);
+                trace_name(streams.publish_id(publication), message.topic(), message.payload());
+                streams.forward(destinations, publication, message, receipt, batch.now);
             }
         }
         None
@@ -175,6 +182,7 @@ impl Broker {
     pub(crate) fn deliver_share(
         &self,
         application: &ApplicationMessage<'_>,
+        publish: PublishId,
         matches: &Match<Subscriber>,
         share: &ForwardedShare<'_>,
         origin: &Arc<dyn TokenOrigin>,
@@ -195,6 +203,7 @@ impl Broker {
             copy => Arc::new(DeliveryToken::of_copy(group.share.clone(), origin.clone(), copy)),
         };
         let mut frames = Frames::new(application, batch.now);
+        frames.set_publish(publish);
         let mut offer = Offer::new(self, &mut frames, share.key, &token, self.shares.room_here(group), batch);
         let mut result = offer.give_connected(group);
         // The origin limits what it sends.

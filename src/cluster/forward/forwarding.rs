@@ -11,7 +11,7 @@ use super::inherited::StreamName;
 use super::limits::ForwardOverflow;
 use super::loss_alarms::Loss;
 use super::wire::Publication;
-use crate::backlog::LossReason;
+use crate::backlog::{LossReason, Publishes};
 use crate::cluster::Streams;
 use crate::cluster::forward::Destinations;
 use crate::cluster::host::{Receipt, confirm_all};
@@ -93,15 +93,17 @@ impl Streams {
                 candidates.map(|peer| (peer.backlog(now).bytes, peer)).max_by_key(|(bytes, _)| *bytes);
             let Some((bytes, peer)) = fullest.filter(|(bytes, _)| *bytes > 0) else { return };
             let mut done = Vec::new();
-            let dropped = peer.stream().give_up(RELIEF.min(bytes), &mut done);
+            let mut stream = peer.stream();
+            let dropped = stream.give_up(RELIEF.min(bytes), &mut done);
+            stream.note_loss(LossReason::Limit, peer.name().as_str());
+            drop(stream);
             peer.counters.dropped_total_overflow.inc_by(dropped);
-            self.context.blocks().losses.note(LossReason::Limit, peer.name().as_str(), dropped);
             confirm_all(done, now);
         }
     }
 
-    /// Empties the buffer of a peer that is removed. Returns the number of its messages.
-    pub(crate) fn drop_buffer(&self, peer: &Arc<Peer>, now: Instant) -> u64 {
+    /// Empties the buffer of a peer that is removed. Returns its messages.
+    pub(crate) fn drop_buffer(&self, peer: &Arc<Peer>, now: Instant) -> Publishes {
         let mut done = Vec::new();
         let dropped = peer.stream().clear(now, &mut done);
         self.saved_forwards.abandon(peer);
@@ -110,14 +112,24 @@ impl Streams {
     }
 
     /// Drops the buffer for a node that will not come back. If it has left, its sessions may be elsewhere. Then `me`
-    /// keeps the forwards for a while, for their replays. Returns their number.
-    pub(crate) fn abandon_buffer(&self, me: &ReplicaId, peer: &Arc<Peer>, left: bool, now: Instant) -> u64 {
+    /// keeps the forwards for a while, for their replays. Returns them.
+    pub(crate) fn abandon_buffer(
+        &self,
+        me: &ReplicaId,
+        peer: &Arc<Peer>,
+        left: bool,
+        now: Instant,
+    ) -> Publishes {
         let name = StreamName { origin: me.clone(), to: peer.name().clone() };
         if left {
             let forwards = peer.stream().forwards_after(0);
             self.inherit_all(&name, forwards);
         }
-        let dropped = self.drop_buffer(peer, now) + if left { 0 } else { self.drop_inherited(peer.name()) };
+        let mut all = self.drop_buffer(peer, now);
+        if !left {
+            self.drop_inherited(peer.name(), &mut all);
+        }
+        let dropped = all.count();
         let counter =
             if left { &self.context.counters.dropped_left } else { &self.context.counters.dropped_forgotten };
         counter.inc_by(dropped);
@@ -136,7 +148,7 @@ impl Streams {
                 ),
             }
         }
-        dropped
+        all
     }
 
     /// Logs the losses since the last warning.

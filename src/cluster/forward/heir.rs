@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use super::inherited::{BATCH_BYTES, StreamName};
 use super::wire::{Addressees, Publication};
 use super::{Forward, ForwardVerdict, Forwards, SavedForward, origin_of};
-use crate::backlog::{BacklogSize, LossReason, Run};
+use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver, Run};
 use crate::cluster::copies::wire::CustodyMessage;
 use crate::cluster::host::confirm_all;
 use crate::cluster::link::HeldAck;
@@ -123,11 +123,11 @@ impl Streams {
         confirm_all(done, now);
     }
 
-    /// Drops the inherited forwards for a node that is forgotten. Returns how many it had not accepted.
-    pub(super) fn drop_inherited(&self, to: &NodeName) -> u64 {
+    /// Drops the inherited forwards for a node that is forgotten. Adds those that it had not accepted to `dropped`.
+    pub(super) fn drop_inherited(&self, to: &NodeName, dropped: &mut Publishes) {
         let mut inherited = self.inherited.lock();
         let streams = inherited.streams.iter_mut().filter(|(name, _)| name.to == *to);
-        streams.map(|(_, stream)| stream.remove_through(u64::MAX)).sum()
+        streams.for_each(|(_, stream)| dropped.add(&stream.give_up(u64::MAX)));
     }
 
     /// Returns the origins whose forwards this node has inherited.
@@ -302,11 +302,15 @@ impl Cluster {
         stream.unwanted_since = all_may_ask.then(|| stream.unwanted_since.unwrap_or(now));
         let is_unwanted = stream.unwanted_since.is_some_and(|since| now >= since + LINGER);
         let last = if is_unwanted { Some(u64::MAX) } else { stream.log.last_older_than(0, age, now) };
-        let lost = last.map_or(0, |last| stream.remove_through(last));
+        let lost = last.map(|last| stream.give_up(last)).unwrap_or_default();
         drop(inherited);
         if let Some(peer) = self.context.peers.find(&name.to).filter(|_| !has_left) {
-            peer.counters.dropped_age.inc_by(lost);
-            self.context.blocks().losses.note(LossReason::Abandoned, name.to.as_str(), lost);
+            peer.counters.dropped_age.inc_by(lost.count());
+            self.context.blocks().note_exit(
+                Exit::Loss(LossReason::Abandoned),
+                Receiver::Node(name.to.as_str()),
+                || lost,
+            );
         }
     }
 }

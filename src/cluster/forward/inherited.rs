@@ -9,7 +9,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use serde::{Deserialize, Serialize};
 
 use super::log::{Forward, ForwardLog, SavedForward};
-use crate::backlog::{BacklogSize, Blocks, Entry, Run};
+use crate::backlog::{BacklogSize, Blocks, Entry, Publishes, Run};
 
 /// The most forwards that are sent at once. Subscribers have room for them.
 const BATCH_MAX: usize = 256;
@@ -140,11 +140,16 @@ impl InheritedStream {
         self.log.backlog.unload(|run| run.last() <= sequence);
     }
 
-    /// Removes the forwards up to this one. Returns how many of them were not accepted.
-    pub fn remove_through(&mut self, last: u64) -> u64 {
-        let before = self.waiting().0;
+    /// Removes the forwards up to this one.
+    pub fn remove_through(&mut self, last: u64) {
         self.log.backlog.remove_through(last, drop);
-        before.saturating_sub(self.waiting().0) as u64
+    }
+
+    /// Like [`InheritedStream::remove_through`]. Returns the forwards that were not accepted.
+    pub fn give_up(&mut self, last: u64) -> Publishes {
+        let waiting = self.log.publishes(self.next(None)..=last);
+        self.remove_through(last);
+        waiting
     }
 
     /// Returns the number and the bytes of the forwards that the destination has not accepted.

@@ -6,7 +6,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::inherited::StreamName;
 use super::log::Forward;
-use crate::backlog::{Blocks, LossReason, Run};
+use crate::backlog::{Blocks, Exit, LossReason, Publishes, Receiver, Run};
 use crate::cluster::host::confirm_all;
 use crate::cluster::{Cluster, Peer, Streams};
 use crate::machine::clock::{self, Clocks};
@@ -27,7 +27,7 @@ pub async fn run(cluster: Arc<Cluster>) {
 async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(Clocks::read());
     if peer.handle_loaded(&run, forwards, clock::now()) {
-        blocks.losses.note(LossReason::Damage, peer.name().as_str(), lost.len() as u64);
+        blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Node(peer.name().as_str()), || lost);
     }
 }
 
@@ -39,7 +39,7 @@ impl Cluster {
         if let Some(stream) = self.streams.inherited.lock().streams.get_mut(&name)
             && stream.log.backlog.handle_loaded(&run, forwards)
         {
-            blocks.losses.note(LossReason::Damage, name.to.as_str(), lost.len() as u64);
+            blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Node(name.to.as_str()), || lost);
         }
         self.send_inherited(&name, &to, clock::now());
     }
@@ -52,8 +52,8 @@ impl Streams {
     }
 
     /// Drops at least this many bytes of the oldest forwards in the largest stream. Returns its destination and the
-    /// number of forwards, or `None` if all streams are empty.
-    pub fn drop_from_largest(&self, bytes: usize) -> Option<(NodeName, u64)> {
+    /// forwards, or `None` if all streams are empty.
+    pub fn drop_from_largest(&self, bytes: usize) -> Option<(NodeName, Publishes)> {
         let sized = self.context.peers.all().into_iter().map(|peer| {
             let kept = peer.stream().kept_bytes();
             (kept, peer)
@@ -64,16 +64,17 @@ impl Streams {
         if let Some((name, stream)) =
             largest.filter(|(_, it)| it.log.bytes() > own.as_ref().map_or(0, |own| own.0))
         {
-            let before = stream.log.len();
-            stream.remove_through(stream.log.last_within(0, bytes)?);
+            let last = stream.log.last_within(0, bytes)?;
+            let dropped = stream.log.publishes(0..=last);
+            stream.remove_through(last);
             stream.tend(self.context.blocks());
-            return Some((name.to.clone(), (before - stream.log.len()) as u64));
+            return Some((name.to.clone(), dropped));
         }
         drop(inherited);
         let ((_, peer), mut done, now) = (own?, Vec::new(), clock::now());
         let dropped = peer.stream().free(bytes, &mut done);
         peer.stream().tend(peer.is_reached(), now);
-        peer.counters.dropped_total_overflow.inc_by(dropped);
+        peer.counters.dropped_total_overflow.inc_by(dropped.count());
         confirm_all(done, now);
         Some((peer.name().clone(), dropped))
     }

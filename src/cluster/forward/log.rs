@@ -111,11 +111,14 @@ impl Entry for Forward {
         (self.receipt.is_none() && !has_shares).then_some(&self.message)
     }
 
-    /// All publishes of a stream have one origin, so their names have only the number.
+    /// The origin is 0 if the message does not know it.
     fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
         let how = self.publication.retained.map(|stamp| How::from_slice(&stamp.0.to_le_bytes()));
         (
-            Some(PublishId { origin: 0, number: self.publication.number }),
+            Some(PublishId {
+                origin: self.message.publish.map_or(0, |it| it.origin),
+                number: self.publication.number,
+            }),
             how.unwrap_or_default(),
             Some(self.since),
         )

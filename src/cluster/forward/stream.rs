@@ -13,7 +13,7 @@ use super::limits::ForwardLimits;
 use super::log::{Forward, ForwardLog, Forwards, SavedForward};
 use super::send_window::SendWindow;
 use super::wire::{Publication, Shares, StreamPosition};
-use crate::backlog::{BacklogSize, Entry, Item};
+use crate::backlog::{BacklogSize, Entry, Item, Publishes};
 use crate::cluster::host::Receipt;
 use crate::message::Message;
 
@@ -52,6 +52,8 @@ pub struct ForwardStream {
     expired: u64,
     /// The accepted forwards that were dropped before the destination had released them.
     unkept: u64,
+    /// The dropped forwards that are still to be [announced](ForwardStream::note_loss).
+    dropped: Publishes,
     limits: ForwardLimits,
     charge: Charge,
     /// The numbers of the copies of dropped shared messages. Their origin must choose other members for them.
@@ -107,6 +109,7 @@ impl ForwardStream {
             has_expiring: false,
             expired: 0,
             unkept: 0,
+            dropped: Publishes::default(),
             limits,
             charge: Charge::new(budget),
             lost: Vec::new(),

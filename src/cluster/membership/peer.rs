@@ -206,7 +206,7 @@ impl Peer {
         // If the peer is alive, its publishers are slowed down before messages are dropped.
         if let dropped @ 1.. = state.stream.trim(reachable, done) {
             self.counters.dropped_overflow.inc_by(dropped);
-            state.stream.losses().note(LossReason::Limit, self.name.as_str(), dropped);
+            state.stream.note_loss(LossReason::Limit, self.name.as_str());
         }
         if !reachable {
             state.stream.tend(false, now);
@@ -366,7 +366,7 @@ impl Peer {
         let aged = state.stream.tidy(reachable, now, &mut done);
         state.stream.review_accepted(reachable, now);
         state.stream.tend(reachable, now);
-        state.stream.losses().note(LossReason::Abandoned, self.name.as_str(), aged);
+        state.stream.note_loss(LossReason::Abandoned, self.name.as_str());
         let expired = state.stream.take_expired();
         drop(state);
         self.counters.dropped_age.inc_by(aged);

@@ -11,7 +11,7 @@ use rumormq_gossip::{MemberState, NodeName, ReplicaId};
 use super::LOCAL_ROUTES;
 use super::interest::{ROUTES, SESSIONS, filter_of, is_transient};
 use super::replication::Replication;
-use crate::backlog::LossReason;
+use crate::backlog::{Exit, LossReason, Receiver};
 use crate::cluster::Cluster;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::handover::Claim;
@@ -135,7 +135,8 @@ impl Cluster {
     pub(super) fn abandon_buffer(&self, peer: &Arc<Peer>, has_left: bool, now: Instant) {
         let dropped = self.streams.abandon_buffer(&self.sets.me(), peer, has_left, now);
         if self.sets.replication.lock().awaited.names.remove(peer.name()) && !has_left {
-            self.context.blocks().losses.note(LossReason::Abandoned, peer.name().as_str(), dropped);
+            let receiver = Receiver::Node(peer.name().as_str());
+            self.context.blocks().note_exit(Exit::Loss(LossReason::Abandoned), receiver, || dropped);
         }
     }
 }

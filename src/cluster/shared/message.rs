@@ -39,6 +39,17 @@ impl SharedMessage {
     pub fn new(message: Arc<Message>, share: Arc<SubscriptionFilter>, key: u64) -> SharedMessage {
         SharedMessage { share, entry: GroupEntry::new(message, key, 0) }
     }
+
+    /// Returns the name of a message that has its place. A new row of a sink is named after `node` and that place: rows
+    /// that follow each other then have numbers that do, which keeps their runs small.
+    pub(super) fn name(&mut self, node: u64) -> Option<PublishId> {
+        if self.share.share.is_none()
+            && let Some(row) = Arc::get_mut(&mut self.entry.message)
+        {
+            row.publish.get_or_insert(PublishId { origin: node, number: self.entry.place });
+        }
+        self.entry.message.publish
+    }
 }
 
 impl GroupEntry {
@@ -79,7 +90,7 @@ impl Entry for GroupEntry {
     }
 
     fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
-        (None, How::from_slice(&self.key.to_le_bytes()), self.message.taken_at)
+        (self.message.publish, How::from_slice(&self.key.to_le_bytes()), self.message.taken_at)
     }
 
     fn load(stub: &Stub, message: Message, _clocks: Clocks) -> Option<GroupEntry> {

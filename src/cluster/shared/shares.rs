@@ -13,10 +13,10 @@ use tokio::sync::Notify;
 use super::share_reports::ShareReport;
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
 use super::{SharedMessage, WaitingShares};
-use crate::backlog::{LossReason, UNLIMITED};
+use crate::backlog::{Exit, LossReason, Receiver, UNLIMITED};
 use crate::cluster::membership::{Peer, PeerOrigin};
 use crate::cluster::{Cluster, ClusterContext};
-use crate::message::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
+use crate::message::{DeliveryToken, PortableToken, PublishId, ShareOutcome, TokenOrigin};
 use crate::router::{Choice, PeerIndex};
 use crate::topic::SubscriptionFilter;
 
@@ -73,6 +73,8 @@ pub struct KeptShare {
     pub has_sealed: bool,
     /// Whether the message is the only one of its backlog.
     pub is_first: bool,
+    /// The name of the message.
+    pub name: Option<PublishId>,
 }
 
 impl SharedCopies {
@@ -88,6 +90,7 @@ impl SharedCopies {
         self.change(|Table { held, waiting, .. }| {
             let mut result = KeptShare::default();
             waiting.place(&mut kept);
+            result.name = kept.name(self.context.identity);
             result.is_first = waiting.backlog(&kept.share).is_none();
             match holder {
                 Some(holder) => result.copy = held.keep(kept, holder),
@@ -106,9 +109,13 @@ impl SharedCopies {
                 else {
                     break;
                 };
-                let lost = waiting.drop_oldest(&share) as u64;
-                self.context.blocks().losses.note(LossReason::Limit, &share.to_string(), lost);
-                result.dropped += lost;
+                let lost = waiting.drop_oldest(&share);
+                result.dropped += lost.count();
+                self.context.blocks().note_exit(
+                    Exit::Loss(LossReason::Limit),
+                    Receiver::Group(&share),
+                    || lost,
+                );
             }
             result
         })

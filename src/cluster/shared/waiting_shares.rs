@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::message::{DiskPlace, GroupEntry, SharedMessage};
-use crate::backlog::{Backlog, Blocks, Item, Run, RunChanges, SavedRuns, interleave};
+use crate::backlog::{Backlog, Blocks, Item, Publishes, Run, RunChanges, SavedRuns, interleave};
 use crate::machine::clock::Clocks;
 use crate::message::{OnDisk, Unneeded};
 use crate::topic::SubscriptionFilter;
@@ -211,14 +211,9 @@ impl WaitingShares {
         }
     }
 
-    /// Drops the oldest message of a group, or its oldest run. Returns the number of messages.
-    pub fn drop_oldest(&mut self, share: &Arc<SubscriptionFilter>) -> usize {
-        self.change(share, |backlog| {
-            let (before, first) = (backlog.len(), backlog.first_number().unwrap_or_default());
-            let run = backlog.unloaded_from(first).next().filter(|run| run.first() == first);
-            backlog.remove_through(run.map_or(first, Run::last), drop);
-            before - backlog.len()
-        })
+    /// Drops the oldest message of a group, or its oldest run. Returns the messages.
+    pub fn drop_oldest(&mut self, share: &Arc<SubscriptionFilter>) -> Publishes {
+        self.change(share, |backlog| backlog.remove_oldest(drop))
     }
 
     /// Replaces a run by its messages. Returns `false` if the backlog does not have the run any more.

@@ -3,10 +3,9 @@
 use std::time::Instant;
 
 use super::ForwardStream;
-use crate::backlog::{Entry, Losses};
+use crate::backlog::{Entry, Exit, LossReason, Publishes, Receiver};
 use crate::cluster::forward::limits::{ForwardLimits, ForwardOverflow};
 use crate::cluster::forward::log::Forward;
-use crate::cluster::forward::log::ForwardLog;
 use crate::cluster::host::Receipt;
 
 /// How many messages a live peer's buffer may hold beyond twice its limit. Clients may already have sent them when it
@@ -36,27 +35,32 @@ impl ForwardStream {
         self.log.last_within(self.first, bytes).map_or(0, |last| self.lose_through(last, done))
     }
 
-    /// Drops all forwards. Returns how many were not accepted.
-    pub fn clear(&mut self, now: Instant, done: &mut Vec<Receipt>) -> u64 {
+    /// Drops all forwards. Returns those that were not accepted.
+    pub fn clear(&mut self, now: Instant, done: &mut Vec<Receipt>) -> Publishes {
         self.handle_ack(0, u64::MAX, now, done);
-        self.give_up(usize::MAX, done)
+        let waiting = self.log.publishes(self.first..=u64::MAX);
+        self.give_up(usize::MAX, done);
+        self.dropped = Publishes::default();
+        waiting
     }
 
-    /// Like [`ForwardStream::give_up`], but the accepted forwards count among the bytes, and go first. Returns how many
-    /// forwards of both kinds plain subscribers have lost. Those for shared subscriptions go to other members.
-    pub fn free(&mut self, bytes: usize, done: &mut Vec<Receipt>) -> u64 {
-        let plain = |log: &ForwardLog| log.len() - log.loose().iter().filter(|it| !it.is_plain()).count();
-        let before = plain(&self.log);
-        match self.log.last_within(0, bytes) {
-            Some(last) if last >= self.first => _ = self.lose_through(last, done),
-            last => self.drop_accepted(last.unwrap_or_default()),
+    /// Like [`ForwardStream::give_up`], but the accepted forwards count among the bytes, and go first. Returns the
+    /// forwards of both kinds that plain subscribers have lost. Those for shared subscriptions go to other members.
+    pub fn free(&mut self, bytes: usize, done: &mut Vec<Receipt>) -> Publishes {
+        let last = self.log.last_within(0, bytes).unwrap_or_default();
+        let lost = self.log.publishes_if(0..=last, Forward::is_plain);
+        match last >= self.first {
+            true => _ = self.lose_through(last, done),
+            false => self.drop_accepted(last),
         }
-        (before - plain(&self.log)) as u64
+        self.dropped = Publishes::default();
+        lost
     }
 
-    /// Returns the node's losses.
-    pub fn losses(&self) -> &Losses {
-        &self.charge.budget().blocks().losses
+    /// Announces the forwards that were dropped for a limit or their age as lost to the node `to`.
+    pub fn note_loss(&mut self, reason: LossReason, to: &str) {
+        let dropped = std::mem::take(&mut self.dropped);
+        self.charge.budget().blocks().note_exit(Exit::Loss(reason), Receiver::Node(to), || dropped);
     }
 
     /// Returns the bytes of all forwards, accepted or not.
@@ -139,6 +143,7 @@ impl ForwardStream {
     /// Drops all forwards up to this one, which is not accepted. Returns how many the destination does not get.
     fn lose_through(&mut self, last: u64, done: &mut Vec<Receipt>) -> u64 {
         self.drop_accepted(self.first - 1);
+        self.dropped.add(&self.log.publishes_if(0..=last, Forward::is_plain));
         let (before, mut dropped) = (self.log.len(), Vec::new());
         self.log.backlog.remove_through(last, |forward| dropped.push(forward));
         dropped.iter_mut().for_each(|forward| self.note_dropped(forward));

@@ -1,0 +1,160 @@
+//! The one function by which acknowledged messages leave a place, and the trace of their ways.
+//!
+//! The log has these events under the target `rumormq::custody`:
+//!
+//! | event | level | fields |
+//! |---|---|---|
+//! | a message gets a name | trace | `publish`, `topic`, and `crc32` of the payload |
+//! | messages leave a place | debug for a loss, else trace | `exit`, `reason`, `kind`, `receiver`, `messages`, `publishes` |
+//! | a state machine reaches a state | trace | `machine`, `state` |
+
+use std::fmt;
+
+use tracing::Level;
+
+use super::{Blocks, LossReason, Publishes};
+use crate::message::PublishId;
+use crate::topic::SubscriptionFilter;
+
+const TARGET: &str = "rumormq::custody";
+
+/// The reason why acknowledged messages leave a place.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Exit {
+    /// The receiver or the next place has confirmed them.
+    Receipt,
+    /// The receiver has chosen not to get them, or cannot have them.
+    End(EndReason),
+    /// They will never arrive.
+    Loss(LossReason),
+}
+
+/// The reason why messages are not owed to a receiver any more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EndReason {
+    /// Their expiry interval is over.
+    Expired,
+    /// The session has ended: by a clean start, with its connection, or after its expiry interval.
+    SessionEnded,
+    /// The client has no subscription for them any more, or may not read them.
+    Unwanted,
+    /// They are larger than the client accepts.
+    TooLarge,
+    /// An operator has discarded them.
+    Discarded,
+}
+
+/// The receiver for which messages were kept.
+#[derive(Clone, Copy, Debug)]
+pub enum Receiver<'a> {
+    /// The session with this client identifier.
+    Client(&'a str),
+    /// A shared subscription, or the backlog of a sink.
+    Group(&'a SubscriptionFilter),
+    /// The subscribers on the node with this name.
+    Node(&'a str),
+    /// The other broker of the bridge with this name.
+    Bridge(&'a str),
+    /// The receivers of stored entries that cannot be read.
+    Unknown,
+}
+
+impl Blocks {
+    /// Notes that messages for a receiver have left their place on this node. A loss is counted and announced. For other
+    /// exits, `publishes` is called only if the log has the level trace. The caller may hold any lock.
+    #[inline(always)]
+    pub fn note_exit(&self, exit: Exit, receiver: Receiver<'_>, publishes: impl FnOnce() -> Publishes) {
+        if matches!(exit, Exit::Loss(_)) || tracing::enabled!(target: TARGET, Level::TRACE) {
+            std::hint::cold_path();
+            self.report_exit(exit, receiver, &publishes());
+        }
+    }
+
+    #[cold]
+    fn report_exit(&self, exit: Exit, receiver: Receiver<'_>, publishes: &Publishes) {
+        let (kind, messages) = (receiver.kind(), publishes.count());
+        let (exit, reason) = match exit {
+            _ if messages == 0 => return,
+            Exit::Receipt => ("receipt", None),
+            Exit::End(reason) => ("end", Some(reason.label())),
+            Exit::Loss(reason) => {
+                self.losses.add(reason, receiver.to_string(), publishes);
+                let (exit, reason) = ("loss", reason.label());
+                return tracing::debug!(target: TARGET, exit, reason, kind, %receiver, messages, %publishes);
+            }
+        };
+        tracing::trace!(target: TARGET, exit, reason, kind, %receiver, messages, %publishes);
+    }
+}
+
+/// Traces the name that a message gets, so that a reader of the log can tell which messages an exit means.
+#[inline(always)]
+pub fn trace_name(publish: PublishId, topic: &str, payload: &[u8]) {
+    #[cold]
+    fn trace(PublishId { origin, number }: PublishId, topic: &str, payload: &[u8]) {
+        let crc32 = crc32fast::hash(payload);
+        tracing::trace!(target: TARGET, publish = %format_args!("{origin:x}:{number}"), topic, crc32);
+    }
+    if tracing::enabled!(target: TARGET, Level::TRACE) {
+        trace(publish, topic, payload);
+    }
+}
+
+impl EndReason {
+    fn label(self) -> &'static str {
+        match self {
+            EndReason::Expired => "expired",
+            EndReason::SessionEnded => "session_ended",
+            EndReason::Unwanted => "unwanted",
+            EndReason::TooLarge => "too_large",
+            EndReason::Discarded => "discarded",
+        }
+    }
+}
+
+impl Receiver<'_> {
+    fn kind(self) -> &'static str {
+        match self {
+            Receiver::Client(_) => "client",
+            Receiver::Group(share) if share.share.is_some() => "group",
+            Receiver::Group(_) => "sink",
+            Receiver::Node(_) => "node",
+            Receiver::Bridge(_) => "bridge",
+            Receiver::Unknown => "unknown",
+        }
+    }
+}
+
+impl fmt::Display for Receiver<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Receiver::Client(name) | Receiver::Node(name) => f.write_str(name),
+            Receiver::Group(share) => share.fmt(f),
+            Receiver::Bridge(name) => write!(f, "bridge {name}"),
+            Receiver::Unknown => f.write_str("the data directory"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_loss_is_announced_and_it_names_its_receiver_and_publishes() {
+        let blocks = Blocks::default();
+        let of = |numbers: &[u64]| -> Publishes {
+            numbers.iter().map(|&number| Some(PublishId { origin: 10, number })).collect()
+        };
+        let (lost, client) = (Exit::Loss(LossReason::Budget), Receiver::Client("c"));
+        blocks.note_exit(Exit::Receipt, client, || of(&[1]));
+        blocks.note_exit(Exit::End(EndReason::Expired), client, || of(&[2]));
+        blocks.note_exit(lost, Receiver::Node("n"), Publishes::default);
+        assert_eq!((blocks.losses.take_new().len(), blocks.losses.unseen().messages), (0, 0));
+        blocks.note_exit(lost, client, || of(&[3, 4]));
+        blocks.note_exit(lost, client, || of(&[5, 9]));
+        let [loss] = &blocks.losses.take_new()[..] else { panic!("one receiver has one loss") };
+        assert_eq!((loss.receiver.as_deref(), &*loss.publishes.to_string()), (Some("c"), "a:3-5 a:9"));
+        assert_eq!(blocks.losses.unseen().messages, 4);
+    }
+}
