@@ -4,7 +4,7 @@
 
 use super::block_index::{BlockPosition, POSITIONS};
 use super::block_segments::BlockSegments;
-use super::disk::{Disk, is_full};
+use super::disk::{Disk, Sync, is_full};
 use super::log::{Batch, Kind, Log};
 use super::reserve::RESERVE_BYTES;
 use super::{Changes, Damage, StoreError};
@@ -58,7 +58,7 @@ impl Engine {
     fn mend(&mut self) -> Result<(), StoreError> {
         self.log.sync_extent()?;
         self.log.remove_obsolete()?;
-        self.commit(&Changes::default())?;
+        self.commit(&Changes::default(), Sync::Yes)?;
         while self.log.has_damaged_segments() {
             self.log.compact()?;
         }
@@ -71,9 +71,9 @@ impl Engine {
     }
 
     /// Makes all of the changes or none, except that a full volume does not keep blocks from being removed.
-    pub fn write(&mut self, changes: &Changes) -> Result<(), StoreError> {
+    pub fn write(&mut self, changes: &Changes, sync: Sync) -> Result<(), StoreError> {
         self.refill_reserve();
-        let written = match self.commit(changes) {
+        let written = match self.commit(changes, sync) {
             Err(error) if lacks_room(&error) => self.write_to_full_volume(changes),
             written => written,
         };
@@ -89,7 +89,7 @@ impl Engine {
     pub fn write_into_reserve(&mut self, changes: &Changes) -> Result<(), StoreError> {
         // The next start writes a few small files.
         let spare = self.disk.dir.reserve.size().saturating_sub(256 << 10);
-        self.with_reserve(spare, |it| it.commit(changes))
+        self.with_reserve(spare, |it| it.commit(changes, Sync::Yes))
     }
 
     /// Returns whether [`Engine::tidy`] has work.
@@ -124,7 +124,7 @@ impl Engine {
             });
         }
         self.refill_reserve();
-        match self.commit(changes) {
+        match self.commit(changes, Sync::Yes) {
             Err(error) if lacks_room(&error) && 2 * added <= removed => {
                 let bytes = added + self.batch(changes, &Moves::new()).len() as u64;
                 let bytes = bytes + 64 * changes.block_changes().count() as u64;
@@ -134,7 +134,7 @@ impl Engine {
                 if spare == 0 {
                     return Err(error);
                 }
-                self.with_reserve(bytes.min(spare), |it| it.commit(changes))
+                self.with_reserve(bytes.min(spare), |it| it.commit(changes, Sync::Yes))
             }
             written => written,
         }
@@ -187,7 +187,7 @@ impl Engine {
             self.blocks.close();
         }
         let disk = self.disk.clone();
-        self.transact(&Changes::default(), |blocks| {
+        self.transact(&Changes::default(), Sync::Yes, |blocks| {
             let copy = |(id, position): (u64, BlockPosition)| {
                 let bytes = position.read(&disk)?.unwrap_or_else(|| vec![0; position.len as usize]);
                 Ok((id, Some(blocks.append(&bytes, position.checksum)?)))
@@ -196,8 +196,8 @@ impl Engine {
         })
     }
 
-    fn commit(&mut self, changes: &Changes) -> Result<(), StoreError> {
-        self.transact(changes, |blocks| {
+    fn commit(&mut self, changes: &Changes, sync: Sync) -> Result<(), StoreError> {
+        self.transact(changes, sync, |blocks| {
             let mut append = |bytes: &bytes::Bytes| blocks.append(bytes, crc32fast::hash(bytes));
             changes.block_changes().map(|(id, bytes)| Ok((id, bytes.map(&mut append).transpose()?))).collect()
         })
@@ -207,13 +207,16 @@ impl Engine {
     fn transact(
         &mut self,
         changes: &Changes,
+        sync: Sync,
         append: impl FnOnce(&mut BlockSegments) -> Result<Moves, StoreError>,
     ) -> Result<(), StoreError> {
         self.log.settle()?;
         let first = self.blocks.last_number();
         let logged = append(&mut self.blocks).and_then(|moves| {
             self.blocks.sync()?;
-            self.log.append(self.batch(changes, &moves))?;
+            // A segment of blocks is removed below, and then the disk must not have a position in it.
+            let sync = if moves.is_empty() && self.blocks.unlogged.is_empty() { sync } else { Sync::Yes };
+            self.log.append(self.batch(changes, &moves), sync)?;
             Ok(moves)
         });
         match &logged {

@@ -100,9 +100,9 @@ fn fill(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
     tracing::info!(path = %disk.path(STATE).display(), "the node's state is converted to format {FORMAT}");
     old.for_each(|table, key, value| {
         batch.push(Kind::Put, table.as_bytes(), key, value);
-        if batch.len() < BATCH_BYTES { Ok(()) } else { log.append(std::mem::take(&mut batch)) }
+        if batch.len() < BATCH_BYTES { Ok(()) } else { log.append(std::mem::take(&mut batch), Sync::Yes) }
     })?;
-    log.append(batch)?;
+    log.append(batch, Sync::Yes)?;
     log.sync_extent()
 }
 

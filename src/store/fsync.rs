@@ -3,10 +3,11 @@
 pub enum Fsync {
     /// Before clients are told of them. A crash of the process or the machine loses nothing that a client was told.
     Always,
-    /// Every 50 ms. A crash of the process or the machine loses the changes since the last write.
+    /// Every 50 ms. A crash of the process loses nothing that was acknowledged. A crash of the machine loses the changes
+    /// since the last sync.
     #[default]
     Interval,
-    /// When the operating system writes them. A crash of the process loses the changes of the last 50 ms. A crash of
+    /// When the operating system writes them. A crash of the process loses nothing that was acknowledged. A crash of
     /// the machine may lose everything.
     Never,
 }

@@ -97,13 +97,32 @@ impl StateFile {
         self.blocks.read(&self.disk, id)
     }
 
-    /// Makes all of the changes, or none. When this returns, they are in the files. After an error it is not known
+    /// Makes all of the changes, or none. When this returns, they are on disk, like all before. After an error it is not known
     /// whether they are, and the blocks that they remove may be gone in any case. They may be written again.
     ///
     /// # Errors
     /// The disk is full or fails. Changes that remove at least twice what they add may use the reserve.
     pub fn write(&self, changes: &Changes) -> Result<(), StoreError> {
-        self.with_engine(|engine| engine.write(changes))
+        self.with_engine(|engine| engine.write(changes, Sync::Yes))
+    }
+
+    /// Like [`StateFile::write`], but returns when the kernel has the changes. The end of the process does not lose
+    /// them. A power cut before the next [`StateFile::sync`] may, together with all later ones.
+    ///
+    /// # Errors
+    /// See [`StateFile::write`].
+    pub fn write_unsynced(&self, changes: &Changes) -> Result<(), StoreError> {
+        self.with_engine(|engine| engine.write(changes, Sync::No))
+    }
+
+    /// Waits until the disk has all changes so far. Other threads may write meanwhile.
+    ///
+    /// # Errors
+    /// The disk fails. The next [`StateFile::write`] that succeeds makes up for it.
+    pub fn sync(&self) -> Result<(), StoreError> {
+        let Some(sync) = self.engine.lock().log.begin_sync()? else { return Ok(()) };
+        let result = self.disk.sync(&*sync.file);
+        self.engine.lock().log.finish_sync(&sync, result)
     }
 
     /// Like [`StateFile::write`], with the space that is held for freeing space. This is for a node's last changes.

@@ -4,6 +4,7 @@ use super::entry::{Batch, Kind};
 use super::scanner::{Found, Scanner};
 use super::{Log, SEGMENT_BYTES, Segment};
 use crate::store::StoreError;
+use crate::store::disk::Sync;
 use crate::store::engine::Room;
 use crate::store::names::DAMAGED;
 
@@ -51,7 +52,7 @@ impl Log {
         if let Some(offset) = first_fault.or((reached < until).then_some(reached)) {
             self.note_damage(name.number, offset);
         }
-        self.append(batch)?;
+        self.append(batch, Sync::Yes)?;
         self.copied_until = reached.max(until);
         if self.copied_until >= len {
             self.remove_oldest()?;

@@ -20,7 +20,7 @@ pub enum Kind {
     Put = 0xf1,
     /// The key is removed.
     Remove = 0xf2,
-    /// The batch is complete. The value is the offset where it begins.
+    /// The batch is complete. The value is the offset up to which the segment was on disk when the batch was written.
     Commit = 0xf3,
     /// The segment is complete.
     Close = 0xf4,

@@ -1,7 +1,7 @@
 //! The file `state.extent`: a witness of how far the log reaches.
 //!
-//! A log alone cannot tell a lost end from an end that was never written. So the extent is written after each batch is
-//! on disk. It is not synced then, which would double the cost of a batch. After a power cut it may say too little.
+//! A log alone cannot tell a lost end from an end that was never written. So the extent is written after each sync of
+//! the log. It is not synced itself, which would double the cost. After a power cut it may say too little.
 
 use std::io;
 
@@ -17,7 +17,7 @@ pub struct Extent {
     pub first: u32,
     /// The number of the newest segment.
     pub last: u32,
-    /// The end of the last batch in the newest segment.
+    /// The end of the last synced batch in the newest segment.
     pub end: u32,
 }
 

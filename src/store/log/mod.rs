@@ -1,7 +1,7 @@
 //! The log: the changes of all tables, appended in batches to numbered segments.
 //!
-//! A batch lies in one segment and ends with a commit entry. It is on disk before the next one begins, so only the last
-//! batch can be torn. Segments are removed oldest first, so a removal outlives every value that it has removed. This
+//! A batch lies in one segment and ends with a commit entry. That entry says how far the segment was synced, so only
+//! the batches after this point can be torn. Segments are removed oldest first, so a removal outlives every value that it has removed. This
 //! module knows nothing of blocks.
 
 mod compaction;
@@ -14,11 +14,12 @@ mod scanner;
 
 use std::collections::VecDeque;
 use std::io;
+use std::sync::Arc;
 
 pub(super) use self::entry::{Batch, Kind, word};
 use self::extent::Extent;
 use self::index::Index;
-use super::disk::Disk;
+use super::disk::{Disk, Sync};
 use super::names::{EXTENT, LogName};
 use super::{Damage, StoreError};
 use crate::machine::files::File;
@@ -39,6 +40,9 @@ pub(super) struct Log {
     newest: Segment,
     /// `None` while the file of the newest segment may be missing, or may hold the remains of a failed write.
     tail: Option<Tail>,
+    /// The last bytes of the newest segment, which are not synced. They are written again after an error, because the
+    /// kernel may have dropped them.
+    unsynced: Vec<u8>,
     /// Segments that were compacted, and whose files are still there.
     obsolete: Vec<LogName>,
     /// The offset in the oldest segment up to which the live entries have been copied.
@@ -66,9 +70,19 @@ impl Segment {
 /// The files that a batch is written to.
 struct Tail {
     segment: Box<dyn File>,
+    /// The segment once more, for a [`PendingSync`]. The kernel reports a lost write once to each open file.
+    twin: Arc<dyn File>,
     extent: Box<dyn File>,
     /// The length of the segment's file.
     size: u32,
+}
+
+/// A sync that runs while the log takes further batches.
+pub(super) struct PendingSync {
+    pub file: Arc<dyn File>,
+    name: LogName,
+    /// The end of the last batch before it.
+    end: u32,
 }
 
 impl Log {
@@ -88,6 +102,7 @@ impl Log {
             older: VecDeque::new(),
             newest: Segment::new(LogName { number: 0, salt: 0 }),
             tail: None,
+            unsynced: Vec::new(),
             obsolete: Vec::new(),
             copied_until: 0,
             damaged_until: 0,
@@ -111,10 +126,11 @@ impl Log {
         self.older.iter().map(|segment| u64::from(segment.len)).sum::<u64>() + u64::from(newest)
     }
 
-    /// Appends a batch, and waits for the disk. After an error a start may find the batch, until [`Log::settle`].
-    pub fn append(&mut self, mut batch: Batch) -> Result<(), StoreError> {
+    /// Appends a batch. With [`Sync::Yes`], it waits until the disk has this batch and all before it. After an error a
+    /// start may find the batch, until [`Log::settle`].
+    pub fn append(&mut self, mut batch: Batch, sync: Sync) -> Result<(), StoreError> {
         if batch.len() == 0 {
-            return Ok(());
+            return if sync == Sync::Yes { self.sync() } else { Ok(()) };
         }
         if batch.len() > i32::MAX as usize {
             return Err(self.disk.failed("write", &self.newest.name.file())(
@@ -124,30 +140,77 @@ impl Log {
         if self.newest.len > 0 && self.newest.len as usize + batch.len() > SEGMENT_BYTES {
             self.close_segment()?;
         }
+        self.settle()?;
         let Segment { name, len: start, .. } = self.newest;
-        batch.push(Kind::Commit, &[], &[], &start.to_le_bytes());
-        let end = start + batch.len() as u32;
-        let extent = Extent { end, ..self.extent() };
+        batch.push(Kind::Commit, &[], &[], &self.synced().to_le_bytes());
+        let bytes = batch.encode(name.salt, start);
+        let end = start + bytes.len() as u32;
         self.with_tail(|disk, tail| {
-            tail.segment.write(start.into(), batch.encode(name.salt, start))?;
+            tail.segment.write(start.into(), bytes)?;
             tail.zero_ahead(end);
-            disk.sync(&*tail.segment)?;
-            // The batch is complete without it.
-            let _ = tail.extent.write(0, &extent.encode());
-            Ok(())
+            if sync == Sync::Yes { disk.sync(&*tail.segment) } else { Ok(()) }
         })?;
         self.newest.len = end;
+        match sync {
+            Sync::Yes => self.note_synced(end),
+            Sync::No => self.unsynced.extend_from_slice(bytes),
+        }
         batch.entries().for_each(|(at, entry)| self.index.apply(name.number, start + at, entry));
         Ok(())
     }
 
-    /// Makes sure that the disk has the batches that this log knows, and nothing after them.
+    /// Waits until the disk has all batches.
+    fn sync(&mut self) -> Result<(), StoreError> {
+        if !self.unsynced.is_empty() {
+            self.with_tail(|disk, tail| disk.sync(&*tail.segment))?;
+            self.note_synced(self.newest.len);
+        }
+        Ok(())
+    }
+
+    /// Returns the sync that brings all batches to the disk, unless it has them. Pass its result to [`Log::finish_sync`].
+    pub fn begin_sync(&mut self) -> Result<Option<PendingSync>, StoreError> {
+        self.settle()?;
+        let Segment { name, len: end, .. } = self.newest;
+        let tail = self.tail.as_ref().filter(|_| !self.unsynced.is_empty());
+        Ok(tail.map(|tail| PendingSync { file: tail.twin.clone(), name, end }))
+    }
+
+    /// Handles the result of a sync.
+    pub fn finish_sync(&mut self, sync: &PendingSync, result: io::Result<()>) -> Result<(), StoreError> {
+        if sync.name.number != self.newest.name.number || sync.end <= self.synced() {
+            return Ok(()); // A later sync has succeeded meanwhile.
+        }
+        match result {
+            Ok(()) => self.note_synced(sync.end),
+            Err(_) => self.tail = None,
+        }
+        result.map_err(self.disk.failed("write", &sync.name.file()))
+    }
+
+    /// Returns how far the newest segment is on disk.
+    fn synced(&self) -> u32 {
+        self.newest.len - self.unsynced.len() as u32
+    }
+
+    /// Notes that the newest segment is on disk up to `end`.
+    fn note_synced(&mut self, end: u32) {
+        let left = (self.newest.len - end) as usize;
+        self.unsynced = self.unsynced[self.unsynced.len() - left..].to_vec();
+        if let Some(tail) = &self.tail {
+            // The batches are complete without it.
+            let _ = tail.extent.write(0, &self.extent().encode());
+        }
+    }
+
+    /// Makes sure that the files have the batches that this log knows, and nothing after them.
     pub fn settle(&mut self) -> Result<(), StoreError> {
         self.with_tail(|_, _| Ok(()))
     }
 
     /// Writes the extent, and waits for the disk.
     pub fn sync_extent(&mut self) -> Result<(), StoreError> {
+        self.sync()?;
         let extent = self.extent();
         self.with_tail(|disk, tail| {
             tail.extent.write(0, &extent.encode())?;
@@ -156,7 +219,7 @@ impl Log {
     }
 
     fn extent(&self) -> Extent {
-        Extent { first: self.oldest().name.number, last: self.newest.name.number, end: self.newest.len }
+        Extent { first: self.oldest().name.number, last: self.newest.name.number, end: self.synced() }
     }
 
     fn oldest(&self) -> Segment {
@@ -173,29 +236,35 @@ impl Log {
             tail.segment.resize(end.into())?;
             disk.sync(&*tail.segment)
         })?;
-        self.newest.len = end;
+        (self.newest.len, self.unsynced) = (end, Vec::new());
         self.begin_segment(name.number + 1);
         Ok(())
     }
 
     /// Works with the newest segment. After an error, the next call first cuts off what the work has left.
     fn with_tail(&mut self, work: impl FnOnce(&Disk, &mut Tail) -> io::Result<()>) -> Result<(), StoreError> {
-        let tail = self.tail.take().map_or_else(|| Tail::open(&self.disk, self.newest), Ok);
+        let tail = self.tail.take().map_or_else(|| self.open_tail(), Ok);
         let worked = tail.and_then(|mut tail| work(&self.disk, &mut tail).map(|()| tail));
-        self.tail = Some(worked.map_err(self.disk.failed("write", &self.newest.name.file()))?);
+        self.tail = Some(worked.map_err(|error| self.disk.failed("write", &self.newest.name.file())(error))?);
         Ok(())
+    }
+
+    /// Opens the newest segment, and waits until the disk has exactly the batches that this log knows.
+    fn open_tail(&mut self) -> io::Result<Tail> {
+        let (files, Segment { name, len, .. }) = (self.disk.files(), self.newest);
+        let (segment, extent) = (files.open(&name.file())?, files.open(EXTENT)?);
+        segment.resize(len.into())?;
+        if !self.unsynced.is_empty() {
+            segment.write(self.synced().into(), &self.unsynced)?;
+        }
+        self.disk.sync(&*segment)?;
+        self.disk.sync_names()?;
+        self.unsynced = Vec::new();
+        Ok(Tail { segment, twin: files.open(&name.file())?.into(), extent, size: len })
     }
 }
 
 impl Tail {
-    fn open(disk: &Disk, newest: Segment) -> io::Result<Tail> {
-        let (segment, extent) = (disk.files().open(&newest.name.file())?, disk.files().open(EXTENT)?);
-        segment.resize(newest.len.into())?;
-        disk.sync(&*segment)?;
-        disk.sync_names()?;
-        Ok(Tail { segment, extent, size: newest.len })
-    }
-
     /// Writes zeros after `end`, as far as there is room. Larger writes would make the kernel cache larger pages.
     fn zero_ahead(&mut self, end: u32) {
         self.size = self.size.max(end);

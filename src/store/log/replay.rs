@@ -1,9 +1,9 @@
-//! Reads the log at a start, and tells a torn last batch from damage. It changes no file.
+//! Reads the log at a start, and tells torn last batches from damage. It changes no file.
 
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 
-use super::entry::{Kind, word};
+use super::entry::{HEAD, Kind, word};
 use super::extent::Extent;
 use super::scanner::{Found, Scanner};
 use super::{Log, Segment};
@@ -104,37 +104,40 @@ impl Log {
     }
 }
 
-/// Returns the end of the last batch that was completed. A batch begins only when the one before is on disk.
+/// Returns the end of the last batch that was completed, like all before it. Only batches that were not synced can be
+/// torn.
 fn find_end(scanner: &mut Scanner<'_>, known_end: u32, disk: &Disk, file: &str) -> Result<u32, StoreError> {
-    let (mut end, mut last_batch, mut last_fault, mut last_entry) =
-        (known_end, known_end..known_end, None, 0);
+    let (mut synced, mut ends, mut faults, mut last_entry) = (known_end, Vec::new(), Vec::new(), 0);
     scanner.scan(known_end..u32::MAX, |found| match found {
         Found::Entry(offset, entry) => {
-            (end, last_entry) = (end.max(last_batch.end), offset + entry.len);
+            last_entry = offset + entry.len;
             match entry.value {
-                Some(start) if entry.kind == Kind::Commit && start.len() == 4 => {
-                    last_batch = word(start, 0).min(offset)..offset + entry.len;
-                    let is_whole = last_fault.is_none_or(|fault| fault < last_batch.start);
-                    end = end.max(if is_whole { last_batch.end } else { last_batch.start });
+                Some(value) if entry.kind == Kind::Commit && value.len() == 4 => {
+                    synced = synced.max(word(value, 0).min(offset));
+                    ends.push(last_entry);
                 }
                 Some(_) => {}
-                None => last_fault = Some(offset),
+                None => faults.push(offset),
             }
         }
-        Found::Unreadable(range) => last_fault = Some(range.end - 1),
+        Found::Unreadable(range) => faults.push(range.end - 1),
     })?;
-    if end < last_batch.end && !has_unwritten_sector(scanner, last_batch.clone())? {
-        end = last_batch.end;
-    }
+    let fault = faults.into_iter().find(|fault| *fault >= synced).unwrap_or(u32::MAX);
+    let whole = ends.iter().copied().filter(|end| *end <= fault).fold(synced, u32::max);
+    let last = ends.last().map_or(whole, |last| whole.max(*last));
+    let end = if whole < last && !has_unwritten_sector(scanner, whole..last)? { last } else { whole };
     if end < last_entry {
         tracing::info!(path = %disk.path(file).display(), offset = end, "a write that was not completed is left out");
     }
     Ok(end)
 }
 
-/// Returns whether a batch looks torn. It was written over zeros, which a sector that the disk did not get still has.
+/// Returns whether batches look torn. They were written over zeros, which a sector that the disk did not get still has.
 fn has_unwritten_sector(scanner: &mut Scanner<'_>, batch: Range<u32>) -> Result<bool, StoreError> {
     let mut at = batch.start;
+    if scanner.bytes(at, HEAD)?.iter().all(|byte| *byte == 0) {
+        return Ok(true);
+    }
     while at < batch.end {
         let next = (at - at % SECTOR).saturating_add(SECTOR).min(batch.end);
         if scanner.bytes(at, (next - at) as usize)?.iter().all(|byte| *byte == 0) {

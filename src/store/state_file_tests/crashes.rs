@@ -1,6 +1,6 @@
 //! The process or the machine ends at any step, or the disk fails at any step.
 
-use super::{FakeDisk, Model, Random, tidy};
+use super::{FakeDisk, Model, ONE, Random, changes, tidy};
 use crate::machine::files::Files;
 
 #[test]
@@ -28,6 +28,54 @@ fn every_crash_leaves_whole_batches_and_no_damage() {
             }
         }
     }
+}
+
+#[test]
+fn a_kill_loses_no_unsynced_batch_and_a_power_cut_only_the_last_ones() {
+    let (disk, mut random, mut model) = (FakeDisk::default(), Random::new(), Model::default());
+    let state = disk.start().unwrap();
+    disk.record();
+    // Each model with the number of steps after which it was written. And the steps after each sync, with its model.
+    let (mut history, mut syncs) = (vec![(0, model.clone())], vec![(0, 0)]);
+    for round in 1..=40 {
+        let len = random.below(1500);
+        let batch = changes(|it| it.put(ONE, &[round % 7], random.bytes(len)));
+        state.write_unsynced(&batch).unwrap();
+        model.apply(&batch);
+        history.push((disk.step_count(), model.clone()));
+        if round % 8 == 0 {
+            state.sync().unwrap();
+            syncs.push((disk.step_count(), round.into()));
+        }
+    }
+    let mut losses = 0;
+    for count in 0..=disk.step_count() {
+        let written = history.iter().rposition(|(steps, _)| *steps <= count).unwrap();
+        let synced = syncs.iter().rfind(|(steps, _)| *steps <= count).unwrap().1;
+        let place = |found: Model| history.iter().position(|(_, model)| *model == found);
+        assert!(place(Model::on(&disk.after(count, None))) >= Some(written), "{count} steps");
+        for _ in 0..8 {
+            let found = place(Model::on(&disk.after(count, Some(&mut random))));
+            assert!(found >= Some(synced), "{count} steps");
+            losses += usize::from(found < Some(written));
+        }
+    }
+    assert!(losses > 50, "{losses}");
+}
+
+#[test]
+fn batches_whose_sync_has_failed_are_written_again() {
+    let (disk, mut model) = (FakeDisk::default(), Model::default());
+    let (state, first) = (disk.start().unwrap(), changes(|it| it.put(ONE, b"a", vec![1; 100])));
+    state.write_unsynced(&first).unwrap();
+    model.apply(&first);
+    disk.0.lock().steps_left = Some(0);
+    assert!(state.sync().is_err());
+    disk.0.lock().steps_left = None;
+    // The kernel drops the pages that it could not write.
+    disk.edit(&disk.named(".log")[0], |bytes| bytes.fill(0));
+    model.write(&state, &changes(|it| it.put(ONE, b"b", vec![2; 100])));
+    assert!(Model::on(&disk.copy()) == model);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! A directory in memory. It has a capacity, can fail, and returns the states that a crash can leave.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
@@ -120,6 +120,8 @@ impl FakeDisk {
     pub fn after(&self, count: usize, mut power_cut: Option<&mut Random>) -> FakeDisk {
         let volume = self.0.lock();
         let (steps, mut now) = (&volume.steps.as_ref().unwrap()[..count], volume.start.clone());
+        // A sector that lacks a write also lacks the later ones.
+        let mut stale = BTreeSet::new();
         for (at, step) in steps.iter().enumerate() {
             let is_synced = steps[at..].iter().any(|later| match (step, later) {
                 (Step::Resize(inode, _) | Step::Write(inode, ..), Step::Sync(synced)) => inode == synced,
@@ -132,7 +134,8 @@ impl FakeDisk {
                     let (first, rest) = bytes.split_at((SECTOR - offset % SECTOR).min(bytes.len()));
                     let (mut offset, odds) = (*offset, [1, 2, 8, 1000][random.below(4)]);
                     for sector in [first].into_iter().chain(rest.chunks(SECTOR)) {
-                        if random.below(odds) > 0 {
+                        stale.extend((random.below(odds) == 0).then_some((*inode, offset / SECTOR)));
+                        if !stale.contains(&(*inode, offset / SECTOR)) {
                             now.apply(&Step::Write(*inode, offset, sector.to_vec()));
                         }
                         offset += sector.len();
