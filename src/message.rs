@@ -156,6 +156,14 @@ impl PortableMessage {
         }
     }
 
+    /// Returns a value that is encoded like [`PortableMessage::of`], and copies nothing.
+    pub fn borrowed(message: &Message, now: Instant) -> impl Serialize {
+        let remaining = message.expires_at.map(|expires_at| expires_at.saturating_duration_since(now));
+        let Message { payload, qos, retain, properties, publish, .. } = message;
+        let remaining_ms = remaining.map(|remaining| remaining.as_millis() as u64);
+        (message.topic(), serde_bytes::Bytes::new(payload), qos, retain, properties, remaining_ms, publish)
+    }
+
     /// Returns the identifier of the publish, if copies went to other nodes.
     pub fn publish(&self) -> Option<PublishId> {
         self.publish

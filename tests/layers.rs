@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 28] = [
+const LAYERS: [&str; 29] = [
     "machine",
     "expiring_map",
     "log_throttle",
@@ -20,6 +20,7 @@ const LAYERS: [&str; 28] = [
     "observation",
     "store",
     "backlog",
+    "custody",
     "session",
     "rules",
     "router",

@@ -261,8 +261,8 @@ impl Builder {
     fn begin(&mut self, next: Option<Span>) {
         if let Some(span) = std::mem::replace(&mut self.open, next) {
             // Writing to memory what serde can express does not fail.
-            self.head.spans =
-                postcard::to_extend(&span, std::mem::take(&mut self.head.spans)).unwrap_or_default();
+            self.head.spans = postcard::to_extend(&span, std::mem::take(&mut self.head.spans))
+                .expect("a span can be encoded");
         }
     }
 

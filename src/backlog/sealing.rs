@@ -81,7 +81,8 @@ fn stubs_of<T: Entry>(entries: &[T], blocks: &Blocks, is_shared: bool, clocks: C
     };
     let places: Vec<_> = messages().map(place).collect();
     // Writing to memory what serde can express does not fail.
-    let encode = || postcard::to_stdvec(&(clocks.wall_ms, &bodies)).unwrap_or_default().into_boxed_slice();
+    let encode =
+        || postcard::to_stdvec(&(clocks.wall_ms, &bodies)).expect("bodies can be encoded").into_boxed_slice();
     let new = (!bodies.is_empty()).then(|| blocks.create(encode().into(), is_shared));
     let stub = |((entry, message), (block, index)): ((&T, &Message), (Option<&BlockRef>, u32))| {
         let block = block.or(new.as_ref())?.clone();

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::client::{Client, ClientState, DurabilityGate, OutputSource, Written};
+use super::client::{Client, ClientState, DurabilityGate, OutputSource, RunningTurn, WaiterKind, Written};
 use super::observe::{self, Metrics};
 use crate::cluster::forward::GraceGuard;
 use crate::codec::packet::QoS;
@@ -44,6 +44,10 @@ pub struct Batch {
     /// Set after this turn has changed stored state. The output of clients that reports the change must then wait for
     /// the disk.
     unsaved: Option<Arc<DurabilityGate>>,
+    /// The kind of the waiter for the deliveries that follow. A turn has at most one publisher or origin.
+    pub waiter: Option<WaiterKind>,
+    /// The deliveries to stored sessions for which that one waits.
+    turn: Option<RunningTurn>,
     /// Whether to measure the delivery time of this turn's messages.
     timed: bool,
     /// The longest delivery time of messages that were written in this turn.
@@ -90,6 +94,8 @@ impl Batch {
             dropped: [0; DROP_REASONS.len()],
             expired: 0,
             unsaved: None,
+            waiter: None,
+            turn: None,
             timed: false,
             delay: None,
         }
@@ -125,10 +131,49 @@ impl Batch {
         }
     }
 
+    /// Notes that a stored session was given a QoS 1 or 2 message. `state` is the locked state of its client. `is_new`
+    /// says that the message was published just now, and joins the end of the session's messages.
+    pub fn note_delivered(&mut self, state: &mut ClientState, qos: QoS, delivered: Delivered, is_new: bool) {
+        let Some(gate) = state.gate() else { return };
+        let waiter = self.waiter.filter(|kind| match kind {
+            WaiterKind::Publisher => gate.is_on(),
+            WaiterKind::Origin => gate.disk_works(),
+        });
+        if let Some(kind) = waiter {
+            let turn = self.turn.get_or_insert_with(|| RunningTurn::new(kind, gate.clone(), self.now));
+            let may_wait =
+                is_new && qos == QoS::AtLeastOnce && matches!(delivered, Delivered::Sent | Delivered::Queued);
+            if may_wait && state.await_acknowledgement(&turn.shared) {
+                turn.deliveries += 1;
+            } else {
+                turn.needs_batch = true;
+                state.note_stored_form();
+            }
+        } else {
+            if self.unsaved.is_none() && gate.is_on() {
+                self.unsaved = Some(gate.clone());
+            }
+            state.note_stored_form();
+        }
+        match (delivered, qos) {
+            (Delivered::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),
+            // A message from another source may have released others.
+            (Delivered::Sent | Delivered::Known, _) => state.note_sent(),
+            (Delivered::Queued | Delivered::Dropped(_), _) if !is_new => state.note_sent(),
+            (Delivered::Queued | Delivered::Dropped(_), _) => {}
+        }
+    }
+
+    /// Returns the deliveries to stored sessions, if there are any and their waiter is not known yet.
+    #[inline]
+    pub fn turn_without_waiter(&mut self) -> Option<&mut RunningTurn> {
+        self.turn.as_mut().filter(|turn| !turn.has_waiter())
+    }
+
     /// Notes that the turn changes stored state that belongs to no session. Unless it is `only_here`, other nodes
-    /// have it anyway.
+    /// have it anyway, and only a disk is waited for.
     pub fn note_change(&mut self, gate: &Arc<DurabilityGate>, only_here: bool) {
-        if gate.is_on() && (only_here || gate.waits_for_disk()) {
+        if gate.disk_works() || only_here && gate.is_on() {
             self.unsaved = Some(gate.clone());
         }
     }
@@ -254,8 +299,9 @@ impl Batch {
         self.report(metrics);
     }
 
-    /// Adds the counts to the node's metrics.
+    /// Ends the deliveries, and adds the counts to the node's metrics.
     pub fn report(&mut self, metrics: &Metrics) {
+        self.turn = None;
         take_into(&mut self.bytes_in, &metrics.bytes_in);
         take_into(&mut self.bytes_out, &metrics.bytes_out);
         for (count, counter) in self.packets_in.iter_mut().zip(&metrics.packets_in) {

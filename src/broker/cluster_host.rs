@@ -179,8 +179,7 @@ impl Confirm for Client {
         for receipt in receipts {
             state.session.confirm(Slot(receipt.slot));
         }
-        // The state on disk includes a QoS 2 publish only when other nodes have it.
-        state.note_answered();
+        state.note_confirmed();
         drop(state);
         self.flush_uncounted(now);
         self.unthrottle();

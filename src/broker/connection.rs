@@ -328,12 +328,17 @@ impl ClientConnection {
     /// now, because late packets of this connection do not concern the new one.
     fn with_session(&self, batch: &mut Batch, handle: impl FnOnce(&mut Session, &mut Batch)) {
         let mut state = self.client.lock();
-        if state.epoch == self.epoch {
-            handle(&mut state.session, batch);
-            state.note_answered();
-            if state.touch() {
-                batch.touched.push(self.client.clone());
-            }
+        if state.epoch != self.epoch {
+            return;
+        }
+        handle(&mut state.session, batch);
+        if state.touch() {
+            batch.touched.push(self.client.clone());
+        }
+        if state.stored_copy.is_some() {
+            let turns = state.note_acknowledged();
+            drop(state);
+            turns.iter().for_each(|turn| turn.confirm(batch.now));
         }
     }
 

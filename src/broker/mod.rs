@@ -58,7 +58,7 @@ pub use extras::Extras;
 pub use limits::{Limits, RateLimits};
 pub use observe::{Census, DisconnectReason, Disconnected, Incident, IncidentKind, Lag};
 pub use persistence::{
-    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, write_blocks,
+    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, Waiting, write_blocks,
     write_changes,
 };
 pub use publish::{Delayed, NotPublished, Published, RewriteRule, RouteBarrier, TopicResolver, Unpublished};

@@ -2,6 +2,7 @@
 
 mod instructions;
 mod operator;
+mod unsaved;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -568,7 +569,7 @@ fn output_waits_for_the_disk() {
     broker.note_unsaved();
     broker.storage.gate.wait_for_disk();
     let save = |succeeds| {
-        let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default(), true);
+        let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default());
         broker.storage.note_disk(succeeds);
         match succeeds {
             true => broker.storage.release_waiting(saving.waiting),

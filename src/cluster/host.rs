@@ -290,6 +290,14 @@ pub trait Inbound: Send {
         addressees: Addressees<'_>,
     );
 
+    /// Notes that the origin waits until stored sessions have acknowledged their messages, or these are written. From
+    /// now on, call [`Inbound::hold_receipt`] after each message.
+    fn defer_receipts(&mut self);
+
+    /// Takes a receipt if the last message is the first of this turn for which the origin has to wait. It is confirmed
+    /// when that message and the rest of the turn are settled.
+    fn hold_receipt(&mut self, receipt: &mut dyn FnMut() -> Receipt);
+
     /// Writes the messages of this turn to the sockets.
     fn finish(&mut self);
 

@@ -102,7 +102,7 @@ pub struct Config {
     /// and the members that it has met, which then need not be listed in `join` again. It is created if it does not
     /// exist. Each node needs its own. None: nothing is kept when the process ends.
     pub data_dir: Option<PathBuf>,
-    /// When changes in `data_dir` reach the disk, and so what a crash loses. `always`: before clients are told of them,
+    /// When changes in `data_dir` reach the disk, and so what a power cut loses. `always`: before clients are told of them,
     /// which costs each acknowledgement a write to the disk. `interval`: every 50 ms. `never`: when the operating
     /// system writes them.
     pub fsync: Fsync,

@@ -8,7 +8,6 @@ mod budget;
 mod clients;
 mod configuration;
 mod departure;
-mod disk;
 mod drain;
 mod identity_file;
 mod inspection;

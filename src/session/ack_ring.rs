@@ -31,6 +31,8 @@ struct Entry {
     pending: u32,
     /// Whether the publish, or its repetition, came on the current connection.
     wanted: bool,
+    /// Whether the publish is stored for all nodes that have not confirmed it.
+    is_stored: bool,
 }
 
 /// Publishes whose acknowledgement waits, in order of arrival.
@@ -67,16 +69,26 @@ impl AckRing {
     /// whether it came on the current connection.
     pub fn push(&mut self, owed: Owed, pending: u32, wanted: bool) -> Slot {
         self.at_least_once += usize::from(wanted && owed.qos == QoS::AtLeastOnce);
-        self.entries.push_back(Entry { owed, pending, wanted });
+        self.entries.push_back(Entry { owed, pending, wanted, is_stored: false });
         Slot(self.first + self.entries.len() as u64 - 1)
     }
 
     /// Notes one confirmation for `slot`. Call [`AckRing::pop_ready`] afterwards.
     pub fn confirm(&mut self, slot: Slot) {
-        let entry = slot.0.checked_sub(self.first).and_then(|at| self.entries.get_mut(at as usize));
-        if let Some(entry) = entry {
+        if let Some(entry) = self.entry(slot) {
             entry.pending = entry.pending.saturating_sub(1);
         }
+    }
+
+    /// Notes that the publish of `slot` is stored for the nodes that have not confirmed it.
+    pub fn note_stored(&mut self, slot: Slot) {
+        if let Some(entry) = self.entry(slot) {
+            entry.is_stored = true;
+        }
+    }
+
+    fn entry(&mut self, slot: Slot) -> Option<&mut Entry> {
+        self.entries.get_mut(slot.0.checked_sub(self.first)? as usize)
     }
 
     /// Returns whether a QoS 2 publish with this packet identifier waits. The client has sent it again, so its PUBREC
@@ -89,11 +101,10 @@ impl AckRing {
         waiting.map(|entry| entry.wanted = true).is_some()
     }
 
-    /// Returns the identifiers of QoS 2 publishes that other nodes have not confirmed.
+    /// Returns the identifiers of QoS 2 publishes that other nodes have not confirmed, and that are not stored for them.
     pub fn unconfirmed(&self) -> impl Iterator<Item = PacketId> {
-        let unconfirmed =
-            self.entries.iter().filter(|entry| entry.pending > 0 && entry.owed.qos == QoS::ExactlyOnce);
-        unconfirmed.map(|entry| entry.owed.packet_id)
+        let unconfirmed = self.entries.iter().filter(|entry| entry.pending > 0 && !entry.is_stored);
+        unconfirmed.filter(|entry| entry.owed.qos == QoS::ExactlyOnce).map(|entry| entry.owed.packet_id)
     }
 
     /// Returns the next acknowledgement that can be sent.

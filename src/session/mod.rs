@@ -150,6 +150,8 @@ pub struct Session {
     mountpoint: Box<str>,
     /// See [`Session::make_transient`].
     is_transient: bool,
+    /// See [`Session::take_exactly_once`].
+    has_sent_exactly_once: bool,
     expired: u64,
     sent: Sent,
 }
@@ -172,6 +174,7 @@ impl Session {
             limits,
             mountpoint: Box::default(),
             is_transient: false,
+            has_sent_exactly_once: false,
             expired: 0,
             sent: Sent::default(),
         }
@@ -314,6 +317,7 @@ impl Session {
         if self.unreleased.is_empty() && self.unreleased.capacity() > 256 {
             self.unreleased = HashSet::new();
         }
+        self.has_sent_exactly_once = true;
         self.sent.pubcomp += u32::from(self.answer(Packet::PubComp, ack.packet_id, reason));
     }
 
@@ -539,10 +543,12 @@ impl Session {
     }
 
     fn send_pubrec(&mut self, packet_id: PacketId, reason: ReasonCode) {
+        self.has_sent_exactly_once = true;
         self.sent.pubrec += u32::from(self.answer(Packet::PubRec, packet_id, reason));
     }
 
     fn send_pubrel(&mut self, packet_id: PacketId, reason: ReasonCode) {
+        self.has_sent_exactly_once = true;
         self.sent.pubrel += u32::from(self.answer(Packet::PubRel, packet_id, reason));
     }
 
@@ -704,6 +710,7 @@ impl Session {
                 aliases.append(topic, outbound_alias::hash(topic), append)
             }
         };
+        self.has_sent_exactly_once |= queued.qos == QoS::ExactlyOnce;
         self.sent.publish += u32::from(appended.is_ok());
         appended.is_ok()
     }

@@ -132,9 +132,8 @@ impl Entry for QueuedMessage {
     }
 
     fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
-        // Writing to memory what serde can express does not fail.
-        let how =
-            postcard::to_extend(&(self.qos, self.retain, self.identifiers()), How::new()).unwrap_or_default();
+        let how = postcard::to_extend(&(self.qos, self.retain, self.identifiers()), How::new())
+            .expect("numbers can be encoded");
         (self.message.publish, how, self.message.taken_at)
     }
 

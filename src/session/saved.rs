@@ -11,10 +11,12 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use super::Session;
+use super::ack_ring::Slot;
 use super::image::{MessageImage, MessageProgress};
 use super::queue::Queue;
+use super::window::Window;
 use crate::backlog::{Run, RunChanges, SavedRuns};
-use crate::codec::packet::QoS;
+use crate::codec::packet::{PacketId, QoS};
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::topic::SubscriptionFilter;
 
@@ -55,6 +57,11 @@ pub struct Difference {
 }
 
 impl MessageProgress {
+    /// Returns the packet identifier with which a session continues from here.
+    pub fn next_id(&self) -> PacketId {
+        Window::id_after(self.first, self.window.len())
+    }
+
     /// Returns the numbers of the messages in flight.
     fn in_flight(&self) -> impl Iterator<Item = u64> {
         self.window.iter().filter_map(|entry| entry.published().copied())
@@ -155,8 +162,18 @@ impl Session {
     /// Compares the session with its copy on disk. Returns the difference, and treats it as written.
     pub fn save(&mut self, saved: &mut SavedMessages, now: Instant) -> Difference {
         self.number_messages();
+        self.has_sent_exactly_once = false;
+        self.save_numbered(saved, now)
+    }
+
+    /// Like [`Session::save`], as if the messages without a number had not arrived yet. Check
+    /// [`Session::may_save_without_new`] before.
+    pub fn save_numbered(&mut self, saved: &mut SavedMessages, now: Instant) -> Difference {
         let last = std::mem::replace(&mut saved.last, self.numbered);
-        let progress = self.progress(|queued| queued.saved, self.queue_from().unwrap_or(saved.last + 1), now);
+        let mut progress =
+            self.progress(|queued| queued.saved, self.queue_from().unwrap_or(saved.last + 1), now);
+        let numbered = progress.window.iter().take_while(|entry| entry.published() != Some(&0)).count();
+        progress.window.truncate(numbered);
         let mut removed = self.queue.if_allocated().map(Queue::take_removed).unwrap_or_default();
         let is_changed = saved.progress.as_ref() != Some(&progress);
         if is_changed {
@@ -173,7 +190,8 @@ impl Session {
             (std::mem::take(&mut queued.is_loaded) || queued.saved > last).then_some(queued)
         });
         let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(last));
-        let added = sent.chain(waiting.filter(|queued| !queued.is_loaded));
+        let added =
+            sent.chain(waiting.take_while(|queued| queued.saved > 0).filter(|queued| !queued.is_loaded));
         let added: Vec<_> = added.map(|queued| (queued.saved, queued.clone())).collect();
         saved.singles.extend(added.iter().map(|(number, _)| number));
         Difference {
@@ -182,6 +200,52 @@ impl Session {
             removed,
             runs: saved.runs.update(&self.queue),
         }
+    }
+
+    /// Returns whether new messages leave no trace in the session's other state, so that a save may leave them out.
+    #[inline]
+    pub fn may_save_without_new(&self) -> bool {
+        self.replays.is_none()
+    }
+
+    /// Returns whether a message has no number yet.
+    pub fn has_unnumbered(&self) -> bool {
+        self.sent().chain(self.queue.loose().back()).any(|queued| queued.saved == 0)
+    }
+
+    /// Returns how many deliveries have ended in order, and how many will have when the newest one has. Both numbers
+    /// wrap. The second is never reached too early, unless messages are put in front of others.
+    #[inline]
+    pub fn delivery_counts(&self) -> (u32, u32) {
+        let (ended, sent) = self.window.counts();
+        (ended, sent.wrapping_add(self.queue.len() as u32))
+    }
+
+    /// Returns the packet identifier after the last one that was used.
+    #[inline]
+    pub fn next_id(&self) -> PacketId {
+        self.window.next_id()
+    }
+
+    /// Returns whether packet identifiers are still to be left out.
+    pub fn skips_ids(&self) -> bool {
+        self.window.leaps()
+    }
+
+    /// Returns whether the session has sent an answer or a waiting message of QoS 2 since the last call or save.
+    #[inline]
+    pub fn take_exactly_once(&mut self) -> bool {
+        std::mem::take(&mut self.has_sent_exactly_once)
+    }
+
+    /// Notes that a QoS 2 publish is stored for the nodes that it waits for. So its packet identifier is stored, too.
+    pub fn note_publish_stored(&mut self, slot: Slot) {
+        self.acks.allocate().note_stored(slot);
+    }
+
+    /// Sends none of the acknowledgements that wait, because their publishes could not be stored.
+    pub fn withdraw_acknowledgements(&mut self) {
+        self.acks.allocate().forget_connection();
     }
 
     /// Notes that the session comes from a disk, which may have missed the last PUBRELs of its client.

@@ -73,11 +73,13 @@ pub struct Window {
     leap: u16,
     /// The identifier to which the last leap has led, or 0.
     leapt_to: u16,
+    /// Counts the entries that have left the ring. It wraps.
+    ended: u32,
 }
 
 impl Default for Window {
     fn default() -> Self {
-        Window { ring: VecDeque::new(), first: 1, in_flight: 0, bytes: 0, leap: 0, leapt_to: 0 }
+        Window { ring: VecDeque::new(), first: 1, in_flight: 0, bytes: 0, leap: 0, leapt_to: 0, ended: 0 }
     }
 }
 
@@ -88,6 +90,7 @@ const RING_MAX: usize = 32_768;
 const LEAP: u16 = 25_033;
 /// The most by which a leap is shorter.
 const LEAP_SPREAD: u16 = 8192;
+const _: () = assert!(LEAP - LEAP_SPREAD >= crate::custody::id_reserve::RESERVED);
 /// The highest packet identifier. The lowest is 1.
 const IDS: u32 = u16::MAX as u32;
 
@@ -205,7 +208,20 @@ impl Window {
     fn pop(&mut self) -> Option<InFlight> {
         let entry = self.ring.pop_front()?;
         self.first = self.first.checked_add(1).unwrap_or(1);
+        self.ended = self.ended.wrapping_add(1);
         Some(entry)
+    }
+
+    /// Returns how many entries have left the ring, and how many have entered it. Both numbers wrap.
+    #[inline]
+    pub fn counts(&self) -> (u32, u32) {
+        (self.ended, self.ended.wrapping_add(self.ring.len() as u32))
+    }
+
+    /// Returns the packet identifier after that of the last entry.
+    #[inline]
+    pub fn next_id(&self) -> PacketId {
+        self.id_at(self.ring.len())
     }
 
     /// Returns the messages that are not acknowledged.

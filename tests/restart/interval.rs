@@ -1,8 +1,8 @@
-//! With `fsync = interval`, a crash loses nothing from before the last completed write began.
+//! With `fsync = interval`, a process that is killed loses nothing that was acknowledged.
 
 use std::collections::HashSet;
 use std::net::SocketAddr;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use rumormq::admin::view::MemberState;
 use rumormq::codec::packet::Packet;
@@ -18,7 +18,7 @@ const WINDOW: u64 = 20;
 const LOAD: Duration = Duration::from_millis(500);
 
 #[test]
-fn a_crash_loses_the_last_interval() {
+fn a_kill_loses_nothing() {
     run(3);
 }
 
@@ -92,72 +92,41 @@ fn buffered_messages_reach_the_disk_while_the_keeper_is_silent() {
 
 #[test]
 #[ignore = "takes minutes"]
-fn a_crash_loses_the_last_interval_each_of_100_times() {
+fn a_kill_loses_nothing_each_of_100_times() {
     run(100);
 }
 
 fn run(rounds: u32) {
     let mut random = Random::seeded();
     let dir = DataDir::new(&format!("interval-{rounds}"));
-    let launch = dir.launch("n1").without_log_level();
-    let mut node = launch
-        .flag("--log-level", "info,rumormq::node::disk=trace")
+    let mut node = dir
+        .launch("n1")
         .flag("--fsync", "interval")
         .flag("--max-queued-messages", "1000000")
         .flag("--max-queued-bytes", "1GiB")
         .start();
     let address = node.mqtt_addr();
     Client::connect(address, lasting("subscriber", 3600)).subscribes(&[("t", options(Q1))], "0x01");
-    let mut windows = Vec::new();
     for round in 0..rounds {
         let publisher = std::thread::spawn(move || publish_all(address, round));
+        awaits("messages wait", PATIENCE, || node.metric("queued_messages", &[]) > 200.0);
         std::thread::sleep(LOAD + Duration::from_millis(random.below(200) as u64));
-        let written = || last_write(&node.log());
-        awaits("the node writes", PATIENCE, || written().is_some());
-        let killed = time_of_day();
         node.kill();
-        let written = last_write(&node.log()).expect("it has written");
         let acknowledged = publisher.join().expect("the publisher has ended");
         node.restart();
         let received: HashSet<u64> = receive_all(address, round).into_iter().collect();
-        assert!(acknowledged.len() > 100, "{} messages", acknowledged.len());
-        // Acknowledgements are sent in order, and messages are written in order.
-        let kept = acknowledged.iter().take_while(|(number, _)| received.contains(number)).count();
-        for (number, at) in &acknowledged[kept..] {
-            assert!(!received.contains(number), "{number} was kept, though an earlier message was lost");
-            assert!(
-                *at > written,
-                "{number} is lost and was acknowledged {} s before the write",
-                written - at
-            );
-        }
-        windows.extend(acknowledged.get(kept).map(|(_, at)| ((killed - at) * 1000.0).round()));
+        assert!(acknowledged > 100, "{acknowledged} messages");
+        assert_eq!((0..acknowledged).find(|number| !received.contains(number)), None, "of {acknowledged}");
     }
-    windows.sort_unstable_by(f64::total_cmp);
-    println!("the first lost message was acknowledged so many ms before the crash: {windows:?}");
 }
 
-/// Returns when the last completed write began, in seconds of the day, from the node's log.
-fn last_write(log: &str) -> Option<f64> {
-    let line = log.lines().rfind(|line| line.contains("changes are written"))?;
-    let mut parts =
-        line.split_once('T')?.1.split_once('Z')?.0.split(':').map(|part| part.parse::<f64>().ok());
-    let (hours, minutes, seconds) = (parts.next()??, parts.next()??, parts.next()??);
-    let age_us: f64 = line.split_once("age_us=")?.1.parse().ok()?;
-    Some(hours * 3600.0 + minutes * 60.0 + seconds - age_us / 1e6)
-}
-
-fn time_of_day() -> f64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).expect("a later time").as_secs_f64() % 86_400.0
-}
-
-/// Publishes numbers until the connection ends. Returns those that were acknowledged, and when.
-fn publish_all(address: SocketAddr, round: u32) -> Vec<(u64, f64)> {
+/// Publishes numbers until the connection ends. Returns how many were acknowledged.
+fn publish_all(address: SocketAddr, round: u32) -> u64 {
     let mut client = Client::connect(address, connect("publisher"));
-    let mut acknowledged = Vec::new();
+    let mut acknowledged = 0;
     let mut next = 0;
     loop {
-        while next < acknowledged.len() as u64 + WINDOW {
+        while next < acknowledged + WINDOW {
             let id = u16::try_from(next % 60_000 + 1).expect("in range");
             let payload = format!("{round} {next}");
             if client.try_sends(Packet::Publish(publish(id, Q1, "t", &payload))).is_err() {
@@ -169,7 +138,7 @@ fn publish_all(address: SocketAddr, round: u32) -> Vec<(u64, f64)> {
             Some(frame) => assert!(matches!(frame.packet(), Packet::PubAck(_))),
             None => return acknowledged,
         }
-        acknowledged.push((acknowledged.len() as u64, time_of_day()));
+        acknowledged += 1;
     }
 }
 

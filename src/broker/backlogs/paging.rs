@@ -33,8 +33,10 @@ impl ClientState {
     /// when the queue has grown or shrunk. Returns whether a run was sealed.
     pub(crate) fn tend_backlog(&mut self, client: &Arc<Client>, context: &BrokerContext) -> bool {
         let blocks = &context.blocks;
-        let seals =
-            self.session.has_run_to_seal(blocks) && self.seal(blocks.budget().window_bytes(), context);
+        // The messages of publishers that still wait are sealed when they are saved.
+        let seals = self.session.has_run_to_seal(blocks)
+            && !self.is_awaited()
+            && self.seal(blocks.budget().window_bytes(), context);
         self.session.charge(blocks);
         if let Some(cluster) =
             context.cluster.get().filter(|it| it.shared.has_backlogs() && self.attachment.is_some())
@@ -89,7 +91,7 @@ impl Broker {
         }
         if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
             blocks.note_exit(Exit::Loss(LossReason::Damage), receiver, || lost);
-            state.note_answered();
+            state.note_sent();
         }
         state.tend_backlog(client, &self.context);
         batch.touch_locked(client, &mut state);

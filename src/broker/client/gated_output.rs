@@ -1,30 +1,37 @@
-//! A client's output while it waits until the changes behind it are stored: on the disk, and on the node that has a
-//! copy.
+//! A client's output while it waits until the changes behind it are safe: written, and on the node that has a copy.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Instant;
 
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::{Client, ClientState};
+use super::{Client, ClientState, UnsavedTurn};
+use crate::custody::open_turns::OpenTurns;
+use crate::custody::saver::DiskPromise;
 use crate::session::outbox::Outbox;
 
-/// Clients whose output waits until a change is stored.
+/// The clients and turns that wait for the next batch. No other lock is taken under its locks.
 #[derive(Debug, Default)]
 pub struct DurabilityGate {
     clients: Mutex<Vec<Arc<Client>>>,
-    /// Whether output waits for the disk.
-    for_disk: AtomicBool,
+    turns: Mutex<OpenTurns<Arc<UnsavedTurn>>>,
+    /// Whether there is a disk, and it works.
+    disk_works: AtomicBool,
+    /// Whether all output of stored sessions waits until the disk has synced.
+    for_sync: AtomicBool,
     /// Whether output waits for a copy on another node.
     for_copy: AtomicBool,
-    /// Whether output waits because the disk is behind.
-    for_room: AtomicBool,
-    /// Whether the node has rules and a disk. Output then waits for the disk while it waits for no copy.
+    /// Whether the node has rules. Output then waits for a sync while it waits for no copy.
     for_rows: AtomicBool,
-    /// Whether output waits now: any of these is set, and the disk works.
-    is_on: AtomicBool,
-    /// Wakes the writer.
+    /// The number of the last batch that is safe.
+    safe: AtomicU64,
+    /// Whether anything waits for the next batch, and whether that has to have the new messages of sessions.
+    wants_batch: AtomicBool,
+    wants_messages: AtomicBool,
+    /// Wakes the saver.
     wake: Notify,
 }
 
@@ -33,8 +40,8 @@ pub struct DurabilityGate {
 pub struct GatedOutput {
     /// Output that may be written to the socket.
     open: Outbox,
-    /// Output that is sent when the current batch is stored.
-    covered: Outbox,
+    /// Output that is sent when the batch with its number is safe, oldest first.
+    covered: VecDeque<(u64, Outbox)>,
     /// Whether the session's outbox waits for the next batch. Then the client is in [`DurabilityGate`]'s list.
     is_listed: bool,
     /// Whether CONNACK is part of it. Nothing else may be sent before CONNACK [MQTT-3.2.0-1].
@@ -42,56 +49,62 @@ pub struct GatedOutput {
 }
 
 impl DurabilityGate {
-    /// Holds output back until the changes behind it are on disk.
+    /// Holds all output of stored sessions back until the changes behind it are synced.
     pub fn wait_for_disk(&self) {
-        self.for_disk.store(true, Ordering::Relaxed);
-        self.resume();
+        self.for_sync.store(true, Ordering::Relaxed);
+        self.note_disk(true);
+    }
+
+    /// Notes whether the disk works.
+    pub fn note_disk(&self, works: bool) {
+        self.disk_works.store(works, Ordering::Release);
     }
 
     /// Sets whether output is held back until another node has a copy of the changes behind it.
     pub fn wait_for_copy(&self, waits: bool) {
-        self.for_copy.store(waits, Ordering::Relaxed);
-        self.resume();
+        self.for_copy.store(waits, Ordering::Release);
     }
 
-    /// Sets whether output is held back because the disk is behind. Returns whether that is a change, which counts from
-    /// the next [`DurabilityGate::resume`].
-    pub fn note_congestion(&self, is_congested: bool) -> bool {
-        self.for_room.swap(is_congested, Ordering::Relaxed) != is_congested
-    }
-
-    /// Sets whether the disk stands in for a missing keeper. That counts from the next [`DurabilityGate::resume`].
+    /// Sets whether a sync stands in for a missing keeper.
     pub fn cover_rows(&self, covers: bool) {
         self.for_rows.store(covers, Ordering::Relaxed);
     }
 
-    /// Returns whether output waits for the disk in place of a keeper.
-    pub fn disk_stands_in(&self) -> bool {
-        self.for_rows.load(Ordering::Relaxed) && !self.for_copy.load(Ordering::Relaxed)
+    /// Returns how far a batch has to be on its way to the disk before output follows from it.
+    pub fn promise(&self) -> DiskPromise {
+        match (self.waits_for_disk(), self.for_rows.load(Ordering::Relaxed)) {
+            (true, _) => DiskPromise::Synced,
+            (false, true) => DiskPromise::SyncedOrCopied,
+            (false, false) => DiskPromise::Written,
+        }
     }
 
-    /// Returns whether output waits for the disk when the disk works.
+    /// Returns whether all output of stored sessions waits for a sync when the disk works.
+    #[inline]
     pub fn waits_for_disk(&self) -> bool {
-        self.for_disk.load(Ordering::Relaxed)
+        self.for_sync.load(Ordering::Relaxed)
     }
 
-    /// Returns whether output waits now.
+    /// Returns whether there is a disk that works.
+    #[inline]
+    pub fn disk_works(&self) -> bool {
+        self.disk_works.load(Ordering::Acquire)
+    }
+
+    /// Returns whether there is anything to wait for.
+    #[inline]
     pub fn is_on(&self) -> bool {
-        self.is_on.load(Ordering::Acquire)
+        self.disk_works() || self.for_copy.load(Ordering::Acquire) && !self.waits_for_disk()
     }
 
-    /// Holds output back again, if there is anything to wait for.
-    pub fn resume(&self) {
-        let is_on = self.waits_for_disk()
-            || self.for_copy.load(Ordering::Relaxed)
-            || self.for_room.load(Ordering::Relaxed)
-            || self.for_rows.load(Ordering::Relaxed);
-        self.is_on.store(is_on, Ordering::Release);
+    /// Notes that the batches up to this one are safe.
+    pub fn note_safe(&self, batch: u64) {
+        self.safe.store(batch, Ordering::Release);
     }
 
-    /// Holds nothing back until [`DurabilityGate::resume`].
-    pub fn pause(&self) {
-        self.is_on.store(false, Ordering::Release);
+    /// Returns the last batch that is safe.
+    pub fn safe(&self) -> u64 {
+        self.safe.load(Ordering::Acquire)
     }
 
     /// Returns the clients that wait for the next batch. They are in the list no longer.
@@ -99,19 +112,58 @@ impl DurabilityGate {
         std::mem::take(&mut *self.clients.lock())
     }
 
-    /// Asks for a batch, because a client waits for it.
-    pub fn wake_writer(&self) {
-        self.wake.notify_one();
+    /// Adds a turn whose deliveries are not all acknowledged.
+    pub(super) fn add_turn(&self, turn: Arc<UnsavedTurn>, deliveries: u32, since: Instant) {
+        if self.turns.lock().handle_turn(turn, deliveries, since) {
+            self.wake.notify_one();
+        }
     }
 
-    /// Resolves when a client waits for the next batch.
-    pub async fn batch_wanted(&self) {
+    /// Asks for a batch if a turn has waited too long for its subscribers. Otherwise returns when to call again.
+    pub fn poll_turns(&self, now: Instant) -> Option<Instant> {
+        let due = self.turns.lock().poll_due(|turn| turn.is_over())?;
+        if due <= now {
+            self.want_messages();
+            self.wants_batch.store(true, Ordering::Release);
+        }
+        (due > now).then_some(due)
+    }
+
+    /// Takes the turns that wait, for a batch with the new messages of sessions.
+    pub fn take_turns(&self) -> impl Iterator<Item = Arc<UnsavedTurn>> + use<> {
+        self.turns.lock().take().filter(|turn| !turn.is_over())
+    }
+
+    /// Notes that the next batch has to have the new messages of all sessions.
+    pub fn want_messages(&self) {
+        self.wants_messages.store(true, Ordering::Release);
+    }
+
+    /// Returns whether the batch that is being collected has to have them.
+    pub fn take_wants_messages(&self) -> bool {
+        self.wants_messages.swap(false, Ordering::AcqRel)
+    }
+
+    /// Asks for a batch, because a client waits for it.
+    pub fn wake_writer(&self) {
+        if !self.wants_batch.swap(true, Ordering::AcqRel) {
+            self.wake.notify_one();
+        }
+    }
+
+    /// Returns whether a batch was asked for since the last call.
+    pub fn take_wants_batch(&self) -> bool {
+        self.wants_batch.swap(false, Ordering::AcqRel)
+    }
+
+    /// Resolves when a batch is asked for, or a first turn waits.
+    pub async fn changed(&self) {
         self.wake.notified().await;
     }
 }
 
 impl ClientState {
-    /// Holds back the output of `client`, whose lock this is, until the next batch is stored.
+    /// Holds back the output of `client`, whose lock this is, until the next batch is safe.
     pub fn withhold(&mut self, client: &Arc<Client>, gate: &DurabilityGate) {
         if !gate.is_on() {
             return;
@@ -119,7 +171,7 @@ impl ClientState {
         let output = self.gated.get_or_insert_default();
         if !std::mem::replace(&mut output.is_listed, true) {
             gate.clients.lock().push(client.clone());
-            gate.wake.notify_one();
+            gate.wake_writer();
         }
     }
 
@@ -151,28 +203,24 @@ impl ClientState {
         self.gated.as_ref().is_some_and(|gated| gated.has_connack)
     }
 
-    /// Sets aside the output that is sent after the next batch.
-    pub fn cover_output(&mut self) {
+    /// Sets aside the output that is sent after this batch.
+    pub fn cover_output(&mut self, batch: u64) {
         let Some(gated) = &mut self.gated else { return };
         gated.is_listed = false;
-        // If the previous batch failed, its output is still there.
-        let mut output = self.session.outbox().take();
-        output.put_back(gated.covered.take());
-        gated.covered = output;
+        gated.covered.push_back((batch, self.session.outbox().take()));
     }
 
-    /// Releases the output that was set aside.
-    pub fn release_output(&mut self) {
+    /// Releases the output that was set aside for the batches up to this one.
+    pub fn release_output(&mut self, batch: u64) {
         let Some(gated) = &mut self.gated else { return };
-        let mut output = gated.covered.take();
-        gated.has_connack &= output.is_empty();
-        output.put_back(gated.open.take());
-        match gated.is_listed {
-            true => gated.open = output,
-            false => {
-                self.gated = None;
-                self.session.outbox().put_back(output);
-            }
+        while let Some((_, mut output)) = gated.covered.pop_front_if(|(number, _)| *number <= batch) {
+            gated.has_connack &= output.is_empty();
+            output.put_back(gated.open.take());
+            gated.open = output;
+        }
+        if !gated.is_listed && gated.covered.is_empty() {
+            self.session.outbox().put_back(gated.open.take());
+            self.gated = None;
         }
     }
 }

@@ -3,6 +3,7 @@
 mod attachment;
 mod gated_output;
 mod stored_copy;
+mod unsaved_turn;
 mod writing;
 
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
@@ -14,6 +15,7 @@ pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
 pub use gated_output::DurabilityGate;
 use gated_output::GatedOutput;
 pub use stored_copy::StoredCopy;
+pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};
 use writing::Former;
 pub use writing::{OutputSource, Written, write_out};
 

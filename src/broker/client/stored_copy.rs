@@ -1,11 +1,17 @@
-//! Notes which sessions differ from their stored copies.
+//! Notes which sessions differ from their stored copies, and which of their output has to wait for that.
 
+use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
+use smallvec::SmallVec;
 
-use super::{Client, ClientState, DurabilityGate};
+use super::{Client, ClientState, DurabilityGate, UnsavedTurn};
+use crate::custody::id_reserve::{IdReserve, IdSupply};
 use crate::session::saved::SavedMessages;
+
+/// A client that has more messages to acknowledge than this will not have a new one soon.
+const AHEAD_MAX: u32 = 1 << 15;
 
 /// The link between a session and its stored copy.
 pub struct StoredCopy {
@@ -16,6 +22,9 @@ pub struct StoredCopy {
     pub gate: Arc<DurabilityGate>,
     /// Whether the session is in `changed`.
     pub is_noted: bool,
+    /// Whether the next save has to have the new messages. Otherwise their publishers still wait, and nothing else has
+    /// changed but the progress of deliveries.
+    pub needs_messages: bool,
     /// Whether something other than the session's messages has changed, too.
     pub is_record_changed: bool,
     pub messages: SavedMessages,
@@ -23,10 +32,26 @@ pub struct StoredCopy {
     pub copied: u64,
     /// Whether only the will is stored, because the session ends with its connection, or sessions are not stored.
     pub is_will_only: bool,
+    /// `None` while the client is not connected.
+    pub ahead: Option<Box<AheadOfCopy>>,
 }
 
+/// The deliveries by which a connection is ahead of its session's stored copy.
+#[derive(Default)]
+pub struct AheadOfCopy {
+    /// The turns that wait for the client, oldest first. Each has the [count](crate::session::Session::delivery_counts)
+    /// at which its last delivery has ended.
+    turns: VecDeque<(u32, Arc<UnsavedTurn>)>,
+    pub ids: IdReserve,
+}
+
+/// Turns whose last delivery was acknowledged. Confirm them when the client is not locked any more.
+pub type AcknowledgedTurns = SmallVec<[Arc<UnsavedTurn>; 4]>;
+
 impl StoredCopy {
-    fn note(&mut self) {
+    /// Notes the session for the next batch.
+    #[inline]
+    pub fn note(&mut self) {
         if !self.is_noted
             && let Some((client, changed)) = self.client.upgrade().zip(self.changed.upgrade())
         {
@@ -34,20 +59,38 @@ impl StoredCopy {
             changed.lock().push(client);
         }
     }
+
+    /// Like [`StoredCopy::note`], for a batch that has the new messages of all sessions.
+    pub fn note_with_messages(&mut self) {
+        self.note();
+        if !std::mem::replace(&mut self.needs_messages, true) && !self.is_will_only {
+            self.gate.want_messages();
+        }
+        // Messages may have changed their places, so these turns wait for the batch.
+        if let Some(ahead) = &mut self.ahead {
+            ahead.turns.clear();
+        }
+    }
 }
 
 impl ClientState {
     /// Returns whether the session outlives its connection and is stored.
     pub fn is_stored(&self) -> bool {
-        self.stored_copy.as_ref().is_some_and(|copy| !copy.is_will_only)
+        self.gate().is_some()
+    }
+
+    /// Returns the node's gate, if the session is stored.
+    #[inline]
+    pub fn gate(&self) -> Option<&Arc<DurabilityGate>> {
+        self.stored_copy.as_ref().filter(|copy| !copy.is_will_only).map(|copy| &copy.gate)
     }
 
     /// Notes that messages or packet identifiers of the session change, and holds back the client's output until the
-    /// change is stored. Returns the list of waiting clients if the output of other clients that learn of the change
+    /// change is safe. Returns the list of waiting clients if the output of other clients that learn of the change
     /// has to wait, too.
     pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
         let copy = self.stored_copy.as_mut().filter(|copy| !copy.is_will_only)?;
-        copy.note();
+        copy.note_with_messages();
         if !copy.gate.is_on() {
             return None;
         }
@@ -57,29 +100,106 @@ impl ClientState {
     }
 
     /// Like [`ClientState::note_unsaved`], for a change that at most this client learns of. Its output is already in
-    /// the outbox. A change without output may wait for the next batch.
-    #[inline]
+    /// the outbox, and waits only as far as [`ClientState::note_sent`] says.
     pub fn note_answered(&mut self) {
-        if let Some(copy) = &mut self.stored_copy
-            && !copy.is_will_only
-        {
-            copy.note();
-            if copy.gate.is_on() && !self.session.outbox().is_empty() {
-                self.note_unsaved();
-            }
-        }
+        self.note_stored_form();
+        self.note_sent();
     }
 
     /// Notes a change of the queue that no client learns of.
     pub fn note_stored_form(&mut self) {
-        self.stored_copy.iter_mut().filter(|copy| !copy.is_will_only).for_each(|copy| copy.note());
+        self.stored_copy
+            .iter_mut()
+            .filter(|copy| !copy.is_will_only)
+            .for_each(|copy| copy.note_with_messages());
+    }
+
+    /// Notes that deliveries have got on. QoS 1 messages in the outbox leave at once if their packet identifiers are
+    /// reserved. Output of QoS 2 waits until the change is safe.
+    #[inline]
+    pub fn note_sent(&mut self) {
+        let Some(copy) = self.stored_copy.as_mut().filter(|copy| !copy.is_will_only) else { return };
+        copy.note();
+        if self.session.outbox().is_empty() || !copy.gate.is_on() {
+            return;
+        }
+        let waits = if self.session.take_exactly_once() || copy.gate.waits_for_disk() {
+            true
+        } else if self.session.inflight() > 0 {
+            let supply =
+                copy.ahead.get_or_insert_default().ids.poll(self.session.next_id(), || copy.gate.safe());
+            if supply == IdSupply::Low {
+                copy.gate.wake_writer();
+            }
+            supply == IdSupply::Exhausted
+        } else {
+            false
+        };
+        if waits {
+            self.note_unsaved();
+        }
+    }
+
+    /// Notes that publishes of the client are confirmed. A PUBREC waits until its packet identifier is safe.
+    #[inline]
+    pub fn note_confirmed(&mut self) {
+        if self.stored_copy.is_some() && self.session.take_exactly_once() {
+            self.note_unsaved();
+        }
+    }
+
+    /// Lets a turn wait until the client has acknowledged its newest message, which has QoS 1. Returns `false` if that
+    /// will not be soon, or the message has to be saved anyway.
+    #[inline]
+    pub fn await_acknowledgement(&mut self, turn: &Arc<UnsavedTurn>) -> bool {
+        let Some(copy) = &mut self.stored_copy else { return false };
+        let (ended, newest) = self.session.delivery_counts();
+        if self.attachment.is_none()
+            || copy.gate.waits_for_disk()
+            || !self.session.may_save_without_new()
+            || newest.wrapping_sub(ended) > AHEAD_MAX
+        {
+            return false;
+        }
+        copy.note();
+        let turns = &mut copy.ahead.get_or_insert_default().turns;
+        match turns.back_mut() {
+            Some((last, of)) if Arc::ptr_eq(of, turn) => *last = newest,
+            _ => {
+                while turns.pop_front_if(|(_, oldest)| oldest.is_over()).is_some() {}
+                turn.open_one();
+                turns.push_back((newest, turn.clone()));
+            }
+        }
+        true
+    }
+
+    /// Returns whether turns wait for the client's acknowledgements.
+    #[inline]
+    pub fn is_awaited(&self) -> bool {
+        self.stored_copy.as_ref().and_then(|copy| copy.ahead.as_ref()).is_some_and(|it| !it.turns.is_empty())
+    }
+
+    /// Notes that the session has handled acknowledgements of its client.
+    pub fn note_acknowledged(&mut self) -> AcknowledgedTurns {
+        let (mut done, (ended, _)) = (AcknowledgedTurns::new(), self.session.delivery_counts());
+        if let Some(ahead) = self.stored_copy.as_mut().and_then(|copy| copy.ahead.as_mut()) {
+            let has_ended = |last: u32| ended.wrapping_sub(last).cast_signed() >= 0;
+            while let Some((_, turn)) = ahead.turns.pop_front_if(|(last, _)| has_ended(*last)) {
+                if turn.close_one() {
+                    done.push(turn);
+                }
+            }
+        }
+        self.note_sent();
+        done
     }
 
     /// Notes that the client has connected. Messages that are sent with CONNACK wait until the session is stored.
     pub fn note_opened(&mut self) {
         if let Some(copy) = &mut self.stored_copy {
-            copy.is_record_changed = true;
-            copy.note();
+            (copy.is_record_changed, copy.ahead) = (true, None);
+            copy.note_with_messages();
             if copy.gate.waits_for_disk() || self.session.inflight() > 0 {
                 self.note_unsaved();
             }

@@ -236,7 +236,7 @@ fn write_with(
             Ok(()) if done => {
                 taken.recycle();
                 if state.session.handle_drained(now) {
-                    state.note_unsaved();
+                    state.note_sent();
                 }
                 state.unthrottle();
             }

@@ -1,46 +1,82 @@
-//! Holds back output to clients until the changes behind it are on disk (`fsync = always`), or on another node
-//! (`session_copies`).
+//! Holds back output to clients until the changes behind it are [safe](crate::custody::saver).
 //!
 //! 1. A task that changes stored state [holds back](crate::broker::client::ClientState::withhold) the output of every client
-//!    that it tells about the change: PUBACK to the publisher, PUBLISH to the subscriber, SUBACK.
-//! 2. The writer first sets that output aside, then collects the changes, and writes them. So the batch has at least
-//!    the changes that the output follows from.
-//! 3. When the batch is where it has to be, the output is sent.
+//!    that it tells about the change: SUBACK, and each packet of QoS 2. A PUBACK waits for its
+//!    [turn](crate::broker::client::UnsavedTurn) instead, and a QoS 1 message does not wait.
+//! 2. The saver first sets that output aside, then collects the changes. So the batch has at least the changes that
+//!    the output follows from.
+//! 3. When the batch is safe, the output is sent.
 //!
-//! While the disk fails, nothing is held back. Instead, [`Storage::refuses_unsavable`] refuses publishes that need the
+//! While the disk fails, nothing waits for it. Instead, [`Storage::refuses_unsavable`] refuses publishes that need the
 //! disk.
 
 use std::sync::Arc;
 
 use crate::broker::Storage;
-use crate::broker::client::{Client, Close};
+use crate::broker::client::{Client, Close, UnsavedTurn};
+use crate::cluster::SavedStreams;
 use crate::machine::clock;
+
+/// The most clients that one task releases.
+const RELEASES_A_TASK: usize = 64;
+
+/// The clients and turns that wait for a batch, and the streams whose publishers do.
+#[must_use]
+#[derive(Default)]
+pub struct Waiting {
+    pub(super) batch: u64,
+    pub(super) clients: Vec<Arc<Client>>,
+    pub(super) turns: Vec<Arc<UnsavedTurn>>,
+    pub(super) streams: SavedStreams,
+}
+
+impl Waiting {
+    /// Adds those that wait for a later batch. All of them wait for that one then.
+    pub fn append(&mut self, mut later: Waiting) {
+        self.clients.append(&mut later.clients);
+        self.turns.append(&mut later.turns);
+        (self.batch, self.streams) = (later.batch, later.streams);
+    }
+
+    /// Takes a share for another task, unless one task can release all that is left.
+    pub fn split_off(&mut self) -> Option<Waiting> {
+        (self.clients.len() + self.turns.len() > RELEASES_A_TASK).then(|| {
+            let clients = self.clients.split_off(self.clients.len().saturating_sub(RELEASES_A_TASK));
+            let turns = self.turns.split_off(self.turns.len() - (RELEASES_A_TASK - clients.len()));
+            Waiting { batch: self.batch, clients, turns, ..Waiting::default() }
+        })
+    }
+}
 
 impl Storage {
     /// Sets aside the output that waits. The changes that are collected after this include those behind the output.
-    pub(super) fn cover_gated(&self) -> Vec<Arc<Client>> {
+    pub(super) fn cover_gated(&self, batch: u64) -> Vec<Arc<Client>> {
         let clients = self.gate.take_clients();
         for client in &clients {
-            client.lock().cover_output();
+            client.lock().cover_output(batch);
         }
         clients
     }
 
-    /// Sends what was set aside for these clients.
-    pub(super) fn release_gated(&self, clients: Vec<Arc<Client>>) {
+    /// Sends the output that has waited for a batch.
+    pub fn release_waiting(&self, Waiting { batch, clients, turns, streams }: Waiting) {
         let now = clock::now();
+        turns.iter().for_each(|turn| turn.confirm(now));
         for client in clients {
-            client.lock().release_output();
+            client.lock().release_output(batch);
             client.flush_uncounted(now);
             client.unthrottle();
+        }
+        if let Some(cluster) = self.context.cluster.get() {
+            cluster.streams.handle_forwards_stored(&streams, now);
         }
     }
 
     /// Disconnects the clients whose output waits, because the disk has failed. They have not been told that anything
     /// succeeded, so they ask again on their next connection.
-    pub(super) fn give_up_gated(&self, covered: Vec<Arc<Client>>) {
-        self.gate.pause();
-        for client in covered.into_iter().chain(self.gate.take_clients()) {
+    pub fn give_up_waiting(&self, Waiting { clients, turns, .. }: Waiting) {
+        turns.iter().for_each(|turn| turn.give_up());
+        for client in clients {
             let state = client.lock();
             if let (Some(_), Some(attachment)) = (&state.gated, &state.attachment) {
                 attachment.signal.close(Close::DiskFailed);

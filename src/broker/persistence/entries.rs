@@ -5,9 +5,17 @@ use serde::de::DeserializeOwned;
 
 use crate::store::{StateFile, StoreError, Table};
 
-/// Encodes a value. Writing to memory what serde can express does not fail.
+/// Encodes a value.
 pub fn write(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(value).unwrap_or_default()
+    write_after(Vec::with_capacity(24), value)
+}
+
+/// Appends an encoded value to `bytes`.
+///
+/// # Panics
+/// The value's type cannot be encoded. To go on without it would lose what was promised.
+pub fn write_after(bytes: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(value, bytes).expect("a stored value can be encoded")
 }
 
 /// Calls `take` with each key and value of a table. Counts the values that cannot be decoded or that `take` does not

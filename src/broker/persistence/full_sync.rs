@@ -27,6 +27,11 @@ impl FullSync {
         self.left.is_empty() && !self.has_forwards
     }
 
+    /// Returns whether sessions are left.
+    pub(super) fn has_sessions(&self) -> bool {
+        !self.left.is_empty()
+    }
+
     pub(super) fn passes_on(&self) -> bool {
         self.passes_on
     }

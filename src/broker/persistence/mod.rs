@@ -4,6 +4,9 @@
 //! The broker serves from memory, but for the [runs](crate::backlog) of long queues. It notes what changes (`Unsaved`). A writer regularly collects these changes
 //! ([`Broker::take_unsaved`]) and writes them in one batch, so the disk has a recent and consistent state of
 //! everything. Without a writer, nothing is noted.
+//!
+//! While all publishers of new messages still wait for their subscribers, a batch leaves these messages out. It then has
+//! the state from before them, with the positions in other nodes' streams from before them.
 
 mod backup;
 mod batches;
@@ -25,21 +28,20 @@ mod wills;
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 use rumormq_gossip::{Entry, ReplicaId};
 use serde::{Deserialize, Serialize};
 
-use super::client::Client;
+use super::client::WaiterKind;
 use super::publish::Subscriber;
 use crate::broker::Broker;
 use crate::cluster::SavedStreams;
 use crate::cluster::forward::StreamKey;
 use crate::cluster::host::WhenStored;
-use crate::machine::clock;
 use crate::machine::clock::Clocks;
 use crate::message::{Message, PortableMessage};
 use crate::router::{Match, ShareGroup};
@@ -48,7 +50,8 @@ use crate::store::{Changes, Table};
 pub(super) use backup::Imports;
 use batches::Batches;
 pub(super) use copies::CopiedStates;
-use entries::write;
+pub use durability_gate::Waiting;
+use entries::{write, write_after};
 pub use full_sync::FullSync;
 use positions::SavedPositions;
 use sessions::UnsavedSessions;
@@ -88,6 +91,8 @@ pub(crate) struct Unsaved {
     awaited: Mutex<Vec<WhenStored>>,
     /// Read-locked during changes that go into one batch, write-locked while a batch is collected.
     atomic: RwLock<()>,
+    /// The number of the last batch.
+    batch: AtomicU64,
     /// The number of changes that were taken to be written and are not reported as stored yet.
     under_way: AtomicUsize,
     /// The part of `under_way` that belongs to the current batch.
@@ -100,7 +105,11 @@ pub(crate) struct Unsaved {
 
 /// A batch that was collected and is not stored yet.
 pub struct Saving {
-    /// The clients whose output waits for the batch. Pass them to [`Storage::release_waiting`] or
+    /// Its number. The first batch has 1.
+    pub number: u64,
+    /// The other nodes that wait until the batch is written. Pass them to [`Storage::release_waiting`].
+    pub origins: Waiting,
+    /// The clients that wait until the batch is safe. Pass them to [`Storage::release_waiting`] or
     /// [`Storage::give_up_waiting`].
     pub waiting: Waiting,
     /// The value for [`Storage::handle_stored`], once the batch is stored.
@@ -113,17 +122,6 @@ pub struct Saving {
     pub blocks: Vec<(u64, Bytes)>,
 }
 
-/// Clients whose output waits for a batch, and streams whose publishers do.
-#[must_use]
-pub struct Waiting(Vec<Arc<Client>>, SavedStreams);
-
-impl Waiting {
-    /// Returns whether the output of any client waits.
-    pub fn has_clients(&self) -> bool {
-        !self.0.is_empty()
-    }
-}
-
 /// The progress that counts once a batch is stored.
 #[derive(Default)]
 pub struct Stored {
@@ -133,8 +131,6 @@ pub struct Stored {
     count: usize,
     /// The calls that have waited for the batch.
     awaited: Vec<WhenStored>,
-    /// When the last of the changes were collected.
-    pub collected: Option<Instant>,
 }
 
 impl Stored {
@@ -143,12 +139,11 @@ impl Stored {
         self.positions = next.positions;
         self.count += next.count;
         self.awaited.extend(next.awaited);
-        self.collected = next.collected;
     }
 
-    /// Returns whether nothing waits for the batch.
-    pub fn is_empty(&self) -> bool {
-        self.count == 0 && self.awaited.is_empty()
+    /// Returns whether a call waits for the batch.
+    pub fn is_awaited(&self) -> bool {
+        !self.awaited.is_empty()
     }
 }
 
@@ -232,13 +227,14 @@ impl Broker {
         changed + unsaved.under_way.load(Ordering::Acquire)
     }
 
-    /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`. Unless `covers` is set,
-    /// everything that waits for the changes goes on waiting for a later batch.
-    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes, covers: bool) -> Saving {
-        let (awaited, waiting) = match covers {
-            true => (std::mem::take(&mut *self.storage.unsaved.awaited.lock()), self.storage.cover_gated()),
-            false => Default::default(),
-        };
+    /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`.
+    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> Saving {
+        let number = self.storage.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
+        let awaited = std::mem::take(&mut *self.storage.unsaved.awaited.lock());
+        if !awaited.is_empty() || full_sync.has_sessions() {
+            self.storage.gate.want_messages();
+        }
+        let clients = self.storage.cover_gated(number);
         let clocks = Clocks::read();
         self.storage.sweep_tombstones(clocks.now);
         self.context.blocks.take_removed(changes);
@@ -261,14 +257,15 @@ impl Broker {
                 self.storage.unsaved.begin(1);
                 changes.set(SLOTS, client.as_bytes(), slot);
             });
-            self.storage.take_shares(cluster, changes, clocks);
             let mut put = |stream: StreamKey<'_>, change| {
                 self.storage.put_stream_change(changes, stream, change, clocks)
             };
             streams = cluster.streams.save_forwards(&mut put);
             full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
+            cluster.shared.store_copies(&streams.copies);
+            self.storage.take_shares(cluster, changes, clocks);
         }
-        let positions = self.take_unsaved_sessions(full_sync, changes, clocks, atomic);
+        let (positions, turns) = self.take_unsaved_sessions(number, full_sync, changes, clocks, atomic);
         if !changes.is_empty() {
             self.storage.unsaved.positions.take(&positions, changes);
         }
@@ -282,9 +279,12 @@ impl Broker {
         self.storage.take_losses(changes);
         self.context.blocks.take_unsaved(changes);
         let count = self.storage.unsaved.collected.swap(0, Ordering::Relaxed);
+        let (of_origins, turns) = turns.into_iter().partition(|turn| turn.kind == WaiterKind::Origin);
         Saving {
-            waiting: Waiting(waiting, if covers { streams } else { SavedStreams::default() }),
-            stored: Stored { positions, count, awaited, collected: Some(clocks.now) },
+            number,
+            origins: Waiting { turns: of_origins, ..Waiting::default() },
+            waiting: Waiting { batch: number, clients, turns, streams },
+            stored: Stored { positions, count, awaited },
             passed_on,
             is_passing,
             blocks: std::mem::take(&mut *self.storage.unsaved.for_keeper.lock()),
@@ -323,58 +323,26 @@ impl Storage {
         self.gate.wake_writer();
     }
 
-    /// Sends the output that has waited for a batch.
-    pub fn release_waiting(&self, waiting: Waiting) {
-        self.release_gated(waiting.0);
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.streams.handle_forwards_stored(&waiting.1, clock::now());
-        }
-    }
-
-    /// Disconnects clients whose output has waited for a batch that is not stored.
-    pub fn give_up_waiting(&self, waiting: Waiting) {
-        self.give_up_gated(waiting.0);
-    }
-
-    /// Notes whether the last write to the disk has succeeded. After a failure, QoS 1 and 2 publishes that need the
-    /// disk are refused until a write succeeds.
+    /// Notes whether the disk works. After a failure, QoS 1 and 2 publishes that need the disk are refused until a
+    /// write succeeds.
     pub fn note_disk(&self, works: bool) {
-        if works {
-            // This comes first, so that no publish is accepted whose acknowledgement does not wait.
-            self.gate.resume();
-        }
-        self.let_publishers_wait(works);
+        // In this order, no publish is accepted whose acknowledgement does not wait.
+        self.unsaved.is_failing.store(true, Ordering::Release);
+        self.gate.note_disk(works);
+        self.let_publishers_wait();
         self.unsaved.is_failing.store(!works, Ordering::Release);
     }
 
     /// Sets whether clients learn of a change only when the keeper has it.
     pub fn wait_for_copy(&self, waits: bool) {
         self.gate.wait_for_copy(waits);
-        self.let_publishers_wait(!self.is_disk_failing());
+        self.let_publishers_wait();
     }
 
-    /// Notes whether the node has rules. Their rows are acknowledged only when a keeper or the disk has them.
-    pub(super) fn note_rules(&self, has_rules: bool) {
-        self.gate.cover_rows(has_rules && self.unsaved.has_disk.load(Ordering::Relaxed));
-        self.review_gate();
-    }
-
-    /// Puts a change of the gate's reasons into force, unless the disk fails.
-    fn review_gate(&self) {
-        if !self.is_disk_failing() {
-            self.gate.resume();
-            self.let_publishers_wait(true);
-        }
-    }
-
-    /// Lets publishers wait until their messages for unreachable nodes are stored, if clients wait for that at all.
-    fn let_publishers_wait(&self, disk_works: bool) {
+    /// Lets publishers wait until their messages for unreachable nodes are safe, if there is anything to wait for.
+    fn let_publishers_wait(&self) {
         if let Some(cluster) = self.context.cluster.get() {
-            cluster.streams.wait_for_storage(if self.gate.waits_for_disk() || self.gate.disk_stands_in() {
-                disk_works
-            } else {
-                self.gate.is_on()
-            });
+            cluster.streams.wait_for_storage(self.gate.is_on());
         }
     }
 
@@ -420,6 +388,12 @@ impl Storage {
 }
 
 impl SavedMessage {
+    /// Encodes what [`SavedMessage::of`] returns, with one copy of the payload.
+    fn write(message: &Message, clocks: Clocks) -> Vec<u8> {
+        let bytes = Vec::with_capacity(message.topic().len() + message.payload().len() + 48);
+        write_after(bytes, &(clocks.wall_ms, PortableMessage::borrowed(message, clocks.now)))
+    }
+
     fn of(message: &Message, clocks: Clocks) -> SavedMessage {
         SavedMessage { saved_ms: clocks.wall_ms, message: PortableMessage::of(message, clocks.now) }
     }

@@ -9,7 +9,7 @@ use rumormq_gossip::Stamp;
 
 use super::entries::{for_each, for_each_raw, read_both, read_number};
 use super::sessions::RUNS;
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
+use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_progress, read_queued, read_queued_key};
 use super::shares::RestoredShare;
 use super::{ACCESS, Clocks, DELAYED, SLOTS, SavedDelayed, SavedMessage};
 use crate::backlog::Run;
@@ -124,9 +124,9 @@ impl Broker {
         self.storage.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
         self.storage.restore_shares(state, &messages, unreadable, clocks)?;
         drop(messages);
-        let mut progress: HashMap<u64, (MessageProgress, Version)> = HashMap::new();
+        let mut progress: HashMap<u64, (MessageProgress, Version, bool)> = HashMap::new();
         for_each_raw(state, PROGRESS, unreadable, |number, saved| {
-            progress.insert(read_number(number)?, read_both(saved)?);
+            progress.insert(read_number(number)?, read_progress(saved)?);
             Some(())
         })?;
         let mut sessions = Vec::new();
@@ -145,7 +145,8 @@ impl Broker {
                 .remove(&number)
                 .map(|messages| RestoredShare { client: head.client.clone(), messages });
             self.storage.unsaved.restored_shares.lock().extend(shares);
-            let image = progress.map(|(progress, version)| {
+            let reserves_ids = matches!(progress, Some((.., true)));
+            let image = progress.map(|(progress, version, _)| {
                 let version = if state.damage().is_empty() { version } else { version.damaged() };
                 let ancestry = Ancestry { version, notes, ..Ancestry::default() };
                 SessionImage {
@@ -155,7 +156,7 @@ impl Broker {
                     ancestry,
                 }
             });
-            match image.map(|image| self.restore_session(number, image, clocks.now)) {
+            match image.map(|image| self.restore_session(number, image, reserves_ids, clocks.now)) {
                 Some(Ok(())) => restored.sessions += 1,
                 _ => restored.unreadable += 1,
             }
@@ -167,6 +168,7 @@ impl Broker {
         &self,
         number: u64,
         image: SessionImage,
+        reserves_ids: bool,
         now: Instant,
     ) -> Result<(), MalformedSession> {
         let SessionHead { claim, discard_below, .. } = image.head;
@@ -174,6 +176,9 @@ impl Broker {
         let (client, source) =
             (image.head.client.clone(), ImageSource::Disk(number, Box::new(SavedMessages::of(&image.body))));
         self.create_from_image(image, Stamp(claim), source)?;
+        if let Some(client) = self.sessions.registry.find(&client).filter(|_| reserves_ids) {
+            client.lock().session.avoid_ids();
+        }
         if let Some(cluster) = self.context.cluster.get() {
             cluster.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
             // Origins may still have messages for the session.

@@ -32,13 +32,6 @@ impl Storage {
         postcard::from_bytes::<Run>(bytes).ok()?.link(&self.context.blocks)
     }
 
-    /// Sets whether publishers wait for the disk, because blocks come faster than it takes them.
-    pub fn note_congestion(&self, is_congested: bool) {
-        if self.gate.note_congestion(is_congested) {
-            self.review_gate();
-        }
-    }
-
     /// Lets the publisher of this turn wait for the next batch if the disk is congested.
     #[cold]
     pub(in crate::broker) fn wait_if_congested(&self, batch: &mut Batch) {

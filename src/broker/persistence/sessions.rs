@@ -15,12 +15,13 @@ use rumormq_gossip::ReplicaId;
 use super::entries::{read_both, write};
 use super::wills::{SavedWill, put_will};
 use super::{Clocks, FullSync, SavedMessage};
-use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy};
+use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy, UnsavedTurn};
 use crate::broker::handover::SessionHead;
 use crate::broker::sessions::ForkNotes;
-use crate::broker::{Broker, Storage};
+use crate::broker::{Broker, BrokerContext, Storage};
 use crate::cluster::origin_of;
 use crate::message::{Message, QueuedMessage, Unneeded};
+use crate::session::image::MessageProgress;
 use crate::session::pending_replays::StreamPosition;
 use crate::session::saved::{Difference, SavedMessages, SavedQueued};
 use crate::session::version::Version;
@@ -28,8 +29,8 @@ use crate::store::{Changes, Table};
 
 /// Sessions: a [`SessionHead`] and its [`ForkNotes`] by number.
 pub(super) const SESSIONS: Table = Table("sessions");
-/// The progress of sessions with their messages: a [progress](crate::session::image::MessageProgress) and the
-/// [`Version`] by number.
+/// The progress of sessions with their messages, by number: a [`MessageProgress`], the [`Version`], and whether the
+/// next packet identifiers are [reserved](crate::custody::id_reserve).
 pub(super) const PROGRESS: Table = Table("progress");
 /// How sessions have their messages. The key is the session's number and the message's number in the session. The value
 /// is the number of the message in [`MESSAGES`] and a [`SavedQueued`]. For a message of a shared subscription,
@@ -53,6 +54,22 @@ pub(in crate::broker) struct UnsavedSessions {
     messages: AtomicU64,
     /// Counts the copies of the node's state that have begun.
     series: AtomicU64,
+    /// The positions of the last batch that had the new messages.
+    positions: Mutex<Positions>,
+}
+
+/// How far the sessions are in the streams of other nodes.
+type Positions = BTreeMap<ReplicaId, StreamPosition>;
+
+/// The batch for which sessions are compared.
+#[derive(Clone, Copy)]
+struct Collecting {
+    batch: u64,
+    /// The number of the last copy of the node's state.
+    series: u64,
+    /// Whether it has the new messages.
+    has_messages: bool,
+    clocks: Clocks,
 }
 
 impl UnsavedSessions {
@@ -73,10 +90,12 @@ impl UnsavedSessions {
             changed: Arc::downgrade(&self.changed),
             gate: gate.clone(),
             is_noted: false,
+            needs_messages: false,
             is_record_changed: false,
             messages,
             copied: self.series.load(Ordering::Relaxed),
             is_will_only: false,
+            ahead: None,
         })
     }
 
@@ -130,7 +149,7 @@ impl UnsavedSessions {
             number
         });
         if !message.on_disk.note_copied(self.series.load(Ordering::Relaxed)) || known.is_none() {
-            changes.put(MESSAGES, &number.to_be_bytes(), write(&SavedMessage::of(message, clocks)));
+            changes.put(MESSAGES, &number.to_be_bytes(), SavedMessage::write(message, clocks));
         }
         number
     }
@@ -168,15 +187,16 @@ impl Storage {
 }
 
 impl Broker {
-    /// Collects the changes of sessions, and returns how far the sessions are in the streams of other nodes. `atomic`
-    /// is released when both are known.
+    /// Collects the changes of sessions. Returns how far the sessions are in the streams of other nodes, and the turns
+    /// whose deliveries are in the batch. `atomic` is released when these are known.
     pub(super) fn take_unsaved_sessions(
         &self,
+        batch: u64,
         full_sync: &mut FullSync,
         changes: &mut Changes,
         clocks: Clocks,
         atomic: RwLockWriteGuard<'_, ()>,
-    ) -> BTreeMap<ReplicaId, StreamPosition> {
+    ) -> (Positions, Vec<Arc<UnsavedTurn>>) {
         let unsaved = &self.storage.unsaved.sessions;
         // Unneeded messages are removed first. The sessions that had them have been noted as changed since, or will be.
         // Until then, an entry in [`QUEUED`] without its message is ignored.
@@ -187,18 +207,23 @@ impl Broker {
         for will in std::mem::take(&mut *unsaved.wills_over.lock()) {
             put_will(will, None, changes);
         }
+        let cluster = self.context.cluster.get();
+        let mut settled = cluster.map(|cluster| cluster.streams.settled_positions()).unwrap_or_default();
         let mut collect = || {
+            let has_messages = self.storage.gate.take_wants_messages();
+            let turns = has_messages.then(|| self.storage.gate.take_turns().collect::<Vec<_>>());
             let changed = {
                 let mut changed = unsaved.changed.lock();
                 self.storage.unsaved.begin(changed.len());
                 std::mem::take(&mut *changed)
             };
-            let series = unsaved.series.load(Ordering::Relaxed);
+            let how =
+                Collecting { batch, series: unsaved.series.load(Ordering::Relaxed), has_messages, clocks };
             let all = changed.into_iter().chain(full_sync.take_next());
-            let compared = all.filter_map(|client| Some((compare(&client, series, clocks)?, client)));
-            compared.collect::<Vec<_>>()
+            let compared = all.filter_map(|client| Some((compare(&client, how, &self.context)?, client)));
+            (turns, compared.collect::<Vec<_>>())
         };
-        let (positions, changed) = match self.context.cluster.get() {
+        let (positions, (turns, changed)) = match cluster {
             // A forwarded message is in both its sessions and the stream's position, or in neither.
             Some(cluster) => cluster.streams.hold_streams(collect),
             None => (BTreeMap::new(), collect()),
@@ -207,7 +232,17 @@ impl Broker {
         for ((session, change), client) in changed {
             self.write_session(&client, session, change, changes, clocks);
         }
-        positions
+        let mut with_messages = unsaved.positions.lock();
+        if let Some(turns) = turns {
+            with_messages.clone_from(&positions);
+            return (positions, turns);
+        }
+        // The turns of an earlier batch may not be settled yet.
+        for (origin, position) in &mut settled {
+            *position =
+                *with_messages.get(origin).filter(|it| it.sequence > position.sequence).unwrap_or(position);
+        }
+        (settled, Vec::new())
     }
 
     fn write_session(
@@ -218,7 +253,7 @@ impl Broker {
         changes: &mut Changes,
         clocks: Clocks,
     ) {
-        let (Difference { progress, added, removed, runs }, record, version) = match change {
+        let (Difference { progress, added, removed, runs }, record, version, reserves_ids) = match change {
             SessionChange::Will(will) => return put_will(session, will, changes),
             SessionChange::Ended(messages) => {
                 changes.remove(SESSIONS, &session.to_be_bytes());
@@ -227,7 +262,9 @@ impl Broker {
                 messages.runs().for_each(|run| changes.remove(RUNS, &queued_key(session, run.first())));
                 return;
             }
-            SessionChange::Changed { difference, record, version } => (difference, record, version),
+            SessionChange::Changed { difference, record, version, reserves_ids } => {
+                (difference, record, version, reserves_ids)
+            }
         };
         if let Some(mut record) = record {
             let claim = self.context.cluster.get().map(|cluster| cluster.sets.discards_below(client.id()));
@@ -243,7 +280,7 @@ impl Broker {
         }
         self.storage.put_runs(changes, (RUNS, &session.to_be_bytes()), runs);
         if let Some(progress) = progress {
-            changes.put(PROGRESS, &session.to_be_bytes(), write(&(progress, version)));
+            changes.put(PROGRESS, &session.to_be_bytes(), write(&(progress, version, reserves_ids)));
         }
     }
 }
@@ -258,13 +295,23 @@ enum SessionChange {
         record: Option<Box<(SessionHead, ForkNotes)>>,
         /// The version, if the progress is written.
         version: Version,
+        /// Whether the session has to skip the next packet identifiers if it is restored.
+        reserves_ids: bool,
     },
 }
 
 /// Compares the session with its copy on disk, and returns the copy's number and the change. Returns `None` if there is
-/// no copy. If the copy of the node's state with the number `series` lacks the session, the change has all of it.
-fn compare(client: &Client, series: u64, clocks: Clocks) -> Option<(u64, SessionChange)> {
+/// no copy, or the session has to wait for the next batch. If the last copy of the node's state lacks the session, the
+/// change has all of it.
+fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Option<(u64, SessionChange)> {
+    let Collecting { batch, series, has_messages, clocks } = how;
     let mut state = client.lock();
+    if has_messages && state.is_awaited() && state.session.has_run_to_seal(&context.blocks) {
+        // This batch has the messages anyway, so that the seal asks for no further one.
+        state.stored_copy.as_mut()?.needs_messages = true;
+        state.note_stored_form();
+        state.tend_backlog(client, context);
+    }
     let mut copy = state.stored_copy.take()?;
     copy.is_noted = false;
     let session = copy.number;
@@ -275,13 +322,31 @@ fn compare(client: &Client, series: u64, clocks: Clocks) -> Option<(u64, Session
         state.stored_copy = Some(copy);
         return Some((session, SessionChange::Will(SavedWill::of(client, &state, clocks.now))));
     }
+    let needs_messages = std::mem::take(&mut copy.needs_messages);
+    if !has_messages && (needs_messages || copy.copied != series || !state.session.may_save_without_new()) {
+        copy.note_with_messages();
+        state.stored_copy = Some(copy);
+        return None;
+    }
     if state.record.ended || state.record.expiry.is_zero() {
         return Some((session, SessionChange::Ended(copy.messages)));
     }
     let is_complete = std::mem::replace(&mut copy.copied, series) != series;
+    if !has_messages && state.session.has_unnumbered() {
+        copy.note();
+    }
+    let sends_unsaved = state.attachment.is_some() && !copy.gate.waits_for_disk();
+    let reserves_ids = sends_unsaved || state.session.skips_ids();
     let ClientState { session: messages, record, .. } = &mut *state;
-    let begins_line = record.lineage.advance(messages);
-    let mut difference = messages.save(&mut copy.messages, clocks.now);
+    let begins_line = has_messages && record.lineage.advance(messages);
+    let mut difference = match has_messages {
+        true => messages.save(&mut copy.messages, clocks.now),
+        false => messages.save_numbered(&mut copy.messages, clocks.now),
+    };
+    match copy.messages.progress().filter(|_| sends_unsaved).map(MessageProgress::next_id) {
+        Some(next) => copy.ahead.get_or_insert_default().ids.handle_collected(batch, next, copy.gate.safe()),
+        None => copy.ahead = None,
+    }
     let ancestry = record.lineage.ancestry.allocate();
     ancestry.version.rank.changes +=
         u64::from(ancestry.is_served && (copy.is_record_changed || difference.progress.is_some()));
@@ -304,7 +369,14 @@ fn compare(client: &Client, series: u64, clocks: Clocks) -> Option<(u64, Session
         Box::new((head, state.record.lineage.ancestry.notes.clone()))
     });
     state.stored_copy = Some(copy);
-    Some((session, SessionChange::Changed { difference, record, version }))
+    Some((session, SessionChange::Changed { difference, record, version, reserves_ids }))
+}
+
+/// Returns the three parts of a value in [`PROGRESS`]. Earlier releases have written only the first one or two.
+pub(super) fn read_progress(value: &[u8]) -> Option<(MessageProgress, Version, bool)> {
+    let (progress, rest) = postcard::take_from_bytes(value).ok()?;
+    let (version, reserves_ids) = if rest.is_empty() { Default::default() } else { read_both(rest)? };
+    Some((progress, version, reserves_ids))
 }
 
 /// Returns the three parts of a value in [`QUEUED`].

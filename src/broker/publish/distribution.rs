@@ -8,10 +8,11 @@ use rumormq_gossip::Stamp;
 use super::subscriber::{Occasion, Subscriber, deliver_copy};
 use crate::backlog::trace_name;
 use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState};
+use crate::broker::client::{Client, ClientState, Waiter, WaiterKind};
 use crate::broker::{Broker, BrokerContext};
-use crate::cluster::Retained;
+use crate::cluster::forward::wire::Shares;
 use crate::cluster::host::{Confirm, Receipt};
+use crate::cluster::{Peer, Retained};
 use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
 use crate::message::{ApplicationMessage, Message, PublishId};
 use crate::router::Match;
@@ -53,6 +54,9 @@ impl Broker {
         let publish = publication
             .and_then(|publication| Some(self.context.cluster.get()?.streams.publish_id(publication)));
         publish.inspect(|publish| trace_name(*publish, application.topic.as_str(), application.payload));
+        // A PUBREC waits at the gate, because the packet identifier has to be safe in any case.
+        batch.waiter =
+            (publisher.is_some() && application.qos == QoS::AtLeastOnce).then_some(WaiterKind::Publisher);
         let mut message = self.deliver(application, publish, matches, batch);
         if batch.has_sealed {
             batch.has_sealed = false;
@@ -63,6 +67,7 @@ impl Broker {
             let for_others = self.share_out(application, publish, matches, from, message, batch);
             (shares, message) = (for_others.shares, for_others.message);
         }
+        batch.waiter = None;
         let cluster = match self.context.cluster.get() {
             Some(cluster) if !(peers.is_empty() && shares.is_empty()) || retained.is_some() => cluster,
             _ => {
@@ -89,9 +94,16 @@ impl Broker {
         if !destinations.is_empty() {
             let message = message.unwrap_or_else(|| Arc::new(application.to_message().named(publish)));
             let publication = publication.unwrap_or_else(|| cluster.streams.next_publication(retained));
+            let stored_for = match publisher.zip(slot) {
+                Some((publisher, slot)) if application.qos == QoS::ExactlyOnce && retained.is_none() => {
+                    publisher.store_with_identifier(slot, &destinations)
+                }
+                _ => Vec::new(),
+            };
             if cluster.streams.forward(destinations, publication, message, receipt, batch.now) {
                 self.storage.gate.wake_writer();
             }
+            stored_for.iter().for_each(|peer| cluster.streams.store_unaccepted(peer));
         }
         if let Some((retained, receipt)) = retained.zip(receipt()) {
             cluster.when_retained(retained, receipt, batch.now);
@@ -216,9 +228,31 @@ impl Publisher<'_> {
             batch.note_unsaved(state);
         }
         batch.withhold(self.client, state);
-        match state.epoch == self.epoch {
+        let turn = batch.turn_without_waiter();
+        let pending = pending + u32::from(turn.is_some());
+        let slot = match state.epoch == self.epoch {
             true => state.session.acknowledge(owed, pending),
             false => state.session.acknowledge_former(owed, pending),
+        };
+        if let Some((turn, slot)) = turn.zip(slot) {
+            turn.set_waiter(Waiter::Publisher(self.client.clone(), slot));
         }
+        slot
+    }
+
+    /// Puts the packet identifier of a QoS 2 publish into the next batch, although other nodes have still to confirm it.
+    /// Returns the nodes whose forwards have to be in that batch, too. Forwards for groups are not stored.
+    #[cold]
+    fn store_with_identifier(
+        &self,
+        slot: Slot,
+        destinations: &[(Arc<Peer>, Option<Box<Shares>>)],
+    ) -> Vec<Arc<Peer>> {
+        let mut state = self.client.lock();
+        if !state.is_stored() || destinations.iter().any(|(_, shares)| shares.is_some()) {
+            return Vec::new();
+        }
+        state.session.note_publish_stored(slot);
+        destinations.iter().map(|(peer, _)| peer.clone()).collect()
     }
 }

@@ -8,8 +8,9 @@ use rumormq_gossip::Stamp;
 use super::subscriber::Subscriber;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
+use crate::broker::client::{Waiter, WaiterKind};
 use crate::cluster::forward::wire::{Addressed, Addressees};
-use crate::cluster::host::Inbound;
+use crate::cluster::host::{Inbound, Receipt};
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
 use crate::router::MatchCache;
@@ -57,6 +58,16 @@ impl Inbound for LinkInbound {
         }
         if let Some(traced) = traced {
             broker.context.trace_routed(&traced, application.topic, matches, false, &self.batch);
+        }
+    }
+
+    fn defer_receipts(&mut self) {
+        self.batch.waiter = Some(WaiterKind::Origin);
+    }
+
+    fn hold_receipt(&mut self, receipt: &mut dyn FnMut() -> Receipt) {
+        if let Some(turn) = self.batch.turn_without_waiter() {
+            turn.set_waiter(Waiter::Origin(receipt()));
         }
     }
 

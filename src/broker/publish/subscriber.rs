@@ -109,14 +109,19 @@ pub(crate) fn deliver_copy(
         ),
         Occasion::Live | Occasion::Shared(..) => return Err(Skipped::Unfit),
     };
-    if qos > QoS::AtMostOnce {
-        batch.note_unsaved(state);
-    }
     let delivery = Delivery { qos: granted, retain, identifiers, token };
     let delivered = match occasion {
         Occasion::Late(source, _) => state.session.deliver_from(source, frames, delivery),
         _ => state.session.deliver(frames, delivery),
     };
+    if state.stored_copy.is_some() && qos > QoS::AtMostOnce {
+        batch.note_delivered(
+            state,
+            qos,
+            delivered,
+            matches!(occasion, Occasion::Live | Occasion::Shared(..)),
+        );
+    }
     let mut begins_to_lose = None;
     let (touch, crowded) = match delivered {
         Delivered::Sent => (state.touch(), false),

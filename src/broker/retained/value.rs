@@ -31,7 +31,7 @@ pub fn write(application: &ApplicationMessage<'_>, now: Instant) -> Vec<u8> {
         properties: CarriedProperties::of(application.properties),
     };
     // Writing to memory what serde can express does not fail.
-    let mut value = postcard::to_stdvec(&head).unwrap_or_default();
+    let mut value = postcard::to_stdvec(&head).expect("a head can be encoded");
     value.extend_from_slice(application.payload);
     value
 }

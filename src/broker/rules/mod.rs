@@ -57,7 +57,7 @@ impl Broker {
     pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>, keeping: &[&str]) {
         let state = &self.context.rules;
         let set = Arc::new(RuleSet::new(rules, keeping, &state.set()));
-        self.storage.note_rules(!set.all().is_empty());
+        self.storage.gate.cover_rows(!set.all().is_empty());
         let heard = RuleEvent::NAMED.into_iter().filter(|event| !set.of_event(*event).is_empty());
         state.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);
         *state.set.write() = set.clone();

@@ -18,7 +18,7 @@ fn broker_with_disk() -> Arc<Broker> {
 
 /// Does what the writer does with one batch.
 fn save(broker: &Broker, succeeds: bool) {
-    let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default(), true);
+    let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default());
     broker.storage.note_disk(succeeds);
     match succeeds {
         true => broker.storage.release_waiting(saving.waiting),

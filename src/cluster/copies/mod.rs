@@ -37,7 +37,7 @@ pub use host::{Copied, CopyHead, CopyHost, CopyId, CopyStage, KeptCopy, Outdated
 use kept::Watches;
 pub(super) use kept::tick;
 use own::OwnCopy;
-pub use own::{CopyBatch, CopyOutcome, CopyScope, Keeper};
+pub use own::{CopyAnswer, CopyScope, CopyTarget, Keeper};
 use questions::OpenQuestions;
 use receiving::IncomingCopies;
 use returning::Settlement;

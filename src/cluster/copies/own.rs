@@ -1,23 +1,18 @@
 //! The copy of this node's state: the choice of its keeper, and the batches for it.
 
-use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{MemberState, ReplicaId};
-use tokio::time::timeout;
+use tokio::sync::watch;
 
 use super::Copies;
 use super::wire::{CopyMessage, CustodyMessage, Piece};
 use crate::cluster::Cluster;
 use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::cluster::membership::{COPIED, KEEPER, WILLS_KEEPER};
-use crate::cluster::transport::pieces_of;
+use crate::custody::saver::{CopyPiece, KeeperWay};
 use crate::machine::clock;
 
-/// A batch that is not acknowledged is sent again after this time.
-const RETRY: Duration = Duration::from_millis(500);
-/// A keeper that does not answer for this time is silent. Clients wait for their acknowledgements meanwhile.
-const SILENCE_MAX: Duration = Duration::from_millis(1500);
 /// How long a silent keeper is not chosen again.
 const SILENT_FOR: Duration = Duration::from_secs(10);
 /// The time between two searches for a better keeper than one that works.
@@ -31,8 +26,6 @@ pub(super) struct OwnCopy {
     keeper: Option<ReplicaId>,
     /// The number of this copy. It grows with each keeper.
     series: u64,
-    /// The number of pieces that were sent to this keeper.
-    pieces: u64,
     /// Whether the keeper has everything, and clients wait for it.
     is_whole: bool,
     /// Whether the keeper had still to fetch a block at its last answer.
@@ -80,23 +73,39 @@ pub enum Keeper {
     Silent,
 }
 
-/// Changes on their way to the keeper.
-pub struct CopyBatch {
-    bytes: Vec<u8>,
+/// One copy of this node's state, as its sender knows it.
+#[derive(Debug)]
+pub struct CopyTarget {
     keeper: ReplicaId,
     series: u64,
-    numbers: Range<u64>,
+    acknowledged: watch::Receiver<(u64, u64)>,
 }
 
-/// The result of sending a batch.
+/// The last answer of a keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CopyOutcome {
-    /// The keeper has it.
-    Copied,
-    /// The keeper does not answer. The batch may be sent again.
-    Silent,
-    /// The keeper takes no more of this copy.
+pub enum CopyAnswer {
+    /// It has this many pieces.
+    Pieces(u64),
+    /// It takes no more of this copy.
     Refused,
+}
+
+impl CopyTarget {
+    /// Resolves when the keeper has answered since the last [`CopyTarget::answer`].
+    pub async fn answered(&mut self) {
+        if self.acknowledged.changed().await.is_err() {
+            std::future::pending().await
+        }
+    }
+
+    /// Returns the keeper's last answer.
+    pub fn answer(&mut self) -> CopyAnswer {
+        match *self.acknowledged.borrow_and_update() {
+            (series, _) if series != self.series => CopyAnswer::Pieces(0),
+            (_, REFUSED) => CopyAnswer::Refused,
+            (_, pieces) => CopyAnswer::Pieces(pieces),
+        }
+    }
 }
 
 impl Copies {
@@ -106,64 +115,37 @@ impl Copies {
         (own.keeper, own.is_whole) = (None, false);
     }
 
-    /// Makes the next batch of these changes. Returns `None` if there is no keeper.
-    pub fn next_batch(&self, bytes: Vec<u8>) -> Option<CopyBatch> {
-        let mut own = self.own.lock();
-        let (keeper, from) = (own.keeper.clone()?, own.pieces);
-        own.pieces += u64::from(pieces_of(&bytes));
-        Some(CopyBatch { bytes, keeper, series: own.series, numbers: from..own.pieces })
+    /// Returns the present copy, if there is a keeper.
+    pub fn target(&self) -> Option<CopyTarget> {
+        let own = self.own.lock();
+        let (keeper, series) = (own.keeper.clone()?, own.series);
+        Some(CopyTarget { keeper, series, acknowledged: self.acknowledged.subscribe() })
     }
 
-    /// Sends a batch, and returns once the keeper has it or is silent.
-    pub async fn copy(&self, CopyBatch { bytes, keeper, series, numbers }: &CopyBatch) -> CopyOutcome {
-        let message = |number: u32, bytes, is_last| {
-            CopyMessage::Piece(Piece {
-                series: *series,
-                number: numbers.start + u64::from(number),
-                bytes,
-                is_last,
-            })
-        };
-        let has_it = |(of, pieces): &(u64, u64)| of == series && *pieces >= numbers.end;
-        let mut acknowledged = self.acknowledged.subscribe();
-        let (mut heard, mut last_heard) = (*acknowledged.borrow(), clock::now());
-        // No client waits for a keeper in another site, and a thin line must not carry a batch twice.
-        let crossing = self.context.is_far(&keeper.name).then(|| {
-            10 * RETRY
-                + 8 * self.context.sites.round_trip_to(keeper)
-                + Duration::from_millis(bytes.len() as u64 / 4)
-        });
-        let retry = crossing.unwrap_or(RETRY);
-        while clock::since(last_heard) < SILENCE_MAX + crossing.unwrap_or_default()
-            && self.context.is_reachable(keeper)
-        {
-            let answer = async {
-                self.context.send_pieces(keeper, bytes, message).await;
-                timeout(retry, acknowledged.wait_for(has_it)).await.ok()?.ok().map(|answer| answer.1)
-            };
-            let has_fallen_silent = async {
-                while self.context.answers(keeper) || clock::since(last_heard) < SILENCE_MAX {
-                    tokio::time::sleep(RETRY).await;
-                }
-            };
-            let pieces = tokio::select! {
-                biased;
-                pieces = answer => pieces,
-                () = has_fallen_silent => None,
-            };
-            match pieces {
-                Some(REFUSED) => return CopyOutcome::Refused,
-                Some(_) => {
-                    self.own.lock().silent.take_if(|(silent, _)| silent == keeper);
-                    return CopyOutcome::Copied;
-                }
-                None if *acknowledged.borrow() == heard => {}
-                None => (heard, last_heard) = (*acknowledged.borrow(), clock::now()),
-            }
+    /// Returns the state of the way to a copy's keeper.
+    pub fn way_to(&self, CopyTarget { keeper, .. }: &CopyTarget) -> KeeperWay {
+        KeeperWay {
+            is_reachable: self.context.is_reachable(keeper),
+            answers: self.context.answers(keeper),
+            has_room: self.context.has_room(keeper),
+            line: self.context.is_far(&keeper.name).then(|| self.context.sites.round_trip_to(keeper)),
         }
+    }
+
+    /// Sends a piece of a copy. Returns whether the way has room for another one.
+    pub fn send_piece(&self, to: &CopyTarget, CopyPiece { number, bytes, is_last }: CopyPiece<'_>) -> bool {
+        self.context
+            .send(&to.keeper, &CopyMessage::Piece(Piece { series: to.series, number, bytes, is_last }));
+        self.context.has_room(&to.keeper)
+    }
+
+    /// Notes whether a copy's keeper is silent. Then another one is chosen, if there is any.
+    pub fn note_silent(&self, CopyTarget { keeper, .. }: &CopyTarget, is_silent: bool) {
         let mut own = self.own.lock();
-        (own.silent, own.is_whole) = (Some((keeper.clone(), clock::now())), false);
-        CopyOutcome::Silent
+        match is_silent {
+            true => own.silent = Some((keeper.clone(), clock::now())),
+            false => drop(own.silent.take_if(|(silent, _)| silent == keeper)),
+        }
     }
 
     /// Notes whether the keeper has everything, and clients wait for it.
@@ -272,7 +254,7 @@ impl Cluster {
         tracing::debug!(%keeper, "a copy begins");
         let mut own = self.copies.own.lock();
         own.silent.take_if(|(silent, _)| *silent == keeper);
-        (own.keeper, own.series, own.pieces, own.may_resume) = (Some(keeper), own.series + 1, 0, may_resume);
+        (own.keeper, own.series, own.may_resume) = (Some(keeper), own.series + 1, may_resume);
         if !own.incarnations.contains(&me) {
             own.incarnations.push(me);
         }

@@ -10,6 +10,7 @@ use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::origin_of;
 use super::wire::ForwardAck;
+use crate::custody::unsettled::Unsettled;
 use crate::machine::clock;
 
 use crate::session::pending_replays::StreamPosition;
@@ -43,6 +44,8 @@ pub struct HighWater {
     newest: (u64, Way),
     /// The newest QoS 0 publish that arrived by any other way.
     newest_elsewhere: u64,
+    /// The forwards that stored sessions have only in memory. They are not acknowledged yet.
+    pub unsettled: Unsettled<StreamPosition>,
 }
 
 /// A way by which frames arrive: over a link or through a third node. Each way of a process has its own number.
@@ -115,10 +118,15 @@ impl HighWater {
         StreamPosition { sequence: self.sequence, from: self.next_number }
     }
 
+    /// Returns the position up to which stored sessions have acknowledged their messages, or these are written.
+    pub fn settled(&self) -> StreamPosition {
+        self.unsettled.limit().unwrap_or(self.position())
+    }
+
     /// Returns the acknowledgement for the origin, and notes that it is sent.
     pub fn acknowledgement(&mut self) -> ForwardAck {
         self.told = self.released();
-        ForwardAck { sequence: self.sequence, released: self.told }
+        ForwardAck { sequence: self.settled().sequence, released: self.told }
     }
 
     /// Makes the origin keep the forwards after the current position until [`HighWater::unpin`] is called. Returns the

@@ -27,6 +27,11 @@ impl Streams {
         (positions.collect(), read())
     }
 
+    /// Returns the positions up to which stored sessions have acknowledged their messages, or these are written.
+    pub fn settled_positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
+        self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect()
+    }
+
     /// Notes that everything up to these positions is stored, as far as sessions have it.
     pub fn handle_stored(&self, positions: &BTreeMap<ReplicaId, StreamPosition>) {
         for (origin, position) in positions {

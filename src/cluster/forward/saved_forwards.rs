@@ -18,7 +18,11 @@ use crate::machine::clock;
 
 /// How far the streams to other nodes are stored when a batch is.
 #[derive(Default)]
-pub struct SavedStreams(Vec<(Arc<Peer>, u64)>);
+pub struct SavedStreams {
+    positions: Vec<(Arc<Peer>, u64)>,
+    /// The copies of shared messages that have to be in the batch, too. Their forwards are not stored.
+    pub copies: Vec<u64>,
+}
 
 /// The stream that a stored forward belongs to.
 #[derive(Clone, Copy)]
@@ -72,22 +76,29 @@ impl Streams {
         }
         // A node that was forgotten may be back under the same name. Its new stream counts, so it comes last.
         let abandoned = std::mem::take(&mut *self.saved_forwards.abandoned.lock());
+        let mut copies = Vec::new();
         let mut save_own = |peer: Arc<Peer>| {
             let (mut stream, key) = (peer.stream(), StreamKey::Own(peer.name()));
             let saved = stream.save(|number, forward| save(key, StreamChange::Single(number, forward)));
             save(key, StreamChange::Runs(stream.stored().save_runs()));
+            copies.extend(stream.awaited_copies());
             drop(stream);
             (peer, saved)
         };
         abandoned.into_iter().for_each(|peer| drop(save_own(peer)));
-        let own = self.context.peers.all().into_iter().map(save_own).collect();
+        let positions = self.context.peers.all().into_iter().map(save_own).collect();
         for (name, stream) in &mut self.inherited.lock().streams {
             stream.save(|number, forward| {
                 save(StreamKey::Inherited(name), StreamChange::Single(number, forward))
             });
             save(StreamKey::Inherited(name), StreamChange::Runs(stream.log.save_runs()));
         }
-        SavedStreams(own)
+        SavedStreams { positions, copies }
+    }
+
+    /// Notes that the next batch is to have the forwards that this node has not accepted by then.
+    pub fn store_unaccepted(&self, peer: &Peer) {
+        peer.stream().store_unaccepted();
     }
 
     /// Notes that a new keeper has none of the stored forwards.
@@ -129,9 +140,9 @@ impl Streams {
     }
 
     /// Handles a stored batch. Publishers that have waited for it are told.
-    pub fn handle_forwards_stored(&self, SavedStreams(streams): &SavedStreams, now: Instant) {
+    pub fn handle_forwards_stored(&self, streams: &SavedStreams, now: Instant) {
         let mut done = Vec::new();
-        for (peer, saved) in streams {
+        for (peer, saved) in &streams.positions {
             peer.stream().confirm_stored(*saved, &mut done);
         }
         confirm_all(done, now);

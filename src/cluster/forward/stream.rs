@@ -60,6 +60,8 @@ pub struct ForwardStream {
     lost: Vec<u64>,
     /// The forwards up to this one count as stored.
     saved: u64,
+    /// The forwards up to this one are to be stored, unless the destination accepts them before.
+    to_store: u64,
     /// Whether the accepted forwards are to be stored.
     is_overdue: bool,
     /// Whether nothing is sent for now.
@@ -114,6 +116,7 @@ impl ForwardStream {
             charge: Charge::new(budget),
             lost: Vec::new(),
             saved: 0,
+            to_store: 0,
             is_overdue: false,
             is_paused: false,
         }
@@ -217,6 +220,7 @@ impl ForwardStream {
             }
         }
         self.awaiting_storage.iter_mut().for_each(|(sequence, _)| *sequence += shift);
+        self.to_store += if self.to_store >= first { shift } else { 0 };
         (self.first, self.last, self.saved) = (first + shift, self.last + shift, self.saved.min(first - 1));
         self.sent_ever = received;
     }

@@ -121,6 +121,12 @@ impl SharedCopies {
         })
     }
 
+    /// Stores these copies with the next batch, because the nodes that are to get their messages do not answer.
+    pub fn store_copies(&self, copies: &[u64]) {
+        let Table { held, waiting, .. } = &mut *self.table.lock();
+        copies.iter().for_each(|copy| held.get_mut(*copy).into_iter().for_each(|kept| waiting.store(kept)));
+    }
+
     /// Returns whether the operator has limited the messages that this node keeps.
     pub fn is_limited(&self) -> bool {
         self.context.config.max_shared_bytes < UNLIMITED

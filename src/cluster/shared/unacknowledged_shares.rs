@@ -59,6 +59,11 @@ impl UnacknowledgedShares {
         Some(kept)
     }
 
+    /// Returns the copy with this number.
+    pub fn get_mut(&mut self, copy: u64) -> Option<&mut SharedMessage> {
+        self.held.values_mut().find_map(|held| held.copies.get_mut(&copy))
+    }
+
     /// Takes the copy with this number, whichever node has the message.
     pub fn take(&mut self, copy: u64) -> Option<SharedMessage> {
         let kept = self.held.values_mut().find_map(|held| held.remove(copy))?;

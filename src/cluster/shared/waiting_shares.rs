@@ -138,6 +138,13 @@ impl WaitingShares {
         result
     }
 
+    /// Stores a message that is on its way to another node. After a restart it is in its group's backlog.
+    pub fn store(&mut self, SharedMessage { share, entry }: &mut SharedMessage) {
+        if let Some(unsaved) = self.unsaved.as_mut().filter(|_| entry.on_disk.is_none()) {
+            unsaved.add(share, entry);
+        }
+    }
+
     /// Adds a message at its place. Returns whether a run was sealed.
     pub fn insert(&mut self, mut kept: SharedMessage) -> bool {
         self.place(&mut kept);

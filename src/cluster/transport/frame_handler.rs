@@ -1,14 +1,16 @@
 //! Frames from another node. They are handled in the same way whether they come over its link or through a relay.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 
+use super::deferred_acks::DeferredAcks;
 use crate::cluster::copies::wire::{CopyMessage, CustodyMessage};
 use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
 use crate::cluster::forward::{ForwardVerdict, Received, Way};
-use crate::cluster::host::Inbound;
+use crate::cluster::host::{Inbound, Receipt};
 use crate::cluster::link::frame::Frame;
 use crate::cluster::link::{HeldAck, LinkError, kind};
 use crate::cluster::membership::{Peer, PeerOrigin};
@@ -30,6 +32,7 @@ pub struct FrameHandler {
     relayed: bool,
     way: Way,
     held: HeldAck,
+    deferred: Arc<DeferredAcks>,
     turn: Turn,
 }
 
@@ -55,9 +58,17 @@ impl FrameHandler {
         relayed: bool,
     ) -> FrameHandler {
         let origin = PeerOrigin { peer: peer.clone(), replica: replica.clone() };
+        let mut inbound = cluster.context.host.open_inbound(Arc::new(origin));
+        inbound.defer_receipts();
         FrameHandler {
             origin: origin_of(&replica),
-            inbound: cluster.context.host.open_inbound(Arc::new(origin)),
+            inbound,
+            deferred: Arc::new(DeferredAcks {
+                peer: peer.clone(),
+                origin: replica.clone(),
+                received: received.clone(),
+                is_held: false.into(),
+            }),
             peer,
             replica,
             received,
@@ -160,13 +171,15 @@ impl FrameHandler {
 
     /// Acknowledges the received part of the stream, unless the acknowledgement is held back.
     fn acknowledge(&mut self, answers: &mut Vec<u8>, now: Instant) {
-        if self.held.may_send(self.inbound.crowd(), now) {
+        let may_send = self.held.may_send(self.inbound.crowd(), now);
+        self.deferred.is_held.store(!may_send, Ordering::Relaxed);
+        if may_send {
             self.received.lock().acknowledgement().append(answers);
         }
     }
 
     fn handle_forward(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
-        let FrameHandler { received, inbound, origin, turn, relayed, way, .. } = self;
+        let FrameHandler { received, inbound, origin, turn, relayed, way, deferred, .. } = self;
         if frame.late {
             inbound.expect_late();
         }
@@ -183,11 +196,16 @@ impl FrameHandler {
                 }
                 return Ok(());
             }
+            let before = received.position();
             match received.admit(place.sequence, publish.number) {
                 ForwardVerdict::Next => {
-                    turn.acknowledge = true;
                     turn.received += 1;
                     inbound.deliver(publish, application, place.publication.retained, addressees);
+                    inbound.hold_receipt(&mut || {
+                        received.unsettled.handle_begun(place.sequence, before);
+                        Receipt { to: deferred.clone(), slot: place.sequence }
+                    });
+                    turn.acknowledge |= frame.late || received.unsettled.limit().is_none();
                     Ok(())
                 }
                 ForwardVerdict::Duplicate => {

@@ -2,6 +2,7 @@
 //!
 //! Two nodes have at most one link, and both ends agree which one. The folder does not know what the frames mean.
 
+mod deferred_acks;
 mod dialer;
 mod endpoint;
 mod frame_handler;
@@ -39,7 +40,7 @@ pub use handshakes::Handshakes;
 use life::Life;
 pub use life::NameTaken;
 use link_demand::Demand;
-pub(super) use pieces::{SESSION_MAX, pieces_of};
+pub(super) use pieces::SESSION_MAX;
 use refusal_log::RefusalLog;
 use secrets::Secrets;
 pub use secrets::SecretsError;

@@ -52,13 +52,18 @@ impl ClusterContext {
 
     /// Waits until the queue of the way to a replica has room.
     pub(in crate::cluster) async fn wait_for_room(&self, to: &ReplicaId) {
-        while self.peers.find(&to.name).is_some_and(|peer| peer.queue_len() > QUEUE_MAX) {
+        while !self.has_room(to) {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
+    }
+
+    /// Returns whether the queue of the way to a replica takes a piece.
+    pub(in crate::cluster) fn has_room(&self, to: &ReplicaId) -> bool {
+        self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= QUEUE_MAX)
     }
 }
 
 /// Returns the number of pieces in which these bytes are sent. At least one is sent.
-pub(in crate::cluster) fn pieces_of(bytes: &[u8]) -> u32 {
+fn pieces_of(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len().div_ceil(PIECE_MAX)).unwrap_or(u32::MAX).max(1)
 }

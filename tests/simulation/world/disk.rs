@@ -26,7 +26,9 @@ pub struct Disk {
     steps: Vec<Step>,
     /// The process that may use the disk. Files that an earlier one has opened fail.
     process: u64,
-    /// The time that work with the disk takes beyond the usual one.
+    /// Whether the present work has read or synced. Writes alone only fill the kernel's cache.
+    needs_medium: bool,
+    /// The time that work with the medium takes beyond the usual one.
     pub slowness: Millis,
     pub is_full: bool,
 }
@@ -60,6 +62,11 @@ impl Step {
 }
 
 impl Disk {
+    /// Returns whether the work since the last call has to wait for the medium.
+    pub fn take_needs_medium(&mut self) -> bool {
+        std::mem::take(&mut self.needs_medium)
+    }
+
     /// Lets the steps reach the medium that a sync has waited for.
     pub fn finish(&mut self) {
         self.keep_synced(self.steps.len());
@@ -132,6 +139,7 @@ impl Mounted {
         if disk.is_full && matches!(step, Step::Write(..)) {
             return Err(io::ErrorKind::StorageFull.into());
         }
+        disk.needs_medium |= matches!(step, Step::Sync);
         step.apply(&mut disk.files);
         disk.steps.push(step);
         Ok(())
@@ -200,6 +208,7 @@ impl File for OpenFile {
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.0.disk.lock().needs_medium = true;
         let range = offset as usize..offset as usize + out.len();
         let read =
             self.0.with_file(&self.1, |file| file.get(range).map(|bytes| out.copy_from_slice(bytes)))?;

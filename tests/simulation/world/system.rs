@@ -98,6 +98,9 @@ impl Simulated for System {
 
     fn disk_done(&self) -> Pending<()> {
         let disk = self.hardware.disk.clone();
+        if !disk.lock().take_needs_medium() {
+            return Box::pin(sleep(Duration::from_millis(1)));
+        }
         let time = Duration::from_millis(DISK_TIME + disk.lock().slowness);
         Box::pin(async move {
             sleep(time).await;

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::DELAYED;
 use super::batches::BATCHES;
-use super::entries::write;
+use super::entries::{write, write_after};
 use super::forwards::{BUFFERED, INHERITED};
 use super::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
 use super::positions::POSITIONS;
@@ -101,8 +101,7 @@ pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
 fn append(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {
     let place = place_of(table);
     if place < u8::MAX {
-        // Writing to memory what serde can express does not fail.
-        *bytes = postcard::to_extend(&Change(place, key, value), std::mem::take(bytes)).unwrap_or_default();
+        *bytes = write_after(std::mem::take(bytes), &Change(place, key, value));
     }
 }
 

@@ -19,9 +19,24 @@ impl ForwardStream {
         let accepted = std::mem::take(&mut self.is_overdue).then_some(self.first - 1);
         let late = self.unsaved_late(sealed).last().map(|forward| forward.sequence);
         let released = self.log.first_number().map_or(self.last, |oldest| oldest - 1);
-        self.saved = self.saved.max(sealed).max(late.max(accepted).unwrap_or_default()).max(released);
+        let wanted = Some(self.to_store).filter(|last| *last >= self.first);
+        self.saved = self.saved.max(sealed).max(late.max(accepted).max(wanted).unwrap_or(0)).max(released);
         self.log.save(from..self.saved + 1, save);
         self.saved
+    }
+
+    /// Notes that the next save is to have all forwards so far, unless the destination accepts them before.
+    pub fn store_unaccepted(&mut self) {
+        self.to_store = self.last;
+    }
+
+    /// Returns the copies of shared messages whose publishers wait only until this node has stored them.
+    pub fn awaited_copies(&self) -> impl Iterator<Item = u64> {
+        let forward = |(sequence, _): &(u64, Receipt)| {
+            self.log.loose().get(self.log.index_of(*sequence)).filter(|it| it.sequence == *sequence)
+        };
+        let shares = self.awaiting_storage.iter().filter_map(forward).filter_map(|it| it.shares.as_deref());
+        shares.flat_map(|shares| &shares.list).map(|share| share.copy)
     }
 
     /// Returns the next forwards that are not stored and that no publisher waits for, at least after this position.

@@ -1,0 +1,86 @@
+//! QoS 1 messages leave before they are saved, and their publishers wait for the subscriber or for the disk.
+
+use super::*;
+use crate::broker::Saving;
+use crate::custody::id_reserve::RESERVED;
+use crate::store::Table;
+
+/// Returns a broker with a disk, a subscriber whose session is stored, and a publisher.
+fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
+    let broker = broker();
+    broker.note_unsaved();
+    broker.storage.note_disk(true);
+    let lasting = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
+    let mut subscriber = connect_as(&broker, "subscriber", false, lasting);
+    let publisher = connect_as(&broker, "publisher", true, PropertySet::EMPTY);
+    handle(&broker, &mut subscriber, subscribe());
+    release(&broker, collect(&broker).0);
+    assert_eq!(written(&subscriber.client), ["CONNACK", "SUBACK"]);
+    assert_eq!(written(&publisher.client), ["CONNACK"]);
+    (broker, subscriber, publisher)
+}
+
+/// Collects a batch, and returns it with the number of messages that it adds.
+fn collect(broker: &Broker) -> (Saving, usize) {
+    let mut changes = Changes::default();
+    let saving = broker.take_unsaved(&mut FullSync::default(), &mut changes);
+    (
+        saving,
+        changes.iter().filter(|(table, _, value)| *table == Table("messages") && value.is_some()).count(),
+    )
+}
+
+fn release(broker: &Broker, saving: Saving) {
+    broker.storage.gate.note_safe(saving.number);
+    broker.storage.release_waiting(saving.waiting);
+}
+
+fn puback(id: u16) -> Packet<'static> {
+    let packet_id = PacketId::new(id).expect("not zero");
+    Packet::PubAck(Ack { packet_id, reason: ReasonCode::Success, properties: Properties::NONE })
+}
+
+#[test]
+fn a_message_that_is_acknowledged_in_time_is_never_encoded() {
+    let (broker, mut subscriber, mut publisher) = stand();
+    (0..2).for_each(|_| handle(&broker, &mut publisher, publish(QoS::AtLeastOnce)));
+    assert_eq!(written(&subscriber.client), ["PUBLISH"; 2]);
+    let (saving, messages) = collect(&broker);
+    release(&broker, saving);
+    handle(&broker, &mut subscriber, puback(2));
+    assert_eq!((messages, written(&publisher.client)), (0, vec![]));
+    handle(&broker, &mut subscriber, puback(1));
+    assert_eq!(written(&publisher.client), ["PUBACK"; 2]);
+    assert_eq!((broker.storage.gate.poll_turns(Instant::now()), collect(&broker).1), (None, 0));
+}
+
+#[test]
+fn a_message_that_is_not_acknowledged_in_time_is_saved_before_its_puback() {
+    let (broker, subscriber, mut publisher) = stand();
+    handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+    release(&broker, collect(&broker).0);
+    assert_eq!(broker.storage.gate.poll_turns(Instant::now() + Duration::from_secs(1)), None);
+    assert!(broker.storage.gate.take_wants_batch());
+    let (saving, messages) = collect(&broker);
+    assert_eq!(
+        (messages, written(&subscriber.client), written(&publisher.client)),
+        (1, vec!["PUBLISH"], vec![])
+    );
+    release(&broker, saving);
+    assert_eq!(written(&publisher.client), ["PUBACK"]);
+}
+
+#[test]
+fn a_message_waits_for_a_save_when_the_reserved_identifiers_are_used() {
+    let (broker, mut subscriber, mut publisher) = stand();
+    for id in 1..=RESERVED {
+        handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+        assert_eq!(written(&subscriber.client), ["PUBLISH"]);
+        handle(&broker, &mut subscriber, puback(id));
+        assert_eq!(written(&publisher.client), ["PUBACK"]);
+    }
+    handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+    assert!(written(&subscriber.client).is_empty());
+    release(&broker, collect(&broker).0);
+    assert_eq!(written(&subscriber.client), ["PUBLISH"]);
+}

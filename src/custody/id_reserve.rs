@@ -1,0 +1,118 @@
+//! The packet identifiers that a session may use before they are saved.
+//!
+//! A QoS 1 message is sent without a save. If the node is lost, the client may still acknowledge it, and that must not
+//! count for another message. So each save reserves the next [`RESERVED`] identifiers, and a restored session skips them.
+
+use crate::codec::packet::PacketId;
+
+/// The number of identifiers that a save reserves.
+pub const RESERVED: u16 = 16_384;
+/// The number of used identifiers at which the next save is requested.
+const RENEW_AT: u16 = RESERVED / 4;
+
+/// The reserve of one connection.
+#[derive(Debug, Default)]
+pub struct IdReserve {
+    /// The first identifier of the reserve that is safe.
+    first: Option<PacketId>,
+    renewal: Renewal,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Renewal {
+    #[default]
+    None,
+    Requested,
+    /// This batch has a reserve that begins with this identifier.
+    Collected(u64, PacketId),
+}
+
+/// How much of a reserve is left.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum IdSupply {
+    /// The messages may be sent.
+    Enough,
+    /// The messages may be sent, and the session needs a save soon. This is returned once for each save.
+    Low,
+    /// The messages have to wait for a save.
+    Exhausted,
+}
+
+impl IdReserve {
+    /// Handles a batch in which `first` is the session's next identifier. The batches up to `safe` are safe.
+    pub fn handle_collected(&mut self, batch: u64, first: PacketId, safe: u64) {
+        assert!(batch > safe, "a batch is safe before it is collected");
+        self.renew(safe);
+        // If each batch replaced the one before, a busy session would never see one become safe.
+        if !matches!(self.renewal, Renewal::Collected(..)) {
+            self.renewal = Renewal::Collected(batch, first);
+        }
+    }
+
+    /// Returns whether the identifiers before `next` are reserved. `safe` returns the last batch that is safe.
+    #[inline]
+    pub fn poll(&mut self, next: PacketId, safe: impl FnOnce() -> u64) -> IdSupply {
+        if self.used(next) < RENEW_AT {
+            return IdSupply::Enough;
+        }
+        self.renew(safe());
+        match self.used(next) {
+            used if used > RESERVED => IdSupply::Exhausted,
+            RENEW_AT.. if self.renewal == Renewal::None => {
+                self.renewal = Renewal::Requested;
+                IdSupply::Low
+            }
+            _ => IdSupply::Enough,
+        }
+    }
+
+    fn renew(&mut self, safe: u64) {
+        if let Renewal::Collected(batch, first) = self.renewal
+            && batch <= safe
+        {
+            *self = IdReserve { first: Some(first), renewal: Renewal::None };
+        }
+    }
+
+    #[inline]
+    fn used(&self, next: PacketId) -> u16 {
+        self.first.map_or(u16::MAX, |first| {
+            let (distance, wraps) = next.get().overflowing_sub(first.get());
+            distance - u16::from(wraps) // There is no identifier 0.
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn id(number: u16) -> PacketId {
+        PacketId::new(number).unwrap()
+    }
+
+    #[test]
+    fn identifiers_count_as_reserved_only_when_their_batch_is_safe() {
+        let mut reserve = IdReserve::default();
+        assert_eq!(reserve.poll(id(2), || 0), IdSupply::Exhausted);
+        reserve.handle_collected(1, id(2), 0);
+        assert_eq!(reserve.poll(id(3), || 0), IdSupply::Exhausted);
+        assert_eq!(reserve.poll(id(3), || 1), IdSupply::Enough);
+        assert_eq!(reserve.poll(id(2 + RENEW_AT), || 1), IdSupply::Low);
+        assert_eq!(reserve.poll(id(3 + RENEW_AT), || 1), IdSupply::Enough);
+        reserve.handle_collected(2, id(5000), 1);
+        reserve.handle_collected(3, id(9000), 1);
+        assert_eq!(reserve.poll(id(2 + RESERVED), || 1), IdSupply::Enough);
+        assert_eq!(reserve.poll(id(3 + RESERVED), || 1), IdSupply::Exhausted);
+        assert_eq!(reserve.poll(id(3 + RESERVED), || 2), IdSupply::Low);
+    }
+
+    #[test]
+    fn a_reserve_continues_after_the_highest_identifier() {
+        let mut reserve = IdReserve::default();
+        reserve.handle_collected(1, id(u16::MAX), 0);
+        assert_eq!(reserve.poll(id(1), || 1), IdSupply::Enough);
+        assert_eq!(reserve.poll(id(RESERVED), || 1), IdSupply::Low);
+        assert_eq!(reserve.poll(id(RESERVED + 1), || 1), IdSupply::Exhausted);
+    }
+}

@@ -1,0 +1,277 @@
+//! The batches on their way to one keeper.
+//!
+//! The keeper applies a *part*, which is one or more batches, as a whole. Parts travel in numbered pieces. The keeper
+//! takes these only in order, and answers each with the number that it has. Lost pieces are sent again from there.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+/// The most bytes of a piece.
+const PIECE_MAX: usize = 256 << 10;
+/// The most parts under way while clients wait for the keeper. Otherwise it is one. Further batches share a part.
+const PARTS_MAX: usize = 4;
+/// The most bytes of changes that wait for a silent keeper. Beyond that, its copy begins anew.
+const UNSENT_MAX: usize = 64 << 20;
+/// Pieces that are not acknowledged are sent again after this time.
+const RETRY: Duration = Duration::from_millis(500);
+/// A keeper that does not answer for this time is silent. Clients wait for their acknowledgements meanwhile.
+const SILENCE_MAX: Duration = Duration::from_millis(1500);
+
+/// The sending end of one copy.
+#[derive(Debug)]
+pub struct CopyWindow {
+    state: KeeperState,
+    last_batch: u64,
+    /// The first batch that is in no part, with the changes from there on.
+    unsent: Option<(u64, Vec<u8>)>,
+    parts: VecDeque<Part>,
+    /// The numbers of pieces that the keeper has, that were sent, and that were made.
+    acknowledged: u64,
+    sent: u64,
+    made: u64,
+    /// When the keeper last took a piece, or began to owe an answer.
+    heard_at: Instant,
+    sent_at: Instant,
+    /// The last batch with older state that the keeper lacked.
+    last_fill: u64,
+    /// Whether the batches so far have all of the node's own state.
+    is_filled: bool,
+    /// Whether the last batch has found copies of other nodes that were not passed on completely.
+    is_passing: bool,
+    /// Whether the keeper had still to fetch a block at its last answer.
+    lacks_blocks: bool,
+}
+
+/// The state of a copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KeeperState {
+    /// The keeper lacks older state. No client waits for it.
+    Filling,
+    /// Clients wait for the keeper from this batch on. With this batch it has everything.
+    Completing(u64),
+    /// The keeper has everything, and clients wait for it.
+    Awaited,
+    /// The keeper has everything but the last changes. No client waits for wills, nor for another site.
+    Trailing,
+    /// The keeper does not answer. It may continue from its position.
+    Silent,
+}
+
+/// The keeper's share of a batch.
+#[derive(Debug)]
+pub struct ForKeeper {
+    /// The changes, encoded.
+    pub bytes: Vec<u8>,
+    /// Whether the batches so far have all of the node's own state.
+    pub is_filled: bool,
+    /// Whether the keeper lacked a part of the copies that are passed on before this batch.
+    pub is_passing: bool,
+}
+
+/// The way to the keeper at one moment.
+#[derive(Clone, Copy, Debug)]
+pub struct KeeperWay {
+    /// Whether there is a way, and the keeper counts as alive.
+    pub is_reachable: bool,
+    /// Whether the keeper has answered on it lately.
+    pub answers: bool,
+    /// Whether its queue takes a piece.
+    pub has_room: bool,
+    /// The round trip, if the keeper is in another site.
+    pub line: Option<Duration>,
+}
+
+/// A piece to send.
+#[derive(Debug, PartialEq, Eq)]
+pub struct CopyPiece<'a> {
+    /// Its number in the copy, starting with 0.
+    pub number: u64,
+    /// Its bytes.
+    pub bytes: &'a [u8],
+    /// Whether it is the last of its part.
+    pub is_last: bool,
+}
+
+#[derive(Debug)]
+struct Part {
+    first_batch: u64,
+    pieces: std::ops::Range<u64>,
+    bytes: Vec<u8>,
+}
+
+impl KeeperState {
+    /// Returns whether clients learn of a change only when the keeper has it.
+    pub fn is_awaited(self) -> bool {
+        matches!(self, KeeperState::Completing(_) | KeeperState::Awaited)
+    }
+
+    /// Returns whether other nodes may be told that the keeper has everything.
+    pub fn is_complete(self) -> bool {
+        matches!(self, KeeperState::Awaited | KeeperState::Trailing)
+    }
+
+    /// Returns its name in traces.
+    pub fn name(self) -> &'static str {
+        match self {
+            KeeperState::Filling => "keeper filling",
+            KeeperState::Completing(_) => "keeper completing",
+            KeeperState::Awaited => "keeper awaited",
+            KeeperState::Trailing => "keeper trailing",
+            KeeperState::Silent => "keeper silent",
+        }
+    }
+}
+
+impl CopyWindow {
+    pub(super) fn new(last_batch: u64, now: Instant) -> CopyWindow {
+        CopyWindow {
+            state: KeeperState::Filling,
+            last_batch,
+            unsent: None,
+            parts: VecDeque::new(),
+            acknowledged: 0,
+            sent: 0,
+            made: 0,
+            heard_at: now,
+            sent_at: now,
+            last_fill: 0,
+            is_filled: false,
+            is_passing: false,
+            lacks_blocks: false,
+        }
+    }
+
+    /// Returns the state of the copy.
+    pub fn state(&self) -> KeeperState {
+        self.state
+    }
+
+    /// Returns the last batch of which the keeper lacks nothing.
+    pub fn copied(&self) -> u64 {
+        let first = self.parts.front().map(|part| part.first_batch);
+        first.or(self.unsent.as_ref().map(|(first, _)| *first)).map_or(self.last_batch, |first| first - 1)
+    }
+
+    /// Returns whether the keeper has all that the node answers for, with the copies that are passed on.
+    pub fn is_whole(&self) -> bool {
+        self.state.is_complete() && !self.is_passing && self.copied() >= self.last_fill
+    }
+
+    /// Returns whether the keeper owes an answer.
+    pub fn is_busy(&self) -> bool {
+        !self.parts.is_empty()
+    }
+
+    /// Returns whether a piece waits to be sent.
+    pub fn has_piece(&self) -> bool {
+        self.sent < self.made
+    }
+
+    /// Returns whether so much waits for a silent keeper that the copy has to begin anew.
+    pub fn is_overflown(&self) -> bool {
+        self.state == KeeperState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > UNSENT_MAX)
+    }
+
+    /// Returns whether the next batch is to have a further portion of the older state. One is under way at a time.
+    pub fn may_fill(&self) -> bool {
+        self.state != KeeperState::Silent && self.copied() >= self.last_fill
+    }
+
+    /// Returns whether the copy needs a batch to get on, even if nothing has changed.
+    pub fn wants_batch(&self) -> bool {
+        matches!(self.state, KeeperState::Completing(first) if self.last_batch < first)
+            || self.may_fill() && (!self.is_filled || self.is_passing)
+    }
+
+    pub(super) fn has_room(&self) -> bool {
+        self.parts.len() < if self.state.is_awaited() { PARTS_MAX } else { 1 }
+    }
+
+    pub(super) fn handle_batch(&mut self, batch: u64, for_keeper: ForKeeper, now: Instant) {
+        let ForKeeper { mut bytes, is_filled, is_passing } = for_keeper;
+        assert!(is_filled || !self.is_filled, "a complete copy lacks older state");
+        if self.may_fill() && (!self.is_filled || is_passing) {
+            self.last_fill = batch;
+        }
+        (self.last_batch, self.is_filled, self.is_passing) = (batch, is_filled, is_passing);
+        // The answer to an empty part shows whether the keeper has everything.
+        let is_needed =
+            !bytes.is_empty() || !self.state.is_complete() || self.lacks_blocks || self.last_fill == batch;
+        match &mut self.unsent {
+            Some((_, unsent)) => unsent.append(&mut bytes),
+            None if is_needed => self.unsent = Some((batch, bytes)),
+            None => {}
+        }
+        self.make_part(now);
+    }
+
+    /// Handles the answer that the keeper has this many pieces. `may_await` says whether clients may wait for it.
+    pub fn handle_ack(&mut self, pieces: u64, lacks_blocks: bool, may_await: bool, now: Instant) {
+        if !(self.acknowledged + 1..=self.made).contains(&pieces) {
+            return;
+        }
+        (self.acknowledged, self.sent) = (pieces, self.sent.max(pieces));
+        (self.heard_at, self.lacks_blocks) = (now, lacks_blocks);
+        let done = self.parts.partition_point(|part| part.pieces.end <= pieces);
+        if done == 0 {
+            return;
+        }
+        self.parts.drain(..done);
+        let is_filled = self.is_filled && self.copied() >= self.last_fill;
+        self.state = match self.state {
+            KeeperState::Completing(first) if self.copied() >= first && !lacks_blocks => KeeperState::Awaited,
+            awaited @ (KeeperState::Completing(_) | KeeperState::Awaited) => awaited,
+            _ if is_filled && may_await => KeeperState::Completing(self.last_batch + 1),
+            KeeperState::Trailing => KeeperState::Trailing,
+            _ if is_filled && !lacks_blocks => KeeperState::Trailing,
+            _ => KeeperState::Filling,
+        };
+        self.make_part(now);
+    }
+
+    /// Notes that the keeper cannot be reached.
+    pub fn handle_silence(&mut self) {
+        self.state = KeeperState::Silent;
+    }
+
+    /// Handles the passing of time. Call this periodically while the keeper [owes an answer](CopyWindow::is_busy).
+    pub fn handle_way(&mut self, way: KeeperWay, now: Instant) {
+        let Some(oldest) = self.parts.front() else { return };
+        if way.answers && !way.has_room && self.has_piece() {
+            self.heard_at = now;
+        }
+        // No client waits for a keeper in another site, and a thin line must not carry a part twice.
+        let transfer = Duration::from_millis(oldest.bytes.len() as u64 / 4);
+        let crossing = way.line.map(|round_trip| 10 * RETRY + 8 * round_trip + transfer);
+        let patience = SILENCE_MAX + crossing.filter(|_| way.answers).unwrap_or_default();
+        if !way.is_reachable || now >= self.heard_at + patience {
+            self.state = KeeperState::Silent;
+        }
+        if !way.is_reachable || now >= self.heard_at.max(self.sent_at) + crossing.unwrap_or(RETRY) {
+            self.sent = self.acknowledged;
+        }
+    }
+
+    /// Returns the next piece to send.
+    pub fn poll_piece(&mut self, now: Instant) -> Option<CopyPiece<'_>> {
+        let number = self.sent;
+        let part = self.parts.iter().find(|part| part.pieces.contains(&number))?;
+        (self.sent, self.sent_at) = (number + 1, now);
+        let from = (number - part.pieces.start) as usize * PIECE_MAX;
+        let bytes = &part.bytes[from..part.bytes.len().min(from + PIECE_MAX)];
+        Some(CopyPiece { number, bytes, is_last: number + 1 == part.pieces.end })
+    }
+
+    fn make_part(&mut self, now: Instant) {
+        let has_room = self.has_room();
+        if let Some((first_batch, bytes)) = self.unsent.take_if(|_| has_room) {
+            if self.parts.is_empty() {
+                self.heard_at = now;
+            }
+            let pieces = self.made..self.made + bytes.len().div_ceil(PIECE_MAX).max(1) as u64;
+            self.made = pieces.end;
+            self.parts.push_back(Part { first_batch, pieces, bytes });
+        }
+        assert!([self.acknowledged, self.sent, self.made].is_sorted(), "pieces are counted wrongly");
+    }
+}

@@ -1,0 +1,135 @@
+//! The batches on their way to the disk. One write and one sync run at a time, beside each other.
+
+use std::time::{Duration, Instant};
+
+/// The shortest pause between the starts of two attempts after an error. The pause is also at least four times as long
+/// as the failed attempt took, because it takes seconds to open a large file again.
+const RETRY_AFTER: Duration = Duration::from_secs(1);
+
+/// The batches that the disk lacks. Each stage is known by its first batch with changes.
+#[derive(Debug, Default)]
+pub struct DiskQueue {
+    state: DiskState,
+    queued: Option<u64>,
+    writing: Option<Running>,
+    unsynced: Option<u64>,
+    syncing: Option<Running>,
+    /// The first and the last batch after whose write a sync is wanted.
+    sync_after: Option<(u64, u64)>,
+}
+
+/// The health of the disk.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum DiskState {
+    /// No job has failed since the last synced write.
+    #[default]
+    Working,
+    /// A job has failed. The next attempt is at this time.
+    Failing(Instant),
+}
+
+/// Work that blocks a thread.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DiskJob {
+    /// Gives the kernel the changes of all batches so far.
+    Write,
+    /// Does that, and waits until the disk has all that was ever written.
+    WriteAndSync,
+    /// Waits until the disk has all that is written, and does upkeep.
+    Sync,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Running {
+    first: Option<u64>,
+    began: Instant,
+}
+
+impl DiskState {
+    /// Returns its name in traces.
+    pub fn name(self) -> &'static str {
+        match self {
+            DiskState::Working => "disk working",
+            DiskState::Failing(_) => "disk failing",
+        }
+    }
+}
+
+impl DiskQueue {
+    /// Returns the health of the disk.
+    pub fn state(&self) -> DiskState {
+        self.state
+    }
+
+    /// Returns whether the disk works.
+    pub fn works(&self) -> bool {
+        self.state == DiskState::Working
+    }
+
+    pub(super) fn is_writing(&self) -> bool {
+        self.writing.is_some()
+    }
+
+    pub(super) fn first_unwritten(&self) -> Option<u64> {
+        self.writing.and_then(|job| job.first).or(self.queued)
+    }
+
+    pub(super) fn first_unsynced(&self) -> Option<u64> {
+        let stages = [self.syncing.and_then(|job| job.first), self.unsynced, self.first_unwritten()];
+        stages.into_iter().flatten().min()
+    }
+
+    pub(super) fn handle_batch(&mut self, batch: u64) {
+        self.queued.get_or_insert(batch);
+    }
+
+    /// Asks for a sync as soon as this batch is written. With `has_upkeep`, the job runs even if the disk has all.
+    pub fn request_sync(&mut self, batch: u64, has_upkeep: bool) {
+        if has_upkeep || self.unsynced.or(self.first_unwritten()).is_some() {
+            self.sync_after = Some((self.sync_after.map_or(batch, |(first, _)| first), batch));
+        }
+    }
+
+    /// Returns the next job to start. With `waits_for_sync`, clients wait until their batches are synced.
+    pub(super) fn poll_job(&mut self, waits_for_sync: bool, now: Instant) -> Option<DiskJob> {
+        let is_due = match self.state {
+            DiskState::Working => self.queued.is_some(),
+            DiskState::Failing(retry_at) => now >= retry_at,
+        };
+        if is_due && self.writing.is_none() {
+            self.writing = Some(Running { first: self.queued.take(), began: now });
+            return Some(if waits_for_sync || !self.works() {
+                DiskJob::WriteAndSync
+            } else {
+                DiskJob::Write
+            });
+        }
+        let unwritten = self.first_unwritten().unwrap_or(u64::MAX);
+        let is_due = self.sync_after.is_some_and(|(first, _)| first < unwritten)
+            || waits_for_sync && self.unsynced.is_some();
+        if !is_due || self.syncing.is_some() || !self.works() {
+            return None;
+        }
+        self.sync_after =
+            self.sync_after.filter(|(_, last)| *last >= unwritten).map(|(_, last)| (last, last));
+        self.syncing = Some(Running { first: self.unsynced.take(), began: now });
+        Some(DiskJob::Sync)
+    }
+
+    /// Handles the end of a job. The changes of a write that has failed belong to the next one.
+    pub fn handle_done(&mut self, job: DiskJob, has_succeeded: bool, now: Instant) {
+        let running = if job == DiskJob::Sync { self.syncing.take() } else { self.writing.take() };
+        let Running { first, began } = running.expect("the job was started");
+        match (job, has_succeeded) {
+            (DiskJob::Write, true) => self.unsynced = self.unsynced.or(first),
+            (DiskJob::WriteAndSync, true) => (self.unsynced, self.state) = (None, DiskState::Working),
+            (DiskJob::Sync, true) => {}
+            (DiskJob::Write | DiskJob::WriteAndSync, false) => self.queued = first.or(self.queued),
+            (DiskJob::Sync, false) => self.unsynced = first.or(self.unsynced),
+        }
+        if !has_succeeded {
+            self.state =
+                DiskState::Failing(began + RETRY_AFTER.max(4 * now.saturating_duration_since(began)));
+        }
+    }
+}

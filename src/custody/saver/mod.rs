@@ -1,0 +1,150 @@
+//! The way of numbered batches of changes to the disk and to the keeper. The next batch does not wait for the one before.
+//!
+//! | a batch is | when | and then |
+//! |---|---|---|
+//! | written | the kernel has it, so the end of the process does not lose it | other nodes get their acknowledgements |
+//! | safe | it is written, and the keeper has it if clients wait for that | clients get the output that follows from it |
+//! | stored | it is safe and synced | other nodes may forget what they have sent for it |
+//!
+//! Each stage is reached in the order of the batches, so one number says how far it is.
+
+mod copy_window;
+mod disk_queue;
+mod pending;
+#[cfg(test)]
+mod tests;
+
+use std::time::Instant;
+
+pub use copy_window::{CopyPiece, CopyWindow, ForKeeper, KeeperState, KeeperWay};
+pub use disk_queue::{DiskJob, DiskQueue, DiskState};
+pub use pending::Pending;
+
+/// The batches of one node.
+#[derive(Debug)]
+pub struct Saver {
+    /// The batches on their way to the disk, if there is one.
+    pub disk: Option<DiskQueue>,
+    /// The batches on their way to the keeper, if there is one.
+    pub copy: Option<CopyWindow>,
+    /// What clients are promised.
+    pub promise: DiskPromise,
+    collected: u64,
+    progress: Progress,
+}
+
+/// How far a batch has to be on its way to the disk before it is safe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DiskPromise {
+    /// It is written.
+    Written,
+    /// It is written, and it is synced unless clients wait for a keeper.
+    SyncedOrCopied,
+    /// It is synced.
+    Synced,
+}
+
+/// The last batch that has reached each stage. No number ever falls.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Progress {
+    /// The last batch that is written. Nothing waits for a disk that fails.
+    pub written: u64,
+    /// The last batch that is safe, unless [`Saver::fails_clients`].
+    pub safe: u64,
+    /// The last batch that is stored.
+    pub stored: u64,
+}
+
+impl Saver {
+    /// Creates a saver without a keeper.
+    pub fn new(has_disk: bool) -> Saver {
+        Saver {
+            disk: has_disk.then(DiskQueue::default),
+            copy: None,
+            promise: DiskPromise::Written,
+            collected: 0,
+            progress: Progress::default(),
+        }
+    }
+
+    /// Returns the number of the last batch.
+    pub fn collected(&self) -> u64 {
+        self.collected
+    }
+
+    /// Returns whether a further batch could leave now. Until then, changes share the next one.
+    pub fn has_room(&self) -> bool {
+        match self.disk.as_ref().filter(|disk| disk.works()) {
+            Some(disk) => !disk.is_writing(),
+            None => self.copy.as_ref().is_none_or(|copy| !copy.state().is_awaited() || copy.has_room()),
+        }
+    }
+
+    /// Begins a copy on a new keeper. It gets the batches from now on.
+    pub fn handle_new_keeper(&mut self, now: Instant) {
+        self.copy = Some(CopyWindow::new(self.collected, now));
+    }
+
+    /// Handles the next batch. `for_keeper` is given if there is a keeper.
+    pub fn handle_batch(
+        &mut self,
+        batch: u64,
+        changes_disk: bool,
+        for_keeper: Option<ForKeeper>,
+        now: Instant,
+    ) {
+        assert_eq!(batch, self.collected + 1, "a batch is missing");
+        assert_eq!(for_keeper.is_some(), self.copy.is_some(), "the keeper has to get each batch");
+        self.collected = batch;
+        if let Some(disk) = self.disk.as_mut().filter(|_| changes_disk) {
+            disk.handle_batch(batch);
+        }
+        if let Some((copy, for_keeper)) = self.copy.as_mut().zip(for_keeper) {
+            copy.handle_batch(batch, for_keeper, now);
+        }
+    }
+
+    /// Returns the next job to start for the disk.
+    pub fn poll_disk(&mut self, now: Instant) -> Option<DiskJob> {
+        let waits_for_sync = self.waits_for_sync();
+        self.disk.as_mut()?.poll_job(waits_for_sync, now)
+    }
+
+    /// Returns how far the batches are.
+    pub fn poll_progress(&mut self) -> Progress {
+        let before = |first: Option<u64>| first.map_or(self.collected, |first| first - 1);
+        let working = self.disk.as_ref().filter(|disk| disk.works());
+        let written = before(working.and_then(DiskQueue::first_unwritten));
+        let synced = before(self.disk.as_ref().and_then(DiskQueue::first_unsynced));
+        let copied = self.awaited_copy().map_or(self.collected, CopyWindow::copied);
+        let promised = if self.waits_for_sync() && working.is_some() { synced } else { written };
+        let last = self.progress;
+        let progress = Progress {
+            written: last.written.max(written),
+            safe: last.safe.max(promised.min(copied)),
+            stored: last.stored.max(synced.min(copied)),
+        };
+        let stages = [progress.stored, progress.safe, progress.written, self.collected];
+        assert!(stages.is_sorted(), "a batch has skipped a stage: {self:?}");
+        self.progress = progress;
+        progress
+    }
+
+    /// Returns whether the disk fails and no keeper stands in for it. Clients must not be told that a batch is safe.
+    pub fn fails_clients(&self) -> bool {
+        self.disk.as_ref().is_some_and(|disk| !disk.works())
+            && (self.promise == DiskPromise::Synced || self.awaited_copy().is_none())
+    }
+
+    fn awaited_copy(&self) -> Option<&CopyWindow> {
+        self.copy.as_ref().filter(|copy| copy.state().is_awaited())
+    }
+
+    fn waits_for_sync(&self) -> bool {
+        match self.promise {
+            DiskPromise::Written => false,
+            DiskPromise::SyncedOrCopied => self.awaited_copy().is_none(),
+            DiskPromise::Synced => true,
+        }
+    }
+}

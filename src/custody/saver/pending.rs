@@ -1,0 +1,41 @@
+//! Values that wait until their batches have reached a stage.
+
+use std::collections::VecDeque;
+
+/// The most values. A further one joins the last, which then waits for the later batch.
+const VALUES_MAX: usize = 64;
+
+/// Values by the numbers of their batches, oldest first.
+#[derive(Debug)]
+pub struct Pending<T> {
+    values: VecDeque<(u64, T)>,
+    append: fn(&mut T, T),
+}
+
+impl<T> Pending<T> {
+    /// Creates an empty queue. `append` adds the value of a later batch to that of an earlier one.
+    pub fn new(append: fn(&mut T, T)) -> Pending<T> {
+        Pending { values: VecDeque::new(), append }
+    }
+
+    /// Adds the value of a batch.
+    pub fn push(&mut self, batch: u64, value: T) {
+        assert!(self.values.back().is_none_or(|(last, _)| *last <= batch), "batches are out of order");
+        match self.values.get_mut(VALUES_MAX - 1) {
+            Some((last, earlier)) => {
+                *last = batch;
+                (self.append)(earlier, value);
+            }
+            None => self.values.push_back((batch, value)),
+        }
+    }
+
+    /// Takes the values of the batches up to this one, as one value.
+    pub fn take_through(&mut self, batch: u64) -> Option<T> {
+        let count = self.values.partition_point(|(number, _)| *number <= batch);
+        self.values.drain(..count).map(|(_, value)| value).reduce(|mut all, later| {
+            (self.append)(&mut all, later);
+            all
+        })
+    }
+}

@@ -1,0 +1,225 @@
+use std::time::{Duration, Instant};
+
+use proptest::prelude::*;
+
+use super::*;
+
+const OPEN: KeeperWay = KeeperWay { is_reachable: true, answers: true, has_room: true, line: None };
+
+/// A saver with a clock.
+struct Stand {
+    saver: Saver,
+    now: Instant,
+}
+
+impl Stand {
+    fn new(has_disk: bool) -> Stand {
+        Stand { saver: Saver::new(has_disk), now: Instant::now() }
+    }
+
+    /// Returns a saver whose keeper has the batches 1 and 2, and for which clients wait.
+    fn with_keeper(has_disk: bool) -> Stand {
+        let mut stand = Stand::new(has_disk);
+        stand.saver.handle_new_keeper(stand.now);
+        for (pieces, state) in [(1, KeeperState::Completing(2)), (2, KeeperState::Awaited)] {
+            assert!(stand.copy().wants_batch() && !stand.copy().is_whole());
+            stand.batch(0);
+            assert_eq!(stand.pieces(), [pieces - 1]);
+            stand.ack(pieces);
+            assert_eq!(stand.copy().state(), state);
+        }
+        assert!(!stand.copy().wants_batch() && stand.copy().is_whole());
+        stand
+    }
+
+    fn batch(&mut self, bytes: usize) {
+        let for_keeper = ForKeeper { bytes: vec![7; bytes], is_filled: true, is_passing: false };
+        let (number, for_keeper) =
+            (self.saver.collected() + 1, self.saver.copy.is_some().then_some(for_keeper));
+        self.saver.handle_batch(number, bytes > 0, for_keeper, self.now);
+    }
+
+    fn copy(&mut self) -> &mut CopyWindow {
+        self.saver.copy.as_mut().unwrap()
+    }
+
+    fn disk(&mut self) -> &mut DiskQueue {
+        self.saver.disk.as_mut().unwrap()
+    }
+
+    fn pieces(&mut self) -> Vec<u64> {
+        let now = self.now;
+        std::iter::from_fn(|| self.copy().poll_piece(now).map(|piece| piece.number)).collect()
+    }
+
+    fn ack(&mut self, pieces: u64) {
+        let now = self.now;
+        self.copy().handle_ack(pieces, false, true, now);
+    }
+
+    fn wait(&mut self, ms: u64, way: KeeperWay) {
+        self.now += Duration::from_millis(ms);
+        self.saver.copy.iter_mut().for_each(|copy| copy.handle_way(way, self.now));
+    }
+
+    fn job(&mut self) -> Option<DiskJob> {
+        self.saver.poll_disk(self.now)
+    }
+
+    fn done(&mut self, job: DiskJob, has_succeeded: bool) {
+        let now = self.now;
+        self.disk().handle_done(job, has_succeeded, now);
+    }
+
+    #[track_caller]
+    fn run(&mut self, job: DiskJob, has_succeeded: bool) {
+        assert_eq!(self.job(), Some(job));
+        self.done(job, has_succeeded);
+    }
+
+    /// Returns the last batches that are written, safe and stored.
+    fn progress(&mut self) -> [u64; 3] {
+        let Progress { written, safe, stored } = self.saver.poll_progress();
+        [written, safe, stored]
+    }
+}
+
+#[test]
+fn a_batch_is_safe_when_it_is_written_and_the_next_write_does_not_wait_for_a_sync() {
+    let mut stand = Stand::new(true);
+    stand.batch(1);
+    stand.disk().request_sync(1, false);
+    assert_eq!((stand.job(), stand.job(), stand.progress()), (Some(DiskJob::Write), None, [0, 0, 0]));
+    assert!(!stand.saver.has_room());
+    stand.done(DiskJob::Write, true);
+    assert_eq!((stand.job(), stand.progress()), (Some(DiskJob::Sync), [1, 1, 0]));
+    stand.batch(1);
+    stand.run(DiskJob::Write, true);
+    stand.batch(0);
+    assert_eq!(stand.progress(), [3, 3, 0]);
+    stand.done(DiskJob::Sync, true);
+    assert_eq!((stand.job(), stand.progress()), (None, [3, 3, 1]));
+}
+
+#[test]
+fn batches_go_to_the_keeper_without_waiting_for_those_before() {
+    let mut stand = Stand::with_keeper(false);
+    (0..6).for_each(|_| stand.batch(1));
+    assert_eq!((stand.pieces(), stand.progress()), (vec![2, 3, 4, 5], [8, 2, 2]));
+    assert!(!stand.saver.has_room());
+    stand.ack(4);
+    assert_eq!((stand.pieces(), stand.progress()), (vec![6], [8, 4, 4]), "two batches share a part");
+    stand.ack(99);
+    assert_eq!(stand.progress(), [8, 4, 4], "the keeper cannot have that many");
+    stand.ack(7);
+    assert_eq!(stand.progress(), [8, 8, 8]);
+}
+
+#[test]
+fn lost_pieces_are_sent_again_and_a_silent_keeper_continues() {
+    let mut stand = Stand::with_keeper(false);
+    stand.batch(600 << 10);
+    assert_eq!(stand.pieces(), [2, 3, 4]);
+    stand.ack(3);
+    stand.wait(499, OPEN);
+    assert!(stand.pieces().is_empty());
+    stand.wait(1, OPEN);
+    assert_eq!((stand.pieces(), stand.progress()), (vec![3, 4], [3, 2, 2]));
+    stand.wait(1000, OPEN);
+    assert_eq!((stand.copy().state(), stand.progress()), (KeeperState::Silent, [3, 3, 3]));
+    stand.batch(1);
+    stand.ack(5);
+    assert_eq!(stand.copy().state(), KeeperState::Completing(5));
+    stand.batch(0);
+    assert_eq!((stand.pieces(), stand.progress()), (vec![5, 6], [5, 3, 3]));
+    stand.ack(7);
+    assert_eq!((stand.copy().state(), stand.progress()), (KeeperState::Awaited, [5, 5, 5]));
+}
+
+#[test]
+fn a_keeper_in_another_site_holds_no_client_up_and_gets_time_for_a_thin_line() {
+    let (mut stand, line) = (Stand::new(false), KeeperWay { line: Some(Duration::from_millis(150)), ..OPEN });
+    stand.saver.handle_new_keeper(stand.now);
+    stand.batch(40_000);
+    stand.batch(1);
+    assert_eq!((stand.pieces(), stand.progress()), (vec![0], [2, 2, 2]));
+    stand.wait(15_000, line);
+    assert_eq!((stand.copy().state(), stand.pieces()), (KeeperState::Filling, vec![]));
+    let now = stand.now;
+    stand.copy().handle_ack(1, false, false, now);
+    assert_eq!((stand.copy().state(), stand.pieces()), (KeeperState::Trailing, vec![1]));
+}
+
+#[test]
+fn a_failing_disk_fails_clients_unless_the_keeper_stands_in() {
+    let mut stand = Stand::with_keeper(true);
+    stand.batch(1);
+    stand.run(DiskJob::Write, false);
+    stand.ack(3);
+    assert_eq!((stand.saver.fails_clients(), stand.progress(), stand.job()), (false, [3, 3, 2], None));
+    stand.copy().handle_silence();
+    assert!(stand.saver.fails_clients());
+    stand.wait(1000, OPEN);
+    stand.run(DiskJob::WriteAndSync, true);
+    assert_eq!((stand.saver.fails_clients(), stand.progress()), (false, [3, 3, 3]));
+}
+
+#[test]
+fn a_sync_stands_in_for_a_keeper_that_falls_silent() {
+    let mut stand = Stand::with_keeper(true);
+    stand.saver.promise = DiskPromise::SyncedOrCopied;
+    stand.batch(1);
+    stand.run(DiskJob::Write, true);
+    stand.wait(0, KeeperWay { is_reachable: false, ..OPEN });
+    assert_eq!(stand.progress(), [3, 2, 2]);
+    stand.run(DiskJob::Sync, true);
+    assert_eq!(stand.progress(), [3, 3, 3]);
+}
+
+proptest! {
+    /// The model knows which batches with changes the kernel and the disk have.
+    #[test]
+    fn no_batch_counts_before_the_disk_has_it(steps in prop::collection::vec((0..6u8, prop::bool::weighted(0.8)), 0..120)) {
+        let mut stand = Stand::new(true);
+        let (mut changed, mut written, mut synced) = (Vec::new(), 0, 0);
+        let mut jobs: Vec<(DiskJob, u64)> = Vec::new();
+        for (step, succeeds) in steps.into_iter().chain([(6, true), (2, true), (4, true), (5, true)].repeat(4)) {
+            let last = stand.saver.collected();
+            match step {
+                0 | 1 => {
+                    stand.batch(step.into());
+                    changed.extend((step == 1).then_some(last + 1));
+                }
+                2 => stand.disk().request_sync(last, false),
+                3 => stand.wait(1000, OPEN),
+                6 => stand.wait(1_000_000, OPEN),
+                _ => {
+                    let ended = jobs.extract_if(.., |(job, _)| (*job == DiskJob::Sync) == (step == 5)).next();
+                    if let Some((job, through)) = ended {
+                        stand.done(job, succeeds);
+                        written = if succeeds && job != DiskJob::Sync { through } else { written };
+                        synced = if succeeds && job != DiskJob::Write { synced.max(through) } else { synced };
+                    }
+                }
+            }
+            while let Some(job) = stand.job() {
+                jobs.push((job, if job == DiskJob::Sync { written } else { stand.saver.collected() }));
+            }
+            let before = stand.saver.progress.safe;
+            let [_, safe, stored] = stand.progress();
+            prop_assert!(changed.iter().all(|batch| *batch > stored || *batch <= synced));
+            let mut told = changed.iter().filter(|batch| (before + 1..=safe).contains(*batch));
+            prop_assert!(stand.saver.fails_clients() || told.all(|batch| *batch <= written));
+        }
+        prop_assert_eq!(stand.progress(), [stand.saver.collected(); 3]);
+    }
+}
+
+#[test]
+fn pending_values_leave_with_their_batches_and_are_bounded() {
+    let mut pending = Pending::new(|all: &mut Vec<u64>, later| all.extend(later));
+    (1..=100).for_each(|batch| pending.push(batch, vec![batch]));
+    assert_eq!((pending.take_through(0), pending.take_through(2)), (None, Some(vec![1, 2])));
+    assert_eq!(pending.take_through(99), Some((3..64).collect()));
+    assert_eq!(pending.take_through(100), Some((64..=100).collect()));
+}

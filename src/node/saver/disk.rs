@@ -1,0 +1,168 @@
+//! Runs the jobs for the data directory on threads that may block.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use prometheus::IntCounter;
+use tokio::task::JoinHandle;
+
+use crate::broker::Broker;
+use crate::custody::saver::DiskJob;
+use crate::machine::spawn_blocking;
+use crate::node::blocking::blocking;
+use crate::store::{Changes, StateFile, StoreError};
+
+/// Publishes are refused while less than this is free, and less than a quarter of what the state can have. So what was
+/// acknowledged until then still fits.
+const FREE_MIN: u64 = 64 << 20;
+
+/// The state file, with the changes that are not written yet.
+pub(super) struct DiskWriter {
+    state: Arc<StateFile>,
+    broker: Arc<Broker>,
+    errors: IntCounter,
+    changes: Changes,
+    writing: Option<JoinHandle<Done>>,
+    syncing: Option<JoinHandle<Done>>,
+    /// Whether the volume was nearly full after the last job.
+    is_short: bool,
+}
+
+/// The result of a job.
+pub(super) struct Done {
+    pub job: DiskJob,
+    /// The names of the blocks that were written, or the error with the changes that were not.
+    result: Result<Vec<u64>, (StoreError, Changes)>,
+    free: Option<u64>,
+}
+
+impl DiskWriter {
+    pub fn new(state: Arc<StateFile>, broker: Arc<Broker>, errors: IntCounter) -> DiskWriter {
+        let changes = Changes::default();
+        DiskWriter { state, broker, errors, changes, writing: None, syncing: None, is_short: false }
+    }
+
+    /// Adds changes to those of the next write.
+    pub fn add(&mut self, changes: Changes) {
+        self.changes.append(changes);
+    }
+
+    /// Returns whether a sync has work even if nothing was written.
+    pub fn has_upkeep(&self) -> bool {
+        self.is_short || self.state.wants_tidy()
+    }
+
+    /// Starts a job.
+    pub fn start(&mut self, job: DiskJob) {
+        let (running, changes) = match job {
+            DiskJob::Sync => (&mut self.syncing, Changes::default()),
+            DiskJob::Write | DiskJob::WriteAndSync => (&mut self.writing, std::mem::take(&mut self.changes)),
+        };
+        let state = self.state.clone();
+        let former = running.replace(spawn_blocking(move || run(&state, job, changes)));
+        assert!(former.is_none(), "two jobs of one kind run");
+    }
+
+    /// Resolves when a job has ended. Returns `None` if none runs.
+    pub async fn finished(&mut self) -> Option<Done> {
+        let ended = tokio::select! {
+            biased;
+            Some(ended) = finished(&mut self.writing) => ended,
+            Some(ended) = finished(&mut self.syncing) => ended,
+            else => return None,
+        };
+        Some(ended)
+    }
+
+    /// Reports the result of a job, and returns whether it has succeeded. `has_worked` says whether the disk had until
+    /// then. After a failure the node keeps serving.
+    pub fn handle_done(&mut self, Done { job, result, free }: Done, has_worked: bool) -> bool {
+        let is_short =
+            free.is_some_and(|free| free < FREE_MIN.min(free.saturating_add(self.state.size()) / 4));
+        self.broker.storage.note_short_of_space(is_short);
+        let was_short = std::mem::replace(&mut self.is_short, is_short);
+        if was_short && !is_short {
+            tracing::info!("the volume of the data directory has room again");
+        } else if !was_short && is_short && result.is_ok() {
+            tracing::warn!(
+                free,
+                "the volume of the data directory is nearly full, so QoS 1 and 2 publishes for stored sessions are refused: make room"
+            );
+        }
+        match result {
+            Ok(blocks) => {
+                self.broker.context.blocks.handle_written(blocks.into_iter());
+                if !has_worked && job == DiskJob::WriteAndSync {
+                    tracing::info!(path = %self.state.path().display(), "the node's state is written again");
+                }
+                true
+            }
+            Err((error, changes)) => {
+                let later = std::mem::replace(&mut self.changes, changes);
+                self.changes.append(later);
+                self.errors.inc();
+                if has_worked {
+                    tracing::error!(
+                        %error,
+                        "the node's state cannot be written: check that its disk has room and works; the node tries again, and refuses \
+                         QoS 1 and 2 publishes for stored sessions meanwhile"
+                    );
+                }
+                false
+            }
+        }
+    }
+
+    /// Writes and syncs the remaining changes. No job may run.
+    pub async fn write_last(self) {
+        let DiskWriter { state, changes, .. } = self;
+        if blocking(move || state.write(&changes).or_else(|_| state.write_into_reserve(&changes)))
+            .await
+            .is_err()
+        {
+            tracing::error!(
+                "the node stops without its last changes, which may be acknowledged messages: check its disk, and whether a keeper had them"
+            );
+        }
+    }
+
+    /// Deletes the state. No job may run.
+    pub async fn delete(self) {
+        // A block may be read just now.
+        let mut shared = self.state;
+        let state = loop {
+            match Arc::try_unwrap(shared) {
+                Ok(state) => break state,
+                Err(in_use) => shared = in_use,
+            }
+            tokio::time::sleep(Duration::from_millis(40)).await;
+        };
+        if let Err(error) = blocking(move || state.delete()).await {
+            tracing::error!(%error, "the node has left its cluster and would find its old state at its next start: remove the file");
+        }
+    }
+}
+
+fn run(state: &StateFile, job: DiskJob, changes: Changes) -> Done {
+    let result = match job {
+        DiskJob::Write => state.write_unsynced(&changes),
+        DiskJob::WriteAndSync => state.write(&changes),
+        DiskJob::Sync => state.sync(),
+    };
+    // Space comes back step by step. If a step fails, so will the next batch, which reports it.
+    if job == DiskJob::Sync && result.is_ok() && state.wants_tidy() {
+        let _ = state.tidy();
+    }
+    let result = match result {
+        Ok(()) => Ok(changes.put_blocks().collect()),
+        Err(error) => Err((error, changes)),
+    };
+    Done { job, result, free: state.free_bytes() }
+}
+
+/// Waits for the job, if one runs. Panics go on here.
+async fn finished(job: &mut Option<JoinHandle<Done>>) -> Option<Done> {
+    let ended = job.as_mut()?.await;
+    *job = None;
+    Some(ended.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())))
+}

@@ -1,0 +1,370 @@
+//! The task that feeds the [`Saver`] with batches, answers and time, and does what it says.
+
+use std::future::pending;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::sync::{mpsc, oneshot};
+
+use super::disk::{DiskWriter, Done};
+use super::{CHECK_EVERY, Request};
+use crate::broker::{Broker, FullSync, Saving, Stored, Waiting, write_blocks, write_changes};
+use crate::cluster::copies::{CopyAnswer, CopyScope, CopyTarget, Keeper};
+use crate::cluster::{Cluster, wakeups};
+use crate::custody::saver::{CopyWindow, DiskState, ForKeeper, KeeperState, Pending, Saver};
+use crate::machine::clock;
+use crate::machine::clock::Clocks;
+use crate::store::Changes;
+
+/// The time between two syncs of the data directory. Changes for which nothing waits are collected before each.
+const SYNC_EVERY: Duration = Duration::from_millis(50);
+/// The time between two batches without a data directory, unless a client waits for one.
+const COPY_EVERY: Duration = Duration::from_millis(500);
+/// The largest step of the wall clock that stored times may be off by.
+const STEP_MAX: Duration = Duration::from_secs(30);
+
+pub(super) struct Driver {
+    saver: Saver,
+    disk: Option<DiskWriter>,
+    /// The copy on the keeper, with the older state that it has still to get.
+    copy: Option<(CopyTarget, FullSync)>,
+    /// The part of the changes that the keeper gets.
+    scope: CopyScope,
+    /// Whether the keeper gets nothing more.
+    has_ended: bool,
+    /// The states that the broker and the cluster were last told.
+    shown: (Option<DiskState>, Option<KeeperState>),
+    /// What waits until batches are written, safe, stored, and on the keeper.
+    origins: Pending<Waiting>,
+    waiting: Pending<Waiting>,
+    stored: Pending<Stored>,
+    flushes: Pending<Vec<oneshot::Sender<()>>>,
+    tick_at: Instant,
+    /// When the last search for a keeper began.
+    searched_at: Option<Instant>,
+    /// The clocks at the last batch.
+    clocks: Clocks,
+    broker: Arc<Broker>,
+    cluster: Arc<Cluster>,
+}
+
+impl Driver {
+    pub fn new(
+        disk: Option<DiskWriter>,
+        scope: CopyScope,
+        broker: Arc<Broker>,
+        cluster: Arc<Cluster>,
+    ) -> Driver {
+        let clocks = Clocks::read();
+        let mut driver = Driver {
+            saver: Saver::new(disk.is_some()),
+            disk,
+            copy: None,
+            scope,
+            has_ended: false,
+            shown: (None, None),
+            origins: Pending::new(Waiting::append),
+            waiting: Pending::new(Waiting::append),
+            stored: Pending::new(Stored::append),
+            flushes: Pending::new(|all, later| all.extend(later)),
+            tick_at: clocks.now,
+            searched_at: None,
+            clocks,
+            broker,
+            cluster,
+        };
+        driver.tick_at = driver.next_tick(clocks.now);
+        driver.show_states();
+        driver
+    }
+
+    /// Runs the task. If the sender of requests is dropped, the task ends without saving, like a crash.
+    pub async fn run(mut self, mut requests: mpsc::UnboundedReceiver<Request>) {
+        let mut timer = std::pin::pin!(tokio::time::sleep_until(self.tick_at.into()));
+        loop {
+            let due = self.step(clock::now()).into();
+            if due != timer.deadline() {
+                timer.as_mut().reset(due);
+            }
+            let (disk, copy) = (self.disk.as_mut(), self.copy.as_mut());
+            let answered = async {
+                match copy {
+                    Some((target, _)) => target.answered().await,
+                    None => pending().await,
+                }
+            };
+            tokio::select! {
+                biased;
+                request = requests.recv() => match request {
+                    Some(Request::Flush(done)) => {
+                        self.save_all();
+                        self.flushes.push(self.saver.collected(), vec![done]);
+                    }
+                    Some(Request::EndCopy(done)) => {
+                        self.stop_copying();
+                        let _ = done.send(());
+                    }
+                    Some(Request::End { keeps_state }) => return self.end(keeps_state).await,
+                    None => return,
+                },
+                Some(done) = async { disk?.finished().await } => self.handle_done(done),
+                () = answered => {}
+                () = self.broker.storage.gate.changed() => {}
+                () = &mut timer => {}
+            }
+        }
+    }
+
+    /// Does all that is due. Returns when to call again, unless something happens before.
+    fn step(&mut self, now: Instant) -> Instant {
+        self.read_answer(now);
+        let gate = &self.broker.storage.gate;
+        let turns_due = gate.poll_turns(now);
+        self.saver.promise = gate.promise();
+        let is_tick = now >= self.tick_at;
+        let is_wanted = (is_tick || self.saver.has_room())
+            && (gate.take_wants_batch() || self.saver.copy.as_ref().is_some_and(CopyWindow::wants_batch));
+        if is_tick || is_wanted {
+            self.save();
+        }
+        if is_tick {
+            self.tick_at = self.next_tick(now);
+            self.request_sync();
+        }
+        let copy_due = self.send_pieces(now);
+        while let Some((job, disk)) = self.saver.poll_disk(now).zip(self.disk.as_mut()) {
+            disk.start(job);
+        }
+        self.release();
+        [turns_due, copy_due].into_iter().flatten().fold(self.tick_at, Instant::min)
+    }
+
+    fn next_tick(&self, now: Instant) -> Instant {
+        wakeups::next(now, if self.disk.is_some() { SYNC_EVERY } else { COPY_EVERY })
+    }
+
+    /// Collects a batch with all new messages.
+    fn save_all(&mut self) {
+        self.broker.storage.gate.want_messages();
+        self.save();
+    }
+
+    /// Collects a batch.
+    fn save(&mut self) {
+        let (before, clocks) = (self.clocks, Clocks::read());
+        self.clocks = clocks;
+        let step = Duration::from_millis(before.to_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
+        if step > STEP_MAX && self.broker.storage.notes_unsaved() {
+            tracing::info!(?step, "the clock was set, so all stored times are written again");
+            self.write_all();
+        }
+        self.choose_keeper();
+        if !self.broker.storage.notes_unsaved() {
+            return; // There is neither a disk nor a keeper, nor was there ever one.
+        }
+        let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
+        let fills = self.saver.copy.as_ref().is_some_and(CopyWindow::may_fill);
+        let full_sync = self.copy.as_mut().filter(|_| fills).map_or(&mut nothing, |(_, full_sync)| full_sync);
+        let saving = self.broker.take_unsaved(full_sync, &mut changes);
+        self.handle_batch(changes, saving);
+    }
+
+    /// Writes the whole state to the disk again, and begins the copy anew.
+    fn write_all(&mut self) {
+        self.end_copying();
+        self.cluster.copies.begin_copy_anew();
+        let mut rest = self.disk.as_ref().map(|_| self.broker.begin_full_sync(CopyScope::Sessions));
+        while let Some(full_sync) = &mut rest {
+            let mut changes = Changes::default();
+            let saving = self.broker.take_unsaved(full_sync, &mut changes);
+            rest.take_if(|it| it.is_complete());
+            self.handle_batch(changes, saving);
+        }
+    }
+
+    fn handle_batch(&mut self, changes: Changes, saving: Saving) {
+        let Saving { number, origins, waiting, stored, mut passed_on, is_passing, blocks } = saving;
+        let for_keeper = self.copy.as_ref().map(|(_, full_sync)| {
+            let (mut bytes, has_sessions) =
+                (write_changes(&changes, self.scope), self.scope == CopyScope::Sessions);
+            if has_sessions {
+                bytes.append(&mut passed_on);
+                write_blocks(&mut bytes, &blocks);
+            }
+            ForKeeper { bytes, is_filled: full_sync.is_complete(), is_passing: is_passing && has_sessions }
+        });
+        self.saver.handle_batch(number, !changes.is_empty(), for_keeper, clock::now());
+        if let Some(disk) = &mut self.disk {
+            disk.add(changes);
+        }
+        if stored.is_awaited() {
+            self.request_sync();
+        }
+        self.origins.push(number, origins);
+        self.waiting.push(number, waiting);
+        self.stored.push(number, stored);
+    }
+
+    fn request_sync(&mut self) {
+        let batch = self.saver.collected();
+        if let Some((queue, disk)) = self.saver.disk.as_mut().zip(self.disk.as_ref()) {
+            queue.request_sync(batch, disk.has_upkeep());
+        }
+    }
+
+    fn handle_done(&mut self, done: Done) {
+        if let Some((queue, disk)) = self.saver.disk.as_mut().zip(self.disk.as_mut()) {
+            let job = done.job;
+            let has_succeeded = disk.handle_done(done, queue.works());
+            queue.handle_done(job, has_succeeded, clock::now());
+        }
+        self.show_states();
+    }
+
+    /// Tells those that have waited for batches.
+    fn release(&mut self) {
+        let (progress, storage) = (self.saver.poll_progress(), &self.broker.storage);
+        storage.gate.note_safe(progress.safe);
+        if let Some(origins) = self.origins.take_through(progress.written) {
+            storage.release_waiting(origins);
+        }
+        match self.waiting.take_through(progress.safe) {
+            Some(waiting) if self.saver.fails_clients() => storage.give_up_waiting(waiting),
+            Some(mut waiting) => {
+                while let Some(share) = waiting.split_off() {
+                    let broker = self.broker.clone();
+                    tokio::spawn(async move { broker.storage.release_waiting(share) });
+                }
+                storage.release_waiting(waiting);
+            }
+            None => {}
+        }
+        if let Some(stored) = self.stored.take_through(progress.stored) {
+            storage.handle_stored(stored);
+        }
+        let answering = self.saver.copy.as_ref().filter(|copy| copy.state() != KeeperState::Silent);
+        let flushes = self.flushes.take_through(answering.map_or(u64::MAX, CopyWindow::copied));
+        flushes.into_iter().flatten().for_each(|done| _ = done.send(()));
+    }
+
+    /// Chooses the node that has the copy. If the former one is lost, the copy begins anew on another node.
+    fn choose_keeper(&mut self) {
+        let now = clock::now();
+        if self.has_ended || self.copy.is_none() && self.searched_at.is_some_and(|at| now < at + CHECK_EVERY)
+        {
+            return;
+        }
+        self.searched_at = Some(now);
+        if self.saver.copy.as_ref().is_some_and(CopyWindow::is_overflown) {
+            self.cluster.copies.begin_copy_anew();
+        }
+        match self.cluster.keeper(self.scope) {
+            None => self.end_copying(),
+            Some(Keeper::Working) if self.copy.is_some() => {}
+            Some(Keeper::Silent) => self.saver.copy.iter_mut().for_each(CopyWindow::handle_silence),
+            Some(Keeper::New | Keeper::Working) => {
+                self.end_copying();
+                if let Some(target) = self.cluster.copies.target() {
+                    self.copy = Some((target, self.broker.begin_full_sync(self.scope)));
+                    self.saver.handle_new_keeper(now);
+                }
+            }
+        }
+        self.show_states();
+    }
+
+    fn read_answer(&mut self, now: Instant) {
+        let Some(((target, _), window)) = self.copy.as_mut().zip(self.saver.copy.as_mut()) else { return };
+        let copies = &self.cluster.copies;
+        match target.answer() {
+            CopyAnswer::Refused => self.end_copying(),
+            CopyAnswer::Pieces(pieces) if window.is_busy() => {
+                let may_await = self.scope == CopyScope::Sessions && !copies.is_keeper_far();
+                window.handle_ack(pieces, copies.keeper_lacks_blocks(), may_await, now);
+                self.show_states();
+            }
+            CopyAnswer::Pieces(_) => {}
+        }
+    }
+
+    /// Sends the keeper what it is to get now. Returns when to call again, unless the keeper answers before.
+    fn send_pieces(&mut self, now: Instant) -> Option<Instant> {
+        let (target, _) = self.copy.as_ref()?;
+        let window = self.saver.copy.as_mut()?;
+        let mut due = None;
+        if window.is_busy() {
+            let way = self.cluster.copies.way_to(target);
+            window.handle_way(way, now);
+            let mut has_room = way.is_reachable && way.has_room;
+            while has_room && let Some(piece) = window.poll_piece(now) {
+                has_room = self.cluster.copies.send_piece(target, piece);
+            }
+            due = match window.state() {
+                KeeperState::Silent => None,
+                _ if window.has_piece() => Some(now + Duration::from_millis(1)),
+                _ => Some(wakeups::next(now, SYNC_EVERY)),
+            };
+        }
+        self.show_states();
+        due
+    }
+
+    /// Ends the copy. Clients do not wait for it any more.
+    fn end_copying(&mut self) {
+        (self.copy, self.saver.copy) = (None, None);
+        self.show_states();
+    }
+
+    /// Ends the copy for good. Origins keep the forwards that it does not have.
+    fn stop_copying(&mut self) {
+        self.has_ended = true;
+        self.cluster.streams.hold();
+        self.end_copying();
+    }
+
+    /// Tells the broker and the cluster what follows from the states of disk and keeper.
+    fn show_states(&mut self) {
+        let disk = self.saver.disk.as_ref().map(|disk| disk.state());
+        let keeper = self.saver.copy.as_ref().map(CopyWindow::state);
+        let (former_disk, former) = std::mem::replace(&mut self.shown, (disk, keeper));
+        if let Some(disk) = disk.filter(|disk| Some(disk.name()) != former_disk.map(DiskState::name)) {
+            tracing::trace!(target: "rumormq::custody", machine = "saver", state = disk.name());
+            self.broker.storage.note_disk(disk == DiskState::Working);
+        }
+        let is_silent = keeper == Some(KeeperState::Silent);
+        if let Some((target, _)) = self.copy.as_ref().filter(|_| is_silent || keeper != former) {
+            self.cluster.copies.note_silent(target, is_silent);
+        }
+        if keeper != former {
+            let state = keeper.map_or("no keeper", KeeperState::name);
+            tracing::trace!(target: "rumormq::custody", machine = "saver", state);
+            let is_awaited = keeper.is_some_and(KeeperState::is_awaited);
+            if former.is_some_and(KeeperState::is_awaited) && !is_awaited && !self.has_ended {
+                // The keeper may continue the sessions in its copy, so these are ready for a merge.
+                self.broker.sessions.expect_stale_sessions();
+            }
+            self.broker.storage.wait_for_copy(is_awaited);
+            if keeper.is_some_and(KeeperState::is_complete) {
+                self.cluster.name_keeper(self.scope);
+            }
+            if is_silent {
+                self.broker.storage.gate.wake_writer(); // The next batch looks for another keeper.
+            }
+        }
+        self.cluster.copies.note_whole(self.saver.copy.as_ref().is_some_and(CopyWindow::is_whole));
+    }
+
+    /// Writes the last changes or deletes the state.
+    async fn end(mut self, keeps_state: bool) {
+        self.stop_copying();
+        if keeps_state {
+            self.broker.storage.let_qos0_wait(Duration::ZERO);
+            self.save_all();
+        }
+        let Some(mut disk) = self.disk else { return };
+        while let Some(done) = disk.finished().await {
+            disk.handle_done(done, true);
+        }
+        if keeps_state { disk.write_last().await } else { disk.delete().await }
+    }
+}

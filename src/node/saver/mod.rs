@@ -1,0 +1,159 @@
+//! Collects the broker's changes and stores them: in the data directory, and on another node that has a copy.
+//!
+//! [`custody::saver`](crate::custody::saver) decides. `driver` feeds it, and `disk` runs its jobs.
+
+mod disk;
+mod driver;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use prometheus::IntCounter;
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::JoinHandle;
+
+use super::blocking::blocking;
+use super::budget::with_disk;
+use super::configuration::Configuration;
+use crate::backlog::{Budget, Exit, LossReason, Publishes, Receiver};
+use crate::broker::Broker;
+use crate::cluster::Cluster;
+use crate::cluster::copies::CopyScope;
+use crate::machine::clock;
+use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
+use disk::DiskWriter;
+use driver::Driver;
+
+/// The time between two searches for a node that can have the copy.
+const CHECK_EVERY: Duration = Duration::from_millis(20);
+
+/// The data directory of a node.
+pub(super) struct Directory {
+    /// The directory itself.
+    pub dir: Arc<DataDir>,
+    /// When a write reaches the disk.
+    pub fsync: Fsync,
+    /// The counter of failed writes.
+    pub errors: IntCounter,
+}
+
+/// The task that collects changes.
+pub(super) struct Saver {
+    requests: mpsc::UnboundedSender<Request>,
+    task: JoinHandle<()>,
+}
+
+enum Request {
+    /// Collects all changes now, and waits until the keeper has them or is silent.
+    Flush(oneshot::Sender<()>),
+    /// Sends the keeper nothing more.
+    EndCopy(oneshot::Sender<()>),
+    /// The last request. `keeps_state` is false if the node belongs to no cluster any more.
+    End { keeps_state: bool },
+}
+
+impl Saver {
+    /// Restores the broker's state from the directory, and saves changes from then on. Another node gets the changes
+    /// within `scope`, too.
+    pub(super) async fn start(
+        directory: Option<Directory>,
+        scope: CopyScope,
+        budget: Budget,
+        broker: Arc<Broker>,
+        cluster: Arc<Cluster>,
+        configuration: Arc<Configuration>,
+    ) -> Result<Saver, StoreError> {
+        let fsync = directory.as_ref().map(|directory| directory.fsync);
+        let disk = match directory {
+            Some(directory) => {
+                if StateFile::exists(&directory.dir) {
+                    cluster.copies.note_restored();
+                }
+                Some(load(directory, budget, broker.clone(), configuration).await?)
+            }
+            None => {
+                broker.context.blocks.set_budget(Budget { disk: None, ..budget });
+                None
+            }
+        };
+        if fsync == Some(Fsync::Always) {
+            broker.storage.gate.wait_for_disk();
+        }
+        let (requests, asked) = mpsc::unbounded_channel();
+        Ok(Saver { requests, task: tokio::spawn(Driver::new(disk, scope, broker, cluster).run(asked)) })
+    }
+
+    /// Saves all changes, and waits until all that the node answers for is on another node, at most until `deadline`.
+    pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
+        loop {
+            self.ask(Request::Flush).await;
+            if cluster.is_whole() || clock::now() >= deadline {
+                return;
+            }
+            tokio::time::sleep(CHECK_EVERY).await;
+        }
+    }
+
+    /// Sends the keeper nothing more, because it takes over its copy.
+    pub(super) async fn end_copy(&self) {
+        self.ask(Request::EndCopy).await;
+    }
+
+    async fn ask(&self, request: fn(oneshot::Sender<()>) -> Request) {
+        let (done, is_done) = oneshot::channel();
+        let _ = self.requests.send(request(done));
+        let _ = is_done.await;
+    }
+
+    /// Saves all changes a last time, and ends the task.
+    pub(super) async fn stop(self) {
+        self.end(true).await;
+    }
+
+    /// Deletes the stored state, because the node has left its cluster, and ends the task.
+    pub(super) async fn leave(self) {
+        self.end(false).await;
+    }
+
+    async fn end(self, keeps_state: bool) {
+        let _ = self.requests.send(Request::End { keeps_state });
+        let _ = self.task.await;
+    }
+}
+
+async fn load(
+    directory: Directory,
+    budget: Budget,
+    broker: Arc<Broker>,
+    configuration: Arc<Configuration>,
+) -> Result<DiskWriter, StoreError> {
+    let Directory { dir, fsync, errors } = directory;
+    let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
+    let to = broker.clone();
+    let state = blocking(move || {
+        let state = Arc::new(StateFile::open(dir, sync)?);
+        to.context.blocks.set_budget(with_disk(budget, &state));
+        let restored = to.restore(&state, || configuration.update(None))?;
+        for damage in state.damage() {
+            tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
+            to.context
+                .blocks
+                .note_exit(Exit::Loss(LossReason::Damage), Receiver::Unknown, || Publishes::unnamed(1));
+        }
+        if restored.unreadable > 0 {
+            tracing::error!(
+                path = %state.path().display(),
+                entries = restored.unreadable,
+                "entries of the data directory cannot be understood and are left out: report it"
+            );
+        }
+        tracing::info!(
+            sessions = restored.sessions,
+            retained = restored.retained,
+            delayed = restored.delayed,
+            "the state of the last start is loaded"
+        );
+        Ok::<_, StoreError>(state)
+    });
+    Ok(DiskWriter::new(state.await?, broker, errors))
+}
