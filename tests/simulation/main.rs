@@ -11,7 +11,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`kills`], [`rules`], [`sinks`], [`sites`] and [`timers`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`kills`], [`laws`], [`rules`], [`sinks`], [`sites`] and [`timers`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -24,6 +24,7 @@ mod device;
 mod history;
 mod isolation;
 mod kills;
+mod laws;
 mod layout;
 mod mqtt;
 mod nodes;

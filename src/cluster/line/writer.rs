@@ -153,7 +153,7 @@ impl Writer {
 
     /// Encodes the next change of the sets that are not urgent. Returns whether there is one.
     fn encode_sets(&mut self, now: Instant) -> bool {
-        let message = self.cluster.sets.poll_line(&self.line.link.replica, false, now);
+        let message = self.cluster.sets.poll_line(&self.line, false, now);
         let bytes = message.map(|message| self.bulk.encode_control(Control::Gossip(message)));
         self.line.counters.plain.fetch_add(bytes.unwrap_or_default() as u64, Ordering::Relaxed);
         self.frames_owed = bytes.unwrap_or(self.part);
@@ -168,7 +168,7 @@ impl Writer {
             let round_trip = self.line.round_trip().as_micros() as u64;
             plain += self.urgent.encode_control(Control::Ping(micros, round_trip));
         }
-        while let Some(message) = self.cluster.sets.poll_line(&self.line.link.replica, true, now) {
+        while let Some(message) = self.cluster.sets.poll_line(&self.line, true, now) {
             plain += self.urgent.encode_control(Control::Gossip(message));
         }
         let (controls, frames) = self.line.queue.lock().take_urgent();

@@ -27,6 +27,7 @@ use rumormq_gossip::{Node, ReplicaId, SetId};
 use tokio::sync::Notify;
 
 use super::context::ClusterContext;
+use super::line::Line;
 use super::membership::head_key;
 pub use access::AccessWatermark;
 pub(super) use interest::{ACCESS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, SESSIONS, SITES};
@@ -114,14 +115,18 @@ impl Sets {
         tokio::time::timeout_at(due.into(), self.due_earlier.notified()).await.is_ok()
     }
 
-    /// Returns the next urgent message for the line to a node, or the next other one.
+    /// Returns the next urgent message for a line, or the next other one. A line that is replaced gets none: the sets send
+    /// each message once, and count on the later line to carry it.
     pub(super) fn poll_line(
         &self,
-        to: &ReplicaId,
+        line: &Arc<Line>,
         is_urgent: bool,
         now: Instant,
     ) -> Option<rumormq_gossip::Message> {
-        self.replication.lock().node.poll_line(to, is_urgent, now)
+        // Lines are replaced under this lock.
+        let (mut replication, to) = (self.replication.lock(), &line.link.replica);
+        self.context.sites.line_to(to).filter(|present| Arc::ptr_eq(present, line))?;
+        replication.node.poll_line(to, is_urgent, now)
     }
 
     /// Cuts [`Sets::wait_for_work`] short.

@@ -1,0 +1,100 @@
+//! No clock, no size of a table and no passing fault ends data. A loss that cannot be avoided is announced.
+
+use std::ops::Range;
+
+use rumormq::codec::Packet;
+use rumormq::codec::packet::{PacketId, PropertySet, Publish, QoS};
+
+use crate::isolation::isolated;
+use crate::layout::Layout;
+use crate::mqtt::{self, Connection, Login};
+use crate::random::Random;
+use crate::rules::lasting;
+use crate::script::{Client, SOON, Script};
+use crate::world::{Contents, HostId, Millis};
+
+/// The machine of the publisher.
+const PUBLISHER: HostId = 99;
+
+fn payloads(numbers: Range<usize>) -> Vec<String> {
+    numbers.map(|number| format!("{number:>200}")).collect()
+}
+
+fn publish(script: &mut Script, node: HostId, topic: &'static str, numbers: Range<usize>) {
+    publish_expiring(script, node, topic, numbers, None);
+}
+
+/// Publishes with QoS 1 and this Message Expiry Interval, and waits until all messages are accepted.
+fn publish_expiring(
+    script: &mut Script,
+    node: HostId,
+    topic: &'static str,
+    numbers: Range<usize>,
+    secs: Option<u32>,
+) {
+    script.nodes.world.start(PUBLISHER, async move {
+        let login = Login { lasts: false, ..lasting("p") };
+        let (mut connection, _) = Connection::open(node, login).await.expect("the node is ready");
+        for part in payloads(numbers).chunks(20) {
+            for (payload, id) in part.iter().zip((1..).filter_map(PacketId::new)) {
+                let properties =
+                    PropertySet { message_expiry_interval_secs: secs, ..PropertySet::EMPTY }.into();
+                let publish = Publish { properties, ..mqtt::publish(topic, payload, QoS::AtLeastOnce, id) };
+                connection.send(Packet::Publish(publish)).await.expect("the node reads");
+            }
+            for _ in part {
+                let frame = connection.receive().await.expect("the node answers");
+                assert!(matches!(connection.decode(&frame), Packet::PubAck(ack) if !ack.reason.is_error()));
+            }
+        }
+    });
+    script.awaits("all are accepted", 4 * SOON, |script| !script.nodes.world.is_running(PUBLISHER));
+}
+
+/// Asserts that a client gets these messages within this time, in order, and no others.
+#[track_caller]
+fn gets(script: &mut Script, client: &Client, numbers: Range<usize>, limit: Millis) {
+    script.awaits("the messages", limit, |_| client.messages() >= numbers.len());
+    let got: Vec<usize> =
+        script.payloads(client).iter().map(|it| it.trim().parse().expect("a number")).collect();
+    assert!(got.iter().copied().eq(numbers), "{got:?}");
+}
+
+fn stop(script: &mut Script, node: HostId) {
+    script.nodes.terminate(node);
+    script.awaits("the node ends", 10 * SOON, |script| !script.nodes.world.is_running(node));
+}
+
+#[test]
+fn messages_flow_again_when_a_busy_hub_is_stopped_killed_and_replaced() {
+    isolated(|first| {
+        for seed in 10 * first..10 * first + 10 {
+            let layout = Layout { sites: 3, nat_from: 1, ..Layout::TWO };
+            let (script, mut random) =
+                (&mut Script::with_layout(seed, 3, Some(layout), |_| {}), Random::of(seed, 1));
+            let client = script.subscriber(3, "c", "t");
+            script.nodes.world.run(1000);
+            for round in 0..3 {
+                match round {
+                    0 => stop(script, 1),
+                    _ => script.nodes.world.kill(1),
+                }
+                if round == 2 {
+                    script.nodes.world.disk(1).restore(Contents::new());
+                }
+                publish(script, 2, "t", 5 * round..5 * round + 5);
+                script.nodes.start(1);
+                // Each site dials the hub as its seed and as another site. Both connections wait, and open together.
+                script.nodes.world.run(20 + random.below(40) as Millis);
+                script.nodes.world.pause(1);
+                script.nodes.world.run(1000 + random.below(5000) as Millis);
+                [2, 3].into_iter().for_each(|node| script.nodes.world.pause(node));
+                script.nodes.world.resume(1);
+                script.nodes.world.run(100 + random.below(400) as Millis);
+                [2, 3].into_iter().for_each(|node| script.nodes.world.resume(node));
+                gets(script, &client, 5 * round..5 * round + 5, 2 * SOON);
+                script.awaits("the hub is ready", 3 * SOON, |script| script.nodes.is_ready(1));
+            }
+        }
+    });
+}
