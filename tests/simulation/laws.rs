@@ -1,6 +1,7 @@
 //! No clock, no size of a table and no passing fault ends data. A loss that cannot be avoided is announced.
 
 use std::ops::Range;
+use std::sync::{Arc, OnceLock};
 
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, PropertySet, Publish, QoS};
@@ -63,6 +64,35 @@ fn gets(script: &mut Script, client: &Client, numbers: Range<usize>, limit: Mill
 fn stop(script: &mut Script, node: HostId) {
     script.nodes.terminate(node);
     script.awaits("the node ends", 10 * SOON, |script| !script.nodes.world.is_running(node));
+}
+
+/// Returns the findings with this subject that `rumormq status` gets from a node.
+fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
+    let answer = Arc::new(OnceLock::new());
+    script.nodes.ask(node, |view| {
+        let (overview, answer) = (view.inspection().expect("a whole node").overview(None), answer.clone());
+        drop(tokio::spawn(async move { answer.set(overview.await) }));
+    });
+    script.awaits("the overview", SOON, |_| answer.get().is_some());
+    let findings = answer.get().into_iter().flat_map(|overview| &overview.findings);
+    findings.filter(|finding| finding.subject == subject).map(|finding| finding.text.clone()).collect()
+}
+
+#[test]
+fn two_boxes_from_one_image_are_named() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 2, Some(Layout { nat_from: 1, ..Layout::TWO }), |_| {});
+        assert_eq!(status(script, 1, "config"), [""; 0]);
+        script.separate(&[2], &[4], true);
+        script.start(4);
+        script.nodes.world.run(SOON);
+        let text = "n2@127.0.1.2 and n4@127.0.1.4 are in the site s1, and reach each other only through another site.";
+        [1, 2, 4].into_iter().for_each(|node| assert_eq!(status(script, node, "config"), [text]));
+        script.separate(&[2], &[4], false);
+        script.await_converged(4 * SOON);
+        script.nodes.world.run(1000);
+        assert_eq!(status(script, 1, "config"), [""; 0]);
+    });
 }
 
 #[test]

@@ -33,7 +33,7 @@ pub struct Review {
     pub(super) directory: Directory,
     /// This node's incarnation, and the members of its site that are there, itself included.
     me: Option<ReplicaId>,
-    near: BTreeSet<ReplicaId>,
+    pub(super) near: BTreeSet<ReplicaId>,
     pub(super) far: BTreeMap<ReplicaId, FarMember>,
     /// The addresses of each other site.
     pub(super) addresses: BTreeMap<SiteName, Vec<String>>,

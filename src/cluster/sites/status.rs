@@ -1,13 +1,13 @@
 //! The other sites, for operators.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
 use super::directory::Seen;
-use super::{Review, SiteName};
+use super::{Review, SiteName, topology};
 use crate::backlog::BacklogSize;
 use crate::cluster::line::LineCounters;
 use crate::cluster::observe::{EventSubject, News};
@@ -59,6 +59,14 @@ pub(super) struct Drains {
 }
 
 impl Cluster {
+    /// Returns the nodes that reach others of their own site only through another site, by site. No message passes
+    /// between such nodes.
+    pub fn nodes_kept_apart(&self) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
+        let review = self.site_review.lock();
+        let far = review.far.iter().filter(|(_, member)| member.route.is_some()).map(|(replica, _)| replica);
+        topology::kept_apart(&review.directory, review.near.iter().chain(far))
+    }
+
     /// Brings the statuses up to date, if the topology has changed or it is time.
     pub(super) fn note_statuses(&self, review: &mut Review, is_changed: bool, now: Instant) {
         let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));

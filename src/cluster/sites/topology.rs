@@ -7,10 +7,10 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::SiteName;
-use super::directory::{Directory, LineEntry, Seen};
+use super::directory::{Directory, LineEntry, NodeEntry, Seen};
 
 /// The way to a member of another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -128,4 +128,32 @@ pub fn reached_otherwise(directory: &Directory, me: &ReplicaId, end: &ReplicaId)
         .map(|(replica, _)| replica)
         .chain(near.cloned())
         .collect()
+}
+
+/// Returns the nodes that hold lines for one site and do not reach each other within it, by site. `reached` are the
+/// members of all sites that can be reached.
+pub fn kept_apart<'a>(
+    directory: &'a Directory,
+    reached: impl Iterator<Item = &'a ReplicaId>,
+) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
+    let mut holders: BTreeMap<&SiteName, BTreeMap<&ReplicaId, &NodeEntry>> = BTreeMap::new();
+    let ends = lines_of(directory, reached).into_iter().flat_map(|(holder, end, _)| [holder, end]);
+    for (holder, entry) in ends.filter_map(|end| directory.get_key_value(end)) {
+        holders.entry(&entry.placement.site).or_default().insert(holder, entry);
+    }
+    let sees =
+        |entry: &NodeEntry, other: &ReplicaId| entry.sees.get(other).is_some_and(|seen| seen.is_there());
+    let mut apart: BTreeMap<SiteName, BTreeSet<NodeName>> = BTreeMap::new();
+    for (site, holders) in holders {
+        for (one, entry) in &holders {
+            // A node that has just failed still sees the others, as far as its last entry tells.
+            if holders
+                .iter()
+                .any(|(other, its)| other.name != one.name && !sees(entry, other) && !sees(its, one))
+            {
+                apart.entry(site.clone()).or_default().insert(one.name.clone());
+            }
+        }
+    }
+    apart
 }

@@ -4,9 +4,12 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use rumormq_gossip::NodeName;
+
 use super::overview::Settings;
 use crate::admin::view::{Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView};
 use crate::broker::Revision;
+use crate::cluster::sites::SiteName;
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is away, expiry, and denial.
 const INTENDED_DROPS: [&str; 3] = ["offline", "expired", "denied"];
@@ -27,9 +30,21 @@ pub(super) fn summary(view: &OverviewView) -> String {
 }
 
 /// Returns the findings, the worst first. `revisions` has the one in force, and those that have lost. `secrets`
-/// describes the secrets that the one in force has written out.
-pub(super) fn of(view: &OverviewView, revisions: &[Arc<Revision>], secrets: &[String]) -> Vec<Finding> {
+/// describes the secrets that the one in force has written out. `apart` has the nodes of each site that reach each other
+/// only through another one.
+pub(super) fn of(
+    view: &OverviewView,
+    revisions: &[Arc<Revision>],
+    secrets: &[String],
+    apart: &BTreeMap<SiteName, BTreeSet<NodeName>>,
+) -> Vec<Finding> {
     let mut found = Findings { view, all: Vec::new() };
+    for (site, nodes) in apart {
+        let nodes = names(nodes.iter().map(NodeName::as_str)).unwrap_or_default();
+        let text = format!("{nodes} are in the site {site}, and reach each other only through another site.");
+        let advice = "No message passes between them. If they are in different places, give each place its own --site; otherwise check their network.";
+        found.add(true, "config", text, advice);
+    }
     found.members();
     found.admission();
     found.losses();
@@ -362,7 +377,7 @@ mod tests {
 
     fn sentence(nodes: Vec<NodeOverview>) -> String {
         let mut view = OverviewView { nodes, ..OverviewView::default() };
-        view.findings = of(&view, &[], &[]);
+        view.findings = of(&view, &[], &[], &BTreeMap::new());
         summary(&view)
     }
 

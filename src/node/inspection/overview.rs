@@ -194,6 +194,7 @@ impl Inspector {
             &view,
             &self.node.broker.permissions.revisions(),
             &in_force.common.literal_secrets(),
+            &cluster.nodes_kept_apart(),
         );
         view.summary = findings::summary(&view);
         view
