@@ -82,6 +82,14 @@ pub(super) enum Place {
     Memory,
     Unwritten,
     Disk,
+    /// It is on the disk, and the last read has failed. It is read again, and fetched meanwhile if another node has it.
+    Unreadable,
+}
+
+impl Place {
+    pub(super) fn is_on_disk(self) -> bool {
+        matches!(self, Place::Disk | Place::Unreadable)
+    }
 }
 
 impl BlockRef {
@@ -108,6 +116,11 @@ impl Slot {
 
     fn is_here(&self) -> bool {
         !matches!(self.place, Place::Missing | Place::Lost)
+    }
+
+    /// Returns whether another node is asked for it.
+    fn is_sought(&self) -> bool {
+        matches!(self.place, Place::Missing | Place::Unreadable)
     }
 
     /// Returns what it adds to the three sums of the table.
@@ -147,14 +160,15 @@ impl Table {
 
     fn fill(&mut self, name: u64, bytes: Bytes, has_disk: bool) {
         let place = if has_disk { Place::Unwritten } else { Place::Memory };
-        if self.slots.get(&name).is_some_and(|slot| !slot.is_here() && slot.block.size() == bytes.len()) {
+        let fits = |slot: &Slot| (slot.is_sought() || !slot.is_here()) && slot.block.size() == bytes.len();
+        if self.slots.get(&name).is_some_and(fits) {
             self.change(name, |slot| (slot.place, slot.bytes) = (place, Some(bytes)));
             self.unsaved.extend(has_disk.then_some(name));
         }
     }
 
     fn is_missing(&self, name: u64) -> bool {
-        self.slots.get(&name).is_some_and(|slot| slot.place == Place::Missing && slot.is_used())
+        self.slots.get(&name).is_some_and(|slot| slot.is_sought() && slot.is_used())
     }
 }
 
@@ -335,12 +349,16 @@ impl Blocks {
         block
     }
 
-    /// Notes that a block is not on the disk as it was written. It is fetched from another node.
-    pub(super) fn handle_damage(&self, name: u64) {
-        let mut table = self.table.lock();
-        table.change(name, |slot| (slot.place, slot.bytes) = (Place::Missing, None));
-        drop(table);
-        self.hurry(name);
+    /// Notes the place in which a read from the disk has found a block. Returns whether that is news. A block that is
+    /// damaged or unreadable is fetched from another node.
+    pub(super) fn handle_read(&self, name: u64, found: Place) -> bool {
+        let note =
+            |slot: &mut Slot| slot.place.is_on_disk() && std::mem::replace(&mut slot.place, found) != found;
+        let is_news = self.table.lock().change(name, note) == Some(true);
+        if is_news && found != Place::Disk {
+            self.hurry(name);
+        }
+        is_news
     }
 
     /// Lets a missing block be fetched next, because a receiver waits for it.
@@ -368,11 +386,13 @@ impl Blocks {
         self.table.lock().missing.push_back(name);
     }
 
-    /// Notes that no node has a block. Its messages are lost.
+    /// Notes that no other node has a block. Its messages are lost, unless this one has it.
     pub fn give_up(&self, name: u64) {
-        self.table
-            .lock()
-            .change(name, |slot| slot.place = if slot.is_here() { slot.place } else { Place::Lost });
+        self.table.lock().change(name, |slot| match slot.place {
+            Place::Missing => slot.place = Place::Lost,
+            Place::Unreadable => slot.place = Place::Disk,
+            _ => {}
+        });
         self.settled.notify_waiters();
     }
 
@@ -383,8 +403,7 @@ impl Blocks {
 
     /// Returns whether a run here refers to a block that a crash would take, or that has still to come.
     pub fn is_unsafe(&self, name: u64) -> bool {
-        let is_unsafe =
-            |slot: &Slot| slot.is_used() && matches!(slot.place, Place::Missing | Place::Unwritten);
+        let is_unsafe = |slot: &Slot| slot.is_used() && (slot.is_sought() || slot.place == Place::Unwritten);
         self.table.lock().slots.get(&name).is_some_and(is_unsafe)
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use tokio::time::timeout;
 
 use super::blocks::Place;
 use super::{Blocks, Entry, Publishes, Run, Stub};
@@ -45,30 +46,36 @@ impl Blocks {
 
     async fn read(self: &Arc<Self>, name: u64) -> Option<Bytes> {
         loop {
-            let mut settled = pin!(self.settled.notified());
-            settled.as_mut().enable();
             match self.place(name).0 {
                 Place::Lost => return None,
                 Place::Missing => {
                     self.hurry(name);
-                    while self.place(name).0 == Place::Missing {
-                        settled.as_mut().await;
-                        settled.set(self.settled.notified());
-                        settled.as_mut().enable();
-                    }
+                    self.wait_while(name, |place| place == Place::Missing).await;
                 }
                 _ => match self.read_here(name).await {
                     Some(bytes) => return Some(bytes),
-                    None if self.place(name).0 == Place::Disk => tokio::time::sleep(READ_AGAIN).await,
-                    None => {}
+                    // Another node may send it sooner.
+                    None => _ = timeout(READ_AGAIN, self.wait_while(name, Place::is_on_disk)).await,
                 },
             }
         }
     }
 
+    /// Waits for blocks to arrive or to be given up, as long as `holds` accepts the place of this one.
+    async fn wait_while(&self, name: u64, holds: fn(Place) -> bool) {
+        loop {
+            let mut settled = pin!(self.settled.notified());
+            settled.as_mut().enable();
+            if !holds(self.place(name).0) {
+                return;
+            }
+            settled.await;
+        }
+    }
+
     /// Returns the bytes of a block if this node has it.
     pub async fn read_here(self: &Arc<Self>, name: u64) -> Option<Bytes> {
-        let (Place::Disk, None) = self.place(name) else { return self.read_now(name) };
+        let (Place::Disk | Place::Unreadable, None) = self.place(name) else { return self.read_now(name) };
         let blocks = self.clone();
         spawn_blocking(move || blocks.read_now(name)).await.ok()?
     }
@@ -78,29 +85,34 @@ impl Blocks {
         !matches!(self.place(name).0, Place::Missing | Place::Lost)
     }
 
+    /// Only a wrong checksum or a missing file is damage. An error of the machine says nothing about the block.
     fn read_now(&self, name: u64) -> Option<Bytes> {
         let (place, bytes) = self.place(name);
-        if place != Place::Disk || bytes.is_some() {
+        if !place.is_on_disk() || bytes.is_some() {
             return bytes;
         }
         let error = match self.disk.get()?.upgrade()?.read_block(name) {
-            Ok(Some(bytes)) => return Some(bytes),
+            Ok(Some(bytes)) => {
+                self.handle_read(name, Place::Disk);
+                return Some(bytes);
+            }
             Ok(None) => "its file is missing".to_owned(),
-            // Other errors pass, such as that of too many open files.
-            Err(StoreError::Io { error, .. })
-                if rustix::io::Errno::from_io_error(&error) != Some(rustix::io::Errno::IO) =>
-            {
+            Err(StoreError::Damaged { path, reason }) => format!("{}: {reason}", path.display()),
+            Err(error) => {
+                if self.handle_read(name, Place::Unreadable) {
+                    tracing::warn!(
+                        %error,
+                        "stored messages cannot be read, and their receiver waits until they can, or come from another node: check the disk"
+                    );
+                }
                 return None;
             }
-            Err(StoreError::Damaged { path, reason }) => format!("{}: {reason}", path.display()),
-            Err(error) => error.to_string(),
         };
-        if self.place(name).0 == Place::Disk {
+        if self.handle_read(name, Place::Missing) {
             tracing::error!(
                 error,
                 "stored messages are damaged, and are fetched from another node if one has them: check the disk"
             );
-            self.handle_damage(name);
         }
         None
     }

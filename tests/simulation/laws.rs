@@ -66,6 +66,20 @@ fn stop(script: &mut Script, node: HostId) {
     script.awaits("the node ends", 10 * SOON, |script| !script.nodes.world.is_running(node));
 }
 
+/// Leaves a session on a node that has subscribed to this filter.
+fn leave_session(script: &mut Script, node: HostId, id: &'static str, filter: &'static str) {
+    let client = script.connect(node, lasting(id));
+    script.subscribe(&client, filter);
+    script.nodes.world.kill(client.host);
+    script.nodes.world.run(1000);
+}
+
+/// Returns the number of messages that the running nodes have announced as lost for this reason, or with "" for any.
+fn lost(script: &mut Script, reason: &str) -> usize {
+    let nodes = script.nodes.members().into_iter();
+    nodes.filter_map(|node| script.nodes.labelled(node, "messages_lost_total", reason)).sum::<f64>() as usize
+}
+
 /// Returns the findings with this subject that `rumormq status` gets from a node.
 fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
     let answer = Arc::new(OnceLock::new());
@@ -76,6 +90,42 @@ fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
     script.awaits("the overview", SOON, |_| answer.get().is_some());
     let findings = answer.get().into_iter().flat_map(|overview| &overview.findings);
     findings.filter(|finding| finding.subject == subject).map(|finding| finding.text.clone()).collect()
+}
+
+#[test]
+fn a_read_that_fails_is_repeated_or_made_up_for_by_the_keeper() {
+    isolated(|seed| {
+        for (nodes, failures) in [(1, 1), (1, 10), (2, u32::MAX)] {
+            let script = &mut Script::new(seed, nodes, |_| {});
+            leave_session(script, 1, "c", "a");
+            publish(script, 1, "a", 0..3000);
+            script.nodes.world.run(1000);
+            script.nodes.world.disk(1).failing_reads = failures;
+            let client = script.connect(1, lasting("c"));
+            gets(script, &client, 0..3000, 4 * SOON);
+            assert!(script.nodes.world.disk(1).failing_reads < failures);
+            assert_eq!(lost(script, ""), 0);
+        }
+    });
+}
+
+#[test]
+fn a_sync_that_fails_is_repeated() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        leave_session(script, 1, "c", "a");
+        for from in [0, 1000] {
+            publish(script, 1, "a", from..from + 999);
+            script.nodes.world.disk(1).failing_syncs = 3;
+            publish(script, 1, "a", from + 999..from + 1000);
+            script.nodes.world.run(SOON);
+            assert_eq!(script.nodes.world.disk(1).failing_syncs, 0);
+        }
+        script.nodes.world.power_off(1);
+        script.start(1);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..2000, SOON);
+    });
 }
 
 #[test]

@@ -31,6 +31,10 @@ pub struct Disk {
     /// The time that work with the medium takes beyond the usual one.
     pub slowness: Millis,
     pub is_full: bool,
+    /// The next so many reads fail with EIO.
+    pub failing_reads: u32,
+    /// The next so many syncs fail with EIO.
+    pub failing_syncs: u32,
 }
 
 #[derive(Clone, Debug)]
@@ -140,6 +144,9 @@ impl Mounted {
             return Err(io::ErrorKind::StorageFull.into());
         }
         disk.needs_medium |= matches!(step, Step::Sync);
+        if matches!(step, Step::Sync) {
+            fail_if_due(&mut disk.failing_syncs)?;
+        }
         step.apply(&mut disk.files);
         disk.steps.push(step);
         Ok(())
@@ -148,6 +155,13 @@ impl Mounted {
     fn with_file<T>(&self, name: &str, look: impl FnOnce(&[u8]) -> T) -> io::Result<T> {
         self.disk.lock().files.get(name).map(|file| look(file)).ok_or(io::ErrorKind::NotFound.into())
     }
+}
+
+fn fail_if_due(failures: &mut u32) -> io::Result<()> {
+    const EIO: i32 = 5;
+    let Some(left) = failures.checked_sub(1) else { return Ok(()) };
+    *failures = left;
+    Err(io::Error::from_raw_os_error(EIO))
 }
 
 impl Files for Mounted {
@@ -209,6 +223,7 @@ impl File for OpenFile {
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
         self.0.disk.lock().needs_medium = true;
+        fail_if_due(&mut self.0.disk.lock().failing_reads)?;
         let range = offset as usize..offset as usize + out.len();
         let read =
             self.0.with_file(&self.1, |file| file.get(range).map(|bytes| out.copy_from_slice(bytes)))?;
