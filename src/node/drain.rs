@@ -2,8 +2,8 @@
 //!
 //! First `/readyz` reports that the node is not ready, and load balancers get time to notice. Then the node accepts no
 //! more clients. It disconnects the present ones at the set rate. A client can take its session with it by connecting
-//! to another node. If a client does not return anywhere, its session is offered to another node. At the end other
-//! nodes get the publishes that wait for a delay, and all remaining messages are sent.
+//! to another node. If a client does not return anywhere, its session is offered to another node. At the end all
+//! remaining messages are sent. The keeper takes over the publishes that wait for a delay when the node leaves.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -75,10 +75,6 @@ impl DrainDriver {
         };
         progress.stage = DrainStage::Flushing;
         self.note(progress);
-        // A line may break at any time, so these go with the node's copy, for which it gets a receipt.
-        if !self.cluster.must_hand_over() {
-            self.cluster.handovers.hand_over_delayed(self.broker.delayed.take_all(clock::now())).await;
-        }
         self.cluster.flush().await;
         tracing::info!(sessions = progress.sessions_moved, "the node is drained");
         super::note(&self.cluster, "has been drained");

@@ -508,9 +508,14 @@ impl Node {
         note(&self.cluster, "leaves the cluster for good");
         self.cluster.note_leaving();
         self.say_goodbye(Close::Leaving).await;
+        // A drain promises that delayed messages go on, whatever `session_copies` says.
+        let owes_delayed = self.broker.delayed.hold() && self.departure.is_draining();
+        if let Some(saver) = self.saver.as_ref().filter(|_| owes_delayed) {
+            saver.copy_all().await;
+        }
         self.hand_on(false).await;
         if let Some(saver) = &self.saver {
-            if self.cluster.must_hand_over() {
+            if owes_delayed || self.cluster.must_hand_over() {
                 if self.cluster.copies.is_keeper_far() {
                     saver.flush(&self.cluster, clock::now() + LAST_COPY_MAX).await;
                 }

@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, PropertySet, Publish, QoS};
+use rumormq::config::Config;
 
 use crate::isolation::isolated;
 use crate::layout::Layout;
@@ -125,6 +126,63 @@ fn a_sync_that_fails_is_repeated() {
         script.start(1);
         let client = script.connect(1, lasting("c"));
         gets(script, &client, 0..2000, SOON);
+    });
+}
+
+/// Lets each of two nodes accept 800 delayed messages, and ends the first. Asserts that each message arrives once.
+fn delayed_messages_outlive(seed: u64, configure: fn(&mut Config), end: fn(&mut Script)) {
+    let script = &mut Script::new(seed, 2, configure);
+    let client = script.subscriber(2, "c", "a");
+    publish(script, 1, "$delayed/10/a", 0..400);
+    publish(script, 1, "$delayed/70/a", 400..800);
+    publish(script, 2, "$delayed/70/a", 800..1600);
+    end(script);
+    script.nodes.world.run(75_000);
+    let mut got = script.payloads(&client);
+    got.sort();
+    assert!(got == payloads(0..1600), "{} of 1600", got.len());
+}
+
+#[test]
+fn a_keeper_takes_over_delayed_messages_beyond_its_own_limit() {
+    isolated(|seed| {
+        delayed_messages_outlive(
+            seed,
+            |it| it.extras.max_delayed_messages = 1000,
+            |it| it.nodes.world.power_off(1),
+        );
+    });
+}
+
+#[test]
+fn a_drained_node_leaves_its_delayed_messages_to_its_keeper() {
+    isolated(|seed| {
+        let drain = |script: &mut Script| assert!(script.nodes.leave(1, true));
+        delayed_messages_outlive(seed, |it| it.extras.max_delayed_messages = 1000, drain);
+        delayed_messages_outlive(
+            seed,
+            |it| (it.extras.max_delayed_messages, it.session_copies) = (1000, 1),
+            drain,
+        );
+    });
+}
+
+#[test]
+fn a_merge_keeps_more_subscriptions_than_a_client_may_make() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |config| config.limits.max_subscriptions = 1);
+        let client = script.connect(1, lasting("c"));
+        script.nodes.world.run(1000);
+        script.separate(&[1], &[2], true);
+        script.nodes.world.run(SOON);
+        script.subscribe(&client, "a");
+        script.nodes.world.kill(client.host);
+        publish(script, 1, "a", 0..3);
+        let client = script.connect(2, lasting("c"));
+        assert!(client.had_session);
+        script.subscribe(&client, "b");
+        script.separate(&[1], &[2], false);
+        gets(script, &client, 0..3, 4 * SOON);
     });
 }
 

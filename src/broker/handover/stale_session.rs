@@ -318,7 +318,6 @@ impl Broker {
             self.routing.drop_subscription(client, filter, now).ok();
         }
         self.routing.remove_interest(&ended, now);
-        let max_subscriptions = self.context.limits().max_subscriptions;
         let mut added = Vec::new();
         let refuses = self.permissions.access().refuses_wide_subscriptions();
         for (filter, subscription) in subscriptions {
@@ -331,8 +330,8 @@ impl Broker {
             let mut state = client.lock();
             let record = &mut state.record;
             let former = record.subscriptions.get(&filter).copied();
-            let is_full = former.is_none() && record.subscriptions.len() >= max_subscriptions;
-            if record.ended || former == Some(subscription) || (restricted && refuses) || is_full {
+            // The client was granted the subscription, so `max_subscriptions` does not apply.
+            if record.ended || former == Some(subscription) || (restricted && refuses) {
                 continue;
             }
             record.subscriptions.insert(filter.clone(), subscription);

@@ -17,7 +17,7 @@ pub const MAX_DELAY_SECS: u64 = 4_294_967;
 
 const PREFIX: &str = "$delayed/";
 
-/// The waiting messages, limited in number and bytes.
+/// The waiting messages. The limits refuse new publishes, and drop no message that any node has acknowledged.
 #[derive(Debug)]
 pub struct Delayed {
     max_messages: usize,
@@ -36,6 +36,8 @@ struct Waiting {
     /// The highest number of a message from before the node's start.
     restored: u64,
     bytes: usize,
+    /// Whether another node is about to take the messages over.
+    is_held: bool,
     /// Messages that were added or removed since [`Delayed::take_unsaved`]. `None` if they are not stored.
     unsaved: Option<Vec<Key>>,
 }
@@ -109,23 +111,20 @@ impl Delayed {
         publisher: Weak<Client>,
     ) -> Result<(), DelayedFull> {
         let mut waiting = self.waiting.lock();
-        let bytes = waiting.bytes + message.size();
-        if waiting.messages.len() >= self.max_messages || bytes > self.max_bytes {
+        if waiting.messages.len() >= self.max_messages || waiting.bytes + message.size() > self.max_bytes {
             self.refused.inc();
             return Err(DelayedFull);
         }
-        waiting.bytes = bytes;
-        waiting.arrived += 1;
-        let key = (due, waiting.arrived);
-        waiting.messages.insert(key, Entry { message, publisher });
-        waiting.note(key);
+        waiting.insert(due, Entry { message, publisher });
         Ok(())
     }
 
-    /// Keeps a message that has waited on another node, if there is room.
+    /// Keeps a message that has waited on another node, whatever the limits say.
     pub(crate) fn adopt(&self, due_ms: u64, message: PortableMessage, now: Instant) {
         let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
-        let _ = message.into_message(now).map(|message| self.push(now + left, message, Weak::new()));
+        if let Some(message) = message.into_message(now) {
+            self.waiting.lock().insert(now + left, Entry { message, publisher: Weak::new() });
+        }
     }
 
     /// Drops the messages with numbers up to this one, because another node publishes them. With `only_restored`,
@@ -140,21 +139,16 @@ impl Delayed {
         }
     }
 
-    /// Takes all messages for other nodes, each with its remaining delay.
-    pub fn take_all(&self, now: Instant) -> impl Iterator<Item = (Duration, PortableMessage)> + use<> {
+    /// Publishes no further message, because the keeper is about to take them over. Returns whether there are any.
+    pub fn hold(&self) -> bool {
         let mut waiting = self.waiting.lock();
-        waiting.bytes = 0;
-        let all = std::mem::take(&mut waiting.messages);
-        all.keys().for_each(|key| waiting.note(*key));
-        let all = all.into_iter();
-        all.map(move |((due, _), entry)| {
-            (due.saturating_duration_since(now), PortableMessage::of(&entry.message, now))
-        })
+        waiting.is_held = true;
+        !waiting.messages.is_empty()
     }
 
     /// Takes the next message that is due.
     pub(super) fn pop(&self, now: Instant) -> Option<Entry> {
-        let mut waiting = self.waiting.lock();
+        let mut waiting = Some(self.waiting.lock()).filter(|waiting| !waiting.is_held)?;
         let (key, entry) =
             waiting.messages.first_entry().filter(|entry| entry.key().0 <= now)?.remove_entry();
         waiting.bytes -= entry.message.size();
@@ -164,6 +158,13 @@ impl Delayed {
 }
 
 impl Waiting {
+    fn insert(&mut self, due: Instant, entry: Entry) {
+        self.bytes += entry.message.size();
+        self.arrived += 1;
+        self.messages.insert((due, self.arrived), entry);
+        self.note((due, self.arrived));
+    }
+
     /// Notes that a message was added or removed.
     fn note(&mut self, key: Key) {
         if let Some(unsaved) = &mut self.unsaved {

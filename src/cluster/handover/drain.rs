@@ -12,12 +12,9 @@ use super::wire::HandoverMessage;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, Handovers};
 use crate::machine::clock;
-use crate::message::PortableMessage;
 
 /// How long to wait at most until the other nodes have everything that this node has to send.
 const FLUSH_MAX: Duration = Duration::from_secs(30);
-/// The time between two checks for that.
-const CHECK_EVERY: Duration = Duration::from_millis(10);
 
 /// A drain target: a live node that takes sessions and clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,28 +61,6 @@ impl Handovers {
     /// lost, or the node may not be able to take the session.
     pub fn offer_session(&self, to: &DrainTarget, id: &str) {
         self.context.send(&to.replica, &HandoverMessage::Adopt { id: id.into() });
-    }
-
-    /// Gives delayed publishes to other nodes, each with the rest of its delay.
-    pub async fn hand_over_delayed(&self, delayed: impl Iterator<Item = (Duration, PortableMessage)>) {
-        let deadline = clock::now() + FLUSH_MAX;
-        for (number, (due, message)) in delayed.enumerate() {
-            let target = loop {
-                if let Some(target) = preferred_node(&self.drain_targets(), &number.to_string()) {
-                    break target.clone();
-                }
-                if clock::now() > deadline {
-                    tracing::error!(
-                        "publishes with a delay are lost, no other node takes them: bring one back before a node is drained"
-                    );
-                    return;
-                }
-                tokio::time::sleep(CHECK_EVERY).await;
-            };
-            let due_ms = u64::try_from(due.as_millis()).unwrap_or(u64::MAX);
-            self.context.send(&target.replica, &HandoverMessage::Delayed { due_ms, message });
-            self.context.wait_for_room(&target.replica).await;
-        }
     }
 }
 

@@ -62,7 +62,7 @@ pub enum HandoverMessage {
         /// The client identifier.
         id: Box<str>,
     },
-    /// A delayed publish of a node that is about to leave.
+    /// A delayed publish of a node with link protocol 5 that is about to leave. Later ones leave these to their keeper.
     Delayed {
         /// The rest of the delay in milliseconds.
         due_ms: u64,

@@ -100,6 +100,13 @@ impl Driver {
                         self.save_all();
                         self.flushes.push(self.saver.collected(), vec![done]);
                     }
+                    Some(Request::CopyAll(done)) => {
+                        if std::mem::replace(&mut self.scope, CopyScope::Sessions) != CopyScope::Sessions {
+                            self.end_copying();
+                            self.cluster.copies.begin_copy_anew();
+                        }
+                        let _ = done.send(());
+                    }
                     Some(Request::EndCopy(done)) => {
                         self.stop_copying();
                         let _ = done.send(());

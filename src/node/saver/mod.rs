@@ -46,6 +46,8 @@ pub(super) struct Saver {
 enum Request {
     /// Collects all changes now, and waits until the keeper has them or is silent.
     Flush(oneshot::Sender<()>),
+    /// Sends the keeper all of the state from now on, and not only the wills.
+    CopyAll(oneshot::Sender<()>),
     /// Sends the keeper nothing more.
     EndCopy(oneshot::Sender<()>),
     /// The last request. `keeps_state` is false if the node belongs to no cluster any more.
@@ -92,6 +94,11 @@ impl Saver {
             }
             tokio::time::sleep(CHECK_EVERY).await;
         }
+    }
+
+    /// Lets the keeper have all that the node answers for, and not only the wills.
+    pub(super) async fn copy_all(&self) {
+        self.ask(Request::CopyAll).await;
     }
 
     /// Sends the keeper nothing more, because it takes over its copy.
