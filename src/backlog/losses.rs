@@ -24,6 +24,8 @@ pub enum LossReason {
     Damage,
     /// A bridge could not pass them on.
     Bridge,
+    /// The last member of their shared subscription has gone.
+    NoMember,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -59,12 +61,13 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 5] = [
+    pub const ALL: [LossReason; 6] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
         LossReason::Damage,
         LossReason::Bridge,
+        LossReason::NoMember,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -75,6 +78,7 @@ impl LossReason {
             LossReason::Abandoned => "abandoned",
             LossReason::Damage => "damage",
             LossReason::Bridge => "bridge",
+            LossReason::NoMember => "no_member",
         }
     }
 
@@ -86,6 +90,7 @@ impl LossReason {
             LossReason::Abandoned => "bring nodes back sooner, or raise forward_buffer_age",
             LossReason::Damage => "check the disk, and the data directory with `rumormq check --data-dir`",
             LossReason::Bridge => "check [[bridge]], and the limits and permissions of both brokers",
+            LossReason::NoMember => "give a member of the group a session that outlives its connection",
         }
     }
 }

@@ -187,6 +187,28 @@ fn a_merge_keeps_more_subscriptions_than_a_client_may_make() {
 }
 
 #[test]
+fn the_messages_of_a_group_that_ends_with_its_only_worker_are_announced() {
+    isolated(|seed| {
+        // With little memory, most of them wait in the group's backlog, and not in the worker's session.
+        let settings: [fn(&mut Config); 2] = [|_| {}, |it| it.backlog_memory = 1 << 20];
+        for (configure, origin, pause) in
+            [(0, 1, 100), (0, 2, 100), (1, 1, 100), (1, 1, 15_000), (1, 2, 15_000)]
+        {
+            let script = &mut Script::new(seed, 2, settings[configure]);
+            let worker = script.subscriber(1, "w", "$share/g/a");
+            script.nodes.world.pause(worker.host);
+            publish(script, origin, "a", 0..2000);
+            script.nodes.world.kill(worker.host);
+            script.nodes.world.run(pause);
+            let worker = script.subscriber(1, "w", "$share/g/a");
+            script.nodes.world.run(2 * SOON);
+            let (arrived, announced) = (script.payloads(&worker).len(), lost(script, "no_member"));
+            assert!(announced > 0 && arrived + announced == 2000, "{arrived} and {announced}");
+        }
+    });
+}
+
+#[test]
 fn two_boxes_from_one_image_are_named() {
     isolated(|seed| {
         let script = &mut Script::with_layout(seed, 2, Some(Layout { nat_from: 1, ..Layout::TWO }), |_| {});

@@ -12,7 +12,8 @@ use crate::topic::SubscriptionFilter;
 
 /// The most messages of one group in a turn.
 const TURN: usize = 1000;
-/// A group loses its backlog when it has had no member for this long. Routes of two nodes change one after the other.
+/// A group has ended when it has had no member for this long, while all nodes could be reached. Routes of two nodes change
+/// one after the other.
 const WITHOUT_MEMBERS: Duration = Duration::from_secs(10);
 
 impl Broker {
@@ -22,9 +23,14 @@ impl Broker {
         // A sink takes its rows itself.
         share.share.as_ref()?;
         // After a restart, the keeper may have taken the backlog over.
-        let shared = &self.context.cluster.get().filter(|_| !self.context.is_returning())?.shared;
+        let cluster = self.context.cluster.get().filter(|_| !self.context.is_returning())?;
+        let shared = &cluster.shared;
         let Some(group) = self.shares.group(share) else {
-            shared.with_backlogs(|it| it.note_no_member(share, now + WITHOUT_MEMBERS, now));
+            // A member may have moved to a node whose routes cannot arrive.
+            match cluster.context.reaches_all() {
+                true => shared.with_backlogs(|it| it.note_no_member(share, now + WITHOUT_MEMBERS, now)),
+                false => shared.with_backlogs(|it| it.await_member(share, now + WITHOUT_MEMBERS)),
+            }
             return None;
         };
         let (mut batch, mut given) = (Batch::new(now), 0);

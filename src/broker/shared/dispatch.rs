@@ -12,7 +12,7 @@ use rumormq_gossip::ReplicaId;
 
 use super::offer::Offer;
 use super::room::Room;
-use crate::backlog::trace_name;
+use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver, trace_name};
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::client::Client;
@@ -56,9 +56,9 @@ impl Broker {
         for queued in messages {
             let Some(token) = &queued.token else { continue };
             let share = token.share();
-            // As with plain subscriptions, a message is owed to nobody if there are no subscribers.
             let Some(group) = self.shares.group(share).filter(|_| !queued.message.is_expired(batch.now))
             else {
+                self.note_unwanted_share(share, &queued.message, batch.now);
                 token.consume();
                 continue;
             };
@@ -72,6 +72,15 @@ impl Broker {
                 self.share(SharedMessage::new(queued.message.clone(), share.clone(), key), None, batch);
             }
         }
+    }
+
+    /// Notes that no member gets a message: it has expired, or its group has ended with the last member (MQTT 5.0, 4.8.2).
+    fn note_unwanted_share(&self, share: &SubscriptionFilter, message: &Message, now: Instant) {
+        let exit = match message.is_expired(now) {
+            true => Exit::End(EndReason::Expired),
+            false => Exit::Loss(LossReason::NoMember),
+        };
+        self.context.blocks.note_exit(exit, Receiver::Group(share), || Publishes::one(message.publish));
     }
 
     /// Chooses a member for each group that a publish matches. Returns the parts that are left for other nodes.
@@ -105,6 +114,10 @@ impl Broker {
                 Outcome::Delivered | Outcome::Denied => {}
                 Outcome::Dropped(reason) => {
                     batch.count_delivered(Delivered::Dropped(reason), application.qos);
+                    if reason == DropReason::QueueFull {
+                        let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&group.share));
+                        self.context.blocks.note_exit(exit, receiver, || Publishes::one(publish));
+                    }
                 }
                 // No publisher waits for another site, so the message is stored before it goes there.
                 Outcome::Forward(_, peer) if application.qos != QoS::AtMostOnce && !peer.is_awaited() => {
@@ -132,8 +145,8 @@ impl Broker {
         let left = match self.shares.group(&kept.share) {
             // The message has had room with a member, so there are not many of its kind.
             Some(group) => self.give_kept(&group, kept, Room::unlimited(), except, batch),
-            // As with plain subscriptions, a message is owed to nobody if there are no subscribers.
-            None => self.shares.has_backlog(&kept.share).then_some(kept),
+            None if self.shares.has_backlog(&kept.share) => Some(kept),
+            None => return self.note_unwanted_share(&kept.share, &kept.entry.message, batch.now),
         };
         if let Some(kept) = left {
             self.shares.keep(kept, None);
@@ -158,8 +171,10 @@ impl Broker {
             self.offer(group, &mut Offer::new(self, frames, key, &group.token, room, batch), except)
         });
         match outcome? {
-            // A member's session may be on its way to another node.
-            Outcome::Waits | Outcome::Dropped(DropReason::Offline) => return Some(kept),
+            // A member's session may be on its way to another node. A full queue refuses only new publishes.
+            Outcome::Waits | Outcome::Dropped(DropReason::Offline | DropReason::QueueFull) => {
+                return Some(kept);
+            }
             Outcome::Delivered | Outcome::Denied => {}
             Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
             Outcome::Forward(replica, peer) => {

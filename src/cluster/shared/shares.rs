@@ -13,7 +13,7 @@ use tokio::sync::Notify;
 use super::share_reports::ShareReport;
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
 use super::{SharedMessage, WaitingShares};
-use crate::backlog::{Exit, LossReason, Receiver, UNLIMITED};
+use crate::backlog::{Exit, LossReason, Publishes, Receiver, UNLIMITED};
 use crate::cluster::membership::{Peer, PeerOrigin};
 use crate::cluster::{Cluster, ClusterContext};
 use crate::message::{DeliveryToken, PortableToken, PublishId, ShareOutcome, TokenOrigin};
@@ -207,6 +207,10 @@ impl SharedCopies {
         let mut table = self.table.lock();
         let was_due = !table.due.is_empty();
         let result = change(&mut table);
+        for (share, name) in table.held.take_lost() {
+            let exit = Exit::Loss(if self.is_limited() { LossReason::Limit } else { LossReason::Budget });
+            self.context.blocks().note_exit(exit, Receiver::Group(&share), || Publishes::one(name));
+        }
         self.held_bytes.store(table.held.bytes(), Ordering::Relaxed);
         let count = table.waiting.count();
         if (self.waiting.swap(count, Ordering::Relaxed) == 0 && count > 0)

@@ -57,6 +57,23 @@ fn the_oldest_copies_are_dropped_and_never_the_newest() {
     assert!(held.take(copies[2]).is_some());
 }
 
+#[test]
+fn a_message_without_a_copy_is_lost_unless_a_member_acknowledges_it() {
+    let (a, b, mut held) = (replica("a@h"), replica("b@h"), UnacknowledgedShares::default());
+    let copies = [1, 2, 3, 4, 5].map(|number| held.keep(kept(number), &a));
+    while held.drop_oldest() {}
+    for (holder, copy, outcome, lost) in [
+        (&a, copies[0], ShareOutcome::Consumed, 0),
+        (&a, copies[1], ShareOutcome::Returned, 1),
+        (&b, copies[2], ShareOutcome::Moved, 0),
+    ] {
+        assert!(held.handle_report(holder, copy, outcome).is_none());
+        assert_eq!(held.take_lost().len(), lost);
+    }
+    assert_eq!((held.take_held(&a).len(), held.take_lost().len()), (1, 1));
+    assert_eq!((held.take_held(&b).len(), held.take_lost().len(), held.bytes()), (0, 1, 0));
+}
+
 /// Backlogs with short runs, and their disk.
 struct Stored {
     blocks: Arc<Blocks>,

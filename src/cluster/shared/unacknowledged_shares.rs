@@ -8,7 +8,7 @@ use rumormq_gossip::ReplicaId;
 
 use super::SharedMessage;
 use crate::backlog::Entry;
-use crate::message::ShareOutcome;
+use crate::message::{PublishId, ShareOutcome};
 use crate::topic::SubscriptionFilter;
 
 /// All copies of this node in the order of sending, by the replica that has the message.
@@ -17,11 +17,18 @@ pub struct UnacknowledgedShares {
     held: BTreeMap<ReplicaId, Held>,
     last_copy: u64,
     bytes: usize,
+    /// The messages that need another member, and whose copies were dropped.
+    lost: Vec<Uncopied>,
 }
+
+/// A message whose copy was dropped: its shared subscription, and its name.
+pub type Uncopied = (Arc<SubscriptionFilter>, Option<PublishId>);
 
 #[derive(Debug, Default)]
 struct Held {
     copies: BTreeMap<u64, SharedMessage>,
+    /// The holder's budget limits their number.
+    uncopied: BTreeMap<u64, Uncopied>,
     loads: BTreeMap<Arc<SubscriptionFilter>, GroupLoad>,
 }
 
@@ -50,11 +57,16 @@ impl UnacknowledgedShares {
         outcome: ShareOutcome,
     ) -> Option<SharedMessage> {
         if outcome == ShareOutcome::Moved {
-            let kept = self.take(copy)?;
-            self.insert(holder, copy, kept);
+            if let Some(uncopied) = self.take_uncopied(copy) {
+                self.held.entry(holder.clone()).or_default().uncopied.insert(copy, uncopied);
+            }
+            let kept = self.held.values_mut().find_map(|held| held.remove(copy))?;
+            self.held.entry(holder.clone()).or_default().insert(copy, kept);
             return None;
         }
-        let kept = self.held.get_mut(holder)?.remove(copy)?;
+        let held = self.held.get_mut(holder)?;
+        self.lost.extend(held.uncopied.remove(&copy).filter(|_| outcome == ShareOutcome::Returned));
+        let kept = held.remove(copy)?;
         self.bytes -= kept.entry.size();
         Some(kept)
     }
@@ -66,6 +78,7 @@ impl UnacknowledgedShares {
 
     /// Takes the copy with this number, whichever node has the message.
     pub fn take(&mut self, copy: u64) -> Option<SharedMessage> {
+        self.take_uncopied(copy);
         let kept = self.held.values_mut().find_map(|held| held.remove(copy))?;
         self.bytes -= kept.entry.size();
         Some(kept)
@@ -78,16 +91,31 @@ impl UnacknowledgedShares {
 
     /// Takes the copies of all messages that this holder has, by number.
     pub fn take_held(&mut self, holder: &ReplicaId) -> BTreeMap<u64, SharedMessage> {
-        let taken = self.held.remove(holder).unwrap_or_default().copies;
+        let Held { copies: taken, uncopied, .. } = self.held.remove(holder).unwrap_or_default();
+        self.lost.extend(uncopied.into_values());
         self.bytes -= taken.values().map(|kept| kept.entry.size()).sum::<usize>();
         taken
     }
 
     /// Drops the oldest copy, but never the newest, however large it is. Returns whether there was one to drop. Its
-    /// message is lost if the node that has it fails.
+    /// message is [lost](UnacknowledgedShares::take_lost) if the node that has it fails, or returns it.
     pub fn drop_oldest(&mut self) -> bool {
-        let oldest = self.held.values().filter_map(|held| held.copies.keys().next().copied()).min();
-        oldest.filter(|copy| *copy < self.last_copy).and_then(|copy| self.take(copy)).is_some()
+        let firsts = self.held.values_mut().filter_map(|held| Some((*held.copies.keys().next()?, held)));
+        let oldest = firsts.min_by_key(|(copy, _)| *copy).filter(|(copy, _)| *copy < self.last_copy);
+        let Some((copy, held)) = oldest else { return false };
+        let kept = held.remove(copy).expect("it is the holder's first copy");
+        self.bytes -= kept.entry.size();
+        held.uncopied.insert(copy, (kept.share, kept.entry.message.publish));
+        true
+    }
+
+    /// Takes the messages that are lost because their copies were dropped.
+    pub fn take_lost(&mut self) -> Vec<Uncopied> {
+        std::mem::take(&mut self.lost)
+    }
+
+    fn take_uncopied(&mut self, copy: u64) -> Option<Uncopied> {
+        self.held.values_mut().find_map(|held| held.uncopied.remove(&copy))
     }
 
     /// Returns the replicas that have messages.

@@ -8,7 +8,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::message::{DiskPlace, GroupEntry, SharedMessage};
-use crate::backlog::{Backlog, Blocks, Item, Publishes, Run, RunChanges, SavedRuns, interleave};
+use crate::backlog::{
+    Backlog, Blocks, Exit, Item, LossReason, Publishes, Receiver, Run, RunChanges, SavedRuns, interleave,
+};
 use crate::machine::clock::Clocks;
 use crate::message::{OnDisk, Unneeded};
 use crate::topic::SubscriptionFilter;
@@ -249,10 +251,15 @@ impl WaitingShares {
         self.groups.get_mut(share).into_iter().for_each(|group| group.ends_at = None);
     }
 
-    /// Notes that a group has no member. Its backlog is dropped at `ends_at`, unless an earlier call has said when.
+    /// Notes that a group has no member. Its backlog is lost at `ends_at`, unless an earlier call has said when.
     pub fn note_no_member(&mut self, share: &Arc<SubscriptionFilter>, ends_at: Instant, now: Instant) {
         if self.groups.get_mut(share).is_some_and(|group| *group.ends_at.get_or_insert(ends_at) <= now) {
-            self.change(share, |backlog| backlog.remove_through(u64::MAX - 1, drop));
+            let lost = self.change(share, |backlog| {
+                let all = backlog.publishes(0..=u64::MAX);
+                backlog.remove_through(u64::MAX - 1, drop);
+                all
+            });
+            self.blocks.note_exit(Exit::Loss(LossReason::NoMember), Receiver::Group(share), || lost);
             self.note_member(share);
         }
     }
