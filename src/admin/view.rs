@@ -45,7 +45,9 @@ pub use events::{EventKind, EventView, EventsView};
 pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
-pub use overview::{Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample};
+pub use overview::{
+    DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample,
+};
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
 pub use sinks::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkRequest, SinkView, SinksView};
 pub use sites::{LineView, SiteView, SitesView};

@@ -116,6 +116,11 @@ impl Budget {
         }
     }
 
+    /// Returns the budget that limits blocks, and the part of it that is used.
+    pub fn of_blocks(&self, usage: Usage) -> (usize, usize) {
+        self.disk.map_or((self.memory, usage.memory), |disk| (disk, usage.disk))
+    }
+
     /// Returns by how many bytes `usage` exceeds this many hundredths of a budget.
     pub fn excess(&self, usage: Usage, percent: usize) -> usize {
         let beyond = |used: usize, budget: usize| used.saturating_sub((budget / 100).saturating_mul(percent));

@@ -20,7 +20,7 @@ pub enum LossReason {
     Limit,
     /// They had waited for a node for too long, or that node was forgotten.
     Abandoned,
-    /// Their block is damaged or gone, on all nodes.
+    /// Their block is damaged on all nodes, or was only on a node that is lost.
     Damage,
     /// A bridge could not pass them on.
     Bridge,
@@ -88,7 +88,9 @@ impl LossReason {
             LossReason::Budget => "see `rumormq backlogs`, and raise backlog_disk or backlog_memory",
             LossReason::Limit => "raise or remove the limits max_queued_*, forward_* and shared_buffer_bytes",
             LossReason::Abandoned => "bring nodes back sooner, or raise forward_buffer_age",
-            LossReason::Damage => "check the disk, and the data directory with `rumormq check --data-dir`",
+            LossReason::Damage => {
+                "check the disk with `rumormq check --data-dir`; if a node was lost, raise its keeper's backlog_disk"
+            }
             LossReason::Bridge => "check [[bridge]], and the limits and permissions of both brokers",
             LossReason::NoMember => "give a member of the group a session that outlives its connection",
         }

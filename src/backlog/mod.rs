@@ -19,6 +19,7 @@ mod exit;
 mod losses;
 mod publish_set;
 mod publishes;
+mod purging;
 mod reading;
 mod run;
 mod saved_runs;

@@ -107,6 +107,16 @@ impl Run {
             .then(|| Run { head: self.head.clone(), links: self.head.blocks.iter().map(link).collect() })
     }
 
+    /// Returns the run without references to its blocks.
+    pub fn unlinked(&self) -> Run {
+        Run { head: self.head.clone(), links: Arc::new([]) }
+    }
+
+    /// Returns the bytes of its blocks, whether it is linked or not.
+    pub fn block_bytes(&self) -> usize {
+        self.head.blocks.iter().map(|(_, size)| *size as usize).sum()
+    }
+
     /// Returns whether it has been sealed on this node, or linked.
     pub fn is_linked(&self) -> bool {
         !self.links.is_empty()

@@ -158,7 +158,7 @@ impl ClusterContext {
     }
 
     /// Returns whether there is a way to the replica, and it has answered on that way lately.
-    pub(super) fn answers(&self, replica: &ReplicaId) -> bool {
+    pub(crate) fn answers(&self, replica: &ReplicaId) -> bool {
         self.peers.find(&replica.name).is_some_and(|peer| peer.answers(replica, clock::now()))
     }
 }

@@ -84,6 +84,11 @@ impl Session {
         }
     }
 
+    /// Removes the queued messages whose blocks no node has, and returns them.
+    pub fn remove_lost(&mut self, blocks: &Blocks) -> Publishes {
+        self.queue.if_allocated().map(|queue| queue.backlog.remove_lost(blocks)).unwrap_or_default()
+    }
+
     /// Drops the oldest queued message, or the oldest run, and returns them.
     pub fn drop_oldest(&mut self) -> Publishes {
         self.number_messages();

@@ -10,6 +10,7 @@ use rumormq::config::Config;
 use crate::isolation::isolated;
 use crate::layout::Layout;
 use crate::mqtt::{self, Connection, Login};
+use crate::nodes::name_of;
 use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{Client, SOON, Script};
@@ -91,6 +92,67 @@ fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
     script.awaits("the overview", SOON, |_| answer.get().is_some());
     let findings = answer.get().into_iter().flat_map(|overview| &overview.findings);
     findings.filter(|finding| finding.subject == subject).map(|finding| finding.text.clone()).collect()
+}
+
+/// Starts three nodes with small budgets, the first with the largest. A forgotten subscriber of `#` fills it.
+fn with_forgotten_subscriber(seed: u64) -> Script {
+    let mut script = Script::new(seed, 3, |config| {
+        config.backlog_disk = if config.node == Some(name_of(1)) { 200_000 } else { 100_000 };
+    });
+    leave_session(&mut script, 1, "forgotten", "#");
+    leave_session(&mut script, 1, "small", "b");
+    publish(&mut script, 1, "b", 0..30);
+    publish(&mut script, 1, "a", 30..1200);
+    script.nodes.world.run(2 * SOON);
+    script
+}
+
+#[test]
+fn a_backlog_that_fills_the_budget_costs_no_other_session_its_copy() {
+    isolated(|seed| {
+        let script = &mut with_forgotten_subscriber(seed);
+        let [finding] = &status(script, 3, "copies")[..] else { panic!("one backlog has no copy") };
+        let uncopied = finding
+            .strip_prefix("No copy of ")
+            .and_then(|it| it.strip_suffix(" messages for forgotten on n1@127.0.1.1."));
+        let uncopied: usize = uncopied.and_then(|number| number.parse().ok()).expect(finding);
+        assert_eq!(script.nodes.metric(1, "session_copies"), Some(1.0));
+        let dropped = lost(script, "budget");
+
+        script.nodes.world.power_off(1);
+        script.nodes.world.run(SOON);
+        let small = script.connect(3, lasting("small"));
+        gets(script, &small, 0..30, SOON);
+        assert_eq!(lost(script, ""), 0, "the node may come back");
+        assert!(script.nodes.forget(1));
+        script.awaits("the loss is announced", 60_000, |script| lost(script, "damage") == uncopied);
+        let forgotten = script.connect(2, lasting("forgotten"));
+        gets(script, &forgotten, dropped + uncopied..1200, SOON);
+    });
+}
+
+#[test]
+fn a_keeper_that_has_room_again_fetches_what_it_has_declined() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |config| config.backlog_disk = 100_000);
+        leave_session(script, 1, "c", "a");
+        leave_session(script, 2, "other", "b");
+        publish(script, 1, "a", 0..250);
+        publish(script, 2, "b", 0..300);
+        script.nodes.world.run(SOON);
+        assert_eq!((status(script, 1, "copies").len(), lost(script, "")), (2, 0));
+        let other = script.connect(2, lasting("other"));
+        gets(script, &other, 0..300, SOON);
+        script.nodes.world.run(SOON);
+        assert_eq!(
+            (status(script, 1, "copies").len(), script.nodes.metric(1, "session_copies")),
+            (0, Some(2.0))
+        );
+        script.nodes.world.power_off(1);
+        script.nodes.world.run(SOON);
+        let client = script.connect(2, lasting("c"));
+        gets(script, &client, 0..250, SOON);
+    });
 }
 
 #[test]

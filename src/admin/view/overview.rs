@@ -33,7 +33,7 @@ pub struct OverviewView {
 pub struct Finding {
     /// Whether messages are lost, or parts of the cluster do not work.
     pub critical: bool,
-    /// Its subject: `members`, `losses`, `backlogs`, `sinks`, `bridges` or `config`.
+    /// Its subject: `members`, `losses`, `backlogs`, `copies`, `sinks`, `bridges` or `config`.
     pub subject: String,
     /// A sentence with the fact.
     pub text: String,
@@ -67,6 +67,9 @@ pub struct NodeReport {
     pub changes: u64,
     /// The node that has its copy.
     pub copy: Option<String>,
+    /// The eight largest backlogs of other nodes for whose copies it has no room.
+    #[serde(default)]
+    pub declined: Vec<DeclinedView>,
     /// The other sites, with this node's own part of their numbers.
     pub sites: Vec<SiteView>,
     /// The used share of its fuller budget for backlogs, from 0 to 1.
@@ -85,6 +88,18 @@ pub struct NodeReport {
     pub revision: Option<String>,
     /// The reasons why parts of that do not work on it.
     pub faults: Vec<String>,
+}
+
+/// The messages of a backlog that have no copy, because their node's keeper has no room for them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct DeclinedView {
+    /// The node that has them.
+    pub node: String,
+    /// The client, the group or the sink; null for another node.
+    pub receiver: Option<String>,
+    /// Their number.
+    pub messages: u64,
 }
 
 /// A setting that differs within a site.

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, Publishes, Receiver, Run};
+use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, Publishes, Receiver, Run, Usage};
 use crate::broker::Broker;
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::observe::{EventSubject, News};
@@ -16,9 +16,11 @@ use crate::topic::SubscriptionFilter;
 
 /// The hundredths of a budget at which the log warns.
 const WARN_AT: usize = 80;
+/// The hundredths of a budget below which it has room again.
+const ROOM_BELOW: usize = 70;
 /// The time in which the blocks of dropped runs become unused: the next batch has removed these runs.
 const RELEASED_WITHIN: Duration = Duration::from_millis(700);
-/// The time between two searches for runs that have expired.
+/// The time between two searches for messages that have expired, or whose blocks are lost.
 const PURGE_EVERY: Duration = Duration::from_secs(30);
 /// The shortest time between two announcements of losses.
 const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
@@ -66,7 +68,7 @@ impl Broker {
             blocks.unused();
         }
         let usage = blocks.usage();
-        let is_high = budget.excess(usage, if due.has_warned { WARN_AT - 10 } else { WARN_AT }) > 0;
+        let is_high = budget.excess(usage, if due.has_warned { ROOM_BELOW } else { WARN_AT }) > 0;
         if is_high && !due.has_warned {
             let advice =
                 "backlogs take more than 80 % of backlog_memory or backlog_disk: look at `rumormq backlogs`";
@@ -77,9 +79,11 @@ impl Broker {
         blocks.note_full(budget.refuses(usage));
         let excess = budget.to_drop(usage);
         if excess > 0 && is_due(due.relief) {
-            self.relieve(excess, now);
+            self.relieve(excess, usage);
             due.relief = Some(clock::now() + RELEASED_WITHIN);
         }
+        let (limit, used) = budget.of_blocks(usage);
+        self.storage.accept_blocks((limit / 100 * ROOM_BELOW).saturating_sub(used));
         if is_due(due.announcement) && self.announce_losses() {
             due.announcement = Some(now + ANNOUNCE_EVERY);
         }
@@ -110,9 +114,15 @@ impl Broker {
     }
 
     fn purge_runs(&self) {
-        let clocks = Clocks::read();
+        let (blocks, clocks) = (&self.context.blocks, Clocks::read());
         for (_, client) in self.backlogs(|state| usize::from(state.session.backlog().has_runs())) {
             let mut state = client.lock();
+            let lost = state.session.remove_lost(blocks);
+            if lost.count() > 0 {
+                blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Client(client.id()), || lost);
+                state.note_stored_form();
+                state.tend_backlog(&client, &self.context);
+            }
             state.session.purge_runs(clocks);
             if let expired @ 1.. = state.session.take_expired() {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired);
@@ -123,6 +133,8 @@ impl Broker {
             }
         }
         for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.has_runs())) {
+            let lost = self.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
+            blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(&share), || lost);
             let is_expired = |run: &Run| run.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms);
             let expired =
                 self.with_groups(|it| it.change(&share, |it| it.retain_stubs(is_expired, |_| false)));
@@ -131,9 +143,9 @@ impl Broker {
         self.context.cluster.get().inspect(|cluster| cluster.streams.purge_runs(clocks));
     }
 
-    /// Frees about this many bytes. Expired messages go first, then the copy of another node, which has its messages
-    /// itself. Then absent clients and groups pay, then connected ones, and last other nodes.
-    fn relieve(&self, mut bytes: usize, now: Instant) {
+    /// Frees about this many bytes. Expired messages go first, then blocks in copies, which their nodes have
+    /// themselves. Then absent clients and groups pay, then connected ones, and last other nodes.
+    fn relieve(&self, mut bytes: usize, usage: Usage) {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster.get());
         let queued = || {
             let of_clients =
@@ -142,9 +154,14 @@ impl Broker {
         };
         let before = queued();
         self.purge_runs();
-        if before.saturating_sub(queued()) >= bytes || cluster.is_some_and(|it| it.decline_copy(bytes, now)) {
+        if before.saturating_sub(queued()) >= bytes {
             return;
         }
+        // With a disk, blocks take no memory.
+        let budget = blocks.budget();
+        let of_blocks = budget.disk.map_or(bytes, |_| budget.to_drop(Usage { memory: 0, ..usage }));
+        let answers = |node: &_| cluster.is_some_and(|cluster| cluster.context.answers(node));
+        bytes = bytes.saturating_sub(self.storage.decline_blocks(of_blocks, answers));
         for is_connected in [false, true] {
             let clients = self.backlogs(|it| {
                 if it.attachment.is_some() == is_connected { it.session.backlog().bytes() } else { 0 }

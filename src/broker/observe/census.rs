@@ -34,7 +34,8 @@ pub struct Census {
 impl Broker {
     /// Returns the current numbers. It locks every session for a moment, so call it where that delays nothing.
     pub fn census(&self) -> Census {
-        let copy = self.context.cluster.get().and_then(|cluster| cluster.copy_of(&cluster.sets.me()));
+        let cluster = self.context.cluster.get().filter(|cluster| !cluster.has_declined_blocks());
+        let copy = cluster.and_then(|cluster| cluster.copy_of(&cluster.sets.me()));
         let mut census = Census {
             shared_groups: self.router.group_count(),
             bans: self.permissions.ban_count(),

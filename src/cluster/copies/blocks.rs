@@ -6,9 +6,9 @@
 //! | the question `Blocks` | a node to which no run with these blocks is left asks all others, before it deletes them |
 //!
 //! So the former owner of a session and its keeper have the blocks until the new owner and its keeper have them. A damaged
-//! block is fetched in the same way.
+//! block is fetched in the same way. A keeper without room declines blocks, and announces whose they are.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -18,8 +18,9 @@ use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 
 use super::wire::{CustodyMessage, CustodyQuestion};
-use super::{Copies, CopyStage};
+use super::{Copies, KeptCopy};
 use crate::backlog::UnusedBlock;
+use crate::cluster::membership::DECLINED;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 
@@ -39,8 +40,6 @@ const COLLECT_EVERY: Duration = Duration::from_millis(500);
 const ASK_SITES_EVERY: Duration = Duration::from_secs(5);
 /// The most blocks in one question.
 const QUESTION_MAX: usize = 32_768;
-/// The shortest time for which a keeper takes no copy of a node, after it has had no room for it.
-const DECLINED_FOR: Duration = Duration::from_secs(60);
 
 /// The blocks that are on their way. No other lock is taken under this one.
 #[derive(Debug, Default)]
@@ -52,8 +51,6 @@ struct Exchange {
     asked: Option<(u64, ReplicaId, oneshot::Sender<()>)>,
     /// When another node last got a block from this one.
     served_at: Option<Instant>,
-    /// The nodes for whose copies there was no room, and until when that counts at least.
-    declined: BTreeMap<ReplicaId, Instant>,
 }
 
 /// Fetches the missing blocks, one at a time, until the node stops.
@@ -139,15 +136,6 @@ impl Copies {
         let asked = self.blocks.0.lock().asked.take_if(|(asked, node, _)| *asked == name && node == from);
         asked.into_iter().for_each(|(.., answered)| _ = answered.send(()));
     }
-
-    /// Returns whether this node has no room for a node's copy.
-    pub(super) fn declines(&self, of: &ReplicaId) -> bool {
-        let Some(until) = self.blocks.0.lock().declined.get(of).copied() else { return false };
-        let blocks = self.context.blocks();
-        let declines = clock::now() < until || blocks.budget().excess(blocks.usage(), 80) > 0;
-        self.blocks.0.lock().declined.retain(|node, _| declines || node != of);
-        declines
-    }
 }
 
 impl Cluster {
@@ -220,26 +208,19 @@ impl Cluster {
         }
     }
 
-    /// Drops the copy of a node that is there, if that frees at least this many bytes. The node then looks for another
-    /// keeper. Returns whether there was such a copy.
-    pub fn decline_copy(&self, bytes: usize, now: Instant) -> bool {
-        let mut copies = self.context.host.copies();
-        copies.retain(|it| {
-            it.head.parent.is_none()
-                && it.head.stage == CopyStage::Intact
-                && self.context.answers(&it.head.of)
-        });
-        let sized = copies.iter().map(|copy| (self.context.host.block_bytes(copy.id), copy));
-        let Some((_, copy)) = sized.max_by_key(|(size, _)| *size).filter(|(size, _)| *size >= bytes) else {
-            return false;
-        };
-        tracing::warn!(node = %copy.head.of, "there is no room for the copy of this node's backlogs, so it is dropped: raise backlog_disk or backlog_memory");
-        let mut exchange = self.copies.blocks.0.lock();
-        exchange.declined.retain(|node, _| node.name != copy.head.of.name);
-        exchange.declined.insert(copy.head.of.clone(), now + DECLINED_FOR);
-        drop(exchange);
-        self.context.tell(&copy.head.of, &CustodyMessage::Refused(copy.head.series));
-        self.context.host.forget_copy(copy.id);
-        true
+    /// Tells all nodes of which ones this keeper has declined blocks.
+    pub(super) fn announce_declined(&self, copies: &[KeptCopy]) {
+        let nodes = copies.iter().filter(|copy| copy.has_declined).filter_map(|copy| copy.nodes.last());
+        let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect::<BTreeSet<_>>()).join(" ");
+        if !names.is_empty() || self.transport.has_announced(DECLINED) {
+            self.transport.announce(DECLINED, names);
+        }
+    }
+
+    /// Returns whether this node's keeper has declined any of its blocks.
+    pub fn has_declined_blocks(&self) -> bool {
+        let declined =
+            self.copies.whole_keeper().map(|keeper| self.context.members.published_by(&keeper).declined);
+        declined.is_some_and(|names| names.iter().any(|name| name == self.context.name_of_node().as_str()))
     }
 }

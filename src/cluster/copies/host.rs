@@ -83,6 +83,8 @@ pub struct KeptCopy {
     pub has_wills: bool,
     /// Whether wills were published of which its node does not know.
     pub has_published: bool,
+    /// Whether this node has declined any of its blocks.
+    pub has_declined: bool,
 }
 
 /// A session in a copy.
@@ -119,9 +121,6 @@ pub trait CopyHost {
 
     /// Returns whether a block of a node's copy with this number has still to come.
     fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool;
-
-    /// Returns about how many bytes of blocks are here only for a copy.
-    fn block_bytes(&self, copy: CopyId) -> usize;
 
     /// Returns the copies, each after the one that it came with.
     fn copies(&self) -> Vec<KeptCopy>;

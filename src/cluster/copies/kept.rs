@@ -56,6 +56,7 @@ pub(super) struct Watch {
 /// Handles the copies on this node. Called periodically.
 pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
     let copies = cluster.context.host.copies();
+    cluster.announce_declined(&copies);
     let is_any_away = copies.iter().any(|copy| !cluster.context.answers(&copy.head.of));
     let is_minority = (is_any_away || !cluster.context.reaches_all()) && cluster.is_minority(now);
     let (waits, last_tick) = {

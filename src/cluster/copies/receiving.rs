@@ -34,10 +34,6 @@ impl IncomingCopies {
 impl Copies {
     /// Handles a piece of a copy from its node.
     pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
-        // The node takes the silence for a fault, and looks for another keeper.
-        if self.declines(from) {
-            return;
-        }
         let knows_custody = self.context.knows_custody(from);
         let mut copies = self.incoming.0.lock();
         let copy = copies.entry(from.clone()).or_default();

@@ -24,6 +24,8 @@ pub const PROTOCOL: &str = "protocol";
 pub const RETURNING: &str = "returning";
 /// The key with the names of keepers that are away and may have the only copy of an earlier start, separated by blanks.
 pub const AWAITED: &str = "awaited";
+/// The key with the names of the nodes for whose copies this one has declined blocks, separated by blanks.
+pub const DECLINED: &str = "declined";
 /// The key with the origins whose streams the node has inherited, each as `INCARNATION/NAME`, separated by blanks.
 pub const HEIR_OF: &str = "heir_of";
 /// The key with the node's zone.

@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 
 use super::STATUS;
 use super::announced::{
-    AWAITED, COPIED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING, WILLS_KEEPER,
-    ZONE, head_key, read_origins,
+    AWAITED, COPIED, DECLINED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING,
+    WILLS_KEEPER, ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -46,6 +46,8 @@ pub struct Member {
     pub wills_keeper: Option<String>,
     /// The keepers that it waits for, see [`AWAITED`].
     pub awaited: Vec<String>,
+    /// The nodes of which it has declined blocks.
+    pub declined: Vec<String>,
     /// The number of its last complete copy. Nodes with link protocol 4 do not publish it.
     pub copied: Option<u64>,
     /// A value that stays the same while its process runs.
@@ -142,6 +144,7 @@ impl Members {
             keeper: text(KEEPER).filter(|name| !name.is_empty()),
             wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
             awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
+            declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
             process: text(PROCESS),
             is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),

@@ -185,6 +185,11 @@ impl ClusterTransport {
         self.announce_within_site(key, value);
     }
 
+    /// Returns whether all nodes were told a value under this key.
+    pub(crate) fn has_announced(&self, key: &str) -> bool {
+        self.announced.lock().contains_key(key)
+    }
+
     /// Returns the values that all nodes are told.
     pub(crate) fn announced(&self) -> std::collections::BTreeMap<String, String> {
         self.announced.lock().clone()

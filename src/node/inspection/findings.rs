@@ -7,7 +7,9 @@ use std::sync::Arc;
 use rumormq_gossip::NodeName;
 
 use super::overview::Settings;
-use crate::admin::view::{Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView};
+use crate::admin::view::{
+    DeclinedView, Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView,
+};
 use crate::broker::Revision;
 use crate::cluster::sites::SiteName;
 
@@ -49,6 +51,7 @@ pub(super) fn of(
     found.admission();
     found.losses();
     found.backlogs();
+    found.copies();
     found.sinks_and_bridges();
     found.configuration(revisions);
     if let Some(secret) = secrets.first() {
@@ -259,6 +262,25 @@ impl<'a> Findings<'a> {
                 counted(waiting, "message")
             );
             self.add(false, "backlogs", text, "Nothing is to be done while they get fewer.");
+        }
+    }
+
+    fn copies(&mut self) {
+        for report in self.reports() {
+            for DeclinedView { node, receiver, messages } in &report.declined {
+                let (messages, receiver) =
+                    (counted(*messages, "message"), receiver.as_deref().unwrap_or("another node"));
+                let advice = format!(
+                    "They are lost with that node: raise backlog_disk or backlog_memory on its keeper {}, or see `rumormq backlogs`.",
+                    report.stats.node
+                );
+                self.add(
+                    false,
+                    "copies",
+                    format!("No copy of {messages} for {receiver} on {node}."),
+                    &advice,
+                );
+            }
         }
     }
 

@@ -11,7 +11,9 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
 use super::{Inspector, findings};
-use crate::admin::view::{LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats};
+use crate::admin::view::{
+    DeclinedView, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats,
+};
 use crate::machine::{clock, spawn_blocking};
 use crate::node::members::{sites, state_of};
 use crate::node::questions::NodeQuestion;
@@ -20,6 +22,8 @@ use crate::node::questions::NodeQuestion;
 const REPORT_HOLDS: Duration = Duration::from_secs(20);
 /// The peers without trouble that a report has.
 const BUSIEST: usize = 8;
+/// The most backlogs without a copy that a report has.
+const DECLINED_MAX: usize = 8;
 
 /// The values on which nodes should agree, by setting.
 pub(super) type Settings = BTreeMap<String, String>;
@@ -123,11 +127,19 @@ impl Inspector {
             used as f64 / budget.max(1) as f64
         });
         let is_full = stats.connections >= broker.context.limits().max_connections as u64;
+        let declined = broker.storage.declined_backlogs().into_iter().take(DECLINED_MAX);
         NodeReport {
             stats,
             refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
             changes: cluster.sets.status(clock::now()).heads.first().map_or(0, |(_, head)| head.seq),
             copy: cluster.copy_of(&cluster.sets.me()),
+            declined: declined
+                .map(|it| DeclinedView {
+                    node: it.node.to_string(),
+                    receiver: it.receiver,
+                    messages: it.messages,
+                })
+                .collect(),
             sites: sites::of_node(cluster).sites,
             budget_used: budget
                 .disk

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Bound;
+use std::sync::Arc;
 
 use rumormq_gossip::{ReplicaId, Stamp};
 use serde::de::DeserializeOwned;
@@ -11,8 +12,9 @@ use super::super::entries::{read_both, read_number, write};
 use super::super::positions::POSITIONS;
 use super::super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
 use super::super::{Clocks, SavedMessage};
+use super::runs::CopiedRuns;
 use super::{ONLY_WILLS, place_of};
-use crate::backlog::{BlockRef, Blocks, Run};
+use crate::backlog::{Blocks, Run};
 use crate::broker::handover::{SessionHead, SessionImage};
 use crate::broker::persistence::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
 use crate::broker::persistence::sessions::RUNS;
@@ -25,6 +27,7 @@ use crate::session::pending_replays::StreamPosition;
 use crate::session::version::Version;
 use crate::store::Key;
 use crate::store::Table;
+use crate::topic::SubscriptionFilter;
 
 /// The copied state of one node.
 #[derive(Debug)]
@@ -35,10 +38,8 @@ pub struct Copy {
     /// The keys that have got a value, and those that the disk has to remove, since the last batch for it. Most messages
     /// come and go between two of these batches, and are never written. `None` without a disk.
     unwritten: Option<(Vec<Key>, Vec<Key>)>,
-    /// The runs among the values, with references to their blocks.
-    runs: BTreeMap<Key, Run>,
-    /// The blocks of these that were missing at some time.
-    missing: Vec<u64>,
+    /// The runs among the values.
+    pub runs: CopiedRuns,
     /// The number of the session and its claim, by client identifier.
     clients: BTreeMap<Box<str>, (u64, Stamp)>,
     /// The number of the last batch, and of the last one that has changed each session.
@@ -62,13 +63,12 @@ pub fn key_in(table: Table, key: &[u8]) -> Key {
 }
 
 impl Copy {
-    pub fn new(head: CopyHead, has_disk: bool) -> Copy {
+    pub fn new(head: CopyHead, has_disk: bool, blocks: Arc<Blocks>) -> Copy {
         Copy {
             head,
             values: BTreeMap::new(),
             unwritten: has_disk.then(Default::default),
-            runs: BTreeMap::new(),
-            missing: Vec::new(),
+            runs: CopiedRuns::new(blocks),
             clients: BTreeMap::new(),
             batch: None,
             changed: HashMap::new(),
@@ -77,10 +77,10 @@ impl Copy {
     }
 
     /// Gives a key a value, or removes it. With `is_new`, the change belongs to the last batch.
-    pub fn set(&mut self, key: Key, value: Option<&[u8]>, is_new: bool, blocks: &Blocks) {
+    pub fn set(&mut self, key: Key, value: Option<&[u8]>, is_new: bool) {
         let Some((&place, within)) = key.split_first() else { return };
         if const { [place_of(RUNS), place_of(BUFFERED_RUNS), place_of(INHERITED_RUNS), place_of(SHARED_RUNS)] }.contains(&place) {
-            self.set_run(key.clone(), value, blocks);
+            self.runs.set(key.clone(), value);
         }
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
         if place == const { place_of(BATCHES) } && *within == write(&self.head.of) {
@@ -133,33 +133,22 @@ impl Copy {
         added.iter().for_each(|key| self.values.get_mut(key).into_iter().for_each(|value| take(key, value)));
     }
 
-    fn set_run(&mut self, key: Key, value: Option<&[u8]>, blocks: &Blocks) {
-        let Some(run) = value.and_then(|value| postcard::from_bytes::<Run>(value).ok()?.link(blocks)) else {
-            return drop(self.runs.remove(&key));
-        };
-        self.missing.extend(run.blocks().iter().map(BlockRef::name).filter(|name| blocks.is_missing(*name)));
-        self.runs.insert(key, run);
+    /// Returns the keys and the runs of a table whose keys begin with `prefix`. See [`CopiedRuns::linked`].
+    pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
+        self.runs.linked(&key_in(table, prefix)).into_iter().map(|(key, run)| (&key[1..], run))
     }
 
-    /// Returns whether a block of its runs has still to come.
-    pub fn lacks_blocks(&mut self, blocks: &Blocks) -> bool {
-        while self.missing.pop_if(|name| !blocks.is_missing(*name)).is_some() {}
-        !self.missing.is_empty()
-    }
-
-    /// Returns the blocks of the runs whose keys begin with `prefix`.
-    pub fn blocks(&self, prefix: &[u8]) -> impl Iterator<Item = &BlockRef> {
-        self.runs_with(prefix.into()).flat_map(|(_, run)| run.blocks())
-    }
-
-    /// Returns the keys and the runs of a table whose keys begin with `prefix`.
-    pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &Run)> + use<'_> {
-        self.runs_with(key_in(table, prefix))
-    }
-
-    fn runs_with(&self, prefix: Key) -> impl Iterator<Item = (&[u8], &Run)> {
-        let from = self.runs.range(prefix.clone()..);
-        from.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(key, run)| (&key[1..], run))
+    /// Returns the client, the group or the sink whose backlog has this name in the keys of runs.
+    pub fn receiver_of(&self, backlog: &[u8]) -> Option<String> {
+        match backlog.split_first()? {
+            (&place, session) if place == place_of(RUNS) => {
+                Some(self.read::<SessionHead>(SESSIONS, session)?.client)
+            }
+            (&place, share) if place == place_of(SHARED_RUNS) => {
+                Some(postcard::from_bytes::<SubscriptionFilter>(share).ok()?.to_string())
+            }
+            _ => None,
+        }
     }
 
     fn note_session(&mut self, number: u64, value: Option<&[u8]>) {
@@ -276,7 +265,7 @@ impl Copy {
         let (progress, mut version): (_, Version) = read_both(self.value(PROGRESS, &key)?)?;
         // The session has had the messages that are left out.
         let last = self.values(QUEUED, &key).filter_map(|(key, _)| read_queued_key(key)).last();
-        let runs: Vec<Run> = self.runs(RUNS, &key).map(|(_, run)| run.clone()).collect();
+        let runs: Vec<Run> = self.runs(RUNS, &key).map(|(_, run)| run).collect();
         version.advance(last.map_or(0, |(_, number)| number).max(runs.last().map_or(0, Run::last)), || {
             getrandom::u64().unwrap_or_default()
         });

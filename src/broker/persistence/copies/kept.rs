@@ -63,10 +63,10 @@ impl CopiedStates {
         state.for_each(KEPT, |key, value| {
             match key.split_first_chunk().map(|(id, key)| (u64::from_be_bytes(*id), key)) {
                 Some((id, [])) if let Ok(head) = postcard::from_bytes(value) => {
-                    drop(kept.copies.insert(id, Copy::new(head, true)))
+                    drop(kept.copies.insert(id, Copy::new(head, true, kept.blocks.clone())))
                 }
                 Some((id, key)) if let Some(copy) = kept.copies.get_mut(&id) => {
-                    copy.set(key.into(), Some(value), false, &kept.blocks)
+                    copy.set(key.into(), Some(value), false)
                 }
                 _ => *unreadable += 1,
             }
@@ -105,6 +105,14 @@ impl Kept {
         self.copies.get(&id)
     }
 
+    pub fn get_mut(&mut self, id: CopyId) -> Option<&mut Copy> {
+        self.copies.get_mut(&id)
+    }
+
+    pub fn all_mut(&mut self) -> impl Iterator<Item = &mut Copy> {
+        self.copies.values_mut()
+    }
+
     /// Returns the node of a copy, and then the keepers that have passed it on.
     fn nodes(&self, copy: &Copy) -> Vec<ReplicaId> {
         let chain = std::iter::successors(Some(copy), |copy| self.copies.get(&copy.head.parent?));
@@ -122,6 +130,7 @@ impl Kept {
             has_sessions: copy.clients().next().is_some(),
             has_wills: copy.has(WILLS),
             has_published: copy.has(PUBLISHED),
+            has_declined: copy.runs.declined().next().is_some(),
         };
         let mut list: Vec<KeptCopy> = self.copies.iter().map(describe).collect();
         list.sort_by_key(|copy| copy.nodes.len());
@@ -218,13 +227,16 @@ impl Kept {
             if self.passed.contains_key(&id) {
                 append(&mut self.for_keeper, KEPT, &Key::joined(&id.to_be_bytes(), &key), value);
             }
-            copy.set(key, value, true, &self.blocks);
+            copy.set(key, value, true);
         }
     }
 
     fn set_head(&mut self, id: CopyId, head: CopyHead) {
         self.for_disk.iter_mut().for_each(|changes| changes.put(KEPT, &id.to_be_bytes(), write(&head)));
-        let copy = self.copies.entry(id).or_insert_with(|| Copy::new(head.clone(), self.for_disk.is_some()));
+        let copy = self
+            .copies
+            .entry(id)
+            .or_insert_with(|| Copy::new(head.clone(), self.for_disk.is_some(), self.blocks.clone()));
         copy.head = head;
         self.pass_head(id);
     }
@@ -297,7 +309,7 @@ impl Kept {
 
     /// Removes all of a copy but these tables.
     pub fn clear(&mut self, id: CopyId, but: &[Table]) {
-        self.copies.get(&id).inspect(|copy| self.blocks.lend(copy.blocks(&[]).map(BlockRef::name)));
+        self.copies.get(&id).inspect(|copy| self.blocks.lend(copy.runs.blocks().map(BlockRef::name)));
         let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&key_in(*table, &[])));
         let all = self.copies.get(&id).into_iter().flat_map(|copy| copy.after(&[]));
         let keys: Vec<Key> = all.map(|(key, _)| key).filter(|key| !stays(key)).map(Key::from).collect();
@@ -308,10 +320,7 @@ impl Kept {
     pub fn lacks_blocks(&mut self, of: &ReplicaId, series: u64) -> bool {
         let mut ids = vec![combine(origin_of(of), series)];
         for _ in 0..=DEPTH_MAX {
-            if ids
-                .iter()
-                .any(|id| self.copies.get_mut(id).is_some_and(|copy| copy.lacks_blocks(&self.blocks)))
-            {
+            if ids.iter().any(|id| self.copies.get_mut(id).is_some_and(|copy| copy.runs.lacks_blocks())) {
                 return true;
             }
             ids = ids.iter().flat_map(|id| self.children(*id)).collect();
@@ -328,7 +337,7 @@ impl Kept {
     pub fn forget(&mut self, id: CopyId) {
         self.pass_on(id, false);
         let Some(mut copy) = self.copies.remove(&id) else { return };
-        self.blocks.lend(copy.blocks(&[]).map(BlockRef::name));
+        self.blocks.lend(copy.runs.blocks().map(BlockRef::name));
         if let Some(changes) = &mut self.for_disk {
             take_unwritten(id, &mut copy, changes);
             let keys = copy.after(&[]).map(|(key, _)| key).chain([&[][..]]);

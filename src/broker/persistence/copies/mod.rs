@@ -2,9 +2,12 @@
 //!
 //! A node sends its keeper what it would write to a disk. The keeper has it unchanged in memory (`copy`) and on its own
 //! disk (`kept`), the blocks of its runs only on the disk, and does not use it while the node can be reached. `takeover` continues what it has.
+//! Without `room` for all blocks, it declines those of some `runs`.
 
 mod copy;
 mod kept;
+mod room;
+mod runs;
 mod takeover;
 
 use bytes::Bytes;

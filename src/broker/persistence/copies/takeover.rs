@@ -15,7 +15,6 @@ use super::super::{Clocks, DELAYED, SavedDelayed};
 use super::PUBLISHED;
 use super::copy::key_in;
 use super::kept::Kept;
-use crate::backlog::BlockRef;
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::cluster_host::ClusterHost;
@@ -59,10 +58,6 @@ impl CopyHost for ClusterHost {
 
     fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool {
         self.with_copies(|kept| kept.lacks_blocks(of, series))
-    }
-
-    fn block_bytes(&self, copy: CopyId) -> usize {
-        self.with_copies(|kept| kept.get(copy).map_or(0, |copy| copy.blocks(&[]).map(BlockRef::share).sum()))
     }
 
     fn copies(&self) -> Vec<KeptCopy> {
@@ -293,7 +288,7 @@ impl Broker {
         });
         let inherited =
             copy.runs(INHERITED_RUNS, &[]).filter_map(|(key, run)| Some((read_inherited_key(key)?.0, run)));
-        own.chain(inherited).for_each(|(name, run)| streams.entry(name).or_default().runs.push(run.clone()));
+        own.chain(inherited).for_each(|(name, run)| streams.entry(name).or_default().runs.push(run));
         drop(kept);
         let me = cluster.sets.me();
         for (name, forwards) in streams.into_iter().filter(|(name, _)| name.origin != me) {
@@ -312,7 +307,7 @@ impl Broker {
             for (key, value) in copy.values(SHARES, &[]) {
                 shares.add_message(key, value, |number| copy.message(number, clocks).map(Arc::new));
             }
-            copy.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run.clone()));
+            copy.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run));
             (copy.numbered::<SavedDelayed>(DELAYED).collect::<Vec<_>>(), shares)
         };
         let taken_shares = shares.places();

@@ -1,0 +1,91 @@
+//! The room that the blocks of copies take on their keeper.
+//!
+//! A keeper declines blocks, and never the rest of a copy. The largest backlog loses its blocks first, so it costs no other
+//! one its copy.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap, VecDeque};
+
+use rumormq_gossip::{NodeName, ReplicaId};
+
+use super::runs::backlog_of;
+use crate::broker::Storage;
+use crate::store::Key;
+
+/// Copies keep this part of the budget, however large the keeper's own backlogs are.
+const RESERVED_PART: usize = 8;
+
+/// The messages of another node's backlog for which this node, its keeper, has no room.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DeclinedBacklog {
+    /// The node that has them.
+    pub node: NodeName,
+    /// The client, the group or the sink. `None` stands for another node.
+    pub receiver: Option<String>,
+    /// Their number.
+    pub messages: u64,
+}
+
+impl Storage {
+    /// Frees about this many bytes: declines the oldest blocks of the largest backlogs in copies. Only blocks of a node that
+    /// `answers` are declined, because others may be nowhere else. Returns the bytes that this frees.
+    pub(in crate::broker) fn decline_blocks(
+        &self,
+        bytes: usize,
+        answers: impl Fn(&ReplicaId) -> bool,
+    ) -> usize {
+        let blocks = &self.context.blocks;
+        let reserve = blocks.budget().of_blocks(blocks.usage()).0 / RESERVED_PART;
+        let mut copies = self.copies.lock().list();
+        copies.retain(|copy| copy.nodes.last().is_some_and(&answers));
+        let mut kept = self.copies.lock();
+        let mut backlogs: BTreeMap<_, VecDeque<(Key, usize)>> = BTreeMap::new();
+        for id in copies.iter().map(|copy| copy.id) {
+            for (key, cost) in kept.get(id).into_iter().flat_map(|copy| copy.runs.costs()) {
+                backlogs.entry((id, Key::from(backlog_of(key)))).or_default().push_back((key.clone(), cost));
+            }
+        }
+        let sized =
+            backlogs.into_iter().map(|(name, runs)| (runs.iter().map(|it| it.1).sum::<usize>(), name, runs));
+        let mut largest: BinaryHeap<_> = sized.collect();
+        let wanted = bytes.min(largest.iter().map(|it| it.0).sum::<usize>().saturating_sub(reserve));
+        let mut freed = 0;
+        while let Some((size, name, mut runs)) = largest.pop().filter(|_| freed < wanted) {
+            let Some(((key, cost), copy)) = runs.pop_front().zip(kept.get_mut(name.0)) else { continue };
+            if copy.runs.declined().next().is_none() {
+                tracing::warn!(node = %copy.head.of, "there is no room for a copy of this node's largest backlogs, which `rumormq status` names: raise backlog_disk or backlog_memory");
+            }
+            copy.runs.decline(&key);
+            freed += cost;
+            largest.push((size - cost, name, runs));
+        }
+        freed
+    }
+
+    /// Fetches declined blocks, as far as they fit into `room` bytes.
+    pub(in crate::broker) fn accept_blocks(&self, room: usize) {
+        let mut kept = self.copies.lock();
+        // Blocks count for the budget only when they have arrived.
+        if !kept.all_mut().any(|copy| copy.runs.lacks_blocks()) {
+            kept.all_mut().fold(room, |room, copy| copy.runs.accept_within(room));
+        }
+    }
+
+    /// Returns the backlogs with declined blocks, those with the most such messages first.
+    pub fn declined_backlogs(&self) -> Vec<DeclinedBacklog> {
+        let mut all = Vec::new();
+        for copy in self.copies.lock().all_mut() {
+            let mut counts: BTreeMap<&[u8], u64> = BTreeMap::new();
+            copy.runs
+                .declined()
+                .for_each(|(key, run)| *counts.entry(backlog_of(key)).or_default() += run.count() as u64);
+            all.extend(counts.into_iter().map(|(name, messages)| DeclinedBacklog {
+                node: copy.head.of.name.clone(),
+                receiver: copy.receiver_of(name),
+                messages,
+            }));
+        }
+        all.sort_by_key(|backlog| Reverse(backlog.messages));
+        all
+    }
+}
