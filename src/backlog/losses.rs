@@ -26,6 +26,8 @@ pub enum LossReason {
     Bridge,
     /// The last member of their shared subscription has gone.
     NoMember,
+    /// They or their session have expired while the node was down, as far as its clock tells.
+    Downtime,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -61,13 +63,14 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 6] = [
+    pub const ALL: [LossReason; 7] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
         LossReason::Damage,
         LossReason::Bridge,
         LossReason::NoMember,
+        LossReason::Downtime,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -79,6 +82,7 @@ impl LossReason {
             LossReason::Damage => "damage",
             LossReason::Bridge => "bridge",
             LossReason::NoMember => "no_member",
+            LossReason::Downtime => "downtime",
         }
     }
 
@@ -93,6 +97,7 @@ impl LossReason {
             }
             LossReason::Bridge => "check [[bridge]], and the limits and permissions of both brokers",
             LossReason::NoMember => "give a member of the group a session that outlives its connection",
+            LossReason::Downtime => "check the clock of this node (NTP), and start nodes again sooner",
         }
     }
 }

@@ -2,8 +2,32 @@
 
 use super::blocks::Place;
 use super::{Backlog, BlockRef, Blocks, Entry, Publishes, Run};
+use crate::machine::clock::Clocks;
+
+impl Run {
+    /// Returns whether all its messages have expired.
+    pub fn is_expired(&self, clocks: Clocks) -> bool {
+        self.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms)
+    }
+}
 
 impl<T: Entry> Backlog<T> {
+    /// Returns the messages that have expired at this time: those in memory, and those of runs that have no others.
+    pub fn expired(&self, at: Clocks) -> Publishes {
+        let loose =
+            self.loose().iter().filter(|it| it.sealable().is_some_and(|message| message.is_expired(at.now)));
+        let mut expired: Publishes = loose.map(|entry| entry.describe().0).collect();
+        self.unloaded_from(0)
+            .filter(|run| run.is_expired(at))
+            .for_each(|run| expired.add_run(run, &(0..=u64::MAX)));
+        expired
+    }
+
+    /// Returns whether it may have messages that have expired, or whose blocks are lost.
+    pub fn may_need_purge(&self, clocks: Clocks) -> bool {
+        self.has_runs() || self.expired(clocks).count() > 0
+    }
+
     /// Removes the messages whose blocks no node has, and returns them.
     pub fn remove_lost(&mut self, blocks: &Blocks) -> Publishes {
         let is_lost = |block: &BlockRef| blocks.place(block.name()).0 == Place::Lost;

@@ -98,7 +98,7 @@ impl Cluster {
     }
 }
 
-/// Returns the milliseconds since 1970 on this machine's clock. Returns 0 for a time before 1970.
+/// Returns the milliseconds since 1970, by the [time of the cluster](clock::cluster_time). Returns 0 for a time before 1970.
 pub fn wall_clock_ms() -> u64 {
     since_1970().as_millis() as u64
 }
@@ -109,5 +109,5 @@ fn wall_clock_stamp() -> Stamp {
 }
 
 fn since_1970() -> Duration {
-    clock::wall().duration_since(UNIX_EPOCH).unwrap_or_default()
+    clock::cluster_time().duration_since(UNIX_EPOCH).unwrap_or_default()
 }

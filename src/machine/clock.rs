@@ -28,9 +28,41 @@ pub fn wall() -> SystemTime {
     simulated().map_or_else(SystemTime::now, |machine| machine.wall_clock())
 }
 
+/// Returns the time of the wall clock in milliseconds since 1970.
+pub fn wall_ms() -> u64 {
+    wall_ns() / 1_000_000
+}
+
 /// Returns the time of the wall clock in nanoseconds since 1970.
 pub fn wall_ns() -> u64 {
     wall().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |time| time.as_nanos() as u64)
+}
+
+/// Returns the time of the cluster. That is the [`wall`] clock, unless it was [found to be ahead](correct) and still is.
+/// Stored times and stamps are by this clock.
+pub fn cluster_time() -> SystemTime {
+    let wall = wall();
+    let Some(Correction { at, time, ahead }) = with_correction(|it| it.get().copied()) else { return wall };
+    let corrected = time + since(at);
+    if wall > corrected + ahead / 2 { corrected } else { wall }
+}
+
+/// Notes that the wall clock is ahead of the cluster's time by this much. Only the first call of a process counts.
+pub fn correct(ahead: Duration) {
+    with_correction(|it| _ = it.set(Correction { at: now(), time: wall() - ahead, ahead }));
+}
+
+/// The time of the cluster at one moment, and how far the wall clock was ahead of it.
+#[derive(Clone, Copy, Debug)]
+pub struct Correction {
+    at: Instant,
+    time: SystemTime,
+    ahead: Duration,
+}
+
+fn with_correction<T>(work: impl FnOnce(&OnceLock<Correction>) -> T) -> T {
+    static CORRECTION: OnceLock<Correction> = OnceLock::new();
+    work(simulated().as_deref().map_or(&CORRECTION, |machine| machine.correction()))
 }
 
 /// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
@@ -39,7 +71,7 @@ pub fn wall_ns() -> u64 {
 pub struct Clocks {
     /// The monotonic clock.
     pub now: Instant,
-    /// The wall clock, in milliseconds since 1970.
+    /// The [time of the cluster](cluster_time), in milliseconds since 1970.
     pub wall_ms: u64,
 }
 
@@ -48,7 +80,7 @@ impl Clocks {
     pub fn read() -> Clocks {
         Clocks {
             now: now(),
-            wall_ms: wall().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64,
+            wall_ms: cluster_time().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64,
         }
     }
 
@@ -68,6 +100,11 @@ impl Clocks {
     pub fn to_past_instant(self, wall_ms: u64) -> Instant {
         let ago = Duration::from_millis(self.wall_ms.saturating_sub(wall_ms));
         self.now.checked_sub(ago).unwrap_or(self.now)
+    }
+
+    /// Returns when the wall clock has shown or will show `wall_ms`.
+    pub fn to_any_instant(self, wall_ms: u64) -> Instant {
+        if wall_ms < self.wall_ms { self.to_past_instant(wall_ms) } else { self.to_instant(wall_ms) }
     }
 
     /// Returns when the wall clock will show `wall_ms`, or the present if that has passed.

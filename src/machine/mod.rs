@@ -14,7 +14,7 @@ use std::cell::RefCell;
 use std::io;
 use std::net::SocketAddr;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::{Instant, SystemTime};
 
 use rumormq_gossip::chitchat::Datagrams;
@@ -34,6 +34,9 @@ pub trait Simulated: Send + Sync {
 
     /// Returns the time on its wall clock.
     fn wall_clock(&self) -> SystemTime;
+
+    /// Returns its process's correction of that clock.
+    fn correction(&self) -> &OnceLock<clock::Correction>;
 
     /// Binds a TCP port.
     fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>>;

@@ -78,7 +78,7 @@ impl Session {
     /// Drops the runs whose messages have all expired.
     pub fn purge_runs(&mut self, clocks: Clocks) {
         if let Some(queue) = self.queue.if_allocated() {
-            let is_expired = |run: &Run| run.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms);
+            let is_expired = |run: &Run| run.is_expired(clocks);
             self.expired +=
                 queue.backlog.retain_stubs(is_expired, |_| false) as u64 + queue.purge_expired(clocks.now);
         }

@@ -270,6 +270,100 @@ fn the_messages_of_a_group_that_ends_with_its_only_worker_are_announced() {
     });
 }
 
+const DAY: i64 = 24 * 3_600_000;
+
+/// Leaves two sessions on the first node. That of `c` lasts for a day, and has three messages. That of `connected` has no
+/// end yet, and has two messages that expire in an hour. Then kills the node, and starts it with this clock.
+fn restart_with_clock(script: &mut Script, ahead: i64) {
+    leave_session(script, 1, "c", "a");
+    publish(script, 1, "a", 0..3);
+    let connected = script.connect(1, lasting("connected"));
+    script.subscribe(&connected, "b");
+    script.nodes.world.pause(connected.host);
+    publish_expiring(script, 1, "b", 0..1026, Some(3600));
+    script.nodes.world.run(1000);
+    script.nodes.world.kill(1);
+    script.nodes.world.kill(connected.host);
+    script.nodes.world.set_clock(1, ahead);
+    script.start(1);
+    script.nodes.world.run(SOON);
+}
+
+#[test]
+fn a_start_with_a_clock_that_is_ahead_ends_nothing_if_other_nodes_can_tell() {
+    isolated(|seed| {
+        for (nodes, layout) in [(3, None), (2, Some(Layout::TWO))] {
+            let script = &mut Script::with_layout(seed, nodes, layout, |_| {});
+            restart_with_clock(script, 30 * DAY);
+            let connected = script.connect(1, lasting("connected"));
+            gets(script, &connected, 0..1026, SOON);
+            publish(script, 2, "a", 3..6);
+            // The clock is set while the node runs, or before its next start.
+            if layout.is_some() {
+                script.nodes.world.set_clock(1, 0);
+                script.nodes.world.run(1000);
+            }
+            stop(script, 1);
+            script.nodes.world.set_clock(1, 0);
+            script.start(1);
+            script.await_converged(4 * SOON);
+            publish(script, 1, "a", 6..9);
+            let client = script.connect(2, lasting("c"));
+            gets(script, &client, 0..9, SOON);
+            assert_eq!(lost(script, ""), 0);
+        }
+    });
+}
+
+#[test]
+fn a_node_that_can_ask_no_other_announces_what_has_expired_while_it_was_down() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |config| config.extras.max_delayed_messages = 1);
+        restart_with_clock(script, 30 * DAY);
+        // The messages in flight are sent again, whatever their age.
+        assert_eq!(lost(script, "downtime"), 3 + 2);
+
+        // The next start has the right time again, and finds times from the future.
+        leave_session(script, 1, "c", "a");
+        publish(script, 1, "a", 3..6);
+        publish(script, 1, "$delayed/10/a", 6..7);
+        stop(script, 1);
+        script.nodes.world.set_clock(1, 0);
+        script.start(1);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 3..7, 3 * SOON);
+        assert_eq!((lost(script, ""), script.nodes.metric(1, "unseen_losses")), (0, Some(5.0)));
+    });
+}
+
+#[test]
+fn no_loss_is_announced_for_messages_that_expire_while_a_node_runs_or_that_a_keeper_has_delivered() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        leave_session(script, 1, "c", "a");
+        publish_expiring(script, 1, "a", 0..3, Some(1));
+        script.nodes.world.run(40_000);
+        script.nodes.world.kill(1);
+        script.nodes.world.set_clock(1, DAY / 2);
+        script.start(1);
+        script.nodes.world.run(1000);
+        assert_eq!(lost(script, ""), 0);
+
+        let script = &mut Script::new(seed, 2, |_| {});
+        leave_session(script, 1, "c", "a");
+        publish(script, 1, "a", 0..3);
+        script.nodes.world.power_off(1);
+        script.nodes.world.run(SOON);
+        let client = script.connect(2, lasting("c"));
+        gets(script, &client, 0..3, SOON);
+        [1, 2].into_iter().for_each(|node| script.nodes.world.set_clock(node, 2 * DAY));
+        script.start(1);
+        publish(script, 1, "a", 3..6);
+        gets(script, &client, 3..6, SOON);
+        assert_eq!(lost(script, ""), 0);
+    });
+}
+
 #[test]
 fn two_boxes_from_one_image_are_named() {
     isolated(|seed| {

@@ -1,8 +1,10 @@
 //! Keeps the [backlogs](crate::backlog) of the node's sessions and groups within its budgets.
 //!
 //! `paging` seals long queues, and asks for the runs that clients need next. `overflow` decides who pays when a budget is
-//! used up, and announces every loss. The folder reads no block itself: the node does that for it.
+//! used up, and announces every loss. `downtime` finds what has expired while the node was down.
+//! The folder reads no block itself: the node does that for it.
 
+mod downtime;
 mod overflow;
 mod paging;
 

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, Publishes, Receiver, Run, Usage};
+use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, Publishes, Receiver, Usage};
 use crate::broker::Broker;
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::observe::{EventSubject, News};
@@ -60,8 +60,8 @@ impl Broker {
                 if blocks.usage().loose > budget.loose_max() { RELEASED_WITHIN } else { Duration::ZERO };
             due.sealing = Some(now + pause + 10 * clock::since(now));
         }
-        if is_due(due.purge) && blocks.has_any() {
-            self.purge_runs();
+        if is_due(due.purge) && (blocks.has_any() || blocks.loose_bytes() > 0) {
+            self.purge_backlogs();
             due.purge = Some(now + PURGE_EVERY + 100 * clock::since(now));
         }
         if budget.excess(blocks.usage(), WARN_AT) > 0 {
@@ -113,9 +113,10 @@ impl Broker {
         }
     }
 
-    fn purge_runs(&self) {
+    fn purge_backlogs(&self) {
         let (blocks, clocks) = (&self.context.blocks, Clocks::read());
-        for (_, client) in self.backlogs(|state| usize::from(state.session.backlog().has_runs())) {
+        for (_, client) in self.backlogs(|state| usize::from(state.session.backlog().may_need_purge(clocks)))
+        {
             let mut state = client.lock();
             let lost = state.session.remove_lost(blocks);
             if lost.count() > 0 {
@@ -132,12 +133,14 @@ impl Broker {
                 state.tend_backlog(&client, &self.context);
             }
         }
-        for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.has_runs())) {
+        for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.may_need_purge(clocks))) {
             let lost = self.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
             blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(&share), || lost);
-            let is_expired = |run: &Run| run.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms);
-            let expired =
-                self.with_groups(|it| it.change(&share, |it| it.retain_stubs(is_expired, |_| false)));
+            let purge = |backlog: &mut Backlog<GroupEntry>| {
+                backlog.retain_stubs(|run| run.is_expired(clocks), |_| false)
+                    + backlog.take_if(|entry| entry.message.is_expired(clocks.now)).len()
+            };
+            let expired = self.with_groups(|it| it.change(&share, purge));
             self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired as u64);
         }
         self.context.cluster.get().inspect(|cluster| cluster.streams.purge_runs(clocks));
@@ -153,7 +156,7 @@ impl Broker {
             of_clients.sum::<usize>() + self.with_groups(|it| it.bytes())
         };
         let before = queued();
-        self.purge_runs();
+        self.purge_backlogs();
         if before.saturating_sub(queued()) >= bytes {
             return;
         }
@@ -220,7 +223,7 @@ impl Broker {
     /// Returns the shared subscriptions for whose backlogs `size` is not zero, each with that size.
     fn group_backlogs(
         &self,
-        size: fn(&Backlog<GroupEntry>) -> usize,
+        size: impl Fn(&Backlog<GroupEntry>) -> usize,
     ) -> Vec<(usize, Arc<SubscriptionFilter>)> {
         self.with_groups(|it| {
             it.backlogs()
@@ -262,7 +265,7 @@ impl Broker {
         messages > 0
     }
 
-    fn note_event(&self, text: String) {
+    pub(super) fn note_event(&self, text: String) {
         let news = News { subject: EventSubject::Node, node: None, text };
         self.context.cluster.get().inspect(|cluster| cluster.context.events.note(news));
     }

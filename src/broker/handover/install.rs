@@ -163,7 +163,7 @@ impl Broker {
         }
         // The session has had a connection, although not on this node or since its start. So it counts as present.
         state.detach();
-        let ends = head.ends_ms.map_or(now + state.record.expiry, |at| clocks.to_instant(at));
+        let ends = head.ends_ms.map_or(now + state.record.expiry, |at| clocks.to_any_instant(at));
         self.sessions.set_expiry_timer_at(client, &mut state, ends);
         if !is_restored {
             self.storage.keep_stored(client, &mut state);
@@ -263,7 +263,9 @@ impl Broker {
         clocks: Clocks,
     ) {
         let Some(will) = head.will.clone().and_then(|will| will.into_pending(clocks.now)) else { return };
-        let due = head.will_due_ms.map_or(clocks.now + will.delay, |at| clocks.to_instant(at));
+        // The time may be by a clock that was ahead.
+        let latest = clocks.now + will.delay;
+        let due = head.will_due_ms.map_or(latest, |at| clocks.to_instant(at).min(latest));
         let due = state.record.timers.expiry.map_or(due, |ends| due.min(ends.at()));
         state.record.will = Some(Box::new(will));
         self.sessions.set_will_timer(client, state, due.max(earliest));

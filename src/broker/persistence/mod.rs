@@ -399,7 +399,15 @@ impl SavedMessage {
     }
 
     fn into_message(self, clocks: Clocks) -> Option<Message> {
-        let age = Duration::from_millis(clocks.wall_ms.saturating_sub(self.saved_ms));
-        self.message.aged(age).into_message(clocks.now)
+        let mut message = self.message.into_message(clocks.to_past_instant(self.saved_ms))?;
+        message.taken_at = Some(clocks.now);
+        Some(message)
+    }
+}
+
+impl SavedDelayed {
+    /// Returns the rest of the delay. It is no longer than it was when it was written, by a clock that may have been ahead.
+    fn left_ms(&self, clocks: Clocks) -> u64 {
+        self.due_ms.saturating_sub(clocks.wall_ms.max(self.message.saved_ms))
     }
 }

@@ -56,8 +56,8 @@ impl Broker {
         configure();
         self.storage.restore_retained(state, &mut restored, clocks.now)?;
         for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayed| {
-            let message = saved.message.into_message(clocks)?;
-            self.delayed.restore(read_number(number)?, clocks.to_instant(saved.due_ms), message);
+            let due = clocks.to_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
+            self.delayed.restore(read_number(number)?, due, saved.message.into_message(clocks)?);
             restored.delayed += 1;
             Some(())
         })?;

@@ -116,10 +116,33 @@ pub struct Established<S> {
 
 /// Runs the handshake from either end. `hello` is called when the keys are agreed on, so that its content is fresh.
 pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
-    mut stream: S,
+    stream: S,
     dialled: bool,
     credentials: &LinkCredentials,
     hello: impl FnOnce() -> Hello,
+) -> Result<Established<S>, HandshakeError> {
+    exchange_hellos(stream, dialled, credentials, || Some(hello())).await
+}
+
+/// Returns the HELLO of a node that this one has dialled, and closes the stream. That node learns nothing of this one.
+pub async fn read_hello<S: AsyncRead + AsyncWrite + Unpin>(
+    stream: S,
+    credentials: &LinkCredentials,
+) -> Result<Hello, HandshakeError> {
+    let hello = exchange_hellos(stream, true, credentials, || None).await?.hello;
+    match hello.cluster == credentials.cluster {
+        true => Ok(hello),
+        false => {
+            Err(HelloError::OtherCluster { mine: credentials.cluster.clone(), theirs: hello.cluster }.into())
+        }
+    }
+}
+
+async fn exchange_hellos<S: AsyncRead + AsyncWrite + Unpin>(
+    mut stream: S,
+    dialled: bool,
+    credentials: &LinkCredentials,
+    hello: impl FnOnce() -> Option<Hello>,
 ) -> Result<Established<S>, HandshakeError> {
     let preamble = Preamble::new(credentials.tls.is_some(), !credentials.psks.is_empty());
     stream.write_all(&preamble.bytes()).await?;
@@ -143,13 +166,15 @@ pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
     let (mut sealer, mut opener) = channel.map(|channel| (channel.sealer, channel.opener)).unzip();
 
     let mine = hello();
-    let mut out = Vec::new();
-    frame::append(&mut out, kind::HELLO, false, |out| mine.encode(out))?;
-    if let Some(sealer) = &mut sealer {
-        let plain = std::mem::take(&mut out);
-        sealer.seal(&plain, &mut out)?;
+    if let Some(mine) = &mine {
+        let mut out = Vec::new();
+        frame::append(&mut out, kind::HELLO, false, |out| mine.encode(out))?;
+        if let Some(sealer) = &mut sealer {
+            let plain = std::mem::take(&mut out);
+            sealer.seal(&plain, &mut out)?;
+        }
+        stream.write_all(&out).await?;
     }
-    stream.write_all(&out).await?;
     stream.flush().await?;
 
     let (mut input, mut plain) = (BytesMut::new(), Vec::new());
@@ -175,7 +200,7 @@ pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
     {
         return Err(HandshakeError::OtherNode { name: hello.replica.name, identity });
     }
-    let protocol = hello::negotiate(&mine, &hello)?;
+    let protocol = mine.map_or(Ok(hello.protocol.max), |mine| hello::negotiate(&mine, &hello))?;
     Ok(Established { stream, sealer, opener, input, plain, hello, protocol, certificates })
 }
 

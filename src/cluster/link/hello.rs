@@ -37,8 +37,7 @@ pub struct Hello {
     pub gossip: Vec<u8>,
     /// The number of the last forward that the node received in each stream towards it, by the stream's origin.
     pub forwards_received: BTreeMap<ReplicaId, u64>,
-    /// The wall clock when the HELLO was sent, in milliseconds since 1970. It is used to report clock skew, and for no
-    /// decision.
+    /// The wall clock when the HELLO was sent, in milliseconds since 1970. It tells of clock skew.
     pub wall_clock_ms: u64,
     /// The node's site. Between two sites, the connection becomes a line.
     pub site: SiteGreeting,

@@ -16,7 +16,7 @@ use crate::cluster::host::confirm_all;
 use crate::cluster::link::{self, Hello, LinkError, kind};
 use crate::cluster::membership::{Carried, Link, Peer};
 use crate::cluster::relay::LinkProof;
-use crate::cluster::{Cluster, ClusterTransport, NameTaken, origin_of, wall_clock_ms};
+use crate::cluster::{Cluster, ClusterTransport, NameTaken, origin_of};
 use crate::machine::clock;
 use crate::pki::revocation::CertificateId;
 
@@ -86,7 +86,7 @@ impl Cluster {
             addresses: self.context.config.advertise.clone(),
             gossip,
             forwards_received,
-            wall_clock_ms: wall_clock_ms(),
+            wall_clock_ms: clock::wall_ms(),
             site: self.context.site().greeting.clone(),
         }
     }
@@ -187,7 +187,7 @@ impl Cluster {
         let theirs = &hello.replica;
         let node = self.sets.node();
         if !node.has_left(theirs) {
-            self.context.members.note_hello(hello, wall_clock_ms());
+            self.context.members.note_hello(hello, clock::wall_ms());
         }
         drop(node);
         self.transport.speak();
@@ -195,7 +195,7 @@ impl Cluster {
         // A node that was alone has pauses that are too long for a cluster.
         self.sets.wake();
         self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.
-        let ahead_ms = hello.wall_clock_ms.wrapping_sub(wall_clock_ms()) as i64;
+        let ahead_ms = hello.wall_clock_ms.wrapping_sub(clock::wall_ms()) as i64;
         if ahead_ms.unsigned_abs() > CLOCKS_MAY_DIFFER_MS {
             tracing::warn!(
                 peer = %theirs,

@@ -2,6 +2,7 @@
 //!
 //! Two nodes have at most one link, and both ends agree which one. The folder does not know what the frames mean.
 
+mod clock_check;
 mod deferred_acks;
 mod dialer;
 mod endpoint;

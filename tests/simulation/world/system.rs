@@ -4,8 +4,8 @@ use std::fmt;
 use std::future::poll_fn;
 use std::io::{self, IoSlice};
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -44,6 +44,7 @@ pub struct System {
     pub started: (Instant, Millis),
     /// Whether the process has ended. Its tasks are still dropped then, and must have no effect.
     pub has_ended: Arc<AtomicBool>,
+    pub correction: Arc<OnceLock<clock::Correction>>,
 }
 
 impl System {
@@ -65,6 +66,10 @@ impl Simulated for System {
     fn wall_clock(&self) -> SystemTime {
         let ms = (EPOCH_MS + self.now()).saturating_add_signed(self.hardware.skew.load(Ordering::Relaxed));
         SystemTime::UNIX_EPOCH + Duration::from_millis(ms)
+    }
+
+    fn correction(&self) -> &OnceLock<clock::Correction> {
+        &self.correction
     }
 
     fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>> {

@@ -312,9 +312,9 @@ impl Broker {
         };
         let taken_shares = shares.places();
         let delayed_through = delayed.last().map_or(0, |(number, _)| *number);
-        for (_, SavedDelayed { due_ms, message }) in delayed {
-            if let Some(message) = message.into_message(clocks) {
-                let left = due_ms.saturating_sub(clocks.wall_ms);
+        for (_, saved) in delayed {
+            let left = saved.left_ms(clocks);
+            if let Some(message) = saved.message.into_message(clocks) {
                 self.delayed.adopt(left, PortableMessage::of(&message, clocks.now), clocks.now);
             }
         }

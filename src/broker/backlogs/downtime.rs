@@ -1,0 +1,34 @@
+//! Announces the sessions and messages whose time has run out while the node was down.
+//!
+//! MQTT ends them, but their receivers had no chance to get them, and the node's clock may be wrong.
+
+use crate::backlog::{Exit, LossReason, Receiver};
+use crate::broker::Broker;
+use crate::machine::clock::Clocks;
+
+impl Broker {
+    /// Announces the restored messages that have expired by this time, or whose sessions have. Call this before the first
+    /// tick, which ends them. Those that had expired in the last run are not stored any more.
+    pub fn announce_downtime(&self, until_ms: u64) {
+        let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };
+        let (blocks, exit, mut sessions) = (&self.context.blocks, Exit::Loss(LossReason::Downtime), 0);
+        for client in self.sessions.registry.clients() {
+            let state = client.lock();
+            let has_ended = state.record.timers.expiry.is_some_and(|timer| timer.at() <= until.now);
+            let lost =
+                || if has_ended { state.session.owed() } else { state.session.backlog().expired(until) };
+            blocks.note_exit(exit, Receiver::Client(client.id()), lost);
+            sessions += u64::from(has_ended);
+        }
+        self.with_groups(|groups| {
+            for (share, backlog) in groups.backlogs() {
+                blocks.note_exit(exit, Receiver::Group(share), || backlog.expired(until));
+            }
+        });
+        if sessions > 0 {
+            let text = "sessions have expired while the node was down: check its clock (NTP)";
+            tracing::warn!(sessions, "{text}");
+            self.note_event(format!("{sessions} {text}"));
+        }
+    }
+}
