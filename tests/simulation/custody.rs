@@ -12,14 +12,7 @@ fn survive(have_disks: bool, faults: &[(Millis, Fault, HostId, Millis)]) {
         let steps = (0..).zip(faults).map(|(number, &(after, fault, node, lasts))| {
             (after, Some(Step { number, after, fault, choice: node - 1, lasts }))
         });
-        judge(&Scenario {
-            layout: None,
-            seed,
-            nodes: 3,
-            have_disks,
-            room: Default::default(),
-            steps: steps.collect(),
-        });
+        judge(&Scenario { seed, nodes: 3, have_disks, steps: steps.collect(), ..Scenario::default() });
     });
 }
 

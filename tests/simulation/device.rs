@@ -13,6 +13,7 @@ use rumormq::codec::packet::{
 };
 use tokio::time::{Instant, sleep, sleep_until};
 
+use crate::features::Feature;
 use crate::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
 use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
 use crate::random::Random;
@@ -24,6 +25,16 @@ const RECONNECT: Millis = 300;
 const SLOW: Millis = 250;
 /// The most publishes that wait for their acknowledgement.
 const UNFINISHED_MAX: usize = 10;
+/// The time that the worker with a clean session takes for a task.
+const TASK: Millis = 2_500;
+/// The most bulky messages of a history.
+const BULKY_MAX: usize = 250;
+
+/// The group of the sleeping devices, and that of the worker with a clean session.
+pub const WORKERS: &str = "$share/workers/jobs";
+pub const CREW: &str = "$share/crew/tasks";
+/// The device that gets what the sink writes.
+pub const ROW_READER: DeviceId = 1;
 
 /// How a device uses the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +49,24 @@ pub enum Habit {
     Sleeping,
     /// It is steady, and its session ends with its connection.
     Transient,
+    /// It subscribes to `#`, and is away while the others work.
+    Forgotten,
+    /// It is the only member of [`CREW`], is slow, and restarts with a clean session.
+    Worker,
+    /// It stays in its site and is mostly away. A device in another site has the same client identifier.
+    Twin,
+}
+
+impl Habit {
+    /// Returns whether the device only subscribes. It has no will either.
+    pub fn is_guest(self) -> bool {
+        matches!(self, Habit::Forgotten | Habit::Worker | Habit::Twin)
+    }
+
+    /// Returns whether the session outlives its connection.
+    pub fn lasts(self) -> bool {
+        !matches!(self, Habit::Transient | Habit::Worker)
+    }
 }
 
 /// The part of a scenario, which tells devices what to do.
@@ -61,6 +90,12 @@ pub struct Plant {
     pub stage: Stage,
     /// The nodes that devices try.
     pub nodes: Vec<HostId>,
+    /// The sites that are cut off, once for each fault.
+    pub cut_sites: Vec<usize>,
+    /// The number of bulky messages.
+    pub bulky: usize,
+    /// The nodes that have acknowledged a publish since the operator has emptied this.
+    pub busy: BTreeSet<HostId>,
 }
 
 pub struct Device {
@@ -107,11 +142,20 @@ impl Device {
         loop {
             let end = self.visit().await.unwrap_or(End::Lost);
             self.record(|connection| connection.ended = Some((now(), end)));
-            let sleeps = self.habit == Habit::Sleeping && end != End::Lost;
-            let back = now() + if sleeps { self.between(20_000, 150_000) } else { 0 };
+            let back = match self.habit {
+                _ if end == End::Lost => now(),
+                Habit::Sleeping => now() + self.between(20_000, 150_000),
+                Habit::Worker | Habit::Twin => now() + self.between(1_000, 30_000),
+                Habit::Forgotten => Millis::MAX,
+                _ => now(),
+            };
             sleep(Duration::from_millis(RECONNECT)).await;
             while now() < back && self.stage() == Stage::Working {
                 sleep(Duration::from_secs(1)).await;
+            }
+            // Twins would take the session from each other for ever.
+            if self.habit == Habit::Twin && self.stage() > Stage::Working {
+                return;
             }
         }
     }
@@ -120,7 +164,13 @@ impl Device {
     async fn visit(&mut self) -> io::Result<End> {
         let node = {
             let mut plant = self.plant.lock();
-            let node = *self.random.one_of(&plant.nodes);
+            let (history, mut nodes) = (&plant.history, plant.nodes.clone());
+            if let Some(layout) =
+                history.layout.filter(|_| self.habit == Habit::Twin || history.has(Feature::ThinLines))
+            {
+                nodes.retain(|node| layout.site_of(*node) == self.id % layout.sites);
+            }
+            let node = *self.random.one_of(&nodes);
             self.connection = plant.history.connections.len();
             let asked = now();
             let connection = history::Connection {
@@ -134,14 +184,13 @@ impl Device {
             plant.history.connections.push(connection);
             node
         };
-        let (id, status) = (format!("d{}", self.id), format!("status/{}", self.id));
-        let version = if self.id % 3 == 2 { ProtocolVersion::V311 } else { ProtocolVersion::V500 };
+        let (id, status) = (self.plant.lock().history.client_id(self.id), format!("status/{}", self.id));
         let offline = format!("offline {}", self.connection);
         let login = Login {
             id: &id,
-            version,
-            lasts: self.habit != Habit::Transient,
-            will: Some((&status, &offline, None)),
+            version: self.version(),
+            lasts: self.habit.lasts(),
+            will: (!self.habit.is_guest()).then_some((&status, &offline, None)),
         };
         let (mut connection, is_present) = Connection::open(node, login).await?;
         self.record(|connection| connection.opened = Some((now(), is_present)));
@@ -165,10 +214,20 @@ impl Device {
         }
         if !self.is_subscribed {
             let inbox = format!("inbox/{}", self.id);
-            let mut filters = vec![&*inbox, "all"];
+            let mut filters = match self.habit {
+                Habit::Forgotten => vec!["#"],
+                Habit::Worker => vec![CREW],
+                Habit::Twin => vec!["local/print"],
+                _ => vec![&*inbox, "all"],
+            };
+            let reads_rows = self.id == ROW_READER && self.plant.lock().history.has(Feature::Sink);
+            filters.extend(reads_rows.then_some("written"));
             filters.extend((self.id == 0).then_some("status/+"));
-            filters.extend((self.habit == Habit::Sleeping).then_some("$share/workers/jobs"));
+            filters.extend((self.habit == Habit::Sleeping).then_some(WORKERS));
             connection.send(mqtt::subscribe(&filters, QoS::ExactlyOnce, PacketId::MIN)).await?;
+        }
+        if self.habit.is_guest() {
+            return Ok(());
         }
         if !self.option.1 {
             self.send_option(connection).await?;
@@ -186,8 +245,9 @@ impl Device {
         let keep_alive = Duration::from_secs(KEEP_ALIVE_SECS.into());
         let leaves = match self.habit {
             Habit::Steady | Habit::Slow | Habit::Transient => Millis::MAX,
-            Habit::Moving => now() + self.between(5_000, 50_000),
-            Habit::Sleeping => now() + self.between(2_000, 15_000),
+            Habit::Forgotten => now() + 1_000,
+            Habit::Moving | Habit::Worker => now() + self.between(5_000, 50_000),
+            Habit::Sleeping | Habit::Twin => now() + self.between(2_000, 15_000),
         };
         let (mut next, mut heard, mut pinged) = (Instant::now(), Instant::now(), Instant::now());
         loop {
@@ -212,6 +272,7 @@ impl Device {
                 Stage::Working if now() >= leaves => {
                     return Ok(*self.random.one_of(&[End::Goodbye, End::Vanished]));
                 }
+                _ if self.habit.is_guest() => {}
                 Stage::Working if self.unfinished.len() < UNFINISHED_MAX => self.act(connection).await?,
                 Stage::Probing if self.option.1 && !self.has_probed => {
                     self.has_probed = true;
@@ -223,7 +284,9 @@ impl Device {
     }
 
     async fn act(&mut self, connection: &mut Connection) -> io::Result<()> {
-        let devices = self.plant.lock().history.devices.len();
+        let devices = self.plant.lock().history.devices.iter().filter(|it| !it.is_guest()).count();
+        let features = self.plant.lock().history.features.clone();
+        let has = |feature| features.contains(&feature);
         let kind = match self.random.below(20) {
             0 if self.option.1 => {
                 self.option = (!self.option.0, false);
@@ -232,6 +295,12 @@ impl Device {
             0 | 1 => Kind::Reading,
             2 => Kind::Broadcast,
             3 => Kind::Job,
+            4..=6 if has(Feature::Delayed) && self.version() == ProtocolVersion::V500 => {
+                Kind::Delayed(self.random.below(devices), self.between(5, 60))
+            }
+            7 | 8 if has(Feature::Sink) => Kind::Row,
+            9 | 10 if has(Feature::CleanWorker) => Kind::Task,
+            11 if has(Feature::Twins) => Kind::Local,
             _ => Kind::Direct(self.random.below(devices)),
         };
         let qos = *self.random.one_of(&[QoS::AtLeastOnce, QoS::ExactlyOnce]);
@@ -254,11 +323,18 @@ impl Device {
 
     async fn publish(&mut self, connection: &mut Connection, kind: Kind, qos: QoS) -> io::Result<()> {
         let message = {
-            let messages = &mut self.plant.lock().history.messages;
+            let Plant { history, cut_sites, bulky, .. } = &mut *self.plant.lock();
+            let is_bulky = matches!(kind, Kind::Direct(_))
+                && history.has(Feature::ThinLines)
+                && cut_sites.contains(&history.site_of(history.connections[self.connection].node))
+                && *bulky < BULKY_MAX;
+            *bulky += usize::from(is_bulky);
+            let messages = &mut history.messages;
             messages.push(Message {
                 from: self.id,
                 kind,
                 qos,
+                is_bulky,
                 sent: Vec::new(),
                 acknowledged: None,
                 delivered: Vec::new(),
@@ -283,14 +359,20 @@ impl Device {
             message.sent.push((now(), self.connection));
             (message.kind, message.qos, message.sent.len() > 1)
         };
-        let (topic, payload, retain) = match kind {
-            Kind::Direct(to) => (format!("inbox/{to}"), id.to_string(), false),
-            Kind::Broadcast => ("all".to_owned(), id.to_string(), false),
-            Kind::Job => ("jobs".to_owned(), id.to_string(), false),
-            Kind::Probe(_) => (format!("option/{}", self.id), id.to_string(), false),
-            Kind::Reading => (format!("reading/{}", self.id), id.to_string(), true),
-            Kind::Online(connection) => (format!("status/{}", self.id), format!("online {connection}"), true),
+        let topic = match kind {
+            Kind::Direct(to) => format!("inbox/{to}"),
+            Kind::Broadcast => "all".to_owned(),
+            Kind::Job => "jobs".to_owned(),
+            Kind::Probe(_) => format!("option/{}", self.id),
+            Kind::Reading => format!("reading/{}", self.id),
+            Kind::Online(_) => format!("status/{}", self.id),
+            Kind::Delayed(to, secs) => format!("$delayed/{secs}/inbox/{to}"),
+            Kind::Row => "rows".to_owned(),
+            Kind::Task => "tasks".to_owned(),
+            Kind::Local => "local/print".to_owned(),
         };
+        let (payload, retain) =
+            (self.plant.lock().history.payload(id), matches!(kind, Kind::Reading | Kind::Online(_)));
         connection
             .send(Packet::Publish(Publish { dup, retain, ..mqtt::publish(&topic, &payload, qos, packet_id) }))
             .await
@@ -305,6 +387,9 @@ impl Device {
                 }
                 if self.habit == Habit::Slow {
                     sleep(Duration::from_millis(SLOW)).await;
+                }
+                if self.habit == Habit::Worker && self.stage() == Stage::Working {
+                    sleep(Duration::from_millis(TASK)).await;
                 }
                 (if publish.qos == QoS::AtLeastOnce { Packet::PubAck } else { Packet::PubRec })(ack(
                     packet_id,
@@ -346,10 +431,14 @@ impl Device {
         let payload = std::str::from_utf8(publish.payload).expect("all payloads are text");
         let history = &mut self.plant.lock().history;
         match payload.split_once(' ') {
-            None => history.messages[payload.parse::<MessageId>().expect("a message")]
-                .delivered
-                .push((now(), self.connection)),
-            Some(("offline", of)) if !publish.retain => {
+            _ if publish.retain => {}
+            None => {
+                let id = payload.split_once(':').map_or(payload, |(id, _)| id);
+                history.messages[id.parse::<MessageId>().expect("a message")]
+                    .delivered
+                    .push((now(), self.connection));
+            }
+            Some(("offline", of)) if self.id == 0 => {
                 history.wills.push((now(), of.parse().expect("a connection")))
             }
             Some(_) => {}
@@ -359,12 +448,18 @@ impl Device {
     fn acknowledge(&mut self, packet_id: PacketId) {
         let unfinished = self.unfinished.iter_mut().find(|(id, _)| *id == packet_id);
         if let Some(message) = unfinished.and_then(|(_, message)| message.take()) {
-            self.plant.lock().history.messages[message].acknowledged = Some(now());
+            let Plant { history, busy, .. } = &mut *self.plant.lock();
+            history.messages[message].acknowledged = Some(now());
+            busy.insert(history.connections[self.connection].node);
         }
     }
 
     fn record(&self, change: impl FnOnce(&mut history::Connection)) {
         change(&mut self.plant.lock().history.connections[self.connection]);
+    }
+
+    fn version(&self) -> ProtocolVersion {
+        if self.id % 3 == 2 { ProtocolVersion::V311 } else { ProtocolVersion::V500 }
     }
 
     fn stage(&self) -> Stage {

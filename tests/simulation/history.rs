@@ -6,8 +6,11 @@ use std::ops::Range;
 
 use rumormq::codec::packet::QoS;
 
-use crate::device::Habit;
+use crate::device::{Habit, ROW_READER};
+use crate::features::Feature;
+use crate::journal::Journal;
 use crate::operator::Fault;
+use crate::random::Random;
 use crate::scenario::Room;
 use crate::world::{HostId, Millis};
 
@@ -16,13 +19,16 @@ pub type DeviceId = usize;
 pub type ConnectionId = usize;
 pub type MessageId = usize;
 
+/// The size of a bulky payload. Compression leaves three quarters of it.
+pub const BULK_BYTES: usize = 4000;
+
 #[derive(Clone, Debug, Default)]
 pub struct History {
     pub devices: Vec<Habit>,
     pub room: Room,
     pub layout: Option<crate::layout::Layout>,
-    /// The times at which a node has shown the operator that messages are lost, with their number.
-    pub announcements: Vec<(Millis, HostId, u64)>,
+    pub features: Vec<Feature>,
+    pub journal: Journal,
     pub connections: Vec<Connection>,
     pub messages: Vec<Message>,
     /// The times at which the first device has got the will of a connection.
@@ -32,6 +38,8 @@ pub struct History {
     pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
     /// The `session_copies` of each node at the end.
     pub copies: BTreeMap<HostId, u64>,
+    /// When each node was asked for its `unseen_losses` at the end, and their number.
+    pub shown_losses: BTreeMap<HostId, (Millis, u64)>,
 }
 
 /// A device's attempt to connect, and the connection if it has opened.
@@ -64,6 +72,7 @@ pub struct Message {
     pub from: DeviceId,
     pub kind: Kind,
     pub qos: QoS,
+    pub is_bulky: bool,
     /// When and on which connections it was sent.
     pub sent: Vec<(Millis, ConnectionId)>,
     /// When PUBACK or PUBREC arrived without an error.
@@ -73,7 +82,7 @@ pub struct Message {
 }
 
 /// The purpose of a message, from which its topic follows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     /// For one device.
     Direct(DeviceId),
@@ -87,6 +96,14 @@ pub enum Kind {
     Online(ConnectionId),
     /// For the filter that its publisher subscribes to and unsubscribes from, with whether it is subscribed.
     Probe(bool),
+    /// For one device, after so many seconds.
+    Delayed(DeviceId, u64),
+    /// For a sink, which publishes it for [`ROW_READER`].
+    Row,
+    /// For the group whose only worker has a clean session.
+    Task,
+    /// For the printer of its publisher's site.
+    Local,
 }
 
 /// A fault as it has happened.
@@ -104,7 +121,7 @@ pub struct Incident {
     pub ended: Option<Millis>,
     /// Whether the node has a data directory.
     pub has_disk: bool,
-    /// Whether the node has said `session_copies` 2 just before.
+    /// Whether the node has said `session_copies` 2 just before, or has had all the time to make a copy.
     pub had_copy: bool,
 }
 
@@ -127,6 +144,46 @@ impl fmt::Display for Incident {
 }
 
 impl History {
+    pub fn has(&self, feature: Feature) -> bool {
+        self.features.contains(&feature)
+    }
+
+    pub fn client_id(&self, device: DeviceId) -> String {
+        if self.devices[device] == Habit::Twin { "printer".to_owned() } else { format!("d{device}") }
+    }
+
+    /// Returns the payload of a message. No other one has the same.
+    pub fn payload(&self, id: MessageId) -> String {
+        let (message, mut random) = (&self.messages[id], Random::of(id as u64, 5));
+        let noise = (0..BULK_BYTES).map(|_| char::from(b'?' + random.below(64) as u8));
+        match message.kind {
+            Kind::Online(connection) => format!("online {connection}"),
+            _ if message.is_bulky => format!("{id}:{}", noise.collect::<String>()),
+            _ => id.to_string(),
+        }
+    }
+
+    /// Returns whether a device has a subscription of its own for this kind of message, from its first connection on.
+    pub fn is_for(&self, kind: Kind, device: DeviceId) -> bool {
+        match (self.devices[device], kind) {
+            (Habit::Worker | Habit::Twin, _) | (_, Kind::Online(_) | Kind::Local) => false,
+            (Habit::Forgotten, _) | (_, Kind::Broadcast) => true,
+            (_, Kind::Direct(to) | Kind::Delayed(to, _)) => to == device,
+            (_, kind) => kind == Kind::Row && device == ROW_READER,
+        }
+    }
+
+    /// Returns the times at which a device has got a message.
+    pub fn arrivals(&self, message: &Message, device: DeviceId) -> Vec<Millis> {
+        let own = message.delivered.iter().filter(|(_, on)| self.connections[*on].device == device);
+        own.map(|(at, _)| *at).collect()
+    }
+
+    /// Returns the site of a node.
+    pub fn site_of(&self, node: HostId) -> usize {
+        self.layout.map_or(0, |layout| layout.site_of(node))
+    }
+
     /// Returns the connections of a device that have opened, oldest first.
     pub fn connections_of(&self, device: DeviceId) -> impl Iterator<Item = (ConnectionId, &Connection)> {
         self.connections.iter().enumerate().filter(move |(_, it)| it.device == device && it.opened.is_some())
@@ -146,7 +203,7 @@ impl History {
 
     /// Describes a message, with its deliveries to one device.
     pub fn message(&self, id: MessageId, to: DeviceId) -> String {
-        let Message { from, kind, qos, sent, acknowledged, delivered } = &self.messages[id];
+        let Message { from, kind, qos, sent, acknowledged, delivered, .. } = &self.messages[id];
         let places = |all: &[(Millis, ConnectionId)], device| {
             let own = all.iter().filter(|(_, on)| self.connections[*on].device == device);
             own.map(|(at, on)| format!("{} n{}", Seconds(*at), self.connections[*on].node))

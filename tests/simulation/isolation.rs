@@ -6,13 +6,14 @@ use std::fmt;
 use std::process::{Command, Output};
 use std::time::Duration;
 
+use tracing::Level;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::FormatTime;
 use tracing_subscriber::prelude::*;
 
 use crate::history::Seconds;
-use crate::world;
+use crate::{journal, world};
 
 /// Set in the process that runs a history, to the history's seed.
 const ISOLATED: &str = "RUMORMQ_ISOLATED";
@@ -49,13 +50,12 @@ pub fn run_if_isolated(history: impl FnOnce(u64) + Send) -> bool {
             assert_ne!(std::mem::replace(&mut last, world::progress()), last, "simulated time stands still");
         }
     });
-    if let Ok(filter) = env::var("LOG") {
+    let log = env::var("LOG").ok().map(|filter| {
         let filter: Targets = filter.parse().expect("LOG is a filter such as rumormq=debug");
-        tracing_subscriber::registry()
-            .with(tracing_subscriber::fmt::layer().with_timer(WorldTime))
-            .with(filter)
-            .init();
-    }
+        tracing_subscriber::fmt::layer().with_timer(WorldTime).with_filter(filter)
+    });
+    let custody = Targets::new().with_target(journal::TARGET, Level::TRACE);
+    tracing_subscriber::registry().with(journal::Recorder.with_filter(custody)).with(log).init();
     std::thread::scope(|scope| {
         scope.spawn(|| {
             seeded_entropy::seed_thread(seed);

@@ -7,6 +7,8 @@
 //! | [`layout`] | puts them into sites |
 //! | [`device`] | is a client with a lasting session and a will |
 //! | [`operator`] | causes faults at random |
+//! | [`features`] | has the settings and clients that only some scenarios have |
+//! | [`journal`] | has what the nodes have logged of their custody |
 //! | [`history`] | has what the clients and the operator have done and seen |
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
@@ -21,8 +23,10 @@ mod bridges;
 mod check;
 mod custody;
 mod device;
+mod features;
 mod history;
 mod isolation;
+mod journal;
 mod kills;
 mod laws;
 mod layout;

@@ -10,6 +10,7 @@ use rumormq::node::Node;
 use rumormq_gossip::NodeName;
 use tokio::sync::Notify;
 
+use crate::features::Feature;
 use crate::layout::Layout;
 use crate::world::{self, HostId, Millis, World, address_of};
 
@@ -23,6 +24,7 @@ pub struct Nodes {
     pub have_disks: bool,
     /// Changes the default settings of each node that starts.
     pub configure: fn(&mut Config),
+    pub features: Vec<Feature>,
     pub layout: Option<Layout>,
     /// The nodes that belong to the cluster, whether they run or not.
     members: BTreeMap<HostId, Arc<Process>>,
@@ -42,6 +44,7 @@ impl Nodes {
             world: World::new(seed),
             have_disks,
             configure: |_| {},
+            features: Vec::new(),
             layout: None,
             members: BTreeMap::new(),
         }
@@ -70,6 +73,7 @@ impl Nodes {
             config.join.truncate(layout.seeds);
         }
         (self.configure)(&mut config);
+        self.features.iter().for_each(|feature| feature.configure(&mut config, self.layout.is_some()));
         let process = Arc::new(Process::default());
         self.members.insert(node, process.clone());
         self.world.start(node, run(config, process));

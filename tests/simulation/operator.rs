@@ -17,6 +17,10 @@ const MEMBERS_MAX: usize = 5;
 const PATIENCE: Millis = 300_000;
 /// A line that is long, thin and lossy.
 const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
+/// The time without faults after which each node has a copy.
+const CALM: Millis = 30_000;
+/// How far ahead a clock is that is far ahead.
+pub const MONTH: i64 = 30 * 24 * 3_600_000;
 
 /// A fault of a node, which lasts for some time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,6 +63,20 @@ pub enum Fault {
     FullDisk,
     /// Its wall clock is ahead by so many milliseconds.
     ClockJump(i64),
+    /// It and this node reach each other, and no further node.
+    Split(HostId),
+    /// It gets SIGKILL just after it has acknowledged a publish.
+    BusyKill,
+    /// So do all nodes with it.
+    AllKilled,
+    /// Its site reaches no other one for a minute or two. With `true`, another node is drained meanwhile.
+    Outage(bool),
+    /// The next two reads of its disk fail.
+    FailingReads,
+    /// The next two syncs of its disk fail.
+    FailingSyncs,
+    /// It gets SIGTERM, and starts with a wall clock that is a [`MONTH`] ahead. The clock is set right when it is ready.
+    StartAhead,
 }
 
 /// One action of the operator.
@@ -114,6 +132,22 @@ impl Step {
             lasts: *random.one_of(&[0, 0, 2_000, 5_000, 30_000, 30_000, 90_000]),
         }
     }
+
+    /// Like [`Step::random`], but a third of the steps have one of the faults that it never has.
+    pub fn rare(seed: u64, number: u64, has_sites: bool) -> Step {
+        use Fault::*;
+        let (step, mut random) = (Step::random(seed, number), Random::of(seed, u64::MAX - number));
+        let apart = if has_sites { Outage(random.below(2) == 0) } else { Split(0) };
+        let faults =
+            [Split(0), apart, apart, BusyKill, AllKilled, AllKilled, FailingReads, FailingSyncs, StartAhead];
+        match (random.below(3), *random.one_of(&faults)) {
+            (0, fault @ (FailingReads | FailingSyncs)) => {
+                Step { fault, lasts: step.lasts.max(5_000), ..step }
+            }
+            (0, fault) => Step { fault, ..step },
+            _ => step,
+        }
+    }
 }
 
 pub struct Operator {
@@ -123,6 +157,8 @@ pub struct Operator {
     open: BTreeMap<HostId, OpenFault>,
     /// The nodes that a rolling restart has still to reach, and the step that has begun it.
     rolling: (Vec<HostId>, u64),
+    /// The steps that follow from earlier ones, with their times.
+    later: Vec<(Millis, Step)>,
     /// A snapshot of each data directory.
     snapshots: BTreeMap<HostId, Contents>,
     last_node: HostId,
@@ -144,8 +180,8 @@ impl Operator {
             assert!(nodes.run_until(PATIENCE, |nodes| nodes.is_ready(node)), "n{node} does not start");
         }
         plant.lock().nodes = nodes.members();
-        let (open, rolling, snapshots) = Default::default();
-        Operator { nodes, plant, open, rolling, snapshots, last_node: count }
+        let (open, rolling, later, snapshots) = Default::default();
+        Operator { nodes, plant, open, rolling, later, snapshots, last_node: count }
     }
 
     pub fn now(&self) -> Millis {
@@ -158,7 +194,10 @@ impl Operator {
         while self.now() < end {
             let is_busy = !self.open.is_empty() || !self.rolling.0.is_empty();
             self.nodes.world.run((end - self.now()).min(if is_busy { 50 } else { 1000 }));
-            self.note_announcements();
+            let now = self.now();
+            for (_, step) in self.later.extract_if(.., |(at, _)| *at <= now).collect::<Vec<_>>() {
+                self.take(step);
+            }
             for node in self.open.keys().copied().collect::<Vec<_>>() {
                 self.review(node);
             }
@@ -170,18 +209,9 @@ impl Operator {
         }
     }
 
-    /// Looks at the losses that the nodes show.
-    fn note_announcements(&mut self) {
-        for node in self.nodes.members() {
-            if let Some(lost @ 1..) = self.nodes.ask(node, |view| view.note_losses_seen()) {
-                self.plant.lock().history.announcements.push((self.now(), node, lost));
-            }
-        }
-    }
-
     /// Waits until all faults are over, and has all former members forgotten.
     pub fn finish(&mut self) {
-        while !self.open.is_empty() || !self.rolling.0.is_empty() {
+        while !self.open.is_empty() || !self.rolling.0.is_empty() || !self.later.is_empty() {
             self.wait(1000);
         }
         // A request ends with the node that has got it, and a node that waits for its keeper stops in place of leaving.
@@ -211,9 +241,50 @@ impl Operator {
             Fault::CutFrom(other) if members[other % members.len()] != node => {
                 self.cause(step.number, Fault::CutFrom(members[other % members.len()]), node, step.lasts);
             }
-            Fault::Add | Fault::RollingRestart | Fault::CutFrom(_) => {}
+            Fault::Split(_) => {
+                let partner = members[(step.choice + 1) % members.len()];
+                if members.len() > 2 && !self.open.contains_key(&node) && !self.open.contains_key(&partner) {
+                    self.cause(step.number, Fault::Split(partner), node, step.lasts);
+                    self.cause(step.number, Fault::Split(node), partner, step.lasts);
+                }
+            }
+            Fault::BusyKill => {
+                self.await_acknowledgement(node);
+                self.cause(step.number, Fault::Kill, node, step.lasts);
+            }
+            Fault::AllKilled if self.nodes.have_disks => {
+                self.await_acknowledgement(node);
+                let whole: Vec<_> = members.into_iter().filter(|it| !self.open.contains_key(it)).collect();
+                whole.into_iter().for_each(|node| self.begin(step.number, Fault::Kill, node, step.lasts));
+            }
+            Fault::Outage(drains) => {
+                self.cause(step.number, Fault::CutSite, node, 60_000 + step.lasts / 2);
+                let drain = Step { fault: Fault::Drain, choice: step.choice + 1, lasts: 0, ..step };
+                self.later.extend(drains.then_some((self.now() + 45_000, drain)));
+            }
+            Fault::Add | Fault::RollingRestart | Fault::CutFrom(_) | Fault::AllKilled => {}
             fault => self.cause(step.number, fault, node, step.lasts),
         }
+    }
+
+    /// Lets time pass until a device has got an acknowledgement from a node, for two seconds at most.
+    fn await_acknowledgement(&mut self, node: HostId) {
+        self.plant.lock().busy.clear();
+        let end = self.now() + 2_000;
+        while self.now() < end && !self.plant.lock().busy.contains(&node) {
+            self.nodes.world.run(5);
+        }
+    }
+
+    /// Returns whether a node's sessions have a copy, or must have one: no fault is recent, and its site has another node.
+    fn has_copy(&mut self, node: HostId) -> bool {
+        let says_so = self.nodes.metric(node, "session_copies") == Some(2.0);
+        let (history, members) = (&self.plant.lock().history, self.nodes.members());
+        let is_calm =
+            self.open.is_empty() && history.incidents.iter().all(|it| it.time.end + CALM < self.now());
+        says_so
+            || is_calm
+                && members.iter().any(|it| *it != node && history.site_of(*it) == history.site_of(node))
     }
 
     /// Returns whether a fault can happen to a node. One node always runs, and two stay members.
@@ -234,17 +305,25 @@ impl Operator {
                 }
                 Fault::Drain | Fault::Leave | Fault::Forget => staying.count() >= 2,
                 Fault::OldDisk => self.nodes.have_disks && self.snapshots.contains_key(&node),
-                Fault::SlowDisk | Fault::FullDisk | Fault::Damage => self.nodes.have_disks,
+                Fault::SlowDisk
+                | Fault::FullDisk
+                | Fault::Damage
+                | Fault::FailingReads
+                | Fault::FailingSyncs
+                | Fault::StartAhead => self.nodes.have_disks,
                 _ => true,
             }
     }
 
     fn cause(&mut self, step: u64, fault: Fault, node: HostId, lasts: Millis) {
-        if !self.is_possible(fault, node) {
-            return;
+        if self.is_possible(fault, node) {
+            self.begin(step, fault, node, lasts);
         }
+    }
+
+    fn begin(&mut self, step: u64, fault: Fault, node: HostId, lasts: Millis) {
         let now = self.now();
-        let had_copy = self.nodes.metric(node, "session_copies") == Some(2.0) || fault == Fault::Add;
+        let had_copy = self.has_copy(node) || fault == Fault::Add;
         let others = self.nodes.members().into_iter().filter(|other| *other != node).collect();
         let incident = Incident {
             step,
@@ -257,7 +336,7 @@ impl Operator {
             had_copy,
         };
         match fault {
-            Fault::Stop | Fault::OldDisk | Fault::Damage | Fault::RollingRestart => {
+            Fault::Stop | Fault::OldDisk | Fault::Damage | Fault::RollingRestart | Fault::StartAhead => {
                 self.nodes.terminate(node)
             }
             Fault::Kill => self.nodes.world.kill(node),
@@ -275,6 +354,11 @@ impl Operator {
     fn switch(&mut self, fault: Fault, node: HostId, is_on: bool) {
         let (world, layout) = (&mut self.nodes.world, self.nodes.layout);
         if let (Fault::CutSite, Some(layout)) = (fault, layout) {
+            let (cut_sites, site) = (&mut self.plant.lock().cut_sites, layout.site_of(node));
+            match cut_sites.iter().position(|it| *it == site).filter(|_| !is_on) {
+                Some(at) => _ = cut_sites.remove(at),
+                None => cut_sites.push(site),
+            }
             let (inside, outside): (Vec<_>, Vec<_>) =
                 (1..30).partition(|it| layout.site_of(*it) == layout.site_of(node));
             let ways = inside
@@ -287,11 +371,13 @@ impl Operator {
             Fault::Unplug => 0..usize::from(u8::MAX),
             _ => 1..usize::from(u8::MAX),
         };
-        let ways = others.filter(|other| *other != node).flat_map(|other| [(node, other), (other, node)]);
+        let ways = others
+            .filter(|other| *other != node && fault != Fault::Split(*other))
+            .flat_map(|other| [(node, other), (other, node)]);
         match (fault, is_on) {
             (Fault::Pause, true) => world.pause(node),
             (Fault::Pause, false) => world.resume(node),
-            (Fault::Cut | Fault::Unplug | Fault::CutFrom(_), _) => {
+            (Fault::Cut | Fault::Unplug | Fault::CutFrom(_) | Fault::Split(_), _) => {
                 ways.for_each(|way| world.network().cut(way, is_on))
             }
             (Fault::PoorLines, true) => world.network().lines.extend(ways.map(|way| (way, POOR))),
@@ -301,6 +387,8 @@ impl Operator {
             }
             (Fault::SlowDisk, _) => world.disk(node).slowness = if is_on { 700 } else { 0 },
             (Fault::FullDisk, _) => world.disk(node).is_full = is_on,
+            (Fault::FailingReads, _) => world.disk(node).failing_reads = if is_on { 2 } else { 0 },
+            (Fault::FailingSyncs, _) => world.disk(node).failing_syncs = if is_on { 2 } else { 0 },
             (Fault::ClockJump(ahead), _) => world.set_clock(node, if is_on { ahead } else { 0 }),
             _ => {}
         }
@@ -326,6 +414,9 @@ impl Operator {
         }
         if !self.nodes.members().contains(&node) || self.nodes.is_ready(node) {
             self.open.remove(&node);
+            if fault == Fault::StartAhead {
+                self.nodes.world.set_clock(node, 0);
+            }
             let mut plant = self.plant.lock();
             plant.history.incidents[incident].time.end = now;
             plant.nodes = self.nodes.members();
@@ -342,6 +433,7 @@ impl Operator {
                 let mut random = Random::of(self.now(), node as u64);
                 self.nodes.world.disk(node).flip_bit(&mut random);
             }
+            Fault::StartAhead => self.nodes.world.set_clock(node, MONTH),
             Fault::OldDisk => self.nodes.world.disk(node).restore(self.snapshots[&node].clone()),
             fault => self.switch(fault, node, false),
         }
@@ -357,7 +449,16 @@ impl Fault {
         use Fault::*;
         matches!(
             self,
-            Stop | Kill | PowerOff | LoseDisk | OldDisk | Damage | RollingRestart | Drain | Leave | Forget
+            Stop | Kill
+                | PowerOff
+                | LoseDisk
+                | OldDisk
+                | Damage
+                | RollingRestart
+                | Drain
+                | Leave
+                | Forget
+                | StartAhead
         )
     }
 }

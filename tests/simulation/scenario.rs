@@ -10,20 +10,24 @@ use rumormq::codec::packet::{PacketId, ProtocolVersion, QoS};
 use tokio::time::timeout;
 
 use crate::device::{Device, Habit, Plant, Stage};
-use crate::history::History;
+use crate::features::Feature;
+use crate::history::{BULK_BYTES, History, Kind, Message};
+use crate::journal::Journal;
 use crate::layout::Layout;
 use crate::mqtt::{self, Connection, Login};
 use crate::nodes::Nodes;
 use crate::operator::Fault;
 use crate::operator::{Operator, Step};
 use crate::random::Random;
-use crate::world::{HostId, Millis};
+use crate::world::{HostId, Line, Millis};
 
 /// The machine of all devices, and that of the client which reads the retained messages.
 const DEVICES: HostId = 0;
 const INSPECTOR: HostId = 255;
 /// The time after the last fault in which everything has to arrive.
 const SETTLE: Millis = 90_000;
+/// A line of 64 kbit/s with a round trip of 600 ms.
+const THIN: Line = Line { delay: 300, loss: 0.0, rate: 8 };
 const HABITS: [Habit; 11] = {
     use Habit::*;
     [Steady, Steady, Steady, Slow, Moving, Moving, Sleeping, Sleeping, Sleeping, Transient, Transient]
@@ -41,12 +45,14 @@ pub enum Room {
     Tight,
 }
 
+#[derive(Default)]
 pub struct Scenario {
     pub seed: u64,
     pub nodes: usize,
     pub have_disks: bool,
     pub room: Room,
     pub layout: Option<Layout>,
+    pub features: Vec<Feature>,
     /// The operator's steps. Those without a fault only take their time.
     pub steps: Vec<(Millis, Option<Step>)>,
 }
@@ -70,7 +76,7 @@ impl Scenario {
             Room::Small,
             Room::Tight,
         ]);
-        Scenario { seed, nodes, have_disks, room, layout: None, steps }
+        Scenario { seed, nodes, have_disks, room, steps, ..Scenario::default() }
     }
 
     /// Moves the scenario to three sites of two nodes, one or two of them behind NAT. Some cuts then hit a whole site.
@@ -85,25 +91,64 @@ impl Scenario {
         Scenario { nodes: 6, have_disks: true, layout: Some(layout), ..self }
     }
 
+    /// Adds those of the features that suit the scenario. Call this after [`Scenario::with_sites`].
+    pub fn with_features(mut self, mut features: Vec<Feature>) -> Scenario {
+        let has_sites = self.layout.is_some();
+        features.retain(|feature| has_sites || !feature.needs_sites());
+        let has = |feature| features.contains(&feature);
+        for step in self.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
+            let rare = Step::rare(self.seed, step.number, has_sites);
+            if has(Feature::RareFaults) && rare.fault != Step::random(self.seed, step.number).fault {
+                *step = rare;
+            }
+            if has(Feature::ThinLines) && step.number == 0 {
+                step.fault = Fault::Outage(step.choice % 4 < 2);
+            }
+        }
+        if has(Feature::Forgotten) && self.room == Room::Small {
+            self.room = Room::Tight;
+        }
+        if let Some(layout) = self.layout.as_mut().filter(|_| has(Feature::ThinLines)) {
+            layout.line = THIN;
+            // Bulk would not fit.
+            self.room = if self.room == Room::Tight { Room::Small } else { self.room };
+        }
+        self.nodes = if has(Feature::LoneNodes) { 4 } else { self.nodes };
+        Scenario { features, ..self }
+    }
+
+    fn devices(&self) -> Vec<Habit> {
+        let guests = self.features.iter().flat_map(|feature| match feature {
+            Feature::Forgotten => &[Habit::Forgotten][..],
+            Feature::CleanWorker => &[Habit::Worker],
+            Feature::Twins => &[Habit::Twin; 2],
+            _ => &[],
+        });
+        HABITS.iter().chain(guests).copied().collect()
+    }
+
     /// Returns the history, and a hash of all traffic.
     pub fn run(&self) -> (History, u64) {
+        Journal::begin();
+        let (devices, features) = (self.devices(), self.features.clone());
+        let (count, is_thin) = (devices.len(), features.contains(&Feature::ThinLines));
         let history =
-            History { devices: HABITS.to_vec(), room: self.room, layout: self.layout, ..History::default() };
+            History { devices, features, room: self.room, layout: self.layout, ..History::default() };
         let plant = Arc::new(Mutex::new(Plant { history, ..Plant::default() }));
         let mut nodes = Nodes::new(self.seed, self.have_disks);
-        nodes.layout = self.layout;
+        (nodes.layout, nodes.features) = (self.layout, self.features.clone());
         nodes.configure = match self.room {
             Room::Default => |_| {},
             Room::Small => |config| config.backlog_memory = 200 << 10,
             Room::Tight => |config| (config.backlog_memory, config.backlog_disk) = (24 << 10, 3 << 10),
         };
         let mut operator = Operator::new(nodes, self.nodes, plant.clone());
-        let devices: Vec<_> = (0..HABITS.len()).map(|id| Device::new(id, plant.clone(), self.seed)).collect();
+        let devices: Vec<_> = (0..count).map(|id| Device::new(id, plant.clone(), self.seed)).collect();
         operator.nodes.world.start(DEVICES, async move {
             devices.into_iter().for_each(|device| drop(tokio::spawn(device.live())));
             std::future::pending().await
         });
-        operator.wait(3_000);
+        operator.wait(if is_thin { 20_000 } else { 3_000 });
         plant.lock().stage = Stage::Working;
         operator.wait(15_000);
         operator.take_snapshots();
@@ -114,6 +159,11 @@ impl Scenario {
         operator.finish();
         operator.wait(20_000);
         plant.lock().stage = Stage::Settling;
+        // Bulk has twice the time that the line needs for it.
+        let end = operator.now() + 2 * (plant.lock().bulky * BULK_BYTES) as Millis / THIN.rate;
+        while operator.now() < end && awaits_bulk(&plant.lock().history) {
+            operator.wait(5_000);
+        }
         operator.wait(SETTLE - 20_000);
         plant.lock().stage = Stage::Probing;
         operator.wait(5_000);
@@ -123,11 +173,20 @@ impl Scenario {
             nodes.run_until(20_000, |nodes| !nodes.world.is_running(INSPECTOR));
             let copies = nodes.metric(node, "session_copies").expect("the node answers");
             let is_alone = self.layout.is_some() && nodes.metric(node, "site_members") == Some(1.0);
-            plant.lock().history.copies.extend((!is_alone).then_some((node, copies as u64)));
+            let shown = nodes.metric(node, "unseen_losses").expect("the node answers");
+            let history = &mut plant.lock().history;
+            history.copies.extend((!is_alone).then_some((node, copies as u64)));
+            history.shown_losses.insert(node, (nodes.world.now(), shown as u64));
         }
-        let history = plant.lock().history.clone();
+        let history = History { journal: Journal::end(), ..plant.lock().history.clone() };
         (history, nodes.world.network().traffic())
     }
+}
+
+/// Returns whether a bulky message for a lasting session is acknowledged and has not arrived.
+fn awaits_bulk(history: &History) -> bool {
+    let is_awaited = |it: &Message| matches!(it.kind, Kind::Direct(to) if history.devices[to].lasts() && history.arrivals(it, to).is_empty());
+    history.messages.iter().any(|it| it.is_bulky && it.acknowledged.is_some() && is_awaited(it))
 }
 
 async fn read_retained(node: HostId, plant: Arc<Mutex<Plant>>) {

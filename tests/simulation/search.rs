@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use crate::check;
+use crate::features::Feature;
 use crate::isolation::{isolate, run_if_isolated, setting, text, this_test};
 use crate::operator::Step;
 use crate::random;
@@ -19,16 +20,17 @@ const FIXED_SEEDS: u64 = 8;
 pub fn judge(scenario: &Scenario) {
     let (history, traffic) = scenario.run();
     let findings = check::findings(&history);
-    let Scenario { seed, nodes, room, .. } = scenario;
+    let Scenario { seed, nodes, room, features, .. } = scenario;
     println!(
-        "SEED={seed}: {nodes} nodes, {room:?} room, {} messages, traffic {traffic:016x}",
+        "SEED={seed}: {nodes} nodes, {room:?} room, {features:?}, {} messages, traffic {traffic:016x}",
         history.messages.len()
     );
     history.incidents.iter().for_each(|incident| println!("{incident}"));
-    let lost: u64 = history.announcements.iter().map(|(.., lost)| lost).sum();
+    let lost: u64 = history.journal.losses().map(|loss| loss.messages).sum();
     if lost > 0 {
         println!("announced as lost: {lost}");
     }
+    history.journal.states.iter().for_each(|(state, count)| println!("state {count} {state}"));
     if !findings.is_empty() {
         print!("{}", check::report(&history, &findings));
         std::process::exit(1);
@@ -36,19 +38,21 @@ pub fn judge(scenario: &Scenario) {
 }
 
 /// Judges an operator who works at random for `MINUTES`, or else for this many. With `STEPS`, a list such as `2,5`, all
-/// other steps are left out. With `FAULTS`, a list such as `Stop,Cut`, the operator causes only these.
-fn judge_random(seed: u64, minutes: u64, has_sites: bool) {
+/// other steps are left out. With `FAULTS`, a list such as `Stop,Cut`, the operator causes only these. `WITH`
+/// replaces the features.
+fn judge_random(seed: u64, minutes: u64, has_sites: bool, features: Vec<Feature>) {
     let mut scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(minutes));
+    if has_sites {
+        scenario = scenario.with_sites();
+    }
+    scenario = scenario.with_features(std::env::var("WITH").map_or(features, |list| Feature::parse(&list)));
     if let Ok(names) = std::env::var("FAULTS") {
         let is_named =
             |step: &Step| names.split(',').any(|name| format!("{:?}", step.fault).starts_with(name));
-        let mut named = (0..1_000_000).map(|number| Step::random(seed, number)).filter(is_named);
+        let mut named = (0..1_000_000).map(|number| Step::rare(seed, number, has_sites)).filter(is_named);
         for step in scenario.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
             step.fault = named.next().expect("FAULTS names a fault").fault;
         }
-    }
-    if has_sites {
-        scenario = scenario.with_sites();
     }
     if let Ok(kept) = std::env::var("STEPS") {
         let is_kept = |number: u64| kept.split(',').any(|kept| kept == number.to_string());
@@ -64,10 +68,19 @@ fn judge_random(seed: u64, minutes: u64, has_sites: bool) {
 pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
     let (test, seeds) = (this_test(), Mutex::new(seeds));
     let counts = Mutex::new(BTreeMap::<String, usize>::new());
+    // How often each state was reached, and by how many seeds.
+    let states = Mutex::new(BTreeMap::<String, (u64, u64)>::new());
     let work = || {
         while let Some(seed) = { seeds.lock().next() } {
             let output = isolate(&test, seed);
-            let text = text(&output);
+            let all = text(&output);
+            let (reached, rest): (Vec<_>, Vec<_>) = all.lines().partition(|line| line.starts_with("state "));
+            for (count, state) in reached.iter().filter_map(|line| line["state ".len()..].split_once(' ')) {
+                let mut states = states.lock();
+                let sums = states.entry(state.to_owned()).or_default();
+                *sums = (sums.0 + count.parse::<u64>().expect("a count"), sums.1 + 1);
+            }
+            let text = rest.join("\n");
             let mut counts = counts.lock();
             let mut count = |what: &str| *counts.entry(what.to_owned()).or_default() += 1;
             count("seeds");
@@ -88,6 +101,9 @@ pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
     };
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| (0..processors).for_each(|_| drop(scope.spawn(work))));
+    for (state, (count, seeds)) in states.into_inner() {
+        println!("{state}: {count} times in {seeds} seeds");
+    }
     let counts = counts.into_inner();
     println!("{counts:?}");
     assert!(counts.contains_key("seeds") && !counts.contains_key("failed"));
@@ -97,7 +113,7 @@ pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
 #[test]
 #[ignore = "long"]
 fn random_operators() {
-    if run_if_isolated(|seed| judge_random(seed, 10, setting("SITES").is_some())) {
+    if run_if_isolated(|seed| judge_random(seed, 10, setting("SITES").is_some(), Feature::random(seed))) {
         return;
     }
     let end = Instant::now() + Duration::from_secs(setting("SEARCH").unwrap_or(60));
@@ -112,14 +128,14 @@ fn random_operators() {
 /// Runs the first seeds for two simulated minutes each.
 #[test]
 fn fixed_seeds_have_no_finding() {
-    if !run_if_isolated(|seed| judge_random(seed, 2, false)) {
+    if !run_if_isolated(|seed| judge_random(seed, 2, false, Vec::new())) {
         run_seeds(1..=FIXED_SEEDS);
     }
 }
 
 #[test]
 fn fixed_seeds_with_sites_have_no_finding() {
-    if !run_if_isolated(|seed| judge_random(seed, 1, true)) {
+    if !run_if_isolated(|seed| judge_random(seed, 1, true, Vec::new())) {
         run_seeds(1..=2);
     }
 }

@@ -3,9 +3,11 @@
 use rumormq::codec::packet::QoS;
 
 use super::{Broken, findings};
-use crate::history::{End, History, Kind, Message};
+use crate::history::{Connection, End, History, Kind, Message};
 use crate::isolation::isolated;
-use crate::scenario::Scenario;
+use crate::journal::Exit;
+use crate::layout::Layout;
+use crate::scenario::{Room, Scenario};
 
 /// Returns the QoS 2 messages of the second device for the first one.
 fn exact(history: &mut History) -> impl Iterator<Item = &mut Message> {
@@ -17,18 +19,22 @@ fn first(history: &mut History) -> &mut Message {
     exact(history).next().expect("a message")
 }
 
+/// Loses the first of those messages. A node announces a loss for this client, of the message with this index among them.
+fn lose(history: &mut History, client: &str, announced: usize) {
+    first(history).delivered.clear();
+    let sent = exact(history).nth(announced).expect("a message").sent.clone();
+    let id = history.messages.iter().position(|it| it.sent == sent).expect("the message");
+    let publishes = history.journal.names_of(&history.payload(id)).iter().map(|(_, name)| *name).collect();
+    let [exit, reason, kind, receiver] = ["loss", "budget", "client", client].map(str::to_owned);
+    history.journal.exits.push(Exit { exit, reason, kind, receiver, publishes, ..Exit::default() });
+    history.room = Room::Tight;
+}
+
 #[test]
 fn the_checker_notices_each_broken_promise() {
     isolated(|seed| {
-        let (history, _) = Scenario {
-            layout: None,
-            seed,
-            nodes: 3,
-            have_disks: false,
-            room: Default::default(),
-            steps: vec![(150_000, None)],
-        }
-        .run();
+        let (history, _) =
+            Scenario { seed, nodes: 3, steps: vec![(150_000, None)], ..Scenario::default() }.run();
         let broken = |spoil: &dyn Fn(&mut History)| {
             let mut history = history.clone();
             spoil(&mut history);
@@ -64,7 +70,35 @@ fn the_checker_notices_each_broken_promise() {
                 [Broken::Retained]
             );
         }
-        assert_eq!(broken(&|it| it.announcements.push((1, 1, 1))), [Broken::Announced]);
+        assert_eq!(broken(&|it| lose(it, "d0", 0)), []);
+        assert_eq!(broken(&|it| lose(it, "d0", 1)), [Broken::Lost], "the loss of another message");
+        assert_eq!(broken(&|it| lose(it, "d2", 0)), [Broken::Lost], "a loss for another receiver");
+        let without_cause = |it: &mut History| {
+            lose(it, "d0", 0);
+            it.room = Room::Default;
+        };
+        assert_eq!(broken(&without_cause), [Broken::Announced]);
+        let not_shown = |it: &mut History| {
+            lose(it, "d0", 0);
+            it.journal.exits.last_mut().into_iter().for_each(|it| (it.at, it.node, it.messages) = (1, 1, 1));
+        };
+        assert_eq!(broken(&not_shown), [Broken::Announced]);
+        for kind in [Kind::Job, Kind::Direct(10)] {
+            let last = history.messages.iter().rposition(|it| it.kind == kind).expect("a message");
+            assert_eq!(broken(&|it| it.messages[last].delivered.clear()), [Broken::Lost], "{kind:?}");
+        }
+        let leaks = |it: &mut History| {
+            let elsewhere = it.connections.len();
+            let from = first(it).sent[0].1;
+            it.connections.push(Connection {
+                node: it.connections[from].node + 1,
+                opened: None,
+                ..it.connections[from]
+            });
+            (first(it).delivered[0].1, it.layout) = (elsewhere, Some(Layout::TWO));
+            first(it).kind = Kind::Local;
+        };
+        assert_eq!(broken(&leaks), [Broken::Leaked]);
         assert_eq!(broken(&|it| it.copies.extend([(1, 1)])), [Broken::NoCopy]);
     });
 }

@@ -2,7 +2,11 @@
 
 use std::ops::Range;
 
+use crate::device::CREW;
+use crate::features::Feature;
 use crate::history::{DeviceId, History, Incident};
+use crate::journal::Exit;
+use crate::nodes::name_of;
 use crate::operator::Fault;
 use crate::scenario::Room;
 use crate::world::{HostId, Millis};
@@ -28,12 +32,20 @@ pub struct Excuses<'a> {
     destructions: Vec<(Millis, Range<Millis>)>,
     /// The times in which a node may reach no place of a session.
     splits: Vec<Range<Millis>>,
+    /// Those of the splits that are not only between sites.
+    splits_in_sites: Vec<Range<Millis>>,
     /// The times in which a node was away while another one was, too.
     outages: Vec<Range<Millis>>,
 }
 
-/// Returns the part of a node's state that a fault destroys, by the time at which it was changed.
+/// Returns the part of a node's own state that a fault destroys, by the time at which it was changed. A killed process
+/// has written all that it has acknowledged.
 fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
+    destroyed_of_copies(incident).filter(|_| !(incident.fault == Fault::Kill && incident.has_disk))
+}
+
+/// Like [`destroyed`], for the copies that a node has as a keeper. It confirms these before it writes them.
+fn destroyed_of_copies(incident: &Incident) -> Option<Range<Millis>> {
     let at = incident.time.start;
     match incident.fault {
         Fault::Kill | Fault::PowerOff if incident.has_disk => Some(at.saturating_sub(UNWRITTEN)..at + NOTICE),
@@ -47,7 +59,13 @@ fn destroyed(incident: &Incident) -> Option<Range<Millis>> {
 fn is_apart(incident: &Incident) -> bool {
     matches!(
         incident.fault,
-        Fault::Cut | Fault::CutSite | Fault::Unplug | Fault::CutFrom(_) | Fault::Pause | Fault::PoorLines
+        Fault::Cut
+            | Fault::CutSite
+            | Fault::Unplug
+            | Fault::CutFrom(_)
+            | Fault::Pause
+            | Fault::PoorLines
+            | Fault::Split(_)
     )
 }
 
@@ -109,15 +127,28 @@ fn overlap(one: &Range<Millis>, other: &Range<Millis>) -> bool {
     one.start < other.end && other.start < one.end
 }
 
+/// Joins the splits that overlap. Nodes that one fault has parted stay apart if the next one begins before its end.
+fn joined(mut splits: Vec<Range<Millis>>) -> Vec<Range<Millis>> {
+    splits.sort_by_key(|split| split.start);
+    splits.dedup_by(|next, split| {
+        let goes_on = overlap(next, split);
+        split.end = if goes_on { split.end.max(next.end) } else { split.end };
+        goes_on
+    });
+    splits
+}
+
 impl<'a> Excuses<'a> {
     pub fn of(history: &'a History) -> Excuses<'a> {
         let (mut destructions, mut splits, mut outages) = (Vec::new(), Vec::new(), Vec::new());
+        let mut cuts_of_sites = Vec::new();
         for (index, incident) in history.incidents.iter().enumerate() {
             let at = incident.time.start;
             let earlier = history.incidents[..index].iter().filter(|earlier| earlier.node != incident.node);
             // A node cannot tell at once that its keeper is gone.
             let unnoticed = earlier.clone().filter(|earlier| at < earlier.time.start + NOTICE);
-            let lost_too = unnoticed.clone().filter_map(destroyed).map(|changes| changes.start).min();
+            let lost_too =
+                unnoticed.clone().filter_map(destroyed_of_copies).map(|changes| changes.start).min();
             let is_alone = !incident.had_copy || lost_too.is_some() || unnoticed.clone().any(is_apart);
             // A node that reaches no other one cannot hand anything over.
             let is_isolated =
@@ -144,6 +175,10 @@ impl<'a> Excuses<'a> {
             if is_second && incident.fault.ends_process() {
                 outages.push(lasting(incident));
             }
+            if incident.fault == Fault::CutSite {
+                cuts_of_sites.push(at..incident.time.end + NEW_LINE);
+                continue;
+            }
             if is_apart(incident) || incident.fault.ends_process() && is_alone {
                 splits.push(lasting(incident));
             }
@@ -155,14 +190,9 @@ impl<'a> Excuses<'a> {
                 );
             }
         }
-        // Nodes that one fault has parted stay apart if the next one begins before its end.
-        splits.sort_by_key(|split| split.start);
-        splits.dedup_by(|next, split| {
-            let goes_on = overlap(next, split);
-            split.end = if goes_on { split.end.max(next.end) } else { split.end };
-            goes_on
-        });
-        Excuses { history, destructions, splits, outages }
+        let splits_in_sites = joined(splits.clone());
+        splits.extend(cuts_of_sites);
+        Excuses { history, destructions, splits: joined(splits), splits_in_sites, outages }
     }
 
     /// Returns whether all places of a change at this time may have been destroyed.
@@ -170,20 +200,30 @@ impl<'a> Excuses<'a> {
         self.destructions.iter().any(|(_, changes)| changes.contains(&changed))
     }
 
-    /// Returns whether a node has announced since this time that its budgets have cost messages.
-    pub fn is_overflown(&self, since: Millis) -> bool {
-        self.history.room == Room::Tight
-            && self.history.announcements.last().is_some_and(|(at, ..)| *at >= since)
-    }
-
     /// Returns whether a node has started with a damaged disk in this time.
     pub fn is_damaged(&self, time: &Range<Millis>) -> bool {
         self.history.incidents.iter().any(|it| it.fault == Fault::Damage && overlap(&lasting(it), time))
     }
 
-    /// Returns whether there is a reason to announce a loss at this time.
-    pub fn may_announce(&self, at: Millis) -> bool {
-        self.history.room == Room::Tight || self.may_forget(&(0..at)) || self.is_damaged(&(0..at))
+    /// Returns whether there is a reason to announce a loss of this kind.
+    pub fn may_announce(&self, loss: &Exit) -> bool {
+        let (history, before) = (self.history, 0..loss.at + 1);
+        match &*loss.reason {
+            "budget" => history.room == Room::Tight,
+            "limit" => history.has(Feature::QueueLimit),
+            "abandoned" => {
+                let is_forgotten =
+                    |it: &Incident| it.fault == Fault::Forget && name_of(it.node).as_str() == loss.receiver;
+                history.incidents.iter().any(is_forgotten) || self.may_forget(&before)
+            }
+            // A keeper without room declines blocks.
+            "damage" => self.may_forget(&before) || self.is_damaged(&before) || history.room == Room::Tight,
+            "no_member" => loss.receiver == CREW || self.may_forget(&before),
+            "downtime" => {
+                history.incidents.iter().any(|it| it.fault == Fault::StartAhead && it.node == loss.node)
+            }
+            _ => false,
+        }
     }
 
     /// Returns whether the only place of a session may have been destroyed in this time.
@@ -202,6 +242,14 @@ impl<'a> Excuses<'a> {
         let crossed = subscribed.saturating_add(8 * layout.line.delay + 500);
         let splits = self.splits.iter().filter(|split| overlap(split, &(subscribed..crossed)));
         splits.map(|split| split.end).fold(crossed, Millis::max)
+    }
+
+    /// Returns when all nodes have a subscription that was acknowledged at this time, also those that were away.
+    pub fn known_at(&self, subscribed: Millis) -> Millis {
+        self.history.incidents.iter().fold(self.spread_at(subscribed), |known, incident| {
+            let is_in_the_way = overlap(&lasting(incident), &(subscribed..known + 1));
+            if is_in_the_way { known.max(self.spread_at(incident.time.end + REPEAT)) } else { known }
+        })
     }
 
     /// Returns whether nodes were apart at this time or just after it.
@@ -223,7 +271,9 @@ impl<'a> Excuses<'a> {
     /// connected while nodes were apart, or while two were away.
     pub fn has_older_copy(&self, device: DeviceId, time: &Range<Millis>) -> bool {
         let attempts = || self.history.connections.iter().filter(|connection| connection.device == device);
-        self.splits.iter().chain(&self.outages).any(|split| {
+        let stays_in_site = self.history.has(Feature::ThinLines);
+        let splits = if stays_in_site { &self.splits_in_sites } else { &self.splits };
+        splits.iter().chain(&self.outages).any(|split| {
             let within = |asked: Millis| overlap(split, &(asked..asked + NOTICE));
             overlap(&(split.start..split.end + MERGE), time)
                 && attempts().any(|attempt| within(attempt.asked))
@@ -277,9 +327,10 @@ impl<'a> Excuses<'a> {
         outages.any(|it| overlap(&it.time, &(sent..sent + NOTICE)) && later < it.time.end + REPEAT)
     }
 
-    /// Returns whether a node may have refused publishes in this time, because its disk was full.
+    /// Returns whether a node may have refused publishes in this time, because its disk was full or failed.
     pub fn is_full(&self, node: HostId, time: &Range<Millis>) -> bool {
-        let is_full = |it: &&Incident| it.node == node && it.fault == Fault::FullDisk;
+        let is_full =
+            |it: &&Incident| it.node == node && matches!(it.fault, Fault::FullDisk | Fault::FailingSyncs);
         self.history.incidents.iter().filter(is_full).any(|incident| overlap(&lasting(incident), time))
     }
 

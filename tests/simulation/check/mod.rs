@@ -1,5 +1,6 @@
 //! Judges a history by the promises of `docs/guarantees.md`. [`excuses`] has that page's exceptions.
 
+mod balance;
 #[cfg(test)]
 mod controls;
 mod excuses;
@@ -10,23 +11,26 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::ops::Range;
 
-use crate::history::Seconds;
+use crate::device::Habit;
 use crate::history::{DeviceId, History};
 use crate::operator::Fault;
 use crate::scenario::Room;
+use balance::Exits;
 use excuses::{Excuses, NOTICE};
 
 /// A promise that can be broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Broken {
-    /// An acknowledged message has not arrived.
+    /// An acknowledged message has not arrived at a receiver, and no node has announced that.
     Lost,
-    /// A node has announced a loss although it had room, and its disk was whole.
+    /// A node has announced a loss without a cause, or does not show it to the operator.
     Announced,
     /// A QoS 2 message has arrived more than once.
     Doubled,
     /// A message has overtaken an earlier one of its publisher's connection.
     Reordered,
+    /// A message of `local_topics` has arrived in another site.
+    Leaked,
     /// An acknowledgement was slow although no fault was recent.
     Stalled,
     /// A device was told that it has no session.
@@ -57,6 +61,7 @@ pub struct Finding {
 struct Judge<'a> {
     history: &'a History,
     excuses: Excuses<'a>,
+    exits: Exits<'a>,
     findings: Vec<Finding>,
 }
 
@@ -87,22 +92,25 @@ impl Judge<'_> {
 
 /// Returns all broken promises.
 pub fn findings(history: &History) -> Vec<Finding> {
-    let mut judge = Judge { history, excuses: Excuses::of(history), findings: Vec::new() };
-    for device in 0..history.devices.len() {
+    let mut judge =
+        Judge { history, excuses: Excuses::of(history), exits: Exits::of(history), findings: Vec::new() };
+    for (device, habit) in history.devices.iter().enumerate() {
         judge.deliveries(device);
-        judge.connections(device);
-        judge.retained(device);
+        // Twins take one session from each other, and a worker reads too slowly to keep its connection.
+        if !matches!(habit, Habit::Twin | Habit::Worker) {
+            judge.connections(device);
+        }
+        if !habit.is_guest() {
+            judge.retained(device);
+        }
     }
+    judge.balance();
+    judge.announcements();
+    judge.local_messages();
     judge.jobs();
     judge.acknowledgements();
     judge.starts();
     judge.wills();
-    for (at, node, lost) in &history.announcements {
-        if !judge.excuses.may_announce(*at) {
-            let text = format!("n{node} says at {} that {lost} messages are lost", Seconds(*at));
-            judge.findings.push(Finding { broken: Broken::Announced, device: None, text });
-        }
-    }
     for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
         let text = format!("n{node} says session_copies {copies}");
         judge.findings.push(Finding { broken: Broken::NoCopy, device: None, text });
@@ -110,14 +118,14 @@ pub fn findings(history: &History) -> Vec<Finding> {
     judge.findings
 }
 
-/// Returns the first findings of each kind, and the connections of the first device among them.
+/// Returns some findings of each kind, and the connections of the first device among them.
 pub fn report(history: &History, findings: &[Finding]) -> String {
     let mut kinds: BTreeMap<Broken, Vec<&Finding>> = BTreeMap::new();
     findings.iter().for_each(|finding| kinds.entry(finding.broken).or_default().push(finding));
     let mut report = String::new();
     for (broken, findings) in &kinds {
         let _ = writeln!(report, "FINDING {broken:?}: {}", findings.len());
-        for finding in findings.iter().take(3) {
+        for finding in findings.iter().step_by(findings.len().div_ceil(4)) {
             let _ = writeln!(report, "  {}", finding.text);
         }
     }

@@ -2,8 +2,7 @@
 
 use super::excuses::NOTICE;
 use super::{Broken, Judge};
-use crate::device::Habit;
-use crate::history::{Connection, DeviceId, End, Kind, Seconds};
+use crate::history::{ConnectionId, DeviceId, End, Kind, Seconds};
 use crate::world::Millis;
 
 /// The longest time until a node notices that a connection has ended, and publishes its will.
@@ -23,7 +22,7 @@ impl Judge<'_> {
                     self.find(Broken::SessionGone, device, history.connection(id));
                 }
             }
-            since = since.or(connection.subscribed).filter(|_| history.devices[device] != Habit::Transient);
+            since = since.or(connection.subscribed).filter(|_| history.devices[device].lasts());
             if let Some((ended, End::Lost)) = connection.ended {
                 let lately = ended.saturating_sub(WILL_MAX)..ended + 1;
                 let is_refused = self.excuses.is_full(connection.node, &(ended..ended + 1));
@@ -54,10 +53,11 @@ impl Judge<'_> {
     /// Judges the wills that the first device has got.
     pub(super) fn wills(&mut self) {
         let history = self.history;
-        for (id, connection) in history.connections.iter().enumerate() {
+        let all = history.connections.iter().enumerate();
+        for (id, connection) in all.filter(|(_, it)| !history.devices[it.device].is_guest()) {
             let times: Vec<Millis> =
                 history.wills.iter().filter(|(_, of)| *of == id).map(|(at, _)| *at).collect();
-            if let Some(fault) = self.fault_of_will(connection, &times) {
+            if let Some(fault) = self.fault_of_will(id, &times) {
                 let times: Vec<_> = times.iter().map(|at| Seconds(*at).to_string()).collect();
                 let text = format!("the will of {} {fault}: [{}]", history.connection(id), times.join(", "));
                 self.find(Broken::Will, connection.device, text);
@@ -65,7 +65,8 @@ impl Judge<'_> {
         }
     }
 
-    fn fault_of_will(&self, connection: &Connection, times: &[Millis]) -> Option<&'static str> {
+    fn fault_of_will(&self, id: ConnectionId, times: &[Millis]) -> Option<&'static str> {
+        let connection = &self.history.connections[id];
         let (excuses, asked) = (&self.excuses, connection.asked);
         let around = |ended: Millis| ended.saturating_sub(NOTICE)..ended + WILL_MAX;
         match (times, connection.ended) {
@@ -90,7 +91,7 @@ impl Judge<'_> {
                 let mut later = self.history.connections.iter().filter(|it| it.device == connection.device);
                 let due = excuses.is_unattended_until(connection.node, ended) + WILL_MAX;
                 let is_back = later.any(|later| (ended..due).contains(&later.asked));
-                let is_excused = excuses.is_overflown(ended)
+                let is_excused = self.exits.is_lost_for(&format!("offline {id}"), 0)
                     || excuses.is_destroyed(ended)
                     || excuses.may_forget(&(0..due));
                 (!is_back && !is_excused).then_some("is not published")

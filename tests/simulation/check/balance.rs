@@ -1,0 +1,152 @@
+//! Balances each pair of an acknowledged message and a receiver. The receiver has got the message, or has ended its
+//! session by its own choice, or a node has announced the loss of this very message for this very receiver.
+
+use std::collections::BTreeMap;
+
+use super::{Broken, Finding, Judge};
+use crate::device::{CREW, Habit, ROW_READER, WORKERS};
+use crate::history::{DeviceId, End, History, Kind, Message, MessageId};
+use crate::journal::{Exit, Name};
+use crate::nodes::name_of;
+use crate::world::Millis;
+
+/// The exits of a history, by the publishes that they name.
+pub struct Exits<'a> {
+    history: &'a History,
+    by_name: BTreeMap<Name, Vec<&'a Exit>>,
+}
+
+impl<'a> Exits<'a> {
+    pub fn of(history: &'a History) -> Exits<'a> {
+        let mut by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for exit in &history.journal.exits {
+            exit.publishes.iter().for_each(|name| by_name.entry(*name).or_default().push(exit));
+        }
+        Exits { history, by_name }
+    }
+
+    /// Returns the exits of the message with this payload.
+    fn with(&self, payload: &str) -> impl Iterator<Item = &'a Exit> {
+        let names = self.history.journal.names_of(payload).iter();
+        names.filter_map(|(_, name)| self.by_name.get(name)).flatten().copied()
+    }
+
+    /// Returns whether the loss of a message was announced for a device, or for a node that may have had its session.
+    pub fn is_lost_for(&self, payload: &str, device: DeviceId) -> bool {
+        self.with(payload).filter(|it| it.is_loss()).any(|loss| match &*loss.kind {
+            "client" => loss.receiver == self.history.client_id(device),
+            "node" => self.may_have_session(loss, device),
+            "sink" => device == ROW_READER,
+            _ => false,
+        })
+    }
+
+    /// Returns whether the loss of a message was announced for a group, or for the member that was to get it.
+    fn is_lost_for_group(&self, payload: &str, group: &str, members: &[DeviceId]) -> bool {
+        self.with(payload).filter(|it| it.is_loss()).any(|loss| match &*loss.kind {
+            "client" => members.iter().any(|member| loss.receiver == self.history.client_id(*member)),
+            "group" => loss.receiver == group,
+            _ => false,
+        })
+    }
+
+    /// Returns whether the device had been at the node of a loss, or at one whose sessions others may have taken.
+    fn may_have_session(&self, loss: &Exit, device: DeviceId) -> bool {
+        let History { connections, incidents, .. } = self.history;
+        connections.iter().filter(|it| it.device == device && it.asked <= loss.at).any(|visit| {
+            name_of(visit.node).as_str() == loss.receiver
+                || incidents.iter().any(|it| it.node == visit.node && it.time.start <= loss.at)
+        })
+    }
+}
+
+impl Judge<'_> {
+    /// Balances all acknowledged messages.
+    pub(super) fn balance(&mut self) {
+        let history = self.history;
+        let with = |habit| (0..history.devices.len()).filter(|it| history.devices[*it] == habit).collect();
+        let (sleepers, workers): (Vec<_>, Vec<_>) = (with(Habit::Sleeping), with(Habit::Worker));
+        for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.acknowledged.is_some()) {
+            for device in (0..history.devices.len()).filter(|device| history.is_for(message.kind, *device)) {
+                if history.arrivals(message, device).is_empty()
+                    && self.is_owed(id, device)
+                    && !self.exits.is_lost_for(&history.payload(id), device)
+                {
+                    self.find_lost(id, device);
+                }
+            }
+            let (group, members) = match message.kind {
+                Kind::Job => (WORKERS, &sleepers),
+                Kind::Task => (CREW, &workers),
+                _ => continue,
+            };
+            if members.iter().all(|it| history.arrivals(message, *it).is_empty() && self.is_owed(id, *it))
+                && !self.exits.is_lost_for_group(&history.payload(id), group, members)
+            {
+                self.find_lost(id, members[0]);
+            }
+        }
+    }
+
+    fn find_lost(&mut self, id: MessageId, device: DeviceId) {
+        let exits: String = self.exits.with(&self.history.payload(id)).map(|it| format!("; {it}")).collect();
+        self.find(Broken::Lost, device, format!("{}{exits}", self.history.message(id, device)));
+    }
+
+    /// Returns whether an acknowledged message has to arrive at a device, unless its loss is announced.
+    fn is_owed(&self, id: MessageId, device: DeviceId) -> bool {
+        let (history, message) = (self.history, &self.history.messages[id]);
+        let mut times = vec![message.sent[0].0];
+        times.extend(message.acknowledged);
+        // A node publishes these by itself later.
+        if matches!(message.kind, Kind::Delayed(..) | Kind::Row) {
+            times.extend(history.journal.names_of(&history.payload(id)).iter().map(|(at, _)| at));
+        }
+        let has_session = match history.devices[device] {
+            Habit::Transient | Habit::Worker => self.has_clean_session(message, device),
+            _ => !self.is_forgotten(message, device),
+        };
+        has_session && !times.into_iter().any(|at| self.excuses.is_destroyed(at))
+    }
+
+    /// Returns whether a message was for a session that is gone, or came before the next one had its subscriptions. That
+    /// the session is gone is a finding of its own.
+    fn is_forgotten(&self, message: &Message, device: DeviceId) -> bool {
+        self.history.connections_of(device).any(|(_, connection)| {
+            let Some((opened, false)) = connection.opened else { return false };
+            let later = self.history.connections_of(device).filter(|(_, it)| it.asked >= connection.asked);
+            let subscribed = later.filter_map(|(_, it)| it.subscribed).next().unwrap_or(Millis::MAX);
+            message.sent[0].0 <= self.excuses.spread_at(subscribed) && self.excuses.may_forget(&(0..opened))
+        })
+    }
+
+    /// Returns whether a message was for a session that ends with its connection, and has not ended with that. The
+    /// messages of a group are not the session's own, so they outlive a worker that restarts.
+    fn has_clean_session(&self, message: &Message, device: DeviceId) -> bool {
+        self.history.connections_of(device).any(|(_, connection)| {
+            let lasts = connection.ended.is_none_or(|(ended, end)| {
+                message.kind == Kind::Task && end != End::Lost && message.acknowledged < Some(ended)
+            });
+            lasts && connection.subscribed.is_some_and(|at| self.excuses.known_at(at) < message.sent[0].0)
+        })
+    }
+
+    /// Judges the losses that nodes have announced: each needs a cause, and the operator has to see it.
+    pub(super) fn announcements(&mut self) {
+        let history = self.history;
+        let causeless = history.journal.losses().filter(|loss| !self.excuses.may_announce(loss));
+        let mut texts: Vec<_> = causeless.map(Exit::to_string).collect();
+        for (node, shown) in &history.shown_losses {
+            let ends = history.incidents.iter().filter(|it| it.node == *node).filter_map(|it| it.ended);
+            let started = ends.max().unwrap_or(0);
+            let own = history.journal.losses().filter(|loss| loss.node == *node && loss.at > started);
+            let logged: u64 = own.filter(|loss| loss.at < shown.0).map(|loss| loss.messages).sum();
+            texts.extend((shown.1 < logged).then(|| format!("n{node} shows {} of {logged} losses", shown.1)));
+        }
+        self.findings.extend(texts.into_iter().map(|text| Finding {
+            broken: Broken::Announced,
+            device: None,
+            text,
+        }));
+    }
+}

@@ -1,0 +1,89 @@
+//! The settings, clients and kinds of messages that only some scenarios have.
+
+use rumormq::config::{Config, RuleConfig, TopicFilter};
+
+use crate::random::Random;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Feature {
+    /// The operator also causes the [rare faults](crate::operator::Step::rare).
+    RareFaults,
+    /// A rule makes rows of some messages, and a sink publishes them for a device. With sites, only one reaches its target.
+    Sink,
+    /// Some messages are delayed.
+    Delayed,
+    /// Few delayed messages may wait on a node, and few messages may be in flight.
+    SmallTables,
+    /// The operator has limited the queues of sessions.
+    QueueLimit,
+    /// A client has subscribed to `#`, and stays away until the end.
+    Forgotten,
+    /// The only worker of a group has a clean session, is slow, and restarts.
+    CleanWorker,
+    /// Two sites each have a client `printer`, for messages of `local_topics`.
+    Twins,
+    /// The lines between sites are thin and long. Devices stay in their sites, and publish bulk while these are cut off.
+    ThinLines,
+    /// Two of the sites have only one node.
+    LoneNodes,
+}
+
+impl Feature {
+    /// Each feature, with the share of the seeds that have it.
+    const SHARES: [(Feature, f64); 10] = [
+        (Feature::RareFaults, 0.7),
+        (Feature::Sink, 0.25),
+        (Feature::Delayed, 0.35),
+        (Feature::SmallTables, 0.35),
+        (Feature::QueueLimit, 0.1),
+        (Feature::Forgotten, 0.2),
+        (Feature::CleanWorker, 0.25),
+        (Feature::Twins, 0.3),
+        (Feature::ThinLines, 0.4),
+        (Feature::LoneNodes, 0.35),
+    ];
+
+    /// Returns the features of a seed.
+    pub fn random(seed: u64) -> Vec<Feature> {
+        let mut random = Random::of(seed, 4);
+        Feature::SHARES.into_iter().filter(|(_, share)| random.share() < *share).map(|it| it.0).collect()
+    }
+
+    /// Returns the features in a list such as `Sink,Delayed`.
+    pub fn parse(list: &str) -> Vec<Feature> {
+        let find = |name: &str| {
+            let mut all = Feature::SHARES.into_iter().map(|it| it.0);
+            all.find(|it| format!("{it:?}") == name).unwrap_or_else(|| panic!("{name} is no feature"))
+        };
+        list.split_terminator(',').map(find).collect()
+    }
+
+    pub fn needs_sites(self) -> bool {
+        matches!(self, Feature::Twins | Feature::ThinLines | Feature::LoneNodes)
+    }
+
+    /// Changes the settings of a node.
+    pub fn configure(self, config: &mut Config, has_sites: bool) {
+        let session = std::sync::Arc::make_mut(&mut config.limits.session);
+        match self {
+            Feature::Sink => {
+                let site = if has_sites { "site = 's1'" } else { "" };
+                let sink = format!("name = 's'\nrepublish = 'written'\nvalue = 'v'\n{site}");
+                config
+                    .rule
+                    .push(RuleConfig::new("r", "SELECT payload AS v FROM 'rows'", &["s"]).expect("a rule"));
+                config.sink.push(toml::from_str(&sink).expect("a sink"));
+            }
+            Feature::Delayed if config.extras.max_delayed_messages == 0 => {
+                config.extras.max_delayed_messages = 1000
+            }
+            Feature::SmallTables => {
+                session.max_inflight = 4.try_into().expect("not 0");
+                config.extras.max_delayed_messages = 6;
+            }
+            Feature::QueueLimit => session.max_queued_messages = 30,
+            Feature::Twins => config.local_topics = vec![TopicFilter::parse("local/#").expect("a filter")],
+            _ => {}
+        }
+    }
+}
