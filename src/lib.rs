@@ -47,7 +47,7 @@
 //   router       topic trie: local subscribers, and the nodes with subscribers for a filter
 //   rules        statements in SQL that make rows of messages and events
 //   session      the protocol state of one client
-//   custody      state machines that decide when a message is safe
+//   custody      state machines that decide who answers for an acknowledged message
 //   backlog      messages that wait, mostly on disk                  store    the data on disk
 //   message      application messages        codec    bytes <-> packets
 //   observation  traces of a client or topic, slow subscribers, top topics: bounded, and off by default

@@ -169,6 +169,25 @@ impl PortableMessage {
         self.publish
     }
 
+    /// Returns the topic of the publish.
+    pub fn topic(&self) -> &str {
+        &self.topic
+    }
+
+    /// Returns a message without content, which has expired.
+    pub(crate) fn expired() -> PortableMessage {
+        let (topic, payload, qos) = ("$".into(), Vec::new(), QoS::AtLeastOnce);
+        PortableMessage {
+            topic,
+            payload,
+            qos,
+            retain: false,
+            properties: None,
+            remaining_ms: Some(0),
+            publish: None,
+        }
+    }
+
     /// Shortens the rest of the expiry interval by this time.
     pub fn aged(self, by: Duration) -> PortableMessage {
         let by = u64::try_from(by.as_millis()).unwrap_or(u64::MAX);

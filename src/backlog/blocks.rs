@@ -34,8 +34,6 @@ pub struct Blocks {
     budget: OnceLock<Budget>,
     pub(super) disk: OnceLock<Weak<StateFile>>,
     pub(super) loose: AtomicUsize,
-    /// Whether a member may not know runs.
-    is_sealing_paused: AtomicBool,
     /// Whether a budget was used up at the last check.
     is_full: AtomicBool,
     /// Wakes the readers when a missing block has arrived or is given up.
@@ -199,16 +197,6 @@ impl Blocks {
     /// Notes that all runs are restored. The blocks that are left over may have been lent before the start.
     pub fn finish_restore(&self) {
         self.table.lock().slots.values_mut().for_each(|slot| slot.is_lent = !slot.is_used());
-    }
-
-    /// Sets whether backlogs stay in memory as a whole, because a member may not know runs.
-    pub fn pause_sealing(&self, is_paused: bool) {
-        self.is_sealing_paused.store(is_paused, Ordering::Relaxed);
-    }
-
-    /// Returns whether entries may be sealed into runs.
-    pub fn may_seal(&self) -> bool {
-        !self.is_sealing_paused.load(Ordering::Relaxed)
     }
 
     /// Returns the bytes that backlogs take. Blocks count until [`Blocks::unused`] finds them.

@@ -28,6 +28,8 @@ pub enum LossReason {
     NoMember,
     /// They or their session have expired while the node was down, as far as its clock tells.
     Downtime,
+    /// They belong to `local_topics`, and their session has gone to another site.
+    Site,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -63,7 +65,7 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 7] = [
+    pub const ALL: [LossReason; 8] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
@@ -71,6 +73,7 @@ impl LossReason {
         LossReason::Bridge,
         LossReason::NoMember,
         LossReason::Downtime,
+        LossReason::Site,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -83,6 +86,7 @@ impl LossReason {
             LossReason::Bridge => "bridge",
             LossReason::NoMember => "no_member",
             LossReason::Downtime => "downtime",
+            LossReason::Site => "site",
         }
     }
 
@@ -98,6 +102,7 @@ impl LossReason {
             LossReason::Bridge => "check [[bridge]], and the limits and permissions of both brokers",
             LossReason::NoMember => "give a member of the group a session that outlives its connection",
             LossReason::Downtime => "check the clock of this node (NTP), and start nodes again sooner",
+            LossReason::Site => "check that no two sites have clients with the same identifier",
         }
     }
 }

@@ -85,6 +85,11 @@ pub struct Stub {
 }
 
 impl Run {
+    /// Returns what is left of the run without the messages whose numbers `goes` accepts.
+    pub fn without(&self, goes: impl Fn(u64) -> bool) -> Vec<Run> {
+        Run::of(self.stubs().into_iter().filter(|stub| !goes(stub.number)))
+    }
+
     /// Returns the runs with these stubs, whose numbers rise.
     pub(super) fn of(stubs: impl IntoIterator<Item = Stub>) -> Vec<Run> {
         let (mut runs, mut builder) = (Vec::new(), Builder::default());

@@ -46,6 +46,8 @@ fn take(backlog: &mut Backlog<QueuedMessage>, blocks: &Blocks) -> Option<u64> {
 #[test]
 fn the_names_of_messages_are_known_in_runs_and_in_memory() {
     let blocks = blocks();
+    let message =
+        |number| Arc::new(Message::clone(&message(number)).named(Some(PublishId { origin: 10, number })));
     let mut backlog = sealed(&(1..=50).map(message).collect::<Vec<_>>(), &blocks);
     [51, 53].into_iter().for_each(|number| backlog.push(entry(message(number), number)));
     let origin = message(1).publish.unwrap().origin;

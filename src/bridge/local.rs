@@ -142,7 +142,11 @@ impl LocalSession {
         }
         // After a move, other nodes may still have acknowledged messages for it. They need its subscriptions.
         let deadline = clock::now() + REPLAY_MAX;
-        while self.broker.sessions.client(&self.id).is_some_and(|client| !client.lock().session.is_covered())
+        while self
+            .broker
+            .sessions
+            .client(&self.id)
+            .is_some_and(|client| client.lock().session.positions().is_some())
         {
             if clock::now() >= deadline {
                 return Err(LocalError::Incomplete);

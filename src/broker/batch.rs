@@ -32,6 +32,10 @@ pub struct Batch {
     pub crowd: Vec<Arc<Client>>,
     /// Whether a queue was sealed, so that publishers may have to wait for the disk.
     pub has_sealed: bool,
+    /// The position in its stream of the forward that is being delivered.
+    pub sequence: u64,
+    /// Whether a session has passed over the publish of this node that is being delivered.
+    pub keeps_own: bool,
     /// Bytes that were read from the client.
     pub bytes_in: u64,
     bytes_out: u64,
@@ -85,6 +89,8 @@ impl Batch {
             notes_crowd: false,
             crowd: Vec::new(),
             has_sealed: false,
+            sequence: 0,
+            keeps_own: false,
             bytes_in: 0,
             bytes_out: 0,
             packets_out: Sent::default(),
@@ -159,8 +165,10 @@ impl Batch {
             (Delivered::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),
             // A message from another source may have released others.
             (Delivered::Sent | Delivered::Known, _) => state.note_sent(),
-            (Delivered::Queued | Delivered::Dropped(_), _) if !is_new => state.note_sent(),
-            (Delivered::Queued | Delivered::Dropped(_), _) => {}
+            (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) if !is_new => {
+                state.note_sent()
+            }
+            (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) => {}
         }
     }
 
@@ -238,7 +246,7 @@ impl Batch {
     pub fn count_delivered(&mut self, delivered: Delivered, qos: QoS) {
         match delivered {
             Delivered::Sent | Delivered::Queued => self.delivered[qos as usize] += 1,
-            Delivered::Known => {}
+            Delivered::Known | Delivered::PassedOver => {}
             Delivered::Dropped(reason) => {
                 let at = DROP_REASONS.iter().position(|&other| other == reason).unwrap_or(0);
                 self.dropped[at] += 1;

@@ -1,4 +1,4 @@
-//! The broker as the cluster sees it. The parts for [replays](super::handover::replays) and [copies](super::persistence) are with
+//! The broker as the cluster sees it. The parts for [readers](super::handover) and [copies](super::persistence) are with
 //! their subjects.
 
 use std::sync::{Arc, Weak};
@@ -19,6 +19,7 @@ use crate::machine::clock;
 use crate::message::{PortableMessage, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::session::ack_ring::Slot;
+use crate::topic::Topic;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The broker. The reference is weak, so that the cluster does not keep it alive.
@@ -49,6 +50,15 @@ impl RouteHost for ClusterHost {
             broker.router.remove_peer_members(name, &share.filter, peer);
             broker.storage.note_group(share);
         }
+    }
+
+    fn is_routed(&self, topic: &str, peer: PeerIndex) -> bool {
+        let matched = self
+            .0
+            .upgrade()
+            .zip(Topic::new(topic).ok())
+            .map(|(broker, topic)| broker.router.matches(topic, None));
+        matched.is_none_or(|matched| matched.peers.iter().any(|other| other == peer))
     }
 
     fn own_members(&self, share: &SubscriptionFilter) -> MemberCount {

@@ -22,8 +22,8 @@ use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
     RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
 };
+use crate::custody::SessionPart;
 use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId};
-use crate::session::pending_replays::SessionPart;
 use crate::store::Changes;
 use crate::topic::Topic;
 
@@ -283,7 +283,8 @@ fn departing(filter: &str) -> Box<dyn Departing> {
 #[test]
 fn a_session_that_arrives_does_not_undo_a_clean_start() {
     let (broker, departing) = (broker(), departing("t"));
-    let state = departing.state(&mut SessionPart::none(), &[], Portion::Whole, 5).expect("it is not over");
+    let state =
+        departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
     let expect = || broker.admit("c", &departing.record()).expect("a record");
     let arriving = expect();
     let present = connect(&broker, true, 100);
@@ -310,10 +311,13 @@ fn a_newer_session_takes_the_messages_of_an_older_one() {
         let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
         handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
         if was_sent {
-            waiting.state(&mut SessionPart::none(), &[], Portion::StaleSession, 5).expect("it is not over");
+            waiting
+                .state(&mut SessionPart::default(), &[], Portion::StaleSession, false)
+                .expect("it is not over");
         }
         waiting.keep();
-        let state = newer.state(&mut SessionPart::none(), &[], Portion::Whole, 5).expect("it is not over");
+        let state =
+            newer.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
         let arriving = broker.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
         let present = broker.sessions.registry.find("c").expect("it has come");
@@ -336,7 +340,8 @@ fn a_newer_session_sends_again_what_was_not_acknowledged_in_an_older_one() {
         handle(&broker, &mut publisher, publish(qos));
         assert_eq!(written(&older.client), ["CONNACK", "SUBACK", "PUBLISH"]);
         broker.release("c", Stamp(5), Purpose::Resume).expect("it outlives its connection").keep();
-        let state = newer.state(&mut SessionPart::none(), &[], Portion::Whole, 5).expect("it is not over");
+        let state =
+            newer.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
         let arriving = broker.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
         let present = broker.sessions.registry.find("c").expect("it has come");
@@ -386,7 +391,7 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
     for has_gone in [true, false] {
         let (node, kept) = vanished(Purpose::Keep);
         let (state, other) = (
-            kept.state(&mut SessionPart::none(), &[], Portion::Whole, 5).expect("it is not over"),
+            kept.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over"),
             Watched::new(),
         );
         assert!(!node.is_told(), "it is on its way");
@@ -401,7 +406,7 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
     }
 
     let (node, kept) = vanished(Purpose::Keep);
-    kept.state(&mut SessionPart::none(), &[], Portion::StaleSession, 5).expect("it is not over");
+    kept.state(&mut SessionPart::default(), &[], Portion::StaleSession, false).expect("it is not over");
     kept.forget();
     assert!(!node.is_told(), "its client has another one");
 
@@ -459,7 +464,7 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
             properties: &none,
             expires_at: None,
         };
-        let to = Addressees { plain: true, shares: &[], one: None };
+        let to = Addressees::plain(1);
         inbound.deliver(PublishId { origin: 1, number: 5 }, &application, None, to);
         inbound.finish();
     };
@@ -470,7 +475,8 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
     former.disconnect(&client.client, client.epoch, ending, &mut batch());
     forward(&former);
     let departing = former.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection");
-    let state = departing.state(&mut SessionPart::none(), &[], Portion::Whole, 5).expect("it is not over");
+    let state =
+        departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
     let arrive = |claim| {
         let arriving = broker.admit("c", &departing.record()).expect("a record");
         arriving.finish(&state, claim, &[1]).expect("a session")
@@ -483,6 +489,7 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
     forward(&broker);
     assert_eq!(queued(), 1, "it has had this one");
     finish_second(&[]);
+    broker.sessions.expects_no_stale_session("c");
     forward(&broker);
     assert_eq!(queued(), 2, "nothing is noted any more");
 }
@@ -502,7 +509,7 @@ fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
     let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     let leaving = broker.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
-    leaving.state(&mut SessionPart::none(), &[], Portion::StaleSession, 5).expect("it is not over");
+    leaving.state(&mut SessionPart::default(), &[], Portion::StaleSession, false).expect("it is not over");
     leaving.keep();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     assert_eq!((staying(), moving()), (Some(0), Some(2)));
@@ -512,16 +519,17 @@ fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
 
 /// A session lacks publishes of another node. It was sent to a third one, which has not taken it.
 #[test]
-fn a_session_that_stays_after_all_still_awaits_replays() {
+fn a_session_that_stays_after_all_keeps_its_positions() {
     let (broker, departing) = (broker(), departing("t"));
-    let state = departing.state(&mut SessionPart::none(), &[], Portion::Whole, 5).expect("it is not over");
+    let state =
+        departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
     let arriving = broker.admit("c", &departing.record()).expect("a record");
     drop(arriving.finish(&state, Stamp(7), &[1]).expect("a session"));
     let host = broker.cluster_host();
-    let awaited = || Some(host.poll_pending_replays("c")?.into_iter().map(|wanted| wanted.origin).collect());
+    let awaited = || host.origins("c").map(|(origins, _)| origins);
     assert_eq!(awaited(), Some(vec![1]));
     let leaving = broker.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
-    leaving.state(&mut SessionPart::none(), &[], Portion::Whole, 5).expect("it is not over");
+    leaving.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
     assert_eq!(awaited(), None);
     leaving.keep();
     assert_eq!(awaited(), Some(vec![1]));

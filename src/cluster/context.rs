@@ -132,19 +132,21 @@ impl ClusterContext {
     }
 
     /// Returns the protocol version that this node and a peer have in common. For a peer that is reached through a third
-    /// node, this is known once the peer's announcements have arrived. A node that is too old for a link announces no
-    /// process.
+    /// node, this is known once the peer's announcements have arrived.
     pub(super) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {
         let linked = self.peers.find(&replica.name)?.protocol();
         linked.or_else(|| {
             let published = self.members.published_by(replica);
-            published.process.map(|_| published.protocol.unwrap_or(SPOKEN.min).min(SPOKEN.max))
+            published
+                .protocol
+                .filter(|protocol| *protocol >= SPOKEN.min)
+                .map(|protocol| protocol.min(SPOKEN.max))
         })
     }
 
-    /// Returns whether a peer knows the rules of custody, which came with link protocol 5.
-    pub(super) fn knows_custody(&self, replica: &ReplicaId) -> bool {
-        self.protocol_of(replica) > Some(4)
+    /// Returns whether a peer is known to have a protocol in common with this node.
+    pub(super) fn is_understood(&self, replica: &ReplicaId) -> bool {
+        self.protocol_of(replica).is_some()
     }
 
     /// Returns whether there is a reliable way to the replica, and it counts as alive.

@@ -1,7 +1,7 @@
 //! The interface through which the cluster calls the broker. The broker implements it, and the cluster knows nothing
 //! else about the broker.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -9,23 +9,23 @@ use rumormq_gossip::{Entry, ReplicaId, Stamp};
 use tokio::sync::oneshot;
 
 use super::copies::CopyHost;
-use super::forward::Replayed;
 use super::forward::wire::Addressees;
+use super::readers::ReaderHost;
 use super::shared::SharedMessage;
+use crate::custody::SessionPart;
 use crate::machine::FastHasher;
 use crate::message::{ApplicationMessage, PortableMessage, PublishId, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
-use crate::session::pending_replays::{NotNeeded, SessionPart, Wanted};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The broker as the cluster sees it, with one trait for each subject.
 pub trait Host:
-    RouteHost + SharedDataHost + ForwardHost + SessionHost + ReplayHost + CopyHost + Send + Sync + 'static
+    RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + CopyHost + Send + Sync + 'static
 {
 }
 
 impl<T> Host for T where
-    T: RouteHost + SharedDataHost + ForwardHost + SessionHost + ReplayHost + CopyHost + Send + Sync + 'static
+    T: RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + CopyHost + Send + Sync + 'static
 {
 }
 
@@ -42,6 +42,9 @@ pub trait RouteHost {
 
     /// Notes that the group has no members on the peer any more.
     fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex);
+
+    /// Returns whether a peer has a route that matches a topic.
+    fn is_routed(&self, topic: &str, peer: PeerIndex) -> bool;
 
     /// Returns the members that the group has on this node.
     fn own_members(&self, share: &SubscriptionFilter) -> MemberCount;
@@ -124,37 +127,6 @@ pub trait SessionHost {
 /// A call that waits until something is stored.
 pub type WhenStored = Box<dyn FnOnce() + Send>;
 
-/// Sessions that have moved and still lack publishes of some origins. See [`pending_replays`](crate::session::pending_replays).
-pub trait ReplayHost {
-    /// Returns what origins have to replay for a session. It is empty if the session is not here, and `None` if the
-    /// session is on its way to another node. Then it may still stay here.
-    fn poll_pending_replays(&self, id: &str) -> Option<Vec<Wanted>>;
-
-    /// Notes that an origin is asked for a replay. See
-    /// [`Session::begin_replay`](crate::session::Session::begin_replay).
-    fn begin_replay(&self, id: &str, origin: u64, request: u64);
-
-    /// Delivers publishes to a session here for which this node is an origin itself.
-    fn replay(&self, id: &str, request: u64, publishes: Vec<Replayed>);
-
-    /// Delivers publishes of an origin, by number, that an heir has replayed. Returns whether the session is here.
-    fn replay_inherited(&self, id: &str, origin: u64, publishes: Vec<(u64, PortableMessage)>) -> bool;
-
-    /// Lets a session that waits for replays wait for those of these origins, too.
-    fn await_origins(&self, id: &str, origins: &[u64]);
-
-    /// Returns the origins that have publishes for a former owner which a session here still needs.
-    fn needed_origins(&self, id: &str, former: &str) -> Vec<u64>;
-
-    /// Notes that an origin has replayed everything, or has nothing to replay. See
-    /// [`Session::cover`](crate::session::Session::cover).
-    fn cover(&self, id: &str, origin: u64, request: Option<u64>) -> Vec<NotNeeded>;
-
-    /// Returns whether a session still needs the publishes that an origin has for a former owner. `None` if the session
-    /// is not here.
-    fn needs(&self, id: &str, former: &str, claim: u64, origin: u64) -> Option<bool>;
-}
-
 /// The source of a retained message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RetainedSource {
@@ -222,7 +194,10 @@ pub trait Departing: Send + Sync {
     fn record(&self) -> Vec<u8>;
 
     /// Returns the filters of its subscriptions, without shared ones.
-    fn filters(&self) -> Vec<String>;
+    fn filters(&self) -> Vec<TopicFilter>;
+
+    /// Returns the origins in which it is behind.
+    fn behind(&self) -> BTreeSet<u64>;
 
     /// Returns whether no publish of its client waits for other nodes.
     fn is_acknowledged(&self) -> bool;
@@ -230,14 +205,14 @@ pub trait Departing: Send + Sync {
     /// Returns the stamp of the claim with which this node has the session.
     fn claim(&self) -> u64;
 
-    /// Returns its image for a node with this link protocol, or `None` if the session has ended or is in use again. See
-    /// [`Session::export_pending_replays`](crate::session::Session::export_pending_replays).
+    /// Returns its image for a node that may be in another site, or `None` if the session has ended or is in use again. See
+    /// [`Positions::export`](crate::custody::Positions::export).
     fn state(
         &self,
         own: &mut SessionPart,
         reached: &[(u64, u64)],
         portion: Portion,
-        protocol: u16,
+        is_far: bool,
     ) -> Option<Vec<u8>>;
 
     /// Keeps the session here, because the new owner does not have it. New messages are for this copy again.

@@ -7,6 +7,7 @@ use rumormq_gossip::chitchat::StartError;
 
 use super::membership::Peer;
 use super::membership::STATUS;
+use super::readers;
 use super::sets::LOCAL_RETAINED;
 use super::sets::{ACCESS, RETAINED};
 use super::transport::Endpoint;
@@ -24,10 +25,12 @@ impl Cluster {
         self.streams.keep_order(&self.sets.me(), clock::now());
         self.review_heirs(clock::now());
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
-        self.handovers.note_known(self.streams.inbound().received().into_keys().chain(earlier));
+        self.readers.note_known(self.streams.inbound().received().into_keys().chain(earlier));
         self.start_transport(endpoint).await?;
         self.transport.spawn(tick::run(self.clone()));
         self.transport.spawn(handover::run(self.clone()));
+        self.transport.spawn(readers::run(self.clone()));
+        self.transport.spawn(readers::await_successors(self.clone()));
         self.transport.spawn(forward::load_runs(self.clone()));
         self.transport.spawn(copies::fetch_blocks(self.clone()));
         self.transport.spawn(copies::collect_blocks(self.clone()));

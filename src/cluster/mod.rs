@@ -12,7 +12,9 @@
 //! | [`forward`] | [`Streams`] | sends publishes to other nodes, and keeps them until these have them |
 //! | [`shared`] | [`SharedCopies`] | keeps messages of shared subscriptions until a member has them |
 //! | [`handover`] | [`Handovers`] | moves sessions between nodes |
+//! | [`readers`] | [`Readers`] | reads streams for sessions that are behind in them |
 //! | [`copies`] | [`Copies`] | lets sessions survive the loss of their machine |
+//! | [`protocol_5`] | | translates for nodes of the release before |
 //! | [`observe`] | [`AdminRpc`] | has counters and events, and asks all nodes an operator's questions |
 
 pub mod config;
@@ -26,6 +28,8 @@ mod line;
 pub mod link;
 pub mod membership;
 pub mod observe;
+pub mod protocol_5;
+pub mod readers;
 pub mod relay;
 pub mod sets;
 pub mod shared;
@@ -50,6 +54,7 @@ pub(crate) use line::fuzz as fuzz_line;
 pub use membership::Peer;
 use observe::AdminRpc;
 pub use observe::{Answered, Answerer, IncomingCall, Unanswered};
+use readers::Readers;
 pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Retained, Sets, state_label};
 use shared::SharedCopies;
 
@@ -71,6 +76,9 @@ pub struct Cluster {
     pub shared: SharedCopies,
     /// Sessions that move.
     pub handovers: Handovers,
+    /// Sessions that are behind.
+    pub readers: Readers,
+    open_replays: protocol_5::OpenReplays,
     /// Copies of sessions.
     pub copies: Copies,
     /// Questions of operators.
@@ -90,6 +98,8 @@ impl Cluster {
             streams: Streams::new(context.clone()),
             shared: SharedCopies::new(context.clone()),
             handovers: Handovers::new(context.clone()),
+            readers: Readers::new(context.clone()),
+            open_replays: Default::default(),
             copies: Copies::new(context.clone()),
             admin_rpc: AdminRpc::default(),
             site_review: Default::default(),

@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::Peer;
 use super::membership::FULL;
 use super::membership::Introduced;
 use super::observe::{CHECK_EVERY, HealthWatch};
+use super::protocol_5;
 use super::{Cluster, copies, forward, handover, wakeups, wall_clock_ms};
 use crate::backlog::BacklogOverflow;
 use crate::machine::clock;
@@ -42,8 +42,10 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             cluster.review_sites(now);
             cluster.handle_round(now);
             copies::tick(&cluster, now);
+            forward::review_sieves(&cluster, now);
             forward::tick(&cluster, now);
             cluster.review_heirs(now);
+            cluster.meet_present_origins();
             handover::tick(&cluster, now);
         }
         if now >= next_introductions {
@@ -78,18 +80,16 @@ impl Cluster {
         if self.streams.unsaved_forwards() > 0 {
             self.context.host.want_batch();
         }
-        // A node with link protocol 4 knows no runs. Before this node is ready, it may not have met such a node yet.
-        let is_older =
-            |peer: &Arc<Peer>| peer.destination().is_some_and(|it| self.context.protocol_of(&it) == Some(4));
-        self.context
-            .blocks()
-            .pause_sealing(!self.transport.is_ready() || self.context.peers.all().iter().any(is_older));
         if self.context.blocks().budget().overflow == BacklogOverflow::Refuse {
             self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
         }
         self.review_awaited_members(now);
         self.review_unknown_members(now);
-        self.streams.tell_released();
+        self.drop_own_stream(now);
+        self.remove_left_peers(now);
+        self.streams.tell_released(|peer, origin| {
+            protocol_5::withholds_ack(&self.context, &self.streams.shared_floors(), peer, origin)
+        });
         self.streams.relieve_buffers(now);
         self.streams.warn_of_losses(now);
         self.sets.release_retained_waiters(now);

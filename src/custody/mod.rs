@@ -1,15 +1,37 @@
-//! The state machines that decide when a message is safe. They have no sockets, files, clocks or tasks.
+//! Custody: who answers for an acknowledged message, as state machines without sockets, clocks or tasks.
+//!
+//! The publisher's node, the *origin*, answers for a message until it has a receipt. It keeps a *stream* for each other
+//! node. A session that needs more of a stream reads on from its position. Two laws hold for all of it:
+//!
+//! 1. A clock may start a retry or make another copy. It never ends data, and never restarts work that makes progress.
+//!    Nor does the size of a table. The exceptions are expiry, the week and the budgets.
+//! 2. An acknowledged message leaves a place by [one function](crate::backlog::Blocks::note_exit), which announces a loss.
 //!
 //! `handle_*` takes input, and `poll_*` gives output. Each machine asserts its invariants.
 //!
-//! | module | decides |
-//! |---|---|
-//! | [`saver`] | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
-//! | [`open_turns`] | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
-//! | [`id_reserve`] | which packet identifiers a session may use without a save |
-//! | [`unsettled`] | how far a node may acknowledge the stream of another node |
+//! | part | belongs to | decides |
+//! |---|---|---|
+//! | [`Positions`] | a session | in which streams it is behind, and which publishes it takes |
+//! | [`Reader`] | a node, for each origin | whom it asks for which sessions, and when |
+//! | [`Floors`] | a node | what origins have to keep of their streams to it |
+//! | [`Successors`] | a node | when no session anywhere needs a stream |
+//! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
+//! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
+//! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
+//! | [`unsettled`] | a node, for each origin | how far it may acknowledge that stream |
 
+mod floors;
 pub mod id_reserve;
 pub mod open_turns;
+mod positions;
+mod read;
+mod reader;
 pub mod saver;
+mod successors;
 pub mod unsettled;
+
+pub use floors::{Floors, Pin, PinId};
+pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
+pub use read::{Read, ReadEntry, ReadStream, Reply};
+pub use reader::{Action, Progress, Reader, Sources, Step};
+pub use successors::Successors;

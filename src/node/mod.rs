@@ -264,7 +264,6 @@ impl Node {
         let settings =
             cluster_config(&config, &start.identity, advertise, reached, broker.context.blocks.clone())?;
         // The other members may not know runs.
-        broker.context.blocks.pause_sealing(true);
         let cluster = Arc::new(Cluster::new(settings, broker.cluster_host()));
         broker.join(cluster.clone());
         let dir = start.dir.map(|dir| (dir, identity_file::count_errors(&broker.context.metrics.registry)));

@@ -85,11 +85,11 @@ pub(crate) fn fuzz(data: &[u8]) {
             13 => now += Duration::from_secs(1),
             14 => {
                 session.handle_disconnected();
-                let image = session.image(now).into_portable(now).accept(&AcceptLocal, now);
+                let image = session.image().into_portable(now).accept(&AcceptLocal, now);
                 session = Session::from_image(image, limits.clone(), now).expect("it is a session's image");
                 (saved, slots) = (SavedMessages::default(), Vec::new());
             }
-            15 => drop(session.save(&mut saved, now)),
+            15 => drop(session.save(&mut saved)),
             _ => {}
         }
         assert!(session.inflight() <= usize::from(IN_FLIGHT_MAX), "{} in flight", session.inflight());

@@ -10,11 +10,13 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::pending_replays::{PendingReplaysState, SessionPart};
+use super::reading::PortablePositions;
 use super::window::Window;
 use super::{InFlight, Session, SessionLimits};
+use crate::backlog::Publishes;
 use crate::backlog::{Blocks, Item, PublishSet, Run, interleave};
 use crate::codec::packet::{PacketId, QoS};
+use crate::custody::SessionPart;
 use crate::machine::clock::Clocks;
 use crate::message::{DeliveryToken, Message, PortableMessage, PortableToken, QueuedMessage};
 
@@ -47,9 +49,9 @@ pub struct MessageProgress {
     pub unreleased: Vec<PacketId>,
     /// QoS 2 publishes that former copies of the session have sent and whose PUBCOMP is awaited.
     pub unreleased_elsewhere: Vec<PacketId>,
-    /// The publishes that origins still owe the session, after it has moved.
-    pub replays: Option<PendingReplaysState>,
-    /// The messages that wait for these replays.
+    /// The positions of a session that is not with its node in all streams.
+    pub positions: Option<PortablePositions>,
+    /// Further messages, which come after the queue. Only earlier releases write any.
     pub held: Vec<PortableQueued>,
 }
 
@@ -93,7 +95,7 @@ pub struct InvalidState;
 
 impl Session {
     /// Returns the session as a disk would have it.
-    pub fn image(&self, now: Instant) -> MessageImage {
+    pub fn image(&self) -> MessageImage {
         let mut last = self.numbered;
         let numbered = self.stored_singly().map(|queued| {
             last += u64::from(queued.saved == 0);
@@ -104,7 +106,7 @@ impl Session {
         let unnumbered = self.queue.iter().filter(|queued| queued.saved == 0).count() as u64;
         let queue_from = self.queue_from().unwrap_or(last + 1 - unnumbered);
         let mut numbers = messages.keys();
-        let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from, now);
+        let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from);
         MessageImage {
             progress,
             messages,
@@ -113,11 +115,12 @@ impl Session {
         }
     }
 
-    /// Returns the session for its next owner. This node goes on forwarding the client's publishes. For `own` and `reached`, see [`Session::export_pending_replays`].
-    pub fn export(&self, own: &mut SessionPart, reached: &[(u64, u64)], now: Instant) -> MessageImage {
-        let mut image = self.image(now);
+    /// Returns the session for its next owner. This node goes on forwarding the client's publishes. For `own` and `reached`, see
+    /// [`Positions::export`](crate::custody::Positions::export).
+    pub fn export(&self, own: &mut SessionPart, reached: &[(u64, u64)]) -> MessageImage {
+        let mut image = self.image();
         image.progress.unreleased = self.received();
-        image.progress.replays = Some(self.export_pending_replays(own, reached));
+        image.progress.positions = Some(self.export_positions(own, reached));
         image
     }
 
@@ -151,12 +154,13 @@ impl Session {
             backlog.remove_through(progress.queue_from.saturating_sub(1), drop);
         }
         if let Some(seen) = seen {
-            session.set_seen(seen);
+            session.add_seen(&seen);
         }
         session.release_elsewhere(progress.unreleased_elsewhere);
-        session.inherit(progress.replays.unwrap_or_default(), false);
+        session.inherit(progress.positions.unwrap_or_default(), false);
         for queued in progress.held.into_iter().filter_map(|held| held.into_queued(&AcceptLocal, now)) {
-            session.absorb_one(queued, now);
+            session.note_publishes();
+            session.push_unless_had(queued);
         }
         Ok(session)
     }
@@ -166,7 +170,6 @@ impl Session {
         &self,
         mut number: impl FnMut(&QueuedMessage) -> u64,
         queue_from: u64,
-        now: Instant,
     ) -> MessageProgress {
         let mut unreleased = self.received();
         // If this node crashes, the nodes that a publish waits for may never get it. The client has to send it again.
@@ -181,8 +184,8 @@ impl Session {
             queue_from,
             unreleased,
             unreleased_elsewhere: self.unreleased_elsewhere().collect(),
-            replays: self.saved_pending_replays(),
-            held: self.held_directly().map(|queued| PortableQueued::of(queued, now)).collect(),
+            positions: self.saved_positions(),
+            held: Vec::new(),
         }
     }
 
@@ -264,6 +267,28 @@ impl MessageImage {
             );
         }
         Some(self)
+    }
+
+    /// Removes the messages whose topics `stays` does not accept. It blocks the thread while it reads those of the runs.
+    /// Returns them, without those of shared subscriptions, or `None` if a block has still to be fetched.
+    pub fn retain_topics(
+        &mut self,
+        stays: impl Fn(&str) -> bool,
+        blocks: &Blocks,
+        clocks: Clocks,
+    ) -> Option<Publishes> {
+        let removed = self.messages.extract_if(.., |_, queued| !stays(queued.message.topic()));
+        let mut gone: Publishes =
+            removed.filter(|(_, it)| it.token.is_none()).map(|(_, it)| it.message.publish).collect();
+        for run in std::mem::take(&mut self.runs) {
+            let (mut goes, _) = blocks.load_now(&run)?.entries::<QueuedMessage>(clocks);
+            goes.retain(|queued| !stays(queued.message.topic()));
+            gone.extend(
+                goes.iter().filter(|it| it.saved >= self.progress.queue_from).map(|it| it.message.publish),
+            );
+            self.runs.extend(run.without(|number| goes.binary_search_by_key(&number, |it| it.saved).is_ok()));
+        }
+        Some(gone)
     }
 
     /// Returns the publishes that the client may not have.

@@ -20,12 +20,13 @@ mod merge;
 mod outbound_alias;
 pub mod outbox;
 mod paging;
-pub mod pending_replays;
 mod queue;
+mod reading;
 pub mod saved;
 mod seen_publishes;
 mod sent;
 mod share;
+mod twin;
 pub mod version;
 mod window;
 
@@ -46,9 +47,10 @@ use frames::{Copy, Frames, TooLarge, append_queued};
 pub use limits::SessionLimits;
 use outbound_alias::{Naming, OutboundAliases};
 use outbox::Outbox;
-use pending_replays::{MessageSource, PendingReplays};
 use queue::Queue;
+pub use reading::MessageSource;
 pub use sent::Sent;
+use twin::Elsewhere;
 pub use window::InFlight;
 use window::Window;
 
@@ -95,6 +97,8 @@ pub enum Delivered {
     Queued,
     /// The message was delivered before, or will be, from another source.
     Known,
+    /// The session is behind in the message's origin, and reads the message later. The origin has to keep it.
+    PassedOver,
     /// The message was dropped. Each reason has a counter.
     Dropped(DropReason),
 }
@@ -138,7 +142,7 @@ pub struct Session {
     /// written, and then the client may use the identifier for another publish.
     in_doubt: Sparse<Vec<PacketId>>,
     /// Set if messages may arrive from other sources than the session's routes.
-    replays: Option<Box<PendingReplays>>,
+    elsewhere: Option<Box<Elsewhere>>,
     window: Window,
     /// Messages of the window that were not sent on the current connection yet.
     resend: Sparse<VecDeque<PacketId>>,
@@ -166,7 +170,7 @@ impl Session {
             acks: Sparse::default(),
             unreleased: HashSet::new(),
             in_doubt: Sparse::default(),
-            replays: None,
+            elsewhere: None,
             window: Window::default(),
             resend: Sparse::default(),
             queue: Sparse::default(),
@@ -346,7 +350,7 @@ impl Session {
     /// Delivers a message that matches subscriptions of the client.
     #[inline]
     pub fn deliver(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>) -> Delivered {
-        match &self.replays {
+        match &self.elsewhere {
             None => self.take(frames, delivery),
             Some(_) => self.deliver_from(MessageSource::Route, frames, delivery),
         }

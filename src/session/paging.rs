@@ -20,6 +20,13 @@ impl Session {
         self.limits.max_queued_messages.min(self.limits.max_queued_bytes) < UNLIMITED
     }
 
+    /// Returns whether the operator's limit leaves no room for a message of this size beside those in the queue.
+    pub fn lacks_room_for(&self, size: usize) -> bool {
+        let bytes = self.queue.bytes() + size + size_of::<QueuedMessage>();
+        !self.queue.is_empty()
+            && (self.queue.len() >= self.limits.max_queued_messages || bytes > self.limits.max_queued_bytes)
+    }
+
     /// Returns whether the queue has a whole run in memory that the client does not need soon.
     #[inline]
     pub fn has_run_to_seal(&self, blocks: &Blocks) -> bool {

@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 use std::sync::Arc;
-use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
@@ -160,18 +159,17 @@ impl Session {
     }
 
     /// Compares the session with its copy on disk. Returns the difference, and treats it as written.
-    pub fn save(&mut self, saved: &mut SavedMessages, now: Instant) -> Difference {
+    pub fn save(&mut self, saved: &mut SavedMessages) -> Difference {
         self.number_messages();
         self.has_sent_exactly_once = false;
-        self.save_numbered(saved, now)
+        self.save_numbered(saved)
     }
 
     /// Like [`Session::save`], as if the messages without a number had not arrived yet. Check
     /// [`Session::may_save_without_new`] before.
-    pub fn save_numbered(&mut self, saved: &mut SavedMessages, now: Instant) -> Difference {
+    pub fn save_numbered(&mut self, saved: &mut SavedMessages) -> Difference {
         let last = std::mem::replace(&mut saved.last, self.numbered);
-        let mut progress =
-            self.progress(|queued| queued.saved, self.queue_from().unwrap_or(saved.last + 1), now);
+        let mut progress = self.progress(|queued| queued.saved, self.queue_from().unwrap_or(saved.last + 1));
         let numbered = progress.window.iter().take_while(|entry| entry.published() != Some(&0)).count();
         progress.window.truncate(numbered);
         let mut removed = self.queue.if_allocated().map(Queue::take_removed).unwrap_or_default();
@@ -205,7 +203,7 @@ impl Session {
     /// Returns whether new messages leave no trace in the session's other state, so that a save may leave them out.
     #[inline]
     pub fn may_save_without_new(&self) -> bool {
-        self.replays.is_none()
+        self.elsewhere.is_none()
     }
 
     /// Returns whether a message has no number yet.

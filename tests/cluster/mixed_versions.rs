@@ -50,7 +50,7 @@ fn start_mixed(command: &str) -> [Process; 3] {
     let old = launch("n2").command(command).join(one.cluster_addr()).start();
     let three = launch("n3").join(old.cluster_addr()).start();
     await_converged(&[&one, &old, &three]);
-    assert!(one.has_logged(&["link up", "n2@", "protocol=4"]));
+    assert!(one.has_logged(&["link up", "n2@", "protocol=5"]));
     [one, old, three]
 }
 
@@ -271,7 +271,7 @@ fn additions_of_later_versions_are_skipped() {
         assert!(count > 0, "the link is up");
         answers.extend_from_slice(&buffer[..count]);
     }
-    awaits("the link is up", PATIENCE, || node.has_logged(&["link up", "n9@", "protocol=5"]));
+    awaits("the link is up", PATIENCE, || node.has_logged(&["link up", "n9@", "protocol=6"]));
     ping(&mut stream, 200, false);
     awaits("it is counted", PATIENCE, || node.rejected("link_protocol") == 1.0);
     awaits("it is told", PATIENCE, || node.has_logged(&["the peer sent a frame of unknown type 200"]));
@@ -283,21 +283,21 @@ fn both_nodes_report_that_they_have_no_common_version() {
     let one = Launch::new("n1").start();
     let two = Launch::new("n2").join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
-    for (node, min, max) in [(&one, 6, 9), (&two, 3, 3)] {
+    for (node, min, max) in [(&one, 7, 9), (&two, 3, 4)] {
         let mut stream = greet(node, ProtocolRange { min, max });
         // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).expect("it closes");
         let (frame, _) =
             frame::Frame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
-        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, ProtocolRange { min: 4, max: 5 });
+        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, ProtocolRange { min: 5, max: 6 });
         awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
     }
-    one.logs(&["WARN", "the peer speaks protocol 6 to 9, this node 4 to 5"]);
-    assert!(!one.has_logged(&["a0e3e2a"]));
+    one.logs(&["WARN", "the peer speaks protocol 7 to 9, this node 5 to 6"]);
+    assert!(!one.has_logged(&["5ee85b1"]));
     two.logs(&[
         "WARN",
-        "protocol 3 to 3, this node 4 to 5; upgrade the peer through the release a0e3e2a first",
+        "protocol 3 to 4, this node 5 to 6; upgrade the peer through the release 5ee85b1 first",
     ]);
     await_converged(&[&one, &two]);
     let mut client = subscriber(&two, "c", &["t"], Q1);

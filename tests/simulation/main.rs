@@ -36,6 +36,7 @@ mod operator;
 #[allow(dead_code, reason = "other tests use the rest")]
 #[path = "../support/random.rs"]
 mod random;
+mod readers;
 mod rules;
 mod scenario;
 mod script;

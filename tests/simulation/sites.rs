@@ -16,7 +16,7 @@ use crate::world::{HostId, Line, Millis};
 const HOUR: Millis = 3_600_000;
 
 /// Starts two sites: the odd nodes, and the even ones.
-fn two_sites(seed: u64, count: usize, configure: fn(&mut Config)) -> Script {
+pub fn two_sites(seed: u64, count: usize, configure: fn(&mut Config)) -> Script {
     let mut script = Script::with_layout(seed, count, Some(Layout::TWO), configure);
     script.nodes.world.run(10_000);
     script
@@ -33,7 +33,7 @@ fn publish(script: &mut Script, node: HostId, topic: &str, numbers: Range<usize>
 }
 
 #[track_caller]
-fn gets(script: &mut Script, client: &Client, expected: &[String], limit: Millis) {
+pub fn gets(script: &mut Script, client: &Client, expected: &[String], limit: Millis) {
     let (mut got, end) = (Vec::new(), script.nodes.world.now() + limit);
     while got.len() < expected.len() && script.nodes.world.now() < end {
         got.extend(script.payloads(client));
@@ -49,7 +49,7 @@ fn gets(script: &mut Script, client: &Client, expected: &[String], limit: Millis
 }
 
 /// Returns the bytes that cross the lines of a site meanwhile, in both directions.
-fn crossing(script: &mut Script, site: usize, work: impl FnOnce(&mut Script)) -> u64 {
+pub fn crossing(script: &mut Script, site: usize, work: impl FnOnce(&mut Script)) -> u64 {
     let (layout, last) = (script.nodes.layout.expect("sites"), script.nodes.members().len());
     script.nodes.world.network().carried.clear();
     work(script);

@@ -53,7 +53,7 @@ impl Broker {
     pub(in crate::broker) fn review_backlogs(&self, now: Instant) {
         let (blocks, mut due) = (&self.context.blocks, self.budget_watch.0.lock());
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
-        if blocks.usage().loose > budget.loose_max() && blocks.may_seal() && is_due(due.sealing) {
+        if blocks.usage().loose > budget.loose_max() && is_due(due.sealing) {
             self.seal_short_queues();
             // The search may take a tenth of all time, and less if it does not help.
             let pause =

@@ -55,7 +55,7 @@ impl ClientState {
     /// Seals the queue but for `window` bytes. Returns `false` if it has to stay in memory for now.
     pub(super) fn seal(&mut self, window: usize, context: &BrokerContext) -> bool {
         // A session without an epoch only collects messages for one that is moving here.
-        let may_seal = self.epoch > 0 && context.blocks.may_seal();
+        let may_seal = self.epoch > 0;
         if may_seal {
             self.session.seal(window, &context.blocks, self.is_stored(), Clocks::read());
             self.note_stored_form();

@@ -13,18 +13,17 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
-use super::protocol_4;
 use super::record::PortableRecord;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::sessions::{Ancestry, PendingWill, TimerKey};
 use crate::cluster::host::MalformedSession;
+use crate::custody::SessionPart;
 use crate::message::{PortableMessage, QueuedMessage};
 use crate::session::image::{MessageImage, PortableQueued};
-use crate::session::pending_replays::SessionPart;
 use crate::session::version::Rank;
 use crate::topic::TopicFilter;
 
-/// The version of an image that moves. It follows a zero byte, with which no session of link protocol 4 begins.
+/// The version of an image that moves.  It follows a zero byte.
 const VERSION: u8 = 1;
 
 /// A session without a connection.
@@ -67,19 +66,16 @@ pub struct PortableWill {
 }
 
 impl SessionImage<PortableQueued> {
-    /// Returns the image as bytes for a node that speaks this link protocol.
-    pub fn write(self, protocol: u16) -> Option<Vec<u8>> {
-        match protocol {
-            ..=4 => protocol_4::write(self),
-            _ => postcard::to_stdvec(&(0u8, VERSION, self)).ok(),
-        }
+    /// Returns the image as bytes.
+    pub fn write(self) -> Option<Vec<u8>> {
+        postcard::to_stdvec(&(0u8, VERSION, self)).ok()
     }
 
     /// Reads an image that another node has sent.
     pub fn read(bytes: &[u8]) -> Result<Self, MalformedSession> {
         let image = match bytes {
             [0, VERSION, image @ ..] => postcard::from_bytes(image).ok(),
-            _ => protocol_4::read(bytes),
+            _ => None,
         };
         image.ok_or(MalformedSession)
     }
@@ -123,7 +119,7 @@ impl ClientState {
         own_ancestry.version.fork();
         own_ancestry.fresh = None;
         let head = SessionHead::of(client, self, now);
-        SessionImage { head, body: self.session.export(own, reached, now), ancestry }
+        SessionImage { head, body: self.session.export(own, reached), ancestry }
     }
 
     /// Returns the stamp of the claim with which the client has last connected.
@@ -163,6 +159,11 @@ impl ClientState {
 }
 
 impl PortableWill {
+    /// Returns the topic.
+    pub fn topic(&self) -> &str {
+        self.message.topic()
+    }
+
     /// Returns the rest of the delay.
     pub fn delay(&self) -> Duration {
         Duration::from_millis(self.delay_ms)
@@ -190,6 +191,6 @@ pub(crate) fn fuzz(data: &[u8]) {
     let _ = (body.delivered(), body.incomplete());
     if let Ok(mut session) = Session::from_image(body, limits, now) {
         session.finish_arrival(&[1]);
-        let _ = session.image(now);
+        let _ = session.image();
     }
 }

@@ -14,18 +14,17 @@ use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::Subscriber;
 use crate::broker::sessions::{Ancestry, Fresh};
 use crate::cluster::host::MalformedSession;
+use crate::custody::SessionPart;
 use crate::machine::clock;
 use crate::machine::clock::Clocks;
 use crate::session::Session;
 use crate::session::image::NUMBER_MAX;
-use crate::session::pending_replays::SessionPart;
 use crate::session::saved::SavedMessages;
 use crate::session::version::Dot;
 use crate::session::version::Rank;
 use crate::topic::SubscriptionFilter;
 
-/// How long the will of a restored session waits at least. A keeper with link protocol 4 says by then that it has
-/// published the will.
+/// How long the will of a restored session waits at least. A keeper says by then that it has published the will.
 const RESTORED_WILL_WAITS: Duration = Duration::from_secs(3);
 
 /// Where an image comes from.
@@ -115,18 +114,10 @@ impl Broker {
             (image.body.seen.is_some() || image.ancestry.version.is_known(), Clocks::read());
         let (now, cluster) = (clocks.now, self.context.cluster.get());
         let is_restored = matches!(source, ImageSource::Disk(..));
-        let has_version = image.ancestry.version.is_known();
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.fresh = None;
-        match source {
-            ImageSource::Move(_) => {
-                // An owner with link protocol 4 does not note its move.
-                if !has_version {
-                    ancestry.version.note_move(head.claim);
-                }
-                session.await_unknown_origins(&self.member_origins());
-            }
-            _ => ancestry.version.fork(),
+        if !matches!(source, ImageSource::Move(_)) {
+            ancestry.version.fork();
         }
         if matches!(source, ImageSource::Disk(..) | ImageSource::Copy(_)) {
             ancestry.shares_claim = true;
@@ -146,19 +137,23 @@ impl Broker {
         // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
         let may_have_twin =
             cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
+        let member_origins = if session.positions().is_some() { self.member_origins() } else { Vec::new() };
         let mut state = client.lock();
         *state.record.lineage.ancestry.allocate() = ancestry;
         if may_have_twin {
             state.record.lineage.begin_notes(&mut session);
         }
         let held = std::mem::replace(&mut state.session, session);
-        state.session.absorb(held, now);
+        state.session.absorb(held, head.claim);
         match source {
             ImageSource::Disk(number, saved) => {
                 state.session.doubt_unreleased();
                 self.storage.tie_to_restored(client, &mut state, number, *saved);
             }
-            ImageSource::Move(missing) => state.session.finish_arrival(missing),
+            ImageSource::Move(missing) => {
+                state.session.meet_origins(&member_origins, true);
+                state.session.finish_arrival(missing);
+            }
             ImageSource::Copy(_) | ImageSource::Backup => state.session.finish_arrival(&[]),
         }
         // The session has had a connection, although not on this node or since its start. So it counts as present.
@@ -209,7 +204,7 @@ impl Broker {
             is_merged: false,
         });
         session.continue_from_copy(&mut part);
-        let body = session.export(&mut SessionPart::none(), &[], now);
+        let body = session.export(&mut SessionPart::default(), &[]);
         let (fresh, before) = {
             let mut state = client.lock();
             (state.record.lineage.ancestry.fresh, state.last_message())

@@ -5,11 +5,11 @@
 
 mod image;
 mod install;
+mod local_topics;
 mod message_interner;
 mod moves;
-mod protocol_4;
+mod reading;
 mod record;
-mod replays;
 mod stale_session;
 
 #[cfg(any(test, fuzzing))]

@@ -1,13 +1,15 @@
 //! The broker's part in moving sessions from and to other nodes.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
-use parking_lot::MutexGuard;
+use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::{ReplicaId, Stamp};
 
-use super::replays::with_session_here;
+use super::reading::with_session_here;
 use super::{ImageSource, PortableRecord, SessionImage};
 use crate::backlog::{BlockRef, Run};
+use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::{Occasion, deliver_copy};
@@ -18,15 +20,17 @@ use crate::cluster::host::{
 };
 use crate::cluster::origin_of;
 use crate::cluster::wall_clock_ms;
+use crate::custody::Positions;
+use crate::custody::SessionPart;
 use crate::machine::clock;
-use crate::machine::clock::Clocks;
 use crate::message::QueuedMessage;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::router::CombinedOptions;
+use crate::session::MessageSource;
 use crate::session::frames::Frames;
-use crate::session::pending_replays::{MessageSource, SessionPart};
 use crate::session::{Delivered, Session};
 use crate::topic::Topic;
+use crate::topic::TopicFilter;
 
 /// After this time on a connection, in milliseconds, a client has received its CONNACK.
 const HEARD_MS: u64 = 10_000;
@@ -118,7 +122,13 @@ impl Broker {
             if let Some(will) = will {
                 self.publish_will(&client, *will, &mut batch);
             }
-            Some(Box::new(Kept { broker: Arc::downgrade(self), client, epoch, claim }) as Box<dyn Departing>)
+            Some(Box::new(Kept {
+                broker: Arc::downgrade(self),
+                client,
+                epoch,
+                claim,
+                left_behind: Mutex::default(),
+            }) as Box<dyn Departing>)
         };
         batch.flush();
         batch.report(&self.context.metrics);
@@ -212,6 +222,8 @@ struct Kept {
     epoch: u64,
     /// The claim with which this node has the session.
     claim: Stamp,
+    /// If the last snapshot was for another site, its messages that stay in this one.
+    left_behind: Mutex<Option<Publishes>>,
 }
 
 impl Departing for Kept {
@@ -219,7 +231,11 @@ impl Departing for Kept {
         PortableRecord::of(&self.client.lock().record).write()
     }
 
-    fn filters(&self) -> Vec<String> {
+    fn behind(&self) -> BTreeSet<u64> {
+        self.client.lock().session.positions().map(Positions::behind).unwrap_or_default()
+    }
+
+    fn filters(&self) -> Vec<TopicFilter> {
         self.client.lock().record.unshared_filters()
     }
 
@@ -248,7 +264,7 @@ impl Departing for Kept {
         own: &mut SessionPart,
         reached: &[(u64, u64)],
         portion: Portion,
-        protocol: u16,
+        is_far: bool,
     ) -> Option<Vec<u8>> {
         let mut state = self.client.lock();
         if state.record.ended || state.epoch != self.epoch {
@@ -259,9 +275,6 @@ impl Departing for Kept {
             state.record.lineage.ancestry.allocate().first_shipped = state.session.number_messages();
         }
         let now = clock::now();
-        if portion == Portion::StaleSession && protocol <= 4 {
-            state.record.will = None; // The client is connected, or has another will.
-        }
         let timer = state.record.timers.allocate().will.take();
         if let Some(broker) = self.broker.upgrade() {
             broker.sessions.cancel_timer(timer);
@@ -274,13 +287,17 @@ impl Departing for Kept {
             ancestry.version.note_move(head.claim);
         }
         ancestry.fresh.take_if(|fresh| !self.broker.upgrade().is_some_and(|it| it.is_fresh(fresh, now)));
+        let filters = state.record.unshared_filters();
         drop(state);
+        if is_far {
+            *self.left_behind.lock() =
+                Some(self.broker.upgrade()?.context.leave_local_behind(&mut head, &mut body, &filters)?);
+        }
         if !body.runs.is_empty() {
             let blocks = &self.broker.upgrade()?.context.blocks;
             blocks.lend(body.runs.iter().flat_map(Run::blocks).map(BlockRef::name));
-            body = if protocol <= 4 { body.without_runs(blocks, Clocks::read())? } else { body };
         }
-        SessionImage { head, body: body.into_portable(now), ancestry }.write(protocol)
+        SessionImage { head, body: body.into_portable(now), ancestry }.write()
     }
 
     fn forget(&self) {
@@ -293,7 +310,20 @@ impl Departing for Kept {
             let sent =
                 if state.record.shipped { u64::MAX } else { state.record.lineage.ancestry.first_shipped };
             state.session.number_messages();
-            let unsent = state.session.take_queued(|it| it.token.is_some() && it.saved > sent);
+            let left_behind = self.left_behind.lock().take();
+            let stays = |topic: &str| left_behind.is_some() && broker.context.is_local(topic);
+            let unsent = state
+                .session
+                .take_queued(|it| it.token.is_some() && (it.saved > sent || stays(it.message.topic())));
+            let in_flight = state.session.sent().filter(|it| it.token.is_some() && stays(it.message.topic()));
+            let in_flight: Publishes = in_flight.map(|it| it.message.publish).collect();
+            for lost in left_behind.into_iter().chain([in_flight]) {
+                broker.context.blocks.note_exit(
+                    Exit::Loss(LossReason::Site),
+                    Receiver::Client(self.client.id()),
+                    || lost,
+                );
+            }
             // The session has moved and not ended. So have its messages and its will.
             state.session.release_tokens();
             state.session = Session::new(broker.context.limits().session.clone());
@@ -340,7 +370,7 @@ impl Arriving for Expected {
             if let Some((broker, client)) = broker.upgrade().zip(client.upgrade()) {
                 let origins = broker.member_origins();
                 with_session_here(&client, |state| {
-                    state.session.await_unknown_origins(&origins);
+                    state.session.meet_origins(&origins, true);
                     state.session.finish_arrival(missing);
                     state.note_answered();
                 });

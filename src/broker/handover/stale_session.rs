@@ -20,13 +20,14 @@ use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::Subscriber;
 use crate::broker::sessions::{Ancestry, Fresh, SessionRecord};
 use crate::cluster::host::{ClientAwareness, MalformedSession, Merged};
+use crate::custody::SessionPart;
 use crate::machine::clock;
 use crate::machine::clock::Clocks;
 use crate::message::PublishId;
 use crate::message::QueuedMessage;
 use crate::router::MatchOptions;
+use crate::session::MessageSource;
 use crate::session::Session;
-use crate::session::pending_replays::{MessageSource, SessionPart};
 use crate::session::version::Rank;
 use crate::topic::SubscriptionFilter;
 
@@ -128,7 +129,7 @@ impl Broker {
                 self.merge_subscriptions(client, (former.claim().0, began), &ancestry, subscriptions, now);
             self.routing.adopt_exclusive(client, now);
             let mut state = former.lock();
-            let mut image = state.export(former, &mut SessionPart::none(), &[], now);
+            let mut image = state.export(former, &mut SessionPart::default(), &[], now);
             discount_unknown(&state.record, &mut image.ancestry);
             image.ancestry.fresh = fresh;
             (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
@@ -189,7 +190,7 @@ impl Broker {
             session.release_elsewhere(body.incomplete());
         }
         session.release_elsewhere(std::mem::take(&mut body.progress.unreleased_elsewhere));
-        session.inherit(body.progress.replays.take().filter(|_| !descends).unwrap_or_default(), true);
+        session.inherit(body.progress.positions.take().filter(|_| !descends).unwrap_or_default(), true);
         session.forget_delivered(&version, &body, &ancestry.version);
         state.note_record_unsaved();
         drop(state);
@@ -263,7 +264,7 @@ impl Broker {
         let record = PortableRecord::read(&newer.head.record)?.into_record()?;
         let (head, mut session, mut ancestry) = self.open_image(newer, clocks.now)?;
         session.spread_ids(getrandom::u64().unwrap_or_default());
-        let older = state.export(client, &mut SessionPart::none(), &[], clocks.now);
+        let older = state.export(client, &mut SessionPart::default(), &[], clocks.now);
         let had_below = std::mem::take(&mut ancestry.notes.had_below);
         // The subscriptions are merged already.
         ancestry.notes = older.ancestry.notes.clone();

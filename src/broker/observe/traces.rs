@@ -310,7 +310,7 @@ impl ClientState {
         let (event, why) = match delivered {
             Delivered::Queued => (Happening::Queued, None),
             Delivered::Dropped(reason) => (Happening::Dropped, Some(reason.label())),
-            Delivered::Sent | Delivered::Known => return,
+            Delivered::Sent | Delivered::Known | Delivered::PassedOver => return,
         };
         self.tell(|payload_max| {
             message(event, Some(id), frames.application(), payload_max)

@@ -77,7 +77,7 @@ impl SessionsBackup {
             if !record.is_here() || record.expiry.is_zero() || record.identity.is_node() {
                 return Ok(None);
             }
-            (PortableRecord::of(record).write(), state.session.image(clocks.now))
+            (PortableRecord::of(record).write(), state.session.image())
         };
         let (first, mut bytes) = (from.unwrap_or(0), 0);
         image.runs.retain(|run| run.last() >= first);
@@ -199,7 +199,7 @@ impl Broker {
         if self.sessions.registry.len() >= limits.max_sessions {
             return Err(NotRestored::Full);
         }
-        progress.replays = None; // The origins of the earlier cluster owe this session nothing any more.
+        progress.positions = None; // The origins of the earlier cluster owe this session nothing any more.
         let body = MessageImage::new(progress, messages.queued(queued).collect());
         let cluster = self.context.cluster.get().ok_or(NotRestored::Malformed)?;
         // The record is checked before the claim, because other nodes learn of the claim.

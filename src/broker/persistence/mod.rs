@@ -13,6 +13,7 @@ mod batches;
 mod copies;
 mod durability_gate;
 mod entries;
+mod floors;
 mod forwards;
 mod full_sync;
 mod group_backup;
@@ -42,10 +43,10 @@ use crate::broker::Broker;
 use crate::cluster::SavedStreams;
 use crate::cluster::forward::StreamKey;
 use crate::cluster::host::WhenStored;
+use crate::custody::StreamPosition;
 use crate::machine::clock::Clocks;
 use crate::message::{Message, PortableMessage};
 use crate::router::{Match, ShareGroup};
-use crate::session::pending_replays::StreamPosition;
 use crate::store::{Changes, Table};
 pub(super) use backup::Imports;
 use batches::Batches;
@@ -64,8 +65,6 @@ pub(super) use wills::OrphanedWills;
 const ACCESS: Table = Table("access");
 /// Delayed messages: a [`SavedDelayed`] by number.
 const DELAYED: Table = Table("delayed");
-/// The pins of sessions that have moved away, by client identifier. Other nodes keep publishes for them.
-const SLOTS: Table = Table("slots");
 
 /// The changes since the last write.
 #[derive(Default)]
@@ -218,9 +217,8 @@ impl Broker {
         let entries = unsaved.retained.len() + unsaved.access.lock().len();
         let of_cluster = self.context.cluster.get().map_or(0, |cluster| {
             let streams = &cluster.streams;
-            cluster.handovers.unsaved_pins()
-                + streams.unsaved_forwards()
-                + cluster.shared.with_backlogs(|it| it.unsaved())
+            let pins = streams.floors().unsaved();
+            pins + streams.unsaved_forwards() + cluster.shared.with_backlogs(|it| it.unsaved())
         });
         let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
         // This is read last, because changes are counted here before they are taken from the lists above.
@@ -253,10 +251,7 @@ impl Broker {
         });
         let mut streams = SavedStreams::default();
         if let Some(cluster) = self.context.cluster.get() {
-            cluster.handovers.save_pins(|client, slot| {
-                self.storage.unsaved.begin(1);
-                changes.set(SLOTS, client.as_bytes(), slot);
-            });
+            self.storage.take_floors(cluster, changes);
             let mut put = |stream: StreamKey<'_>, change| {
                 self.storage.put_stream_change(changes, stream, change, clocks)
             };

@@ -7,7 +7,7 @@ use rumormq_gossip::ReplicaId;
 
 use super::entries::{for_each, write};
 use crate::broker::Storage;
-use crate::session::pending_replays::StreamPosition;
+use crate::custody::StreamPosition;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
 /// A [`StreamPosition`] by the origin of the stream.

@@ -11,11 +11,11 @@ use super::entries::{for_each, for_each_raw, read_both, read_number};
 use super::sessions::RUNS;
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_progress, read_queued, read_queued_key};
 use super::shares::RestoredShare;
-use super::{ACCESS, Clocks, DELAYED, SLOTS, SavedDelayed, SavedMessage};
+use super::{ACCESS, Clocks, DELAYED, SavedDelayed, SavedMessage};
 use crate::backlog::Run;
+use crate::broker::Broker;
 use crate::broker::handover::{ImageSource, SessionHead, SessionImage};
 use crate::broker::sessions::{Ancestry, ForkNotes};
-use crate::broker::{Broker, Storage};
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
 use crate::session::image::{MessageImage, MessageProgress};
@@ -65,7 +65,7 @@ impl Broker {
         self.note_unsaved();
         self.storage.restore_positions(state, &mut restored.unreadable)?;
         self.storage.restore_groups(state, &mut restored.unreadable)?;
-        self.storage.restore_pins(state, &mut restored.unreadable)?;
+        self.storage.restore_floors(state, &mut restored.unreadable)?;
         self.restore_sessions(state, &mut restored, clocks)?;
         self.storage.copies.restore(state, &mut restored.unreadable)?;
         self.storage.restore_losses(state, &mut restored.unreadable)?;
@@ -181,22 +181,9 @@ impl Broker {
         }
         if let Some(cluster) = self.context.cluster.get() {
             cluster.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
-            // Origins may still have messages for the session.
-            cluster.handovers.await_replays(&client);
+            // The session may be behind.
+            cluster.readers.watch(&client);
         }
-        Ok(())
-    }
-}
-
-impl Storage {
-    fn restore_pins(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
-        let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
-        let mut slots = Vec::new();
-        state.for_each(SLOTS, |client, slot| match std::str::from_utf8(client) {
-            Ok(client) => slots.push((client.into(), slot.to_vec())),
-            Err(_) => *unreadable += 1,
-        })?;
-        *unreadable += cluster.restore_pins(slots.into_iter());
         Ok(())
     }
 }

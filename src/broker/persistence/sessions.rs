@@ -20,9 +20,9 @@ use crate::broker::handover::SessionHead;
 use crate::broker::sessions::ForkNotes;
 use crate::broker::{Broker, BrokerContext, Storage};
 use crate::cluster::origin_of;
+use crate::custody::StreamPosition;
 use crate::message::{Message, QueuedMessage, Unneeded};
 use crate::session::image::MessageProgress;
-use crate::session::pending_replays::StreamPosition;
 use crate::session::saved::{Difference, SavedMessages, SavedQueued};
 use crate::session::version::Version;
 use crate::store::{Changes, Table};
@@ -340,8 +340,8 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     let ClientState { session: messages, record, .. } = &mut *state;
     let begins_line = has_messages && record.lineage.advance(messages);
     let mut difference = match has_messages {
-        true => messages.save(&mut copy.messages, clocks.now),
-        false => messages.save_numbered(&mut copy.messages, clocks.now),
+        true => messages.save(&mut copy.messages),
+        false => messages.save_numbered(&mut copy.messages),
     };
     match copy.messages.progress().filter(|_| sends_unsaved).map(MessageProgress::next_id) {
         Some(next) => copy.ahead.get_or_insert_default().ids.handle_collected(batch, next, copy.gate.safe()),

@@ -93,16 +93,9 @@ impl Broker {
         }
     }
 
-    /// Drops the wills that were found on disk, because another node publishes them. `of_sessions` says whether that
-    /// includes those of restored sessions.
-    pub(super) fn drop_restored_wills(&self, of_sessions: bool) {
+    /// Drops the wills without a session that were found on disk, because another node publishes them.
+    pub(super) fn drop_restored_wills(&self) {
         self.drop_orphaned_wills(|_| true);
-        for client in self.sessions.registry.clients().filter(|_| of_sessions) {
-            let mut state = client.lock();
-            if state.record.lineage.ancestry.is_as_restored() {
-                self.sessions.end_will(&client, &mut state);
-            }
-        }
     }
 
     /// Drops the will of a client's connection with this claim, because another node has published it.

@@ -68,8 +68,11 @@ impl Broker {
             (shares, message) = (for_others.shares, for_others.message);
         }
         batch.waiter = None;
+        let keeps_own = std::mem::take(&mut batch.keeps_own);
         let cluster = match self.context.cluster.get() {
-            Some(cluster) if !(peers.is_empty() && shares.is_empty()) || retained.is_some() => cluster,
+            Some(cluster) if !(peers.is_empty() && shares.is_empty()) || retained.is_some() || keeps_own => {
+                cluster
+            }
             _ => {
                 acknowledge(publisher, application.qos, reason, batch);
                 return is_matched;
@@ -78,6 +81,9 @@ impl Broker {
         let mut destinations = cluster.streams.destinations_of(peers, shares);
         if cluster.context.site().is_local(application.topic.as_str()) {
             destinations.retain(|(peer, shares)| peer.is_near() || shares.is_some());
+        }
+        if keeps_own {
+            cluster.add_own_stream(&mut destinations);
         }
         if application.qos == QoS::AtMostOnce {
             cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);

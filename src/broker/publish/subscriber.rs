@@ -17,8 +17,8 @@ use crate::message::{DeliveryToken, QueuedMessage};
 use crate::router::{CombinedOptions, Local, MatchOptions};
 use crate::rules::RuleEvent;
 use crate::session::DropReason;
+use crate::session::MessageSource;
 use crate::session::frames::Frames;
-use crate::session::pending_replays::MessageSource;
 use crate::session::{Delivered, Delivery, Session};
 
 /// A client as a key of the router. It is equal only to itself.
@@ -171,6 +171,9 @@ fn note_unsent(
     };
     match unsent {
         Delivered::Queued => batch.has_sealed |= state.tend_backlog(client, context),
+        Delivered::PassedOver if let Some(publish) = frames.publish() => {
+            state.note_passed(client.id(), context, publish, frames.application().topic, batch);
+        }
         Delivered::Dropped(DropReason::QueueFull) => note_exit(Exit::Loss(LossReason::Limit)),
         Delivered::Dropped(DropReason::PacketTooLarge) => note_exit(Exit::End(EndReason::TooLarge)),
         _ => {}

@@ -16,6 +16,7 @@ use crate::message::{ApplicationMessage, Message};
 use crate::router::MatchOptions;
 use crate::sparse::{Empty, Sparse};
 use crate::topic::SubscriptionFilter;
+use crate::topic::TopicFilter;
 
 /// The subscriptions, will and lifetime of a session.
 #[derive(Debug, Default)]
@@ -145,9 +146,9 @@ impl SessionRecord {
     }
 
     /// Returns the filters of the subscriptions that are not shared.
-    pub fn unshared_filters(&self) -> Vec<String> {
+    pub fn unshared_filters(&self) -> Vec<TopicFilter> {
         let unshared = self.subscriptions.keys().filter(|filter| filter.share.is_none());
-        unshared.map(|filter| filter.filter.as_str().to_owned()).collect()
+        unshared.map(|filter| filter.filter.clone()).collect()
     }
 
     /// Returns the record of the connection with this epoch: the last one, or a former one that has not ended.

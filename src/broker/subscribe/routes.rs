@@ -113,7 +113,7 @@ impl Routing {
         let mut state = client.lock();
         if filter.share.is_none() {
             state.record.owed_retained.forget(&filter.filter);
-            state.session.forget_filter(filter.filter.as_str());
+            state.session.with_positions(|positions| positions.forget_filter(&filter.filter));
         }
         let former = state.record.subscriptions.remove(filter);
         state.note_record_unsaved();

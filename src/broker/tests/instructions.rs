@@ -182,7 +182,7 @@ fn receive_forward() -> Round {
             expires_at: None,
         };
         inbound.begin(Instant::now());
-        let to = Addressees { plain: true, shares: &[], one: None };
+        let to = Addressees::plain(1);
         inbound.deliver(PublishId { origin: 1, number }, &application, None, to);
         inbound.finish();
         subscriber.client.lock().output().recycle();

@@ -69,7 +69,7 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
         // A node that has announced its end still serves its blocks.
         let mut nodes: Vec<_> =
             cluster.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
-        nodes.retain(|node| cluster.context.answers(node) && cluster.context.protocol_of(node) != Some(4));
+        nodes.retain(|node| cluster.context.answers(node));
         nodes.sort_by_key(|node| (Some(node) != source.as_ref(), cluster.context.is_far(&node.name)));
         let mut have_all_answered = cluster.reaches_all_members();
         for node in nodes {
@@ -153,7 +153,7 @@ impl Cluster {
         self.copies.blocks.0.lock().asked = Some((name, node.clone(), answered));
         let (mut due, slowness) =
             (Duration::ZERO, if self.context.is_far(&node.name) { LINE_SLOWNESS } else { 1 });
-        while self.context.knows_custody(node)
+        while self.context.is_understood(node)
             && self.context.answers(node)
             && clock::since(began) < ARRIVES_WITHIN * slowness
         {

@@ -8,7 +8,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::host::MalformedSession;
-use crate::session::pending_replays::StreamPosition;
+use crate::custody::StreamPosition;
 
 /// The number of a copy on this node.
 pub type CopyId = u64;
@@ -73,7 +73,7 @@ pub struct KeptCopy {
     pub head: CopyHead,
     /// Its node, and then the keepers that have passed it on.
     pub nodes: Vec<ReplicaId>,
-    /// The number of its last batch. Link protocol 4 has none.
+    /// The number of its last batch.
     pub batch: Option<u64>,
     /// Whether all of it is on its way to this node's own keeper.
     pub is_passed_on: bool,
@@ -191,9 +191,8 @@ pub trait CopyHost {
     /// [`late_wills`](crate::cluster::handover).
     fn end_will(&self, client: &str, claim: Stamp);
 
-    /// Drops the wills that this node has found on its disk, because another node publishes them. `of_sessions` says
-    /// whether that includes those of sessions that outlive their connection.
-    fn drop_restored_wills(&self, of_sessions: bool);
+    /// Drops the wills without a session that this node has found on its disk, because another node publishes them.
+    fn drop_restored_wills(&self);
 
     /// Drops the delayed messages up to this number, because another node has taken them. With `only_restored`, the
     /// numbers are those of an earlier start.

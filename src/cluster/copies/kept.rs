@@ -16,8 +16,6 @@ const STREAMS_AFTER: Duration = Duration::from_secs(2);
 const WILLS_AFTER: Duration = Duration::from_secs(10);
 /// A node that is away for this time is not expected back soon. Its keeper takes its sessions.
 const TAKE_AFTER: Duration = Duration::from_secs(60);
-/// How long after its return the replicated sets of a node with link protocol 4 have arrived.
-const SYNC: Duration = Duration::from_secs(1);
 /// The time after a split in which a keeper has told which wills it has published.
 const TOLD_WITHIN: Duration = Duration::from_secs(5);
 /// The time between two messages about one copy.
@@ -137,7 +135,7 @@ impl Cluster {
         let watch = self.note_presence(copy, present.as_ref().is_some_and(|it| *it != head.of), waits, now);
         if let Some(present) = &present
             && watch.told_at.is_none_or(|told_at| now >= told_at + TELL_EVERY)
-            && self.talk_to(present, copy, watch, now)
+            && self.talk_to(present, copy, watch)
         {
             self.change_watch(copy.id, |watch| watch.told_at = Some(now));
         }
@@ -175,18 +173,7 @@ impl Cluster {
         if published.copied == Some(copy.head.series) && !copy.head.is_complete {
             self.context.host.change_copy(copy.id, |head| head.is_complete = true);
         }
-        match published.copied {
-            Some(complete) => copy.head.series < complete,
-            // Gossip may be late, and name the keeper before this one. Protocol 4 has no way to tell.
-            None if self.context.protocol_of(&copy.head.of) == Some(4) && copy.head.parent.is_none() => {
-                let is_later =
-                    |other: &KeptCopy| other.head.of == copy.head.of && other.head.series > copy.head.series;
-                let keeper = published.keeper.or(published.wills_keeper);
-                keeper.is_some_and(|keeper| keeper != self.context.name_of_node().as_str())
-                    || self.context.host.copies().iter().any(is_later)
-            }
-            None => false,
-        }
+        published.copied.is_some_and(|complete| copy.head.series < complete)
     }
 
     fn note_presence(&self, copy: &KeptCopy, is_back: bool, waits: bool, now: Instant) -> Watch {
@@ -208,7 +195,7 @@ impl Cluster {
     }
 
     /// Tells or asks the present incarnation of a copy's node what is due. Returns whether anything was.
-    fn talk_to(&self, present: &ReplicaId, copy: &KeptCopy, watch: Watch, now: Instant) -> bool {
+    fn talk_to(&self, present: &ReplicaId, copy: &KeptCopy, watch: Watch) -> bool {
         let is_same = *present == copy.head.of;
         if is_same && copy.head.stage > CopyStage::Intact && copy.head.parent.is_none() {
             self.context.tell(present, &CustodyMessage::Refused(copy.head.series));
@@ -218,16 +205,8 @@ impl Cluster {
         }
         if present.name == *self.context.name_of_node() {
             self.judge_copy(copy, &self.disk_state());
-        } else if self.context.knows_custody(present) {
+        } else {
             self.context.tell(present, &CustodyMessage::AskReturned);
-        } else if watch.back_since.is_some_and(|since| now >= since + SYNC) {
-            // Protocol 4 does not say what the disk has.
-            let [former, next] = [&copy.head.of, present].map(|it| self.context.members.published_by(it));
-            let is_restored = next.restored || next.process.is_some() && next.process == former.process;
-            self.judge_copy(
-                &KeptCopy { batch: None, ..copy.clone() },
-                &DiskState { is_restored, batches: Vec::new() },
-            );
         }
         true
     }

@@ -44,6 +44,7 @@ use returning::Settlement;
 use wire::{CopyMessage, CustodyMessage};
 
 use super::membership::{PROCESS, RESTORED, RETURNING};
+use super::sets::ROUTES;
 use super::{Cluster, ClusterContext};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
@@ -143,7 +144,6 @@ impl Copies {
         match message {
             CopyMessage::Piece(piece) => self.handle_piece(from, piece),
             CopyMessage::Ack(series, pieces, lacks) => self.handle_ack(series, pieces, lacks),
-            CopyMessage::WillsTaken(of_sessions) => self.context.host.drop_restored_wills(of_sessions),
         }
     }
 }
@@ -168,6 +168,13 @@ impl Cluster {
             CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
             CustodyMessage::WantBlock(name) => self.serve_block(from, name),
             CustodyMessage::Block(name, bytes) => self.copies.handle_block(from, name, bytes),
+            CustodyMessage::Reading(message) => self.handle_read_message(from, message),
+            CustodyMessage::AskRoutes => {
+                let has_all = self.copies.settlement() == Settlement::Done && !self.streams.are_held();
+                self.context
+                    .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES))));
+            }
+            CustodyMessage::Routes(routes) => self.handle_routes(from, routes),
             CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }
     }

@@ -250,7 +250,7 @@ impl Cluster {
             self.transport.announce(scope.key(), String::new());
         }
         let (keeper, me) = (keeper?, self.sets.me());
-        let may_resume = self.context.knows_custody(&keeper);
+        let may_resume = self.context.is_understood(&keeper);
         tracing::debug!(%keeper, "a copy begins");
         let mut own = self.copies.own.lock();
         own.silent.take_if(|(silent, _)| *silent == keeper);
@@ -287,8 +287,7 @@ impl Cluster {
         let is_leaving = self.copies.own.lock().is_leaving;
         let may_cross = is_leaving || self.context.site().copies_across && !self.has_site_mates();
         able.retain(|target| may_cross || !self.context.is_far(&target.replica.name));
-        let lowest = if self.context.blocks().has_any() { Some(5) } else { Some(0) };
-        able.retain(|target| self.context.protocol_of(&target.replica) >= lowest);
+        able.retain(|target| self.context.is_understood(&target.replica));
         able
     }
 

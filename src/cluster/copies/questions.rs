@@ -39,6 +39,8 @@ pub(super) struct Answers {
     pub is_quiet: bool,
     /// Whether all have answered.
     pub has_all: bool,
+    /// Whether a node whose sessions need streams reaches fewer nodes than this one, and may not know all origins.
+    lags: bool,
 }
 
 impl OpenQuestions {
@@ -59,13 +61,13 @@ impl Cluster {
         peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
     }
 
-    /// Asks all nodes that can be reached and know such questions. A stop concerns only the own site.
+    /// Asks all nodes that can be reached . A stop concerns only the own site.
     pub(super) async fn ask_all(&self, question: &CustodyQuestion) -> Answers {
         let afar = !matches!(question, CustodyQuestion::Stops);
         let (number, open, me) = (self.handovers.number(), &self.copies.questions.0, self.sets.me());
         let mut reachable = self.reachable();
         reachable.retain(|it| afar || !self.context.is_far(&it.name));
-        let asked: Vec<_> = reachable.iter().filter(|it| self.context.protocol_of(it) != Some(4)).collect();
+        let asked: Vec<_> = reachable.iter().collect();
         let unlinked: Vec<_> =
             asked.iter().filter(|to| self.context.peers.link_to(&to.name).is_none()).collect();
         open.lock().insert(number, BTreeMap::new());
@@ -73,7 +75,7 @@ impl Cluster {
         let is_awaited = |to: &&ReplicaId| {
             open.lock().get(&number).is_some_and(|answers| !answers.contains_key(to))
                 && self.context.answers(to)
-                && self.context.knows_custody(to)
+                && self.context.is_understood(to)
         };
         let round_trip = self.context.sites.round_trip();
         let (deadline, mut again) =
@@ -91,6 +93,7 @@ impl Cluster {
             answers.len() >= asked.len(),
             answers.iter().map(|(from, it)| (from.name.clone(), it.is_busy)).collect(),
         );
+        let lags = answers.values().any(|it| !it.needs.is_empty() && it.reaches < reachable.len());
         for (from, answer) in answers {
             held.is_busy |= answer.is_busy;
             held.has_awaited |= answer.has_awaited;
@@ -108,7 +111,7 @@ impl Cluster {
         held.is_whole &= has_all;
         let is_waited_for =
             reachable.iter().chain([&me]).any(|origin| held.needs.contains(&origin_of(origin)));
-        Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, has_all, held, from }
+        Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, has_all, lags, held, from }
     }
 
     /// Does what a question asks for, and returns the answer. The question may be this node's own.
@@ -156,6 +159,13 @@ impl Cluster {
                 }
                 (&asker.name, &|of| of.name == asker.name && of != asker)
             }
+            CustodyQuestion::Needs(name) => {
+                self.meet_origins([origin_of(asker)]);
+                // A session of a node that starts may be only in its copy.
+                (held.reaches, held.is_busy) =
+                    (self.reachable().len(), !self.context.reaches_all() || self.sets.has_returning());
+                (name, &|of| of.name == *name)
+            }
             CustodyQuestion::TakeOver(name) => {
                 let now = clock::now();
                 self.copies.given_up.lock().insert(
@@ -178,12 +188,13 @@ impl Cluster {
                     self.judge_copy(copy, disk);
                     held.is_busy |= copy.has_published || copy.head.is_untold;
                 }
+                CustodyQuestion::Needs(_) => {}
                 _ => self.change_watch(copy.id, |watch| watch.is_wanted = true),
             }
         }
         held.is_busy |= matches!(question, CustodyQuestion::Returned(_)) && self.has_moves(Some(asker));
         if !held.is_busy {
-            held.needs = self.handovers.needed_origins(about);
+            held.needs = self.readers.needed_origins(about);
         }
         let earlier: Vec<ReplicaId> =
             self.sets.node().replicas().filter(|it| is_meant(it)).cloned().collect();
@@ -193,6 +204,24 @@ impl Cluster {
             held.keepers.get_or_insert_default().extend(published.awaited.into_iter().chain(keeper));
         }
         held
+    }
+
+    /// Returns the origins whose streams to a node that has left are needed by any session. Returns `None` if a member has
+    /// not answered, or knows members that this node does not.
+    pub(in crate::cluster) async fn ask_needs(&self, former: &NodeName) -> Option<BTreeSet<u64>> {
+        let (reachable, question) = (self.reachable(), CustodyQuestion::Needs(former.clone()));
+        if reachable.iter().any(|member| self.context.protocol_of(member) < Some(6)) {
+            return None;
+        }
+        let Answers { held, has_all, .. } = self.ask_all(&question).await;
+        (has_all && !held.is_busy && held.reaches <= reachable.len()).then_some(held.needs)
+    }
+
+    /// Like [`Cluster::ask_needs`], for the streams to this node, as far as members can be reached.
+    pub(in crate::cluster) async fn ask_own_needs(&self) -> Option<BTreeSet<u64>> {
+        let Answers { held, has_all, lags, .. } =
+            self.ask_all(&CustodyQuestion::Returned(self.disk_state())).await;
+        (has_all && !held.is_busy && !lags).then_some(held.needs)
     }
 
     /// Waits until the other nodes have all that they answer for in two places without this node, which stops.

@@ -34,12 +34,10 @@ impl IncomingCopies {
 impl Copies {
     /// Handles a piece of a copy from its node.
     pub(super) fn handle_piece(&self, from: &ReplicaId, Piece { series, number, bytes, is_last }: Piece<'_>) {
-        let knows_custody = self.context.knows_custody(from);
         let mut copies = self.incoming.0.lock();
         let copy = copies.entry(from.clone()).or_default();
         if series > copy.series {
-            *copy =
-                IncomingCopy { series, is_refused: number > 0 && knows_custody, ..IncomingCopy::default() };
+            *copy = IncomingCopy { series, is_refused: number > 0, ..IncomingCopy::default() };
         }
         if series < copy.series {
             return;

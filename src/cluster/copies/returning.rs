@@ -20,8 +20,6 @@ use crate::machine::clock;
 
 /// The longest time for which origins keep all their forwards while no member is away that may have a copy.
 const HOLD_MAX: Duration = Duration::from_secs(100);
-/// The time in which a keeper with link protocol 4 has taken over the copy of a node that is back without its sessions.
-const PROTOCOL_4_TAKES: Duration = Duration::from_secs(3);
 /// The time in which a node has a way to all nodes that its peers reach.
 const MET_WITHIN: Duration = Duration::from_secs(10);
 /// The time between two checks whether a node that is alone has met another one.
@@ -144,17 +142,9 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         cluster.sets.note_former_groups(answers.held.groups);
         cluster.route_to_unknown(&answers.held.unknown, now);
         let is_moving = ready.is_some() && cluster.has_moves(None);
-        let has_protocol_4 = reachable.iter().any(|it| cluster.context.protocol_of(it) == Some(4));
-        let is_early = has_protocol_4
-            && !cluster.copies.is_restored.load(Ordering::Relaxed)
-            && now < began + PROTOCOL_4_TAKES;
         // A session that moves during one round of questions may be missed.
         let has_met_more = reachable.len() > std::mem::replace(&mut met, reachable.len());
-        quiet = if answers.is_quiet && !is_moving && !is_early {
-            if has_met_more { 1 } else { quiet + 1 }
-        } else {
-            0
-        };
+        quiet = if answers.is_quiet && !is_moving { if has_met_more { 1 } else { quiet + 1 } } else { 0 };
         // The only node that knows the keepers may fail.
         if now >= began + cluster.context.config.gossip.forget_after {
             keepers.iter_mut().for_each(BTreeSet::clear);
@@ -210,7 +200,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         if is_settled && (is_overdue || !cluster.has_stranded_sessions()) && !answers.held.is_busy {
             cluster.streams.inbound().release(&needs);
             if !needs.contains(&cluster.streams.number()) {
-                cluster.unroute_earlier_starts(now);
+                cluster.unroute_earlier_starts();
             }
             if needs.is_empty() && ready.is_none() {
                 return;

@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{ReplicaId, Stamp};
 
-use super::wire::{CopyMessage, CustodyMessage, TakenNotice};
-use super::{Copied, Copies, CopyId, CopyStage, KeptCopy, Outdated};
+use super::wire::{CustodyMessage, TakenNotice};
+use super::{Copied, Copies, CopyId, KeptCopy, Outdated};
 use crate::cluster::{Cluster, ClusterContext, origin_of};
+use crate::custody::StreamPosition;
 use crate::machine::clock;
 use crate::rules::SinkKeys;
-use crate::session::pending_replays::StreamPosition;
 
 /// The maximum number of sessions that are taken in one round.
 const TAKE_MAX: usize = 2000;
@@ -133,19 +133,12 @@ impl Cluster {
             positions: self.context.host.copied_positions(copy.id),
             shares: copy.head.taken_shares.clone(),
         };
-        if self.context.knows_custody(to) {
+        if to.name != *self.context.name_of_node() {
             self.context.tell(to, &CustodyMessage::Taken(notice));
             return true;
         }
         let numbers: Vec<u64> = notice.wills.iter().map(|(number, ..)| *number).collect();
-        if to.name == *self.context.name_of_node() {
-            self.handle_taken(notice);
-        } else if self.context.protocol_of(to).is_none() {
-            return true;
-        } else if copy.has_published {
-            let of_sessions = !copy.has_sessions || copy.head.stage >= CopyStage::Taken;
-            self.context.send(to, &CopyMessage::WillsTaken(of_sessions));
-        }
+        self.handle_taken(notice);
         self.copies.handle_told(copy.id, &numbers, true);
         true
     }
@@ -167,7 +160,7 @@ impl Cluster {
         match whole {
             Some((through, _)) if is_own => host.drop_delayed(through, false),
             Some((_, outdated)) if outdated > Outdated::Nothing => {
-                host.drop_restored_wills(false);
+                host.drop_restored_wills();
                 if outdated >= Outdated::Delayed {
                     host.drop_delayed(u64::MAX, true);
                 }

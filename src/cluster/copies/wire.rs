@@ -12,13 +12,13 @@ use serde::{Deserialize, Serialize};
 use super::host::{CopyId, PublishedWill};
 use crate::cluster::ClusterContext;
 use crate::cluster::forward::HeirMessage;
-use crate::session::pending_replays::StreamPosition;
+use crate::cluster::readers::ReadMessage;
+use crate::custody::StreamPosition;
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
 
 const PIECE: u8 = 15;
 const ACK: u8 = 16;
-const WILLS_TAKEN: u8 = 17;
 const CUSTODY: u8 = 18;
 
 /// A message about the copy of a node's sessions.
@@ -27,11 +27,8 @@ pub enum CopyMessage<'a> {
     /// A piece of the sender's sessions for its keeper.
     Piece(Piece<'a>),
     /// The answer to each piece: its series, how many pieces of the series have arrived, and whether the keeper has still
-    /// to fetch a block of the copy. Link protocol 4 lacks the last.
+    /// to fetch a block of the copy.
     Ack(u64, u64, bool),
-    /// Link protocol 4 has this for [`CustodyMessage::Taken`]. The receiver was away for so long that the sender publishes the wills of its clients. The value says whether the
-    /// wills of sessions that outlive their connection are among them.
-    WillsTaken(bool),
 }
 
 /// A piece of a batch of changes.
@@ -48,7 +45,7 @@ pub struct Piece<'a> {
     pub is_last: bool,
 }
 
-/// A message about who holds what of a node's state. Only nodes with link protocol 5 get it.
+/// A message about who holds what of a node's state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CustodyMessage {
     /// The keeper takes no further piece of the copy with this number.
@@ -75,6 +72,12 @@ pub enum CustodyMessage {
     WantBlock(u64),
     /// The answer. It has no bytes if the sender does not have the block.
     Block(u64, #[serde(with = "serde_bytes")] Option<Vec<u8>>),
+    /// A message about a read. Link protocol 5 lacks this one and the next two.
+    Reading(ReadMessage),
+    /// Asks for [`CustodyMessage::Routes`].
+    AskRoutes,
+    /// The sender's last change in the set of routes, if it has all the sessions of its earlier starts.
+    Routes(Option<u64>),
 }
 
 /// The reason why a node asks all others what they hold.
@@ -91,6 +94,8 @@ pub enum CustodyQuestion {
     Forget(NodeName),
     /// The sender is about to delete these blocks.
     Blocks(Vec<u64>),
+    /// The sender keeps streams to this node, which has left. Link protocol 5 lacks this.
+    Needs(NodeName),
 }
 
 /// The state that a node has of its earlier starts.
@@ -150,9 +155,9 @@ impl CustodyMessage {
 }
 
 impl ClusterContext {
-    /// Sends a message about custody, if the replica knows such messages and there is a way to it.
+    /// Sends a message about custody, if there is a way to the replica.
     pub(in crate::cluster) fn tell(&self, to: &ReplicaId, message: &CustodyMessage) {
-        if self.knows_custody(to) {
+        if self.is_understood(to) {
             self.send(to, &(CUSTODY, message));
         }
     }
@@ -171,7 +176,6 @@ impl<'a> CopyMessage<'a> {
             (&ACK, rest) => postcard::take_from_bytes(rest)
                 .map(|((series, pieces), rest)| Self::Ack(series, pieces, rest == [1]))
                 .ok(),
-            (&WILLS_TAKEN, rest) => postcard::from_bytes(rest).map(Self::WillsTaken).ok(),
             _ => None,
         }
     }
@@ -183,7 +187,6 @@ impl Serialize for CopyMessage<'_> {
             Self::Piece(piece) => (PIECE, piece).serialize(to),
             Self::Ack(series, pieces, false) => (ACK, series, pieces).serialize(to),
             Self::Ack(series, pieces, true) => (ACK, series, pieces, true).serialize(to),
-            Self::WillsTaken(of_sessions) => (WILLS_TAKEN, of_sessions).serialize(to),
         }
     }
 }
@@ -199,7 +202,6 @@ mod tests {
         for (message, written) in [
             (CopyMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),
             (CopyMessage::Ack(1, 2, false), &[16, 1, 2]),
-            (CopyMessage::WillsTaken(true), &[17, 1]),
         ] {
             assert_eq!(postcard::to_stdvec(&message).unwrap(), written);
             assert_eq!(CopyMessage::read(written), Some(message));

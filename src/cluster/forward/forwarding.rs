@@ -111,24 +111,24 @@ impl Streams {
         dropped
     }
 
-    /// Drops the buffer for a node that will not come back. If it has left, its sessions may be elsewhere. Then `me`
-    /// keeps the forwards for a while, for their replays. Returns them.
+    /// Drops the buffer for a node that will not come back, because it has `left` or is forgotten. With `keeps`, its sessions
+    /// may be elsewhere, and `me` keeps the forwards until they have read them. Returns them.
     pub(crate) fn abandon_buffer(
         &self,
         me: &ReplicaId,
         peer: &Arc<Peer>,
-        left: bool,
+        (left, keeps): (bool, bool),
         now: Instant,
     ) -> Publishes {
-        let name = StreamName { origin: me.clone(), to: peer.name().clone() };
-        if left {
-            let forwards = peer.stream().forwards_after(0);
-            self.inherit_all(&name, forwards);
-        }
-        let mut all = self.drop_buffer(peer, now);
+        let mut all = Publishes::default();
         if !left {
             self.drop_inherited(peer.name(), &mut all);
         }
+        if keeps {
+            let forwards = peer.stream().forwards_after(0);
+            self.inherit_all(&StreamName { origin: me.clone(), to: peer.name().clone() }, forwards);
+        }
+        all.add(&self.drop_buffer(peer, now));
         let dropped = all.count();
         let counter =
             if left { &self.context.counters.dropped_left } else { &self.context.counters.dropped_forgotten };

@@ -4,35 +4,29 @@
 //! |---|---|
 //! | `Forwards`, one batch at a time | heir, destination |
 //! | `Ack`, with the positions of [`ForwardAck`](super::wire::ForwardAck) | destination, heir |
-//! | `Replay`, for a session that has moved from a destination | owner, heir |
-//! | `Replayed`, one batch at a time | heir, owner |
+//!
+//! Sessions that have moved from a destination [read](crate::cluster::readers) an heir like the origin itself.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{NodeName, ReplicaId};
 use serde::{Deserialize, Serialize};
 
-use super::inherited::{BATCH_BYTES, StreamName};
+use super::inherited::StreamName;
 use super::wire::{Addressees, Publication};
-use super::{Forward, ForwardVerdict, Forwards, SavedForward, origin_of};
+use super::{ForwardVerdict, Forwards, SavedForward, origin_of};
 use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver, Run};
 use crate::cluster::copies::wire::CustodyMessage;
 use crate::cluster::host::confirm_all;
 use crate::cluster::link::HeldAck;
 use crate::cluster::membership::{HEIR_OF, write_origins};
-use crate::cluster::{Cluster, Peer, Streams};
+use crate::cluster::{Cluster, Peer, Streams, protocol_5};
+use crate::custody::ReadStream;
 use crate::machine::clock;
-use crate::machine::clock::Clocks;
 use crate::message::{PortableMessage, PublishId, ShareOutcome, TokenOrigin};
-use crate::session::pending_replays::ReplayStream;
 
-/// The bytes after which a reply gets no further publish.
-pub const REPLY_BYTES: usize = BATCH_BYTES;
-/// How long the forwards for a node that has left are kept while all nodes can be reached. Sessions that it had ask for
-/// their replays in this time.
-const LINGER: Duration = Duration::from_secs(10);
 /// The time between two checks whether subscribers have taken a batch.
 const CHECK_EVERY: Duration = Duration::from_millis(5);
 
@@ -43,7 +37,7 @@ pub enum HeirMessage {
     Forwards(ReplicaId, Vec<HeirForward>),
     /// The receiver has accepted, and has released, the forwards of this origin up to these.
     Ack(ReplicaId, u64, u64),
-    /// Asks for the publishes that an origin had for the former owners of a session.
+    /// Only to and from nodes with link protocol 5: asks for the publishes that an origin had for the former owners of a session.
     Replay {
         /// The client identifier.
         client: Box<str>,
@@ -52,7 +46,7 @@ pub enum HeirMessage {
         /// The lowest number of a publish that is wanted.
         from: u64,
         /// The streams to search.
-        streams: Vec<ReplayStream>,
+        streams: Vec<ReadStream>,
     },
     /// The answer to [`HeirMessage::Replay`], which repeats its first three fields.
     Replayed {
@@ -161,14 +155,65 @@ impl Streams {
         streams.all(|(name, stream)| origin_of(&name.origin) != origin || stream.is_accepted(Some(to)))
     }
 
-    /// Returns the inherited forwards of an origin for the node `to`, after a position.
-    pub(crate) fn inherited_after(&self, origin: u64, to: &str, position: u64) -> Vec<Forwards> {
+    /// Returns what this node has of an origin's stream to the node `to`, after a position. The origin is this node, or one
+    /// whose heir it is.
+    pub(crate) fn forwards_after(&self, origin: u64, to: &NodeName, position: u64) -> Vec<Forwards> {
+        // A stream is inherited before it is emptied, so it is in one of the two places.
+        let own = self
+            .context
+            .peers
+            .find(to)
+            .filter(|_| origin == self.number())
+            .map(|it| it.stream().forwards_after(position));
         let inherited = self.inherited.lock();
+        let streams =
+            inherited.streams.iter().filter(|(name, _)| name.to == *to && origin_of(&name.origin) == origin);
+        streams.map(|(_, stream)| stream.log.after(position)).chain(own).collect()
+    }
+
+    /// Returns the last position that this node will send of an origin's stream to the node `to`.
+    pub(crate) fn last_position(&self, origin: u64, to: &NodeName) -> u64 {
+        if origin == self.number() {
+            return self.context.peers.find(to).map_or(0, |peer| peer.stream().last_to_send());
+        }
+        let inherited = self.inherited.lock();
+        let streams =
+            inherited.streams.iter().filter(|(name, _)| name.to == *to && origin_of(&name.origin) == origin);
+        streams.map(|(_, stream)| stream.log.last_number()).max().unwrap_or_default()
+    }
+
+    /// Returns the origins of the streams that only readers can want, by their destination. That has left, or its name is
+    /// that of a new member now.
+    pub(crate) fn leftovers(
+        &self,
+        has_left: impl Fn(&NodeName) -> bool,
+    ) -> BTreeMap<NodeName, BTreeSet<u64>> {
+        let names: Vec<StreamName> = {
+            let inherited = self.inherited.lock();
+            inherited
+                .streams
+                .iter()
+                .filter(|(_, it)| !it.log.is_empty())
+                .map(|(name, _)| name.clone())
+                .collect()
+        };
+        let mut leftovers = BTreeMap::<_, BTreeSet<u64>>::new();
+        for name in
+            names.into_iter().filter(|name| origin_of(&name.origin) == self.number() || has_left(&name.to))
+        {
+            leftovers.entry(name.to).or_default().insert(origin_of(&name.origin));
+        }
+        leftovers
+    }
+
+    /// Drops the streams of these origins to a node that has left, because no session needs them.
+    pub(crate) fn drop_leftovers(&self, to: &NodeName, origins: &BTreeSet<u64>) {
+        let mut inherited = self.inherited.lock();
         let streams = inherited
             .streams
-            .iter()
-            .filter(|(name, _)| name.to.as_str() == to && origin_of(&name.origin) == origin);
-        streams.map(|(_, stream)| stream.log.after(position)).collect()
+            .iter_mut()
+            .filter(|(name, _)| name.to == *to && origins.contains(&origin_of(&name.origin)));
+        streams.for_each(|(_, stream)| _ = stream.remove_through(u64::MAX));
     }
 
     /// Returns whether a node lacks forwards of this node's earlier starts.
@@ -205,10 +250,10 @@ impl Cluster {
                 self.streams.keep_order(&self.sets.me(), clock::now());
             }
             HeirMessage::Replay { client, origin, from: number, streams } => {
-                self.replay_as_heir(from, client, origin, number, &streams);
+                protocol_5::answer_as_heir(self, from, client, (origin, number), streams);
             }
-            HeirMessage::Replayed { client, origin, from: number, next, publishes } => {
-                self.handle_heir_replay(from, &client, origin, (number, next), publishes);
+            HeirMessage::Replayed { client, next, publishes, .. } => {
+                self.open_replays.handle_replayed(&client, (next, publishes))
             }
         }
     }
@@ -224,6 +269,7 @@ impl Cluster {
 
     fn take_from_heir(self: &Arc<Self>, heir: &ReplicaId, origin: ReplicaId, forwards: Vec<HeirForward>) {
         let Some(answer) = self.handovers.enter_answer() else { return };
+        self.meet_origins([origin_of(&origin)]);
         let (received, now) = (self.streams.inbound.stream(&origin), clock::now());
         let mut inbound = self.context.host.open_inbound(Arc::new(Inherited(origin.clone())));
         inbound.begin(now);
@@ -234,7 +280,8 @@ impl Cluster {
             if received.admit(sequence, number) == ForwardVerdict::Next
                 && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
             {
-                let (publish, to) = (PublishId { origin: origin_of(&origin), number }, Addressees::PLAIN);
+                let (publish, to) =
+                    (PublishId { origin: origin_of(&origin), number }, Addressees::plain(sequence));
                 message.with_application(|application| inbound.deliver(publish, application, retained, to));
             }
         }
@@ -245,13 +292,18 @@ impl Cluster {
             while !held.may_send(inbound.crowd(), clock::now()) {
                 tokio::time::sleep(CHECK_EVERY).await;
             }
-            let ack = received.lock().acknowledgement();
+            let ack = cluster.streams.acknowledgement(origin_of(&origin), &received);
             cluster.tell_heir(&heir, HeirMessage::Ack(origin, ack.sequence, ack.released));
             drop(answer);
         });
     }
 
     pub(super) fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
+        let sieve =
+            self.context.peers.find(&to.name).map(|peer| peer.stream().sieve.clone()).unwrap_or_default();
+        if sieve.is_closed_for(Some(to)) {
+            return;
+        }
         let window = self.context.blocks().budget().window_bytes();
         if let Some(run) =
             self.streams.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_load(to, window))
@@ -264,54 +316,35 @@ impl Cluster {
             stream.poll_send(to, now)
         });
         let Some(batch) = batch else { return };
+        let last = batch.last().map(|(sequence, _)| *sequence);
         let portable = |(sequence, forward): (u64, SavedForward)| {
-            (sequence, forward.publication, PortableMessage::of(&forward.message, now))
+            let message = match sieve.drops(forward.message.topic()) {
+                false => PortableMessage::of(&forward.message, now),
+                // The destination skips a forward that has expired, and those that were left out before it.
+                true if Some(sequence) == last => PortableMessage::expired(),
+                true => return None,
+            };
+            Some((sequence, forward.publication, message))
         };
         self.tell_heir(
             to,
-            HeirMessage::Forwards(name.origin.clone(), batch.into_iter().map(portable).collect()),
+            HeirMessage::Forwards(name.origin.clone(), batch.into_iter().filter_map(portable).collect()),
         );
     }
 
-    /// Gives inherited forwards to a node with link protocol 4, as publishes of this node.
-    fn forward_as_own(&self, name: &StreamName, peer: &Peer, now: Instant) {
+    /// Drops the forwards of a stream whose destination cannot be reached, if they are too old.
+    fn age_inherited(&self, name: &StreamName, now: Instant) {
         let mut inherited = self.streams.inherited.lock();
         let Some(stream) = inherited.streams.get_mut(name) else { return };
-        let Forwards { mut loose, runs } = stream.log.after(0);
-        for run in &runs {
-            let Some(loaded) = self.context.blocks().load_now(run) else { return };
-            loose.extend(
-                loaded.entries::<Forward>(Clocks::read()).0.iter().map(|it| (it.sequence, it.saved())),
-            );
-        }
-        loose.sort_by_key(|(sequence, _)| *sequence);
-        stream.remove_through(u64::MAX);
-        drop(inherited);
-        for (_, SavedForward { publication, message, since }) in loose {
-            let publication =
-                Publication { number: self.streams.next_publication(None).number, ..publication };
-            peer.forward(publication, message, None, None, since.min(now), &mut Vec::new());
-        }
-    }
-
-    /// Drops the forwards of a stream whose destination cannot be reached, if they are too old or it has left.
-    fn age_inherited(&self, name: &StreamName, has_left: bool, now: Instant) {
-        let (all_may_ask, age) = (has_left && self.context.reaches_all(), self.context.config.forward.age);
-        let mut inherited = self.streams.inherited.lock();
-        let Some(stream) = inherited.streams.get_mut(name) else { return };
-        stream.unwanted_since = all_may_ask.then(|| stream.unwanted_since.unwrap_or(now));
-        let is_unwanted = stream.unwanted_since.is_some_and(|since| now >= since + LINGER);
-        let last = if is_unwanted { Some(u64::MAX) } else { stream.log.last_older_than(0, age, now) };
+        let last = stream.log.last_older_than(0, self.context.config.forward.age, now);
         let lost = last.map(|last| stream.give_up(last)).unwrap_or_default();
         drop(inherited);
-        if let Some(peer) = self.context.peers.find(&name.to).filter(|_| !has_left) {
-            peer.counters.dropped_age.inc_by(lost.count());
-            self.context.blocks().note_exit(
-                Exit::Loss(LossReason::Abandoned),
-                Receiver::Node(name.to.as_str()),
-                || lost,
-            );
-        }
+        self.context.peers.find(&name.to).inspect(|peer| peer.counters.dropped_age.inc_by(lost.count()));
+        self.context.blocks().note_exit(
+            Exit::Loss(LossReason::Abandoned),
+            Receiver::Node(name.to.as_str()),
+            || lost,
+        );
     }
 }
 
@@ -321,17 +354,13 @@ pub fn tick(cluster: &Arc<Cluster>, now: Instant) {
     let names: Vec<StreamName> = streams.inherited.lock().streams.keys().cloned().collect();
     for name in &names {
         let peer = cluster.context.peers.find(&name.to).filter(|peer| peer.is_reachable());
-        match peer.and_then(|peer| Some((peer.destination()?, peer))) {
+        match peer.and_then(|peer| peer.destination()) {
             _ if name.to == me.name => cluster.send_inherited(name, &me, now),
-            // The destination has left, and its name is that of a new member now.
-            _ if name.origin == me => cluster.age_inherited(name, true, now),
-            Some((to, _)) if cluster.context.knows_custody(&to) => cluster.send_inherited(name, &to, now),
-            Some((to, peer)) if cluster.context.protocol_of(&to).is_some() => {
-                if !cluster.sets.node().is_member(&name.origin) {
-                    cluster.forward_as_own(name, &peer, now);
-                }
+            // If the origin is this node, the destination has left, and its name is that of a new member now.
+            Some(to) if name.origin != me && cluster.context.is_understood(&to) => {
+                cluster.send_inherited(name, &to, now)
             }
-            _ => cluster.age_inherited(name, cluster.sets.has_left(&name.to), now),
+            _ => cluster.age_inherited(name, now),
         }
     }
     if !names.is_empty() {

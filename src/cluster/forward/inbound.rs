@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, ReplicaId};
@@ -11,14 +10,11 @@ use rumormq_gossip::{Incarnation, ReplicaId};
 use super::origin_of;
 use super::wire::ForwardAck;
 use crate::custody::unsettled::Unsettled;
-use crate::machine::clock;
 
-use crate::session::pending_replays::StreamPosition;
+use crate::custody::StreamPosition;
 
 /// The most streams of ended incarnations whose positions are remembered. Their heirs may still deliver forwards.
 const ENDED_MAX: usize = 64;
-/// The time in which the owners of sessions learn of a new origin, and get its replay.
-const NEW_FOR: Duration = Duration::from_secs(15);
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.
@@ -30,14 +26,12 @@ pub struct HighWater {
     sequence: u64,
     /// All publishes up to `sequence` had lower numbers than this.
     next_number: u64,
-    /// Positions after which sessions that have moved away need forwards. The value is the number of these sessions.
-    pins: BTreeMap<u64, usize>,
     /// If sessions are stored, the position up to which everything is stored, so that a crash cannot lose it.
     stored: Option<u64>,
     /// A position after which sessions of this node's earlier starts may need the forwards.
     held: Option<u64>,
-    /// Until when a new origin keeps all forwards, see [`InboundStreams::hold_new`].
-    new_until: Option<Instant>,
+    /// Whether the origin is new, and sessions that earlier starts of this node have handed on may still read it.
+    is_new: bool,
     /// The value of [`HighWater::released`] that was last sent to the origin.
     told: u64,
     /// The newest QoS 0 publish, and the way by which it arrived.
@@ -95,12 +89,12 @@ impl HighWater {
         self.sequence
     }
 
-    fn released(&self) -> u64 {
-        if self.new_until.is_some() {
-            return 0;
-        }
-        let pinned = self.pins.first_key_value().map_or(u64::MAX, |(first, _)| *first);
-        self.sequence.min(pinned).min(self.stored.unwrap_or(u64::MAX)).min(self.held.unwrap_or(u64::MAX))
+    /// Returns the floor. `pinned` is the lowest position of a pin.
+    fn released(&self, pinned: Option<u64>) -> u64 {
+        [pinned, self.stored, self.held, self.is_new.then_some(0)]
+            .into_iter()
+            .flatten()
+            .fold(self.sequence, u64::min)
     }
 
     /// Notes that everything up to this position is stored.
@@ -109,8 +103,8 @@ impl HighWater {
     }
 
     /// Returns whether the origin may forget more forwards than it was last told.
-    pub fn has_news(&self) -> bool {
-        self.told < self.released()
+    pub fn has_news(&self, pinned: Option<u64>) -> bool {
+        self.told < self.released(pinned)
     }
 
     /// Returns the position of this node's sessions in the stream.
@@ -124,31 +118,9 @@ impl HighWater {
     }
 
     /// Returns the acknowledgement for the origin, and notes that it is sent.
-    pub fn acknowledgement(&mut self) -> ForwardAck {
-        self.told = self.released();
-        ForwardAck { sequence: self.settled().sequence, released: self.told }
-    }
-
-    /// Makes the origin keep the forwards after the current position until [`HighWater::unpin`] is called. Returns the
-    /// position.
-    pub fn pin(&mut self) -> u64 {
-        self.pin_at(self.sequence);
-        self.sequence
-    }
-
-    /// Sets a pin that the node had before it was restarted.
-    pub fn pin_at(&mut self, position: u64) {
-        *self.pins.entry(position).or_default() += 1;
-    }
-
-    /// Removes a pin that [`HighWater::pin`] has set.
-    pub fn unpin(&mut self, position: u64) {
-        if let Some(count) = self.pins.get_mut(&position) {
-            *count -= 1;
-            if *count == 0 {
-                self.pins.remove(&position);
-            }
-        }
+    pub fn acknowledgement(&mut self, pinned: Option<u64>) -> ForwardAck {
+        self.told = self.released(pinned);
+        ForwardAck { sequence: self.settled().sequence, released: self.told, is_pinned: pinned.is_some() }
     }
 
     /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived by another way. Then this one would be out of
@@ -179,8 +151,6 @@ pub struct InboundStreams {
     are_held: AtomicBool,
     /// The origins that go on doing so, by their numbers in the names of publishes.
     needed: Mutex<BTreeSet<u64>>,
-    /// Whether sessions that have moved away wait for origins.
-    has_pins: AtomicBool,
     /// This node's incarnation, and the members when its earlier starts were settled.
     settled_with: Mutex<Option<(Incarnation, BTreeSet<u64>)>>,
 }
@@ -207,7 +177,7 @@ impl InboundStreams {
         self.are_held.store(true, Ordering::Release);
         for (_, stream) in self.all() {
             let mut stream = stream.lock();
-            stream.held = stream.held.or(Some(stream.released()));
+            stream.held = stream.held.or(Some(stream.told));
         }
     }
 
@@ -238,13 +208,21 @@ impl InboundStreams {
             .is_some_and(|(me, members)| origin.incarnation < *me && !members.contains(&origin_of(origin)))
     }
 
-    /// Notes whether sessions that have moved away wait for origins. Then they also ask each new origin for a replay,
-    /// and that has to keep its forwards for so long. Called periodically.
-    pub fn hold_new(&self, has_pins: bool, now: Instant) {
-        self.has_pins.store(has_pins, Ordering::Release);
-        for (_, stream) in self.all() {
-            stream.lock().new_until.take_if(|until| now >= *until);
-        }
+    /// Returns the origins that keep all their forwards because they are new.
+    pub fn new_origins(&self) -> BTreeSet<u64> {
+        self.all()
+            .iter()
+            .filter(|(_, stream)| stream.lock().is_new)
+            .map(|(origin, _)| origin_of(origin))
+            .collect()
+    }
+
+    /// Notes that no session of this node's earlier starts reads these origins.
+    pub fn end_new(&self, origins: &BTreeSet<u64>) {
+        self.all()
+            .iter()
+            .filter(|(origin, _)| origins.contains(&origin_of(origin)))
+            .for_each(|(_, it)| it.lock().is_new = false);
     }
 
     /// Returns the stream of `origin`.
@@ -252,11 +230,8 @@ impl InboundStreams {
         let new = || {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
             let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
-            let is_awaited = self.has_pins.load(Ordering::Acquire)
-                || !self.needed.lock().is_empty()
-                || self.was_out_of_reach(origin);
-            let new_until = is_awaited.then(|| clock::now() + NEW_FOR);
-            Arc::new(Mutex::new(HighWater { stored, held, new_until, ..HighWater::default() }))
+            let is_new = !self.needed.lock().is_empty() || self.was_out_of_reach(origin);
+            Arc::new(Mutex::new(HighWater { stored, held, is_new, ..HighWater::default() }))
         };
         self.streams.lock().entry(origin.clone()).or_insert_with(new).clone()
     }

@@ -53,8 +53,6 @@ pub struct InheritedStream {
     pace: (u32, Duration),
     /// Whether the last batch was an empty one after a silence.
     is_probing: bool,
-    /// Since when the destination has left, and all other nodes could have asked for replays.
-    pub unwanted_since: Option<Instant>,
 }
 
 impl InheritedStream {
@@ -169,7 +167,7 @@ impl InheritedStream {
     /// Seals the forwards if there are many in memory. Call this periodically.
     pub fn tend(&mut self, blocks: &Arc<Blocks>) {
         let budget = blocks.budget();
-        if self.log.has_run_to_seal(budget.window_bytes(), budget.run_bytes()) && blocks.may_seal() {
+        if self.log.has_run_to_seal(budget.window_bytes(), budget.run_bytes()) {
             self.log.seal((self.next(None), budget.window_bytes()), blocks);
         }
         self.log.backlog.charge(blocks);

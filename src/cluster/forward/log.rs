@@ -156,6 +156,12 @@ impl ForwardLog {
         }
     }
 
+    /// Returns the last position, or 0.
+    pub fn last_number(&self) -> u64 {
+        let sealed = self.runs().next_back().map_or(0, Run::last);
+        self.loose().back().map_or(sealed, |last| last.sequence.max(sealed))
+    }
+
     /// Returns how long the first forward from this position on has waited.
     pub fn age_from(&self, position: u64, now: Instant) -> Duration {
         let of_run =

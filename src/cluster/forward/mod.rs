@@ -7,8 +7,8 @@
 //! them.
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
-//! origin may forget all forwards up to the *released* position. The released position lags behind while a session that
-//! has moved away may still need a replay: see `replay`. A stream keeps its forwards in a `log`, which is a
+//! origin may forget all forwards up to the *released* position, the destination's [floor](crate::custody::Floors). That lags
+//! behind while a session may still read on: see `scan`. A stream keeps its forwards in a `log`, which is a
 //! [backlog](crate::backlog); `loading` reads its runs.
 //!
 //! Forwards that may be in no other place are stored with the origin's sessions. If the origin ends, its next start or its
@@ -24,8 +24,10 @@ mod inherited;
 mod limits;
 mod loading;
 mod log;
-mod replay;
+mod own_stream;
+mod scan;
 mod send_window;
+mod sieve;
 mod stream;
 pub mod wire;
 
@@ -42,18 +44,19 @@ mod tests;
 pub(super) use budget::ForwardBudget;
 pub use grace_period::GraceGuard;
 pub(super) use grace_period::wait;
+pub(super) use heir::tick;
 pub use heir::{HeirForward, HeirMessage};
-pub(super) use heir::{REPLY_BYTES, tick};
-pub(super) use inbound::{ForwardVerdict, HighWater, Received, Way};
+pub(super) use inbound::{ForwardVerdict, Received, Way};
+pub(super) use inherited::BATCH_BYTES;
 pub use inherited::StreamName;
 pub use limits::{ForwardLimits, ForwardOverflow};
 pub(super) use loading::run as load_runs;
 pub(super) use log::Forward;
 pub use log::{Forwards, SavedForward};
 pub use publications::origin_of;
-pub(super) use replay::Replay;
-pub use replay::Replayed;
 pub use saved_forwards::{SavedStreams, StreamChange, StreamKey};
+pub(super) use scan::Scan;
+pub(super) use sieve::{Sieve, tick as review_sieves};
 
 pub(super) use stream::{ForwardStream, Forwarding, Outgoing};
 pub(super) use streams::Destinations;

@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 use rumormq_gossip::ReplicaId;
 
 use super::Received;
+use super::wire::ForwardAck;
 use crate::cluster::Streams;
-use crate::session::pending_replays::StreamPosition;
+use crate::cluster::{Peer, origin_of};
+use crate::custody::StreamPosition;
 
 impl Streams {
     /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The
@@ -42,12 +44,24 @@ impl Streams {
     }
 
     /// Tells other nodes which forwards they may forget, unless an acknowledgement has told them already.
-    pub(crate) fn tell_released(&self) {
+    pub(crate) fn tell_released(&self, is_withheld: impl Fn(&Peer, &ReplicaId) -> bool) {
         for (origin, stream) in self.inbound.all() {
-            if stream.lock().has_news() {
-                self.acknowledge(&origin, &stream);
+            let pinned = self.floors().of(origin_of(&origin));
+            if stream.lock().has_news(pinned)
+                && let Some(peer) =
+                    self.context.peers.find(&origin.name).filter(|peer| !is_withheld(peer, &origin))
+            {
+                let acknowledgement = self.acknowledgement(origin_of(&origin), &stream);
+                peer.send(&origin, |out| acknowledgement.append(out));
             }
         }
+    }
+
+    /// Returns the acknowledgement for an origin's stream, and notes that it is sent.
+    pub(crate) fn acknowledgement(&self, origin: u64, stream: &Received) -> ForwardAck {
+        // Pins are set while the stream is locked.
+        let mut stream = stream.lock();
+        stream.acknowledgement(self.floors().of(origin))
     }
 
     /// Waits until this forward of the peer has arrived. It is delivered when all turns that run at that time are over.
@@ -55,21 +69,6 @@ impl Streams {
         let received = self.inbound.stream(from);
         while received.lock().sequence() < sequence {
             tokio::time::sleep(std::time::Duration::from_millis(1)).await;
-        }
-    }
-
-    /// Removes a pin, so that its origin can delete the publishes that nothing else needs.
-    pub(crate) fn unpin(&self, origin: &ReplicaId, position: u64) {
-        if let Some(stream) = self.inbound.find(origin) {
-            stream.lock().unpin(position);
-            self.acknowledge(origin, &stream);
-        }
-    }
-
-    fn acknowledge(&self, origin: &ReplicaId, stream: &Received) {
-        let acknowledgement = stream.lock().acknowledgement();
-        if let Some(peer) = self.context.peers.find(&origin.name) {
-            peer.send(origin, |out| acknowledgement.append(out));
         }
     }
 }

@@ -8,6 +8,7 @@ mod saved;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::Sieve;
 use super::budget::{Charge, ForwardBudget};
 use super::limits::ForwardLimits;
 use super::log::{Forward, ForwardLog, Forwards, SavedForward};
@@ -64,8 +65,12 @@ pub struct ForwardStream {
     to_store: u64,
     /// Whether the accepted forwards are to be stored.
     is_overdue: bool,
+    /// The destination does not answer for the forwards up to this one, although it has accepted them.
+    pinned_through: u64,
     /// Whether nothing is sent for now.
     pub is_paused: bool,
+    /// Which forwards are sent.
+    pub sieve: Sieve,
 }
 
 /// The next frame to send.
@@ -118,7 +123,9 @@ impl ForwardStream {
             saved: 0,
             to_store: 0,
             is_overdue: false,
+            pinned_through: 0,
             is_paused: false,
+            sieve: Sieve::Off,
         }
     }
 
@@ -148,6 +155,11 @@ impl ForwardStream {
     /// Returns the number of the newest forward that was ever appended.
     pub fn last(&self) -> u64 {
         self.last
+    }
+
+    /// Returns the number of the newest forward that is kept, or 0. The destination reaches that position.
+    pub fn last_to_send(&self) -> u64 {
+        self.log.last_number()
     }
 
     /// Returns whether no forward up to this one waits for an acknowledgement.
@@ -279,6 +291,15 @@ impl ForwardStream {
             self.note_sent(next - 1);
             return Some(Outgoing::Skip(self.sent));
         }
+        let is_unwanted = |it: &&Forward| it.shares.is_none() && self.sieve.drops(it.message.topic());
+        if matches!(self.sieve, Sieve::Open(..))
+            && let Some(last) =
+                self.log.loaded_from(next).take_while(is_unwanted).last().map(|it| it.sequence)
+        {
+            self.log.backlog.unload(|run| run.first() >= next && run.last() <= last);
+            self.note_sent(last);
+            return Some(Outgoing::Skip(last));
+        }
         if self.under_way >= self.pace.window() {
             self.pace.handle_full();
             return None;
@@ -310,6 +331,12 @@ impl ForwardStream {
         self.release(released);
         self.trim_accepted();
         settled
+    }
+
+    /// Notes that a session will read forwards up to this one later. Their publishers wait until this node has stored them.
+    pub fn handle_pinned(&mut self, sequence: u64, done: &mut Vec<Receipt>) {
+        self.let_go(self.first, |forward| forward.sequence <= sequence, done);
+        (self.pinned_through, self.is_overdue) = (self.pinned_through.max(sequence.min(self.last)), true);
     }
 
     /// Returns the forwards after `position` that plain subscribers of the destination have received or will receive.
@@ -359,7 +386,9 @@ impl ForwardStream {
     fn go_on(&mut self, done: &mut Vec<Receipt>) {
         self.skip_gap();
         if !self.awaiting_storage.is_empty() {
-            self.confirm_stored(self.first - 1, done);
+            let accepted = self.pinned_through + 1..self.first;
+            let goes = |(at, _): &mut (u64, Receipt)| *at == 0 || accepted.contains(at);
+            done.extend(self.awaiting_storage.extract_if(.., goes).map(|(_, receipt)| receipt));
         }
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use smallvec::SmallVec;
 
 use super::inbound::InboundStreams;
@@ -11,10 +11,12 @@ use super::inherited::InheritedStreams;
 use super::loss_alarms::LossAlarms;
 use super::publications::Publications;
 use super::saved_forwards::SavedForwards;
+use super::sieve::Sieves;
 use super::wire::{Share, Shares};
 use crate::cluster::Peer;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::sets::Retained;
+use crate::custody::Floors;
 use crate::message::ApplicationMessage;
 use crate::router::PeerSet;
 
@@ -29,6 +31,8 @@ pub struct Streams {
     pub(super) saved_forwards: SavedForwards,
     /// No other lock is taken while this is held.
     pub(super) inherited: Mutex<InheritedStreams>,
+    floors: Arc<Mutex<Floors>>,
+    pub(super) sieves: Sieves,
     /// The content of the last warnings about lost messages.
     pub(super) alarms: Mutex<LossAlarms>,
 }
@@ -42,6 +46,8 @@ impl Streams {
             inbound,
             inherited: Mutex::default(),
             saved_forwards: SavedForwards::default(),
+            floors: Arc::default(),
+            sieves: Sieves::default(),
             alarms: Mutex::default(),
             context,
         }
@@ -84,6 +90,16 @@ impl Streams {
     /// Returns whether origins keep all forwards that this node has got since its start.
     pub fn are_held(&self) -> bool {
         self.inbound.are_held()
+    }
+
+    /// Locks the pins in the streams to this node. Only the table of peers may be locked under them.
+    pub fn floors(&self) -> MutexGuard<'_, Floors> {
+        self.floors.lock()
+    }
+
+    /// Returns those pins for a task that has no cluster.
+    pub(crate) fn shared_floors(&self) -> Arc<Mutex<Floors>> {
+        self.floors.clone()
     }
 
     /// Returns the streams from other nodes.

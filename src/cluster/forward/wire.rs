@@ -12,6 +12,7 @@ use smallvec::SmallVec;
 
 use crate::cluster::link::frame::{self, FrameError};
 use crate::cluster::link::kind;
+use crate::cluster::protocol_5::ReplayAddress;
 use crate::codec::packet::QoS;
 use crate::message::{ApplicationMessage, CarriedProperties, remaining_expiry_secs};
 use crate::topic::{SubscriptionFilter, Topic};
@@ -55,19 +56,8 @@ pub struct Shares {
     pub only: bool,
     /// The shared subscriptions.
     pub list: SmallVec<[Share; 1]>,
-    /// A client whose session has moved, and which gets a replay.
+    /// The session that alone gets it, on a node with link protocol 5.
     pub replay: Option<Box<ReplayAddress>>,
-}
-
-/// The session that a replayed publish is for. See [`handover`](crate::cluster::handover).
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReplayAddress {
-    /// The client identifier.
-    pub client: Box<str>,
-    /// The request that this answers.
-    pub request: u64,
-    /// Whether this is not a publish, but the message that everything has been replayed.
-    pub is_end: bool,
 }
 
 /// An owned [`ForwardedShare`].
@@ -88,24 +78,9 @@ pub struct Addressees<'a> {
     pub plain: bool,
     /// The groups of which one member each gets it.
     pub shares: &'a [ForwardedShare<'a>],
-    /// The session that alone gets it, if there is one.
-    pub one: Option<Addressed<'a>>,
+    /// The position of the forward in its stream.
+    pub sequence: u64,
 }
-
-/// A [`ReplayAddress`] as it is read from a forward.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Addressed<'a> {
-    /// The client identifier.
-    pub client: &'a str,
-    /// The request that this answers.
-    pub request: u64,
-    /// Whether this is not a publish, but the message that everything has been replayed.
-    pub is_end: bool,
-}
-
-/// Group names that stand for one session. No real group can have them.
-const REPLAY: &str = "+";
-const END_OF_REPLAY: &str = "#";
 
 /// An acknowledgement for forwards of a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,12 +89,17 @@ pub struct ForwardAck {
     pub sequence: u64,
     /// The origin may forget all forwards up to this one. It is sent only if it differs from `sequence`.
     pub released: u64,
+    /// Whether a session will read the forwards later, so that the origin has to store them. Link protocol 5 lacks this.
+    pub is_pinned: bool,
 }
 
 impl ForwardAck {
     /// Appends the frame.
     pub fn append(self, out: &mut Vec<u8>) {
         match self.released == self.sequence {
+            _ if self.is_pinned => {
+                append_small(out, kind::FORWARD_ACK, &(self.sequence, self.released, true))
+            }
             true => append_small(out, kind::FORWARD_ACK, &self.sequence),
             false => append_small(out, kind::FORWARD_ACK, &(self.sequence, self.released)),
         }
@@ -128,8 +108,9 @@ impl ForwardAck {
     /// Reads the frame's body.
     pub fn read(body: &[u8]) -> postcard::Result<ForwardAck> {
         let (sequence, rest) = postcard::take_from_bytes(body)?;
-        let released = if rest.is_empty() { sequence } else { postcard::from_bytes(rest)? };
-        Ok(ForwardAck { sequence, released })
+        let (released, rest) =
+            if rest.is_empty() { (sequence, rest) } else { postcard::take_from_bytes(rest)? };
+        Ok(ForwardAck { sequence, released, is_pinned: rest == [1] })
     }
 }
 
@@ -165,32 +146,20 @@ pub struct StreamPosition {
 }
 
 impl Shares {
-    /// Returns the shares as they are sent. A replay's session is written as a group with a name that no real group can
-    /// have.
+    /// Returns the shares as they are sent.
     fn forwarded(&self) -> Vec<ForwardedShare<'_>> {
-        let replay = self.replay.iter().map(|address| ForwardedShare {
-            name: if address.is_end { END_OF_REPLAY } else { REPLAY },
-            filter: &address.client,
-            key: address.request,
-            copy: 0,
-        });
-        self.list.iter().filter_map(Share::forwarded).chain(replay).collect()
+        self.list
+            .iter()
+            .filter_map(Share::forwarded)
+            .chain(self.replay.iter().map(|it| it.forwarded()))
+            .collect()
     }
 }
 
 impl Addressees<'_> {
-    /// The plain subscribers alone.
-    pub const PLAIN: Addressees<'static> = Addressees { plain: true, shares: &[], one: None };
-}
-
-impl<'a> Addressed<'a> {
-    fn of(share: &ForwardedShare<'a>) -> Option<Addressed<'a>> {
-        let is_end = share.name == END_OF_REPLAY;
-        (is_end || share.name == REPLAY).then_some(Addressed {
-            client: share.filter,
-            request: share.key,
-            is_end,
-        })
+    /// Returns the plain subscribers alone, for the forward at this position.
+    pub const fn plain(sequence: u64) -> Addressees<'static> {
+        Addressees { plain: true, shares: &[], sequence }
     }
 }
 
@@ -277,12 +246,9 @@ pub fn read<R>(
         properties: &properties,
         expires_at: head.expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
     };
-    let one = head.shares.last().and_then(Addressed::of);
-    let shares = match (&one, head.shares.split_last()) {
-        (Some(_), Some((_, shares))) => shares,
-        _ => &head.shares,
-    };
-    let addressees = Addressees { plain: !head.only_shares, shares, one };
+    let shares =
+        if head.shares.last().is_some_and(ReplayAddress::is_written_as) { &[] } else { &head.shares[..] };
+    let addressees = Addressees { plain: !head.only_shares, shares, sequence: head.sequence };
     Ok(deliver(
         StreamPosition { sequence: head.sequence, publication: head.publication },
         &application,
@@ -327,72 +293,70 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn a_forward_comes_out_as_it_went_in(
-            topic in "[a-z/]{1,20}", payload in vec(any::<u8>(), 0..100), qos in 0..3u8, retain in any::<bool>(),
-            sequence in 1..u64::MAX, number in any::<u64>(), retained in option::of(any::<u64>().prop_map(Stamp)), expiry_secs in option::of(1..100_000u32),
-            content_type in option::of("[a-z]{0,9}"), correlation in option::of(vec(any::<u8>(), 0..9)),
-            replay in option::of(("[a-z]{0,5}", any::<u64>(), any::<bool>())),
-            groups in vec(("[a-z]{1,5}", any::<u64>(), any::<u64>()), 0..4),
-            user in vec(("[a-z]{0,5}", "[a-z]{0,5}"), 0..4),
-        ) {
-            let now = Instant::now();
-            let qos = [QoS::AtMostOnce, QoS::AtLeastOnce, QoS::ExactlyOnce][usize::from(qos)];
-            let set = PropertySet {
-                content_type: content_type.as_deref(),
-                correlation_data: correlation.as_deref(),
-                user_properties: user.iter().map(|(k, v)| (k.as_str(), v.as_str())).collect(),
-                ..PropertySet::EMPTY
-            };
-            let application = ApplicationMessage {
-                topic: Topic::new(&topic).expect("a valid topic"),
-                payload: &payload,
-                backing: None,
-                qos,
-                retain,
-                properties: &set,
-                expires_at: expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
-            };
-            let publication = Publication { number, retained };
-            let sequence = if qos == QoS::AtMostOnce { 0 } else { sequence };
-            let mut out = Vec::new();
-            let shares: Option<Shares> = (!groups.is_empty()).then(|| Shares {
-                replay: replay.clone().map(|(client, request, is_end)| Box::new(ReplayAddress { client: client.into(), request, is_end })),
-                only: retain,
-                list: groups.iter().map(|(name, key, copy)| Share {
-                    share: Arc::new(SubscriptionFilter::parse(&format!("$share/{name}/a/+")).expect("a filter")),
-                    key: *key,
-                    copy: *copy,
-                }).collect(),
-            });
-            append(&mut out, StreamPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
-            let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
-            read(frame.body, now, |place, read, addressees| {
-                assert_eq!(place, StreamPosition { sequence, publication });
-                assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], qos, retain));
-                let read_groups: Vec<_> = addressees.shares.iter().map(|share| {
-                    assert_eq!(share.filter, "a/+");
-                    (share.name.to_owned(), share.key, share.copy)
-                }).collect();
-                assert_eq!((addressees.plain, &read_groups), (groups.is_empty() || !retain, &groups));
-                let sent = replay.as_ref().filter(|_| !groups.is_empty());
-                assert_eq!(addressees.one, sent.map(|(client, request, is_end)| Addressed { client, request: *request, is_end: *is_end }));
-                assert_eq!((read.properties, read.expires_at), (&set, application.expires_at));
-            }).expect("it is read back");
-        }
+           #[test]
+           fn a_forward_comes_out_as_it_went_in(
+               topic in "[a-z/]{1,20}", payload in vec(any::<u8>(), 0..100), qos in 0..3u8, retain in any::<bool>(),
+               sequence in 1..u64::MAX, number in any::<u64>(), retained in option::of(any::<u64>().prop_map(Stamp)), expiry_secs in option::of(1..100_000u32),
+               content_type in option::of("[a-z]{0,9}"), correlation in option::of(vec(any::<u8>(), 0..9)),
+               groups in vec(("[a-z]{1,5}", any::<u64>(), any::<u64>()), 0..4),
+               user in vec(("[a-z]{0,5}", "[a-z]{0,5}"), 0..4),
+           ) {
+               let now = Instant::now();
+               let qos = [QoS::AtMostOnce, QoS::AtLeastOnce, QoS::ExactlyOnce][usize::from(qos)];
+               let set = PropertySet {
+                   content_type: content_type.as_deref(),
+                   correlation_data: correlation.as_deref(),
+                   user_properties: user.iter().map(|(k, v)| (k.as_str(), v.as_str())).collect(),
+                   ..PropertySet::EMPTY
+               };
+               let application = ApplicationMessage {
+                   topic: Topic::new(&topic).expect("a valid topic"),
+                   payload: &payload,
+                   backing: None,
+                   qos,
+                   retain,
+                   properties: &set,
+                   expires_at: expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
+               };
+               let publication = Publication { number, retained };
+               let sequence = if qos == QoS::AtMostOnce { 0 } else { sequence };
+               let mut out = Vec::new();
+               let shares: Option<Shares> = (!groups.is_empty()).then(|| Shares {
 
-        #[test]
-        fn an_acknowledgement_comes_out_as_it_went_in(sequence in 0..1000u64, lag in 0..2u64) {
-            let ack = ForwardAck { sequence, released: sequence.saturating_sub(lag) };
-            let mut out = Vec::new();
-            ack.append(&mut out);
-            let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
-            assert_eq!(ForwardAck::read(frame.body), Ok(ack));
-        }
+    replay: None,
+                   only: retain,
+                   list: groups.iter().map(|(name, key, copy)| Share {
+                       share: Arc::new(SubscriptionFilter::parse(&format!("$share/{name}/a/+")).expect("a filter")),
+                       key: *key,
+                       copy: *copy,
+                   }).collect(),
+               });
+               append(&mut out, StreamPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
+               let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+               read(frame.body, now, |place, read, addressees| {
+                   assert_eq!(place, StreamPosition { sequence, publication });
+                   assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], qos, retain));
+                   let read_groups: Vec<_> = addressees.shares.iter().map(|share| {
+                       assert_eq!(share.filter, "a/+");
+                       (share.name.to_owned(), share.key, share.copy)
+                   }).collect();
+                   assert_eq!((addressees.plain, &read_groups), (groups.is_empty() || !retain, &groups));
+                   assert_eq!((read.properties, read.expires_at), (&set, application.expires_at));
+               }).expect("it is read back");
+           }
 
-        #[test]
-        fn arbitrary_bytes_are_refused_or_read_but_never_panic(body in vec(any::<u8>(), 0..60)) {
-            let _ = read(&body, Instant::now(), |_, _, _| ());
-        }
-    }
+           #[test]
+           fn an_acknowledgement_comes_out_as_it_went_in(sequence in 0..1000u64, lag in 0..2u64, is_pinned: bool) {
+               let ack = ForwardAck { sequence, released: sequence.saturating_sub(lag), is_pinned };
+               let mut out = Vec::new();
+               ack.append(&mut out);
+               let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+               assert_eq!(ForwardAck::read(frame.body), Ok(ack));
+           }
+
+           #[test]
+           fn arbitrary_bytes_are_refused_or_read_but_never_panic(body in vec(any::<u8>(), 0..60)) {
+               let _ = read(&body, Instant::now(), |_, _, _| ());
+           }
+       }
 }

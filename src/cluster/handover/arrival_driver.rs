@@ -267,11 +267,15 @@ impl Transfer<'_> {
         let Subscribed { arriving, claim, .. } = self.subscribed.take().ok_or(Failed::Gone)?;
         let finish = arriving.finish(&self.received, claim, &missing).map_err(|_| Failed::Malformed)?;
         match is_urgent {
-            true => drop(tokio::spawn(finish_noting(cluster.clone(), id.into(), finish))),
-            false => cluster.handovers.await_replays(id),
+            true => {
+                if cluster.context.host.origins(id).is_none_or(|(_, is_behind)| is_behind) {
+                    cluster.readers.watch(id);
+                }
+                tokio::spawn(finish_noting(cluster.clone(), id.into(), finish));
+            }
+            false => cluster.readers.watch(id),
         }
         let holder = &self.offer.holder;
-        cluster.handovers.note_merged(id, holder);
         self.offer.confirm();
         cluster.handovers.arrivals.handle_arrived(id, &holder.replica);
         cluster.context.counters.takeovers_arrived.inc();
@@ -291,7 +295,7 @@ async fn await_sent(cluster: &Arc<Cluster>) -> Vec<u64> {
 /// Lets a session that has arrived forget which publishes it has, as soon as these cannot arrive again.
 async fn finish_noting(cluster: Arc<Cluster>, id: Box<str>, finish: FinishArrival) {
     finish(&await_sent(&cluster).await);
-    cluster.handovers.await_replays(&id);
+    cluster.readers.watch(&id);
 }
 
 /// Subscribes a session here, as its record says.

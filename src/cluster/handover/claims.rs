@@ -21,9 +21,9 @@ pub struct ClaimValue {
     /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
     /// last of them.
     pub cancel_wills_below: Stamp,
-    /// If the claim adopts, the claim with which the client has last connected. Link protocol 4 leaves it out.
+    /// If the claim adopts, the claim with which the client has last connected.
     pub connected: Stamp,
-    /// Whether the session ends with its connection. Link protocol 4 leaves it out.
+    /// Whether the session ends with its connection.
     pub is_transient: bool,
 }
 
@@ -67,7 +67,7 @@ impl ClaimValue {
 
     /// Encodes the content. Writing to memory does not fail.
     fn write(self) -> Vec<u8> {
-        postcard::to_stdvec(&self).unwrap_or_default()
+        postcard::to_stdvec(&self).expect("a claim can be encoded")
     }
 }
 

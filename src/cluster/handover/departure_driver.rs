@@ -11,13 +11,13 @@ use tokio::time::{sleep, timeout};
 use super::claims::Claim;
 use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, SessionClaims};
 use super::fence::{FenceResult, Fenced};
-use super::pins::Pin;
 use super::wire::{self, HandoverMessage};
 use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE};
 use crate::cluster::host::{Departing, Portion};
 use crate::cluster::observe::Move;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, Peer};
+use crate::custody::PinId;
 use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
@@ -56,7 +56,7 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
         step = departure.handle(driver.carry_out(step).await);
     }
     let Driver { mut messages, mut later, pins, .. } = driver;
-    cluster.unpin(pins);
+    cluster.release_pins(&pins);
     cluster.handovers.departures.lock().remove(&id);
     while let Ok(message) = messages.try_recv() {
         later.push_back(message);
@@ -85,8 +85,8 @@ struct Driver<'a> {
     began: Instant,
     /// The nodes whose publishes have arrived, and those that could not be reached.
     fence: FenceResult,
-    /// The positions in the streams of nodes that could not be reached.
-    pins: Vec<Pin>,
+    /// The pins of the snapshots that were sent.
+    pins: Vec<PinId>,
 }
 
 impl Driver<'_> {
@@ -139,7 +139,7 @@ impl Driver<'_> {
             DepartureStep::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
             DepartureStep::Forget => {
                 let filters = self.session.as_ref().map(|session| session.filters()).unwrap_or_default();
-                cluster.keep_pins(id, std::mem::take(&mut self.pins), &filters);
+                cluster.keep_routes(id, &std::mem::take(&mut self.pins), filters);
                 cluster.context.counters.takeovers_departed.inc();
                 cluster.context.events.note_move(Move::Departed, id, &self.owner.name);
                 tracing::debug!(client = id, to = %self.owner, "session handed over");
@@ -149,7 +149,7 @@ impl Driver<'_> {
             DepartureStep::Keep => {
                 // The receipt for the last snapshot may still come.
                 if !cluster.context.answers(&self.owner) {
-                    cluster.unpin(std::mem::take(&mut self.pins));
+                    cluster.release_pins(&std::mem::take(&mut self.pins));
                 }
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
@@ -211,7 +211,7 @@ impl Driver<'_> {
             () = self.superseded() => return DepartureOutcome::Failed,
         };
         // The new owner takes it that the session knows of all origins in the fence.
-        super::replays::await_new_origins(cluster);
+        cluster.meet_present_origins();
         self.fence = fence;
         self.fence.received.push((cluster.streams.number(), own));
         DepartureOutcome::Done
@@ -219,18 +219,16 @@ impl Driver<'_> {
 
     async fn send_snapshot(&mut self, offer: u64, portion: Portion) -> DepartureOutcome {
         let fence = std::mem::take(&mut self.fence);
-        let protocol = self.cluster.context.protocol_of(&self.owner).unwrap_or_default();
         let frozen = self
             .session
             .as_ref()
-            .and_then(|session| self.cluster.freeze(&**session, fence, portion, protocol));
+            .and_then(|session| self.cluster.freeze(self.id, &**session, fence, portion, &self.owner));
         let Some((state, pins)) = frozen else {
             self.cluster.context.send_step(&self.owner, self.id, offer, wire::OfferMessage::Gone);
             return DepartureOutcome::Failed;
         };
-        let (later, first) = pins.into_iter().partition(|pin| self.pins.iter().any(|it| it.is_like(pin)));
-        self.cluster.unpin(later);
-        self.pins.extend::<Vec<_>>(first);
+        let new: Vec<_> = pins.into_iter().filter(|pin| !self.pins.contains(pin)).collect();
+        self.pins.extend(new);
         self.ship(offer, &state).await
     }
 

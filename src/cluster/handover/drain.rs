@@ -78,7 +78,7 @@ impl Cluster {
     /// for sessions that were here have been passed on. The wait is limited, in case a node does not answer.
     pub async fn flush(&self) {
         let deadline = clock::now() + FLUSH_MAX;
-        if self.handovers.pins.are_open() {
+        if !self.streams.floors().is_empty() {
             tokio::time::sleep(self.handovers.timeout()).await;
         }
         wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.is_followed()).await;

@@ -54,7 +54,7 @@ impl Cluster {
             let Some(replica) = peer.destination().filter(|replica| peer.is_reachable_as(replica)) else {
                 continue;
             };
-            // The session does not wait for a line. Origins in other sites replay what they have for it.
+            // The session does not wait for a line. It reads later what origins in other sites have for it.
             if !afar && !peer.is_awaited() {
                 continue;
             }
@@ -141,7 +141,11 @@ impl Cluster {
 }
 
 impl Handovers {
-    async fn ask_fence(&self, replica: &ReplicaId, to: Option<(ReplicaId, u64)>) -> Option<Fenced> {
+    pub(in crate::cluster) async fn ask_fence(
+        &self,
+        replica: &ReplicaId,
+        to: Option<(ReplicaId, u64)>,
+    ) -> Option<Fenced> {
         let token = self.number();
         let (asker, answer) = oneshot::channel();
         self.fences.lock().insert(token, asker);

@@ -4,7 +4,7 @@
 //! usually the former owner. An *origin* is a node whose clients have published messages that match the session's
 //! subscriptions. Each origin keeps what it has sent to another node in a *stream*, in which every session has a
 //! *position*. A session moves in two parts: the *snapshot*, and messages from origins that the holder could not reach
-//! then. These origins replay them later.
+//! then. The owner [reads](super::readers) them later.
 //!
 //! | step | message | from, to |
 //! |---|---|---|
@@ -17,7 +17,7 @@
 //! | 7. The holder sends the snapshot, with its positions in the streams of origins that it cannot reach. | `NumberedPiece` | holder, owner |
 //! | 8. The owner goes on with the session, and lets the client in. | | |
 //! | 9. The holder forgets the session as soon as it is stored: on the owner's disk, and on the node that has the owner's copies. | `Installed` | owner, holder |
-//! | 10. Origins that could not be reached replay what they have for the session. Then the owner tells the former owner, which lets them delete it. | `Replay`, `NotNeeded` | owner, origins and former owner |
+//! | 10. The owner reads what origins that could not be reached have for the session. Then it tells the former owner, which lets them delete it. | `NotNeeded` | owner, former owner |
 //!
 //! If anything fails, the owner tries the next holder. If there is none, the client gets a new session. The first holder
 //! keeps its session and offers it again (`Declined`, `Gone`). It is then merged, like a stale session.
@@ -43,16 +43,14 @@ mod departure_driver;
 mod drain;
 mod fence;
 mod late_wills;
-mod merged_claims;
 mod pending_session;
 mod pins;
-mod replays;
 mod stale_sessions;
 #[cfg(test)]
 mod tests;
 pub mod wire;
 
-use crate::cluster::{Cluster, ClusterContext};
+use crate::cluster::{Cluster, ClusterContext, protocol_5};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -69,10 +67,8 @@ pub use claims::{Claim, Claimed, Wanted};
 pub use drain::{DrainTarget, preferred_node};
 use fence::Fenced;
 use late_wills::LateWills;
-use merged_claims::MergedClaims;
 pub use pending_session::{PendingSession, Superseded};
-use pins::Pins;
-use replays::{ReplayRequest, Replays};
+use pins::PinnedRoutes;
 use stale_sessions::StaleSessions;
 use wire::{HandoverMessage, OfferMessage};
 
@@ -98,10 +94,8 @@ pub struct Handovers {
     /// The tasks that handle messages of holders, by holder and offer.
     offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
     fences: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
-    merged_claims: Mutex<MergedClaims>,
     late_wills: LateWills,
-    pins: Pins,
-    replays: Replays,
+    pinned_routes: PinnedRoutes,
     stale_sessions: StaleSessions,
     /// Counts the questions of other nodes that are being answered.
     answers: Arc<()>,
@@ -168,10 +162,8 @@ impl Handovers {
             departures: Mutex::default(),
             offers: Mutex::default(),
             fences: Mutex::default(),
-            merged_claims: Mutex::default(),
             late_wills: LateWills::default(),
-            pins: Pins::default(),
-            replays: Replays::default(),
+            pinned_routes: PinnedRoutes::default(),
             stale_sessions: StaleSessions::default(),
             answers: Arc::default(),
             merging: Tally::default(),
@@ -293,7 +285,6 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
 /// Does the periodic work of sessions that have moved.
 pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
     pins::tick(cluster, now);
-    replays::tick(cluster, now);
     stale_sessions::tick(cluster, now);
 }
 
@@ -358,9 +349,9 @@ impl Cluster {
             }
             HandoverMessage::Unused1 | HandoverMessage::Unused2 => {}
             HandoverMessage::Replay { client, request, routes, streams } => {
-                self.handle_replay(from.clone(), ReplayRequest { client, request, routes, streams });
+                protocol_5::answer_as_origin(self, from, client, (request, routes), streams);
             }
-            HandoverMessage::AskNeeded { pins } => self.handovers.answer_needs(from, pins),
+            HandoverMessage::AskNeeded { pins } => self.answer_needs(from.name.as_str(), pins),
             HandoverMessage::NotNeeded { pins } => self.release_pins(&pins),
         }
     }

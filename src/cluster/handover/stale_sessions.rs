@@ -74,13 +74,6 @@ impl Handovers {
         self.stale_sessions.insert(client, now)
     }
 
-    /// Notes that a holder's session is here. One without a version must not be merged a second time.
-    pub(super) fn note_merged(&self, id: &str, holder: &Holder) {
-        if !self.context.knows_custody(&holder.replica) {
-            self.merged_claims.lock().insert(id, &holder.replica, holder.claim, clock::now());
-        }
-    }
-
     /// Returns whether a stale session of the client may turn up.
     pub fn expects_stale_session(&self, client: &str) -> bool {
         self.stale_sessions.contains(client)
@@ -113,11 +106,6 @@ pub(super) async fn merge(cluster: Arc<Cluster>, id: Box<str>, holder: Holder) {
 
 async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
     let mut offer = Offer::new(cluster, id, holder.clone());
-    if !cluster.context.knows_custody(&holder.replica)
-        && cluster.handovers.merged_claims.lock().contains(id, holder.claim)
-    {
-        return offer.confirm(); // The first time, it was lost with a link.
-    }
     let is_here = cluster.context.host.session_claim(id).is_some();
     // A node that starts may have claimed a session again while it gave it to the keeper.
     let is_missing = !is_here && cluster.copies.is_returning() && cluster.sets.session_owner(id).is_some();
@@ -144,13 +132,12 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
     match received.map(|state| cluster.context.host.merge(id, &state)) {
         Ok(Ok(Merged::Subscriptions { routed_by })) => {
             // Messages that arrive until then are in the stale session, and are offered again.
-            cluster.handovers.await_replays(id);
+            cluster.readers.watch(id);
             cluster.await_routed(routed_by).await;
             cluster.handovers.put_off_merge(id, holder);
         }
         Ok(Ok(Merged::All)) => {
-            cluster.handovers.await_replays(id);
-            cluster.handovers.note_merged(id, holder);
+            cluster.readers.watch(id);
             cluster.context.counters.takeovers_merged.inc();
             cluster.context.events.note_move(Move::Merged, id, &holder.replica.name);
             offer.confirm();
@@ -170,8 +157,8 @@ pub(super) fn tick(cluster: &Cluster, now: Instant) {
     let is_returning = cluster.streams.are_held() && cluster.context.has_links();
     let is_calm = cluster.context.reaches_all() && !is_returning;
     for client in cluster.handovers.stale_sessions.take_finished(is_calm, now) {
-        let Handovers { merging, confirming, replays, .. } = &cluster.handovers;
-        match merging.contains(&client) || confirming.contains(&client) || replays.contains(&client) {
+        let Handovers { merging, confirming, .. } = &cluster.handovers;
+        match merging.contains(&client) || confirming.contains(&client) || cluster.readers.contains(&client) {
             true => {
                 cluster.handovers.stale_sessions.insert(&client, now);
             }

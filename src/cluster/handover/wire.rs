@@ -6,8 +6,8 @@
 use rumormq_gossip::{ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
+use crate::custody::{PinId, ReadStream};
 use crate::message::PortableMessage;
-use crate::session::pending_replays::ReplayStream;
 
 /// A message about one session, or about the streams between two nodes. The numbers 15 to 18, which would follow, belong
 /// to [copies](crate::cluster::copies::wire).
@@ -88,15 +88,15 @@ pub enum HandoverMessage {
         /// How many publishes the sender had numbered when it knew the routes. Those of them that are for the asking
         /// node are all in the stream now.
         publishes: u64,
-        /// An empty list. Nodes of protocol 4 expect it, and ignore its content.
+        /// An empty list. Nodes of protocol 5 expect it, and ignore its content.
         unused: Vec<u64>,
     },
     /// Never sent, like [`HandoverMessage::Unused2`]. They keep the numbers of the other messages.
     Unused1,
     /// See [`HandoverMessage::Unused1`].
     Unused2,
-    /// The owner of a session asks an origin to replay the publishes that it has for the session's former owners. See
-    /// `replays`.
+    /// Only from an owner with [link protocol 5](crate::cluster::protocol_5): asks an origin to replay the publishes that it has
+    /// for the session's former owners.
     Replay {
         /// The client identifier.
         client: Box<str>,
@@ -105,7 +105,7 @@ pub enum HandoverMessage {
         /// The sender's sequence number in the set of routes by which the session is routed there.
         routes: u64,
         /// The streams to search.
-        streams: Vec<ReplayStream>,
+        streams: Vec<ReadStream>,
     },
     /// A former owner of sessions asks the current owner whether these publishes are still needed.
     AskNeeded {
@@ -117,17 +117,6 @@ pub enum HandoverMessage {
         /// The pins, as in [`HandoverMessage::AskNeeded`].
         pins: Vec<PinId>,
     },
-}
-
-/// Names a pin: a position in the stream of an origin, which has publishes for a session that a node has owned.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PinId {
-    /// The client identifier.
-    pub client: Box<str>,
-    /// The origin, as in [`PublishId::origin`](crate::message::PublishId::origin).
-    pub origin: u64,
-    /// The stamp of the claim with which the node had the session.
-    pub claim: u64,
 }
 
 /// The maximum number of pins in one question.

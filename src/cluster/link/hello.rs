@@ -46,7 +46,7 @@ pub struct Hello {
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
 /// would not understand. Newer messages are then sent only on links that negotiated the version. `min` is the
 /// highest version of the release before, from which a cluster is upgraded node by node.
-pub const SPOKEN: ProtocolRange = ProtocolRange { min: 4, max: 5 };
+pub const SPOKEN: ProtocolRange = ProtocolRange { min: 5, max: 6 };
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,7 +97,7 @@ pub enum HelloError {
     /// The two nodes have no protocol version in common.
     #[error(
         "the peer speaks protocol {} to {}, this node {} to {}{}", theirs.min, theirs.max, mine.min, mine.max,
-        if theirs.max < mine.min { "; upgrade the peer through the release a0e3e2a first" } else { "" }
+        if theirs.max < mine.min { "; upgrade the peer through the release 5ee85b1 first" } else { "" }
     )]
     NoCommonProtocol {
         /// The versions of this node.

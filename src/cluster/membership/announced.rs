@@ -18,7 +18,7 @@ pub const PROCESS: &str = "process";
 pub const RESTORED: &str = "restored";
 /// Not empty while the node has no room for backlogs, and wants publishes for it to be refused.
 pub const FULL: &str = "full";
-/// The key with the highest link protocol that the node speaks. Nodes with protocol 4 do not publish it.
+/// The key with the highest link protocol that the node speaks.
 pub const PROTOCOL: &str = "protocol";
 /// The key that has a value while the node needs the routes and claims of its earlier starts.
 pub const RETURNING: &str = "returning";

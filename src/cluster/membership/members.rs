@@ -12,13 +12,12 @@ use tokio::sync::mpsc;
 
 use super::STATUS;
 use super::announced::{
-    AWAITED, COPIED, DECLINED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RESTORED, RETURNING,
-    WILLS_KEEPER, ZONE, head_key, read_origins,
+    AWAITED, COPIED, DECLINED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RETURNING, WILLS_KEEPER,
+    ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
 use crate::cluster::sets::SETS;
-use crate::cluster::sets::SITES;
 use crate::machine::clock;
 
 /// The other members by incarnation. Membership limits their number.
@@ -48,12 +47,8 @@ pub struct Member {
     pub awaited: Vec<String>,
     /// The nodes of which it has declined blocks.
     pub declined: Vec<String>,
-    /// The number of its last complete copy. Nodes with link protocol 4 do not publish it.
+    /// The number of its last complete copy.
     pub copied: Option<u64>,
-    /// A value that stays the same while its process runs.
-    pub process: Option<String>,
-    /// Whether it has found its sessions on its disk.
-    pub restored: bool,
     /// Whether it is alive and says that it is [`FULL`].
     pub is_full: bool,
     /// The highest link protocol that it speaks, if it says so.
@@ -146,9 +141,7 @@ impl Members {
             awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
-            process: text(PROCESS),
             is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),
-            restored: text(RESTORED).is_some(),
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),
             zone: text(ZONE),
@@ -265,15 +258,8 @@ impl Cluster {
         if observation.conflict {
             tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
         }
-        // Such a node does not know the later sets.
-        let is_protocol_4 =
-            observation.keys.contains_key(PROCESS) && !observation.keys.contains_key(PROTOCOL);
         let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
-            let head: Head = match observation.keys.get(&head_key(set.name)) {
-                Some(head) => head.parse().ok()?,
-                None if is_protocol_4 && at >= usize::from(SITES.0) => Head::default(),
-                None => return None,
-            };
+            let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
         });
         let keys = &observation.keys;

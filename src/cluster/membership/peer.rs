@@ -21,6 +21,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use crate::backlog::{BacklogSize, LossReason, Run};
 use crate::cluster::forward::Forward;
+use crate::cluster::forward::Sieve;
 use crate::cluster::forward::wire::{self, ForwardAck, Publication, Shares};
 use crate::cluster::forward::{ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing};
 use crate::cluster::host::{Receipt, confirm_all};
@@ -340,6 +341,9 @@ impl Peer {
         if relayed {
             state.chooser.handle_answer(now);
         }
+        if ack.is_pinned {
+            state.stream.handle_pinned(ack.sequence, &mut done);
+        }
         let acked = state.stream.handle_ack(ack.sequence, ack.released, now, &mut done);
         if acked > 0 {
             state.progress = now;
@@ -386,6 +390,13 @@ impl Peer {
     pub fn pause_stream(&self, is_paused: bool, now: Instant) {
         let mut state = self.state.lock();
         state.stream.is_paused = is_paused;
+        self.fill(&mut state, now);
+    }
+
+    /// Sets which forwards are sent.
+    pub(in crate::cluster) fn set_sieve(&self, sieve: Sieve, now: Instant) {
+        let mut state = self.state.lock();
+        state.stream.sieve = sieve;
         self.fill(&mut state, now);
     }
 
@@ -460,6 +471,7 @@ impl Peer {
             state.ask_if_needed(now);
             horizon = state.keep_in_step(now);
         }
+        let is_closed = state.stream.sieve.is_closed_for(state.destination());
         let queue = match (&mut state.relay, &state.link) {
             (Some(relay), _) if relay.established => &mut relay.queue,
             (None, Some(_)) => &mut state.queue,
@@ -473,6 +485,7 @@ impl Peer {
             state.told_at = now;
         }
         while queue.len() < FILL_MAX
+            && !is_closed
             && (horizon == u64::MAX || state.stream.peek().is_none_or(|next| next.0 <= horizon))
         {
             match state.stream.poll_send(now) {

@@ -131,10 +131,26 @@ impl Cluster {
         awaited.iter().for_each(|name| self.transport.note_awaited(name, now));
     }
 
-    /// Drops the buffer for a node that has left or is forgotten. That is a loss if the node was awaited.
+    /// Removes the peers of nodes that have left. A last link may have brought one back. Called periodically.
+    pub(in crate::cluster) fn remove_left_peers(&self, now: Instant) {
+        let peers = &self.context.peers;
+        let is_left = |peer: &&Arc<Peer>| {
+            !peer.is_reached()
+                && peer.destination().is_none()
+                && self.sets.has_left(peer.name())
+                && !peers.has_routes(peer.name())
+        };
+        for peer in peers.all().iter().filter(is_left).filter_map(|peer| peers.remove(peer.name())) {
+            self.abandon_buffer(&peer, true, now);
+        }
+    }
+
+    /// Ends the stream to a node that has left or is forgotten. That is a loss if the node was awaited. Otherwise its sessions
+    /// may be elsewhere, and read on.
     pub(super) fn abandon_buffer(&self, peer: &Arc<Peer>, has_left: bool, now: Instant) {
-        let dropped = self.streams.abandon_buffer(&self.sets.me(), peer, has_left, now);
-        if self.sets.replication.lock().awaited.names.remove(peer.name()) && !has_left {
+        let is_lost = self.sets.replication.lock().awaited.names.remove(peer.name()) && !has_left;
+        let dropped = self.streams.abandon_buffer(&self.sets.me(), peer, (has_left, !is_lost), now);
+        if is_lost {
             let receiver = Receiver::Node(peer.name().as_str());
             self.context.blocks().note_exit(Exit::Loss(LossReason::Abandoned), receiver, || dropped);
         }

@@ -72,6 +72,17 @@ impl Sets {
         present
     }
 
+    /// Returns whether a replica is in the replicated sets.
+    pub(crate) fn is_member(&self, replica: &ReplicaId) -> bool {
+        self.node().is_member(replica)
+    }
+
+    /// Returns whether a replica is a member, and its routes are here up to this change.
+    pub(crate) fn has_routes_of(&self, replica: &ReplicaId, routes: u64) -> bool {
+        let replication = self.replication.lock();
+        replication.node.is_member(replica) && replication.knows_routes(replica, routes)
+    }
+
     /// Returns the latest start of each other member as an origin.
     pub(crate) fn member_origins(&self) -> Vec<u64> {
         let node = self.node();

@@ -246,11 +246,6 @@ impl Replication {
             if let Some(line) = context.has_sites().then(|| context.sites.line_to(&to)).flatten() {
                 line.send_gossip(message);
             } else if let Some(peer) = peers.find(&to.name) {
-                if matches!(&message, Message::Delta(delta) if delta.set.0 >= SITES.0)
-                    && peer.protocol() == Some(4)
-                {
-                    continue;
-                }
                 peer.send_on_link(&to, |out| {
                     let before = out.len();
                     encoder.append(&message, out);
@@ -560,7 +555,7 @@ impl Replication {
                 && other.state != Some(MemberState::Left)
         };
         // A node may keep its publishes for its own earlier starts, whether it knows them or not.
-        let is_kept = replica.name == self.node.me().name && peers.has_routes(&replica.name);
+        let is_kept = replica.name == self.node.me().name;
         let others: Vec<_> = self.node.members(now).into_iter().filter(with_name).collect();
         if is_kept || !others.is_empty() {
             // A way through a third node may still lead to this incarnation. Publishers would wait for it.

@@ -37,6 +37,11 @@ impl Sets {
         })
     }
 
+    /// Returns whether a node has a route for all topics in place of its own.
+    pub(crate) fn is_unknown(&self, name: &NodeName) -> bool {
+        self.unknown.lock().nodes.contains_key(name)
+    }
+
     /// Returns the members for which messages wait, and which are not in the replicated sets.
     pub fn unheard_members(&self) -> Vec<NodeName> {
         let mut names: Vec<NodeName> = self.unknown.lock().nodes.keys().cloned().collect();
@@ -125,32 +130,28 @@ impl Cluster {
         for member in members.iter().filter(|member| self.lacks_routes_of(&member.name, now)) {
             self.transport.note_member(member, now);
             if self.sets.route_all_to(&member.name) {
+                self.close_sieve(&member.name, now);
                 tracing::info!(member = %member.name, "the member's routes are not known, so all messages wait for it; `rumormq forget` ends that");
             }
         }
     }
 
-    /// Keeps this node's publishes for the sessions of its earlier starts. They ask for replays when they turn up.
+    /// Keeps this node's publishes for the sessions of its earlier starts. They read them when they turn up.
     pub(crate) fn route_to_earlier_starts(&self) {
-        // The sessions of this start get the publishes directly, and must not get them from an heir.
-        self.streams.inbound().stream(&self.sets.me()).lock().skip(u64::MAX / 2);
+        self.open_own_stream();
         self.sets.route_all_to(self.context.name_of_node());
     }
 
-    /// Drops the publishes that were kept for the sessions of this node's earlier starts.
-    pub(crate) fn unroute_earlier_starts(&self, now: Instant) {
-        let name = self.context.name_of_node();
-        if let Some(peer) = self.sets.unroute_all_to(name).then(|| self.context.peers.remove(name)).flatten()
-        {
-            self.streams.drop_buffer(&peer, now);
-        }
+    /// Keeps no further publishes for the sessions of this node's earlier starts.
+    pub(crate) fn unroute_earlier_starts(&self) {
+        self.sets.unroute_all_to(self.context.name_of_node());
     }
 
     /// Removes the routes for members that are known by now, have left or are forgotten. Called periodically.
     pub(crate) fn review_unknown_members(&self, now: Instant) {
         let unknown = self.sets.unknown.lock().nodes.clone();
         if !unknown.is_empty() && self.transport.recent_members(now).is_empty() && !self.context.has_links() {
-            self.unroute_earlier_starts(now);
+            self.unroute_earlier_starts();
         }
         for name in unknown.keys().filter(|name| *name != self.context.name_of_node()) {
             let has_left = self.sets.has_left(name);

@@ -161,20 +161,19 @@ impl WaitingShares {
             backlog.insert_loose(vec![entry]);
             backlog.has_run_to_seal(window, run_bytes)
         });
-        is_long && self.seal(&share, window)
+        if is_long {
+            self.seal(&share, window);
+        }
+        is_long
     }
 
-    /// Seals a backlog but for its first `window` bytes. Returns `false` if it has to stay in memory for now.
-    pub fn seal(&mut self, share: &Arc<SubscriptionFilter>, window: usize) -> bool {
+    /// Seals a backlog but for its first `window` bytes.
+    pub fn seal(&mut self, share: &Arc<SubscriptionFilter>, window: usize) {
         let blocks = self.blocks.clone();
-        if blocks.may_seal() {
-            let sealed =
-                self.change(share, |backlog| backlog.seal((0, window), &blocks, true, Clocks::read()));
-            if let Some(unsaved) = &mut self.unsaved {
-                unsaved.sealed.extend(sealed);
-            }
+        let sealed = self.change(share, |backlog| backlog.seal((0, window), &blocks, true, Clocks::read()));
+        if let Some(unsaved) = &mut self.unsaved {
+            unsaved.sealed.extend(sealed);
         }
-        blocks.may_seal()
     }
 
     /// Removes the message at this place, because a member or another node has it now.

@@ -4,17 +4,21 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
+use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
 use crate::cluster::forward::Received;
 use crate::cluster::host::{Confirm, Receipt};
 use crate::cluster::membership::Peer;
+use crate::cluster::origin_of;
+use crate::custody::Floors;
 
 /// The origin of one stream, as it waits for its receipts. The slot of a receipt is the first forward of its turn.
 pub(super) struct DeferredAcks {
     pub peer: Arc<Peer>,
     pub origin: ReplicaId,
     pub received: Received,
+    pub floors: Arc<Mutex<Floors>>,
     /// Whether the link [holds acknowledgements back](crate::cluster::link::HeldAck). It then sends the next one itself.
     pub is_held: AtomicBool,
 }
@@ -25,7 +29,7 @@ impl Confirm for DeferredAcks {
         let mut has_news = false;
         receipts.iter().for_each(|receipt| has_news |= received.unsettled.handle_settled(receipt.slot));
         if has_news && !self.is_held.load(Ordering::Relaxed) {
-            let acknowledgement = received.acknowledgement();
+            let acknowledgement = received.acknowledgement(self.floors.lock().of(origin_of(&self.origin)));
             drop(received);
             self.peer.send(&self.origin, |out| acknowledgement.append(out));
         }

@@ -7,6 +7,7 @@ use std::time::Instant;
 use rumormq_gossip::ReplicaId;
 
 use super::deferred_acks::DeferredAcks;
+use crate::cluster::ClusterContext;
 use crate::cluster::copies::wire::{CopyMessage, CustodyMessage};
 use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
 use crate::cluster::forward::{ForwardVerdict, Received, Way};
@@ -14,6 +15,7 @@ use crate::cluster::host::{Inbound, Receipt};
 use crate::cluster::link::frame::Frame;
 use crate::cluster::link::{HeldAck, LinkError, kind};
 use crate::cluster::membership::{Peer, PeerOrigin};
+use crate::cluster::protocol_5;
 use crate::cluster::relay::wire::{AskPosition, Position};
 use crate::cluster::shared::ShareReport;
 use crate::cluster::{Cluster, origin_of};
@@ -22,6 +24,7 @@ use crate::message::PublishId;
 /// One incarnation of a node as the sender of frames on one way. For each batch of frames, call `begin`, then
 /// `handle_frame` for each, then `finish`.
 pub struct FrameHandler {
+    context: Arc<ClusterContext>,
     peer: Arc<Peer>,
     replica: ReplicaId,
     /// The number that stands for the replica in the names of publishes.
@@ -33,6 +36,8 @@ pub struct FrameHandler {
     way: Way,
     held: HeldAck,
     deferred: Arc<DeferredAcks>,
+    /// See [`protocol_5::withholds_ack`].
+    is_withheld: bool,
     turn: Turn,
 }
 
@@ -57,6 +62,7 @@ impl FrameHandler {
         received: Received,
         relayed: bool,
     ) -> FrameHandler {
+        cluster.meet_origins([origin_of(&replica)]);
         let origin = PeerOrigin { peer: peer.clone(), replica: replica.clone() };
         let mut inbound = cluster.context.host.open_inbound(Arc::new(origin));
         inbound.defer_receipts();
@@ -67,6 +73,7 @@ impl FrameHandler {
                 peer: peer.clone(),
                 origin: replica.clone(),
                 received: received.clone(),
+                floors: cluster.streams.shared_floors(),
                 is_held: false.into(),
             }),
             peer,
@@ -75,6 +82,8 @@ impl FrameHandler {
             relayed,
             way: Way::next(),
             held: HeldAck::default(),
+            is_withheld: false,
+            context: cluster.context.clone(),
             // The greeting has the position in the stream, but not which messages were released.
             turn: Turn { acknowledge: !relayed, ..Turn::default() },
         }
@@ -103,10 +112,14 @@ impl FrameHandler {
             kind::FORWARD_ACK => {
                 let ack = ForwardAck::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
                 self.peer.handle_ack(&self.replica, ack, self.relayed, now);
+                if ack.is_pinned {
+                    cluster.context.host.want_batch();
+                }
             }
             kind::FORWARD_SKIP => {
                 let skip: ForwardSkip = read_body(frame)?;
                 self.received.lock().skip(skip.to);
+                self.turn.acknowledge = true;
             }
             kind::SHARE_REPORT => {
                 let report: ShareReport = read_body(frame)?;
@@ -157,13 +170,13 @@ impl FrameHandler {
 
     /// Returns whether an acknowledgement is held back.
     pub fn is_held(&self) -> bool {
-        self.held.is_held()
+        self.held.is_held() || self.is_withheld
     }
 
     /// Returns the acknowledgement that was held back, if it is time to send it.
     pub fn held_answer(&mut self, now: Instant) -> Option<Vec<u8>> {
         let mut answer = Vec::new();
-        if self.held.is_held() {
+        if self.is_held() {
             self.acknowledge(&mut answer, now);
         }
         Some(answer).filter(|answer| !answer.is_empty())
@@ -171,10 +184,13 @@ impl FrameHandler {
 
     /// Acknowledges the received part of the stream, unless the acknowledgement is held back.
     fn acknowledge(&mut self, answers: &mut Vec<u8>, now: Instant) {
-        let may_send = self.held.may_send(self.inbound.crowd(), now);
+        self.is_withheld =
+            protocol_5::withholds_ack(&self.context, &self.deferred.floors, &self.peer, &self.replica);
+        let may_send = !self.is_withheld && self.held.may_send(self.inbound.crowd(), now);
         self.deferred.is_held.store(!may_send, Ordering::Relaxed);
         if may_send {
-            self.received.lock().acknowledgement().append(answers);
+            let mut received = self.received.lock();
+            received.acknowledgement(self.deferred.floors.lock().of(self.origin)).append(answers);
         }
     }
 

@@ -167,9 +167,7 @@ impl Cluster {
             if !replication.handle_link_up(theirs, gossip, now + self.context.config.puback_timeout, now) {
                 return Err(LinkError::NotAdmitted(theirs.clone()));
             }
-            if protocol <= 4 {
-                replication.node.handle_settled(theirs, now);
-            }
+
             let mut done = Vec::new();
             self.context.peers.note_site(&theirs.name, None);
             let peer = self.context.peers.find_or_insert(&theirs.name);

@@ -5,7 +5,7 @@ mod aliases;
 mod bounds;
 mod from_client;
 mod moves;
-mod pending_replays;
+mod reading;
 mod resume;
 mod saved;
 mod script;

@@ -9,11 +9,11 @@ use proptest::prelude::*;
 use super::super::ack_ring::Owed;
 use super::super::frames::Frames;
 use super::super::image::{MessageImage, MessageProgress};
-use super::super::pending_replays::SessionPart;
 use super::super::saved::{Difference, SavedMessages, SavedQueued};
 use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use super::script::take_bytes;
 use crate::codec::packet::{Ack, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode};
+use crate::custody::SessionPart;
 use crate::message::{ApplicationMessage, DeliveryToken, Message};
 use crate::topic::{SubscriptionFilter, Topic};
 
@@ -158,9 +158,9 @@ proptest! {
                 Step::TakeShared => drop(session.take_shared(&session.shares())),
                 Step::Wait => now += Duration::from_secs(10),
                 Step::Save => {
-                    disk.apply(session.save(&mut saved, now));
+                    disk.apply(session.save(&mut saved));
                     let (restored, _) = disk.restore(now);
-                    let export = |it: &Session| it.export(&mut SessionPart::none(), &[], now).into_portable(now);
+                    let export = |it: &Session| it.export(&mut SessionPart::default(), &[]).into_portable(now);
                     prop_assert_eq!(export(&restored), export(&session));
                     let kept = session.inflight() + session.queued();
                     prop_assert!(disk.messages.len() <= kept, "{} of {kept} messages", disk.messages.len());
@@ -184,7 +184,7 @@ fn a_client_that_keeps_up_costs_no_writes() {
     let (now, mut saved) = (Instant::now(), SavedMessages::default());
     let mut session = Session::new(limits());
     let share = Arc::new(SubscriptionFilter::parse("$share/g/t").expect("a filter"));
-    session.save(&mut saved, now);
+    session.save(&mut saved);
     session.handle_connected(Negotiated {
         version: ProtocolVersion::V311,
         max_packet_size: u32::MAX,
@@ -202,6 +202,6 @@ fn a_client_that_keeps_up_costs_no_writes() {
             now,
         );
     }
-    let Difference { added, removed, .. } = session.save(&mut saved, now);
+    let Difference { added, removed, .. } = session.save(&mut saved);
     assert!(added.is_empty() && removed.is_empty(), "{added:?} {removed:?}");
 }

@@ -19,16 +19,16 @@ use super::super::ack_ring::{Owed, Slot};
 use super::super::frames::Frames;
 use super::super::image::{AcceptLocal, MessageImage, PortableQueued};
 use super::super::outbox::MAX_SLICES;
-use super::super::pending_replays::SessionPart;
 use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode};
+use crate::custody::SessionPart;
 use crate::message::{ApplicationMessage, PublishId};
 use crate::topic::Topic;
 
 /// Returns the session as its next owner has it.
 pub fn moved(session: &Session, own: &mut SessionPart, reached: &[(u64, u64)], now: Instant) -> Session {
-    let bytes = postcard::to_stdvec(&session.export(own, reached, now).into_portable(now)).expect("bytes");
+    let bytes = postcard::to_stdvec(&session.export(own, reached).into_portable(now)).expect("bytes");
     let image: MessageImage<PortableQueued> = postcard::from_bytes(&bytes).expect("an image");
     Session::from_image(image.accept(&AcceptLocal, now), session.limits.clone(), now).expect("a session")
 }
@@ -158,7 +158,7 @@ impl Script {
                     self.session.seen().into_iter().flat_map(|noted| noted.iter()).collect();
                 self.print_numbers(noted);
             }
-            "delivered" => self.print_numbers(self.session.image(self.now).delivered().iter()),
+            "delivered" => self.print_numbers(self.session.image().delivered().iter()),
             "had" => {
                 let numbers = words[1..].iter().map(|word| word.parse().expect("a number"));
                 self.session.note_delivered(&numbers.map(|number| PublishId { origin: 1, number }).collect());
@@ -186,7 +186,7 @@ impl Script {
 
     fn move_away(&mut self) {
         self.session.handle_disconnected();
-        self.session = moved(&self.session, &mut SessionPart::none(), &[], self.now);
+        self.session = moved(&self.session, &mut SessionPart::default(), &[], self.now);
     }
 
     fn absorb(&mut self, words: &[&str]) {
@@ -202,7 +202,7 @@ impl Script {
             held.message(&["message", words[1], payload]);
         }
         self.published = held.published;
-        self.session.absorb(held.session, self.now);
+        self.session.absorb(held.session, 0);
     }
 
     fn connect(&mut self, words: &[&str]) {

@@ -219,6 +219,7 @@ impl<'a> Excuses<'a> {
             // A keeper without room declines blocks.
             "damage" => self.may_forget(&before) || self.is_damaged(&before) || history.room == Room::Tight,
             "no_member" => loss.receiver == CREW || self.may_forget(&before),
+            "site" => history.has(Feature::Twins),
             "downtime" => {
                 history.incidents.iter().any(|it| it.fault == Fault::StartAhead && it.node == loss.node)
             }

@@ -15,6 +15,7 @@ use super::super::{Clocks, DELAYED, SavedDelayed};
 use super::PUBLISHED;
 use super::copy::key_in;
 use super::kept::Kept;
+use crate::backlog::{Exit, LossReason, Receiver};
 use crate::broker::Broker;
 use crate::broker::batch::Batch;
 use crate::broker::cluster_host::ClusterHost;
@@ -29,10 +30,10 @@ use crate::cluster::forward::StreamName;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::origin_of;
 use crate::cluster::shared::WaitingShares;
+use crate::custody::{SessionPart, StreamPosition};
 use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::session::image::Accept;
-use crate::session::pending_replays::{SessionPart, StreamPosition};
 
 impl ClusterHost {
     /// Calls `work` with the broker, if it still exists.
@@ -185,8 +186,8 @@ impl CopyHost for ClusterHost {
         self.with_broker(|broker| broker.end_will(client, claim));
     }
 
-    fn drop_restored_wills(&self, of_sessions: bool) {
-        self.with_broker(|broker| broker.drop_restored_wills(of_sessions));
+    fn drop_restored_wills(&self) {
+        self.with_broker(Broker::drop_restored_wills);
     }
 
     fn drop_delayed(&self, through: u64, only_restored: bool) {
@@ -203,7 +204,7 @@ impl Broker {
     fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster.get().ok_or(MalformedSession)?;
         let live = cluster.context.live_origins();
-        let (image, positions, of) = {
+        let (mut image, positions, of) = {
             let kept = self.storage.copies.lock();
             let Some(copy) = kept.get(copied.copy).filter(|copy| copy.claims(id).is_some()) else {
                 return Ok(false);
@@ -213,13 +214,20 @@ impl Broker {
             image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&copy.head.of), 0)]);
             (image, copy.positions(), copy.head.of.clone())
         };
-        // Other nodes replay what they have sent to the lost node after its last batch.
+        // The session reads what other nodes have sent to the lost node after its last batch.
         let part = SessionPart {
             former: of.name.as_str().to_owned(),
             claim: image.head.claim,
             filters: PortableRecord::read(&image.head.record)?.into_record()?.unshared_filters(),
             after: cluster.origins_after(&positions, &of),
         };
+        if cluster.context.is_far(&of.name) {
+            let Some(lost) = self.context.leave_local_behind(&mut image.head, &mut image.body, &part.filters)
+            else {
+                return Ok(false);
+            };
+            self.context.blocks.note_exit(Exit::Loss(LossReason::Site), Receiver::Client(id), || lost);
+        }
         // Origins of which the lost node had not heard may have sent to the owners before it.
         let unheard: Vec<u64> = part
             .after
@@ -235,9 +243,9 @@ impl Broker {
             return Ok(false);
         }
         if let Some(client) = self.sessions.registry.find(id) {
-            unheard.iter().for_each(|origin| client.lock().session.await_origin(*origin));
+            client.lock().session.meet_origins(&unheard, false);
         }
-        cluster.handovers.await_replays(id);
+        cluster.readers.watch(id);
         tracing::debug!(client = id, %of, "the session goes on from its copy");
         continued.map(|()| true)
     }

@@ -1,0 +1,33 @@
+//! Translates between this node and those of the release before, which speak link protocol 5.
+//!
+//! Such a node knows no [reads](super::readers). As an owner, it asks for *replays* of one session each, which `replays`
+//! answers. As a source, it answers those of heirs, of which `reads` makes replies. It also does not store a forward that
+//! this node passes over, so that is not acknowledged until it is read.
+
+mod reads;
+mod replays;
+
+use parking_lot::Mutex;
+use rumormq_gossip::ReplicaId;
+
+use super::{ClusterContext, Peer};
+use crate::custody::Floors;
+pub(super) use reads::{OpenReplays, may_share, read};
+pub use replays::ReplayAddress;
+pub(super) use replays::{answer_as_heir, answer_as_origin};
+
+/// Returns whether a peer speaks no later protocol.
+pub(super) fn is_spoken_by(context: &ClusterContext, peer: &ReplicaId) -> bool {
+    peer.name != *context.name_of_node() && context.protocol_of(peer) == Some(5)
+}
+
+/// Returns whether the forwards of a peer must not be acknowledged now. One in another site stores all of them anyway.
+pub(super) fn withholds_ack(
+    context: &ClusterContext,
+    floors: &Mutex<Floors>,
+    peer: &Peer,
+    replica: &ReplicaId,
+) -> bool {
+    let passes_over = floors.lock().passes_over(super::origin_of(replica));
+    passes_over && peer.is_awaited() && is_spoken_by(context, replica)
+}

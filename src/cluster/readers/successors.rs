@@ -1,0 +1,69 @@
+//! Asks all members whether sessions still need streams for which no destination can speak. See [`Successors`].
+//!
+//! | stream | is kept by | while |
+//! |---|---|---|
+//! | to a node that has left or is forgotten | its origin, or an heir | any member is away, or has a session that reads it |
+//! | from a new origin to a node whose earlier start has handed on sessions | that node's floor | a member that can be reached has such a session |
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use rumormq_gossip::NodeName;
+
+use crate::cluster::{Cluster, wakeups};
+use crate::custody::Successors;
+use crate::machine::clock;
+
+/// The shortest and the longest time between two rounds. It is an eighth of the time for which streams have waited.
+const PAUSE: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
+
+/// Ends those streams, until the node stops.
+pub async fn run(cluster: Arc<Cluster>) {
+    let mut rounds: BTreeMap<NodeName, Successors> = BTreeMap::new();
+    let (mut former, mut since, mut next) = (Default::default(), clock::now(), clock::now());
+    loop {
+        wakeups::sleep(PAUSE.0).await;
+        let (me, now) = (cluster.context.name_of_node(), clock::now());
+        let left = cluster.streams.leftovers(|to| cluster.sets.has_left(to));
+        let kept = (left, cluster.streams.inbound().new_origins(), cluster.context.reaches_all());
+        if std::mem::replace(&mut former, kept.clone()) != kept {
+            (since, next) = (now, now);
+        }
+        if now < next {
+            continue;
+        }
+        next = now + ((now - since) / 8).min(PAUSE.1);
+        let (left, new, reaches_all) = kept;
+        rounds.retain(|name, _| left.contains_key(name) || name == me && !new.is_empty());
+        for (name, origins) in left.iter().filter(|(name, _)| *name != me) {
+            let needed = if reaches_all { cluster.ask_needs(name).await } else { None };
+            let unneeded = handle_round(rounds.entry(name.clone()).or_default(), origins, needed);
+            cluster.streams.drop_leftovers(name, &unneeded);
+        }
+        if !new.is_empty() {
+            let needed = cluster.ask_own_needs().await;
+            cluster.streams.inbound().end_new(&handle_round(
+                rounds.entry(me.clone()).or_default(),
+                &new,
+                needed,
+            ));
+        }
+    }
+}
+
+fn handle_round(
+    successors: &mut Successors,
+    kept: &BTreeSet<u64>,
+    needed: Option<BTreeSet<u64>>,
+) -> BTreeSet<u64> {
+    let unneeded = successors.handle_round(kept, needed.as_ref());
+    let state = match needed {
+        None => "unanswered",
+        Some(_) if !unneeded.is_empty() => "released",
+        Some(needed) if needed.is_disjoint(kept) => "quiet",
+        Some(_) => "needed",
+    };
+    tracing::trace!(target: "rumormq::custody", machine = "successors", state);
+    unneeded
+}

@@ -1,0 +1,197 @@
+//! The floors of a node: for each origin, the lowest position in its stream to this node that a session may still read from.
+//!
+//! Each [part](super::SessionPart) that names this node has a *pin* here, wherever its session is by now. A pin goes only
+//! when the session's owner has stored that it does not need the part.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
+
+use serde::{Deserialize, Serialize};
+
+use super::SessionPart;
+
+/// The position after which a session needs an origin's stream.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pin {
+    /// See [`SessionPart::claim`].
+    pub claim: u64,
+    /// See [`PublishId::origin`](crate::message::PublishId::origin).
+    pub origin: u64,
+    /// The position.
+    pub position: u64,
+}
+
+/// The name of a pin.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PinId {
+    /// The client identifier.
+    pub client: Box<str>,
+    /// See [`Pin::origin`].
+    pub origin: u64,
+    /// See [`Pin::claim`].
+    pub claim: u64,
+}
+
+/// The pins of a node.
+#[derive(Debug, Default)]
+pub struct Floors {
+    /// The positions by client, origin and claim. No client has none.
+    pins: BTreeMap<Box<str>, BTreeMap<(u64, u64), u64>>,
+    /// The number of pins at each origin and position.
+    counts: BTreeMap<(u64, u64), usize>,
+    /// The number of pins for publishes that were passed over, by origin.
+    passed_over: BTreeMap<u64, usize>,
+    /// The clients whose pins have changed since they were last written. `None` if there is no disk.
+    unsaved: Option<BTreeSet<Box<str>>>,
+    /// The last client that [`Floors::poll_doubts`] has returned.
+    doubted: Option<Box<str>>,
+}
+
+impl Floors {
+    /// Returns the lowest position of a pin in an origin's stream.
+    #[inline]
+    pub fn of(&self, origin: u64) -> Option<u64> {
+        self.counts.range((origin, 0)..=(origin, u64::MAX)).next().map(|((_, position), _)| *position)
+    }
+
+    /// Returns whether a session has still to read a publish of this origin that it has passed over here.
+    #[inline]
+    pub fn passes_over(&self, origin: u64) -> bool {
+        self.passed_over.contains_key(&origin)
+    }
+
+    /// Returns whether a client has pins.
+    pub fn has(&self, client: &str) -> bool {
+        self.pins.contains_key(client)
+    }
+
+    /// Returns whether there is no pin.
+    pub fn is_empty(&self) -> bool {
+        self.pins.is_empty()
+    }
+
+    /// Adds a pin, unless there is one with its name. That one is older, and so is its position.
+    pub fn pin(&mut self, client: &str, Pin { claim, origin, position }: Pin) {
+        let pins = self.pins.entry(client.into()).or_default();
+        if let std::collections::btree_map::Entry::Vacant(free) = pins.entry((origin, claim)) {
+            free.insert(position);
+            *self.counts.entry((origin, position)).or_default() += 1;
+            if SessionPart::is_passed_over(claim) {
+                *self.passed_over.entry(origin).or_default() += 1;
+            }
+            self.note_unsaved(client);
+        }
+    }
+
+    /// Removes a pin, if it exists.
+    pub fn unpin(&mut self, PinId { client, origin, claim }: &PinId) {
+        let Some(pins) = self.pins.get_mut(client) else { return };
+        let Some(position) = pins.remove(&(*origin, *claim)) else { return };
+        if pins.is_empty() {
+            self.pins.remove(client);
+        }
+        count_down(&mut self.counts, &(*origin, position));
+        if SessionPart::is_passed_over(*claim) {
+            count_down(&mut self.passed_over, origin);
+        }
+        assert_eq!(self.pins.is_empty(), self.counts.is_empty());
+        self.note_unsaved(client);
+    }
+
+    /// Notes a new origin. Sessions that have moved away and are behind read its stream from the beginning, so that
+    /// begins with floor 0.
+    pub fn meet(&mut self, origin: u64) {
+        let moves =
+            self.pins.iter().flat_map(|(client, pins)| pins.keys().map(move |(_, claim)| (client, *claim)));
+        let moves: BTreeSet<_> = moves.filter(|(_, claim)| !SessionPart::is_passed_over(*claim)).collect();
+        let moves: Vec<_> = moves.into_iter().map(|(client, claim)| (client.clone(), claim)).collect();
+        moves.into_iter().for_each(|(client, claim)| self.pin(&client, Pin { claim, origin, position: 0 }));
+    }
+
+    /// Returns the pins of the next clients, about `count`, so that each has its turn.
+    pub fn poll_doubts(&mut self, count: usize) -> Vec<PinId> {
+        let (after, mut doubts) = (self.doubted.take(), Vec::new());
+        let from = after.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
+        for (client, pins) in self.pins.range::<str, _>((from, Bound::Unbounded)) {
+            doubts.extend(pins.keys().map(|&(origin, claim)| PinId {
+                client: client.clone(),
+                origin,
+                claim,
+            }));
+            if doubts.len() >= count {
+                self.doubted = Some(client.clone());
+                break;
+            }
+        }
+        doubts
+    }
+
+    /// Notes changes from now on.
+    pub fn begin_saving(&mut self) {
+        self.unsaved = Some(BTreeSet::new());
+    }
+
+    /// Returns how many clients' pins have changed since they were last written.
+    pub fn unsaved(&self) -> usize {
+        self.unsaved.as_ref().map_or(0, BTreeSet::len)
+    }
+
+    /// Returns each client whose pins have changed since the last call, with all its pins.
+    pub fn take_unsaved(&mut self) -> Vec<(Box<str>, Vec<Pin>)> {
+        let pins_of = |client: &str| {
+            let pins = self.pins.get(client).into_iter().flatten();
+            pins.map(|(&(origin, claim), &position)| Pin { claim, origin, position }).collect()
+        };
+        let clients = self.unsaved.as_mut().map(std::mem::take).into_iter().flatten();
+        clients.map(|client| (client.clone(), pins_of(&client))).collect()
+    }
+
+    fn note_unsaved(&mut self, client: &str) {
+        self.unsaved.iter_mut().for_each(|unsaved| _ = unsaved.insert(client.into()));
+    }
+}
+
+fn count_down<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) {
+    let count = counts.get_mut(key).expect("each pin is counted");
+    *count -= 1;
+    if *count == 0 {
+        counts.remove(key);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn id(client: &str, origin: u64) -> PinId {
+        PinId { client: client.into(), origin, claim: 1 }
+    }
+
+    #[test]
+    fn the_floor_is_the_lowest_pin_of_any_number_of_sessions() {
+        let mut floors = Floors::default();
+        (0..50_000)
+            .for_each(|it| floors.pin(&it.to_string(), Pin { claim: 1, origin: 7, position: 10 + it / 2 }));
+        floors.pin("0", Pin { claim: 1, origin: 7, position: 99 });
+        for (client, floor) in [("0", 10), ("1", 11), ("1", 11)] {
+            floors.unpin(&id(client, 7));
+            assert_eq!((floors.of(7), floors.of(8)), (Some(floor), None));
+        }
+        let doubted: BTreeSet<_> =
+            (0..50).flat_map(|_| floors.poll_doubts(1000)).map(|pin| pin.client).collect();
+        assert_eq!(doubted.len(), 49_998);
+    }
+
+    #[test]
+    fn a_new_stream_begins_with_floor_0_while_a_session_that_has_moved_is_behind() {
+        let mut floors = Floors::default();
+        floors.meet(8);
+        floors.pin("c", Pin { claim: 1, origin: 7, position: 10 });
+        floors.begin_saving();
+        floors.meet(9);
+        assert_eq!((floors.of(8), floors.of(9)), (None, Some(0)));
+        [7, 9].into_iter().for_each(|origin| floors.unpin(&id("c", origin)));
+        assert!(floors.is_empty());
+        assert_eq!(floors.take_unsaved(), [("c".into(), Vec::new())]);
+    }
+}

@@ -1,0 +1,152 @@
+//! The one way to read: *these streams from these positions, for these filters*, and its answer.
+//!
+//! A read has all that its source needs to know. So it can be repeated after any break, and with any node that has the
+//! streams: the origin, its next start, or its keeper.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::StreamPosition;
+use crate::topic::TopicFilter;
+
+/// The bytes of filters after which a read takes no further session.
+const FILTER_BYTES: usize = 64 << 10;
+
+/// A request for the next publishes of an origin.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Read {
+    /// The origin, as in [`PublishId::origin`](crate::message::PublishId::origin).
+    pub origin: u64,
+    /// The reader's last change in the set of routes. The origin answers when it knows that.
+    pub routes: u64,
+    /// The bytes after which the reply gets no further entry.
+    pub bytes: u32,
+    /// The streams to search.
+    pub streams: Vec<ReadStream>,
+}
+
+/// The part of an origin's stream that a read asks for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReadStream {
+    /// The name of the stream's destination.
+    pub to: String,
+    /// The position after which entries are wanted.
+    pub position: StreamPosition,
+    /// An entry is wanted if one of these matches its topic.
+    pub filters: BTreeSet<TopicFilter>,
+}
+
+/// The answer to a [`Read`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reply<M> {
+    /// The publishes, in the order of their numbers.
+    pub entries: Vec<ReadEntry<M>>,
+    /// The source vouches that no further entry has a lower number than this. Only the origin itself can.
+    pub complete_below: Option<u64>,
+    /// Whether the source has no further entry. The origin sends all later publishes straight to the reader's node.
+    pub is_end: bool,
+    /// The last position that the source has in the stream to the reader's node.
+    pub last: u64,
+}
+
+/// A publish in a [`Reply`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReadEntry<M> {
+    /// The origin's number for the publish.
+    pub number: u64,
+    /// The streams that have it, by their index in [`Read::streams`], each with its position there.
+    pub places: Vec<(usize, u64)>,
+    /// The message.
+    pub message: M,
+}
+
+impl Read {
+    /// Adds what a session wants. Returns `false` if the read has no room for it.
+    pub fn add(&mut self, mut wanted: Vec<ReadStream>) -> bool {
+        let bytes = |streams: &[ReadStream]| {
+            streams.iter().flat_map(|it| &it.filters).map(|it| it.as_str().len()).sum::<usize>()
+        };
+        if bytes(&wanted) > FILTER_BYTES {
+            wanted.iter_mut().for_each(|it| it.filters = it.filters.iter().map(widened).collect());
+        }
+        if !self.covers(&wanted) && bytes(&self.streams) > FILTER_BYTES {
+            return false;
+        }
+        for stream in wanted {
+            match self.streams.iter_mut().find(|own| own.to == stream.to) {
+                Some(own) => own.add(stream.position, stream.filters),
+                None => self.streams.push(stream),
+            }
+        }
+        true
+    }
+
+    /// Returns whether the answer has all that a session wants, as far as it goes.
+    pub fn covers(&self, wanted: &[ReadStream]) -> bool {
+        wanted.iter().all(|stream| self.streams.iter().any(|own| own.covers(stream)))
+    }
+}
+
+impl ReadStream {
+    /// Extends it to a position and further filters.
+    pub(super) fn add(&mut self, position: StreamPosition, filters: impl IntoIterator<Item = TopicFilter>) {
+        self.position.sequence = self.position.sequence.min(position.sequence);
+        self.position.from = self.position.from.min(position.from);
+        self.filters.extend(filters);
+    }
+
+    fn covers(&self, other: &ReadStream) -> bool {
+        self.to == other.to
+            && self.position.sequence <= other.position.sequence
+            && self.position.from <= other.position.from
+            && other.filters.iter().all(|it| self.filters.contains(it) || self.filters.contains(&widened(it)))
+    }
+}
+
+impl<M> Reply<M> {
+    /// Converts the messages. Those for which `convert` returns `None` are left out.
+    pub fn filter_map<N>(self, mut convert: impl FnMut(u64, M) -> Option<N>) -> Reply<N> {
+        let Reply { entries, complete_below, is_end, last } = self;
+        let entries = entries.into_iter().filter_map(|ReadEntry { number, places, message }| {
+            Some(ReadEntry { number, places, message: convert(number, message)? })
+        });
+        Reply { entries: entries.collect(), complete_below, is_end, last }
+    }
+}
+
+/// Returns the widest filter that covers this one. `#` matches no topic that begins with `$` [MQTT-4.7.2-1].
+fn widened(filter: &TopicFilter) -> TopicFilter {
+    let first = filter.as_str().split('/').next().filter(|level| level.starts_with('$'));
+    first.map_or_else(TopicFilter::everything, |it| {
+        TopicFilter::parse(&format!("{it}/#")).unwrap_or_else(|_| filter.clone())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn wants(sequence: u64, filters: impl IntoIterator<Item = String>) -> Vec<ReadStream> {
+        let filters = filters.into_iter().map(|it| TopicFilter::parse(&it).expect("a filter")).collect();
+        vec![ReadStream { to: "x".into(), position: StreamPosition { sequence, from: 0 }, filters }]
+    }
+
+    #[test]
+    fn one_read_serves_many_sessions_until_it_is_full() {
+        let of = |session: u64| wants(1000 - session % 7, [format!("devices/{session:06}/#")]);
+        let mut read = Read::default();
+        let added = (0..10_000).take_while(|session| read.add(of(*session))).count() as u64;
+        assert!((4000..4200).contains(&added), "{added}");
+        assert!((0..added).all(|session| read.covers(&of(session))) && !read.covers(&of(added)));
+        assert!(!read.covers(&wants(993, ["devices/000000/#".into()])), "it begins later");
+    }
+
+    #[test]
+    fn a_session_with_very_many_filters_reads_whole_streams() {
+        let wanted = wants(0, (0..100_000).map(|it| format!("t/{it}")).chain(["$a/b".into()]));
+        let mut read = Read::default();
+        assert!(read.add(wanted.clone()) && read.covers(&wanted));
+        assert_eq!(read.streams, wants(0, ["#".into(), "$a/#".into()]));
+    }
+}

@@ -1,0 +1,38 @@
+//! Decides when no session needs a stream whose destination cannot say so: it has left, or does not know what its earlier
+//! starts have handed on. All other members say it in its place, in rounds of questions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A session that moves during one round may be in no answer.
+const QUIET_ROUNDS: u8 = 2;
+
+/// The streams to one node that wait for the word of all members, by origin, each with its quiet rounds in succession.
+#[derive(Debug, Default)]
+pub struct Successors(BTreeMap<u64, u8>);
+
+impl Successors {
+    /// Handles a round that began while the streams of these origins were kept. `needed` has the origins that sessions
+    /// have named, and is `None` if a member has not answered or could not tell. Returns the origins that nobody needs.
+    pub fn handle_round(&mut self, kept: &BTreeSet<u64>, needed: Option<&BTreeSet<u64>>) -> BTreeSet<u64> {
+        let is_quiet = |origin: &&u64| needed.is_some_and(|needed| !needed.contains(origin));
+        let rounds =
+            kept.iter().filter(is_quiet).map(|origin| (*origin, self.0.get(origin).map_or(1, |it| it + 1)));
+        self.0 = rounds.collect();
+        self.0.extract_if(.., |_, rounds| *rounds >= QUIET_ROUNDS).map(|(origin, _)| origin).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stream_goes_only_after_two_rounds_in_succession_in_which_all_have_answered() {
+        let (mut successors, kept) = (Successors::default(), BTreeSet::from([1, 2]));
+        let needed = BTreeSet::from([2]);
+        for answer in [None, Some(&needed), None, Some(&needed)] {
+            assert_eq!(successors.handle_round(&kept, answer), BTreeSet::new());
+        }
+        assert_eq!(successors.handle_round(&kept, Some(&needed)), BTreeSet::from([1]));
+    }
+}

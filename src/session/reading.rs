@@ -1,0 +1,190 @@
+//! A session and its [positions](Positions): the messages that it passes over while it is behind, and those that it reads.
+
+use std::time::Instant;
+
+use serde::{Deserialize, Serialize};
+
+use super::frames::Frames;
+use super::{Delivered, Delivery, Session};
+use crate::backlog::PublishSet;
+use crate::codec::packet::QoS;
+use crate::custody::{NotNeeded, Positions, SessionPart, Verdict};
+use crate::message::{PublishId, QueuedMessage};
+
+/// The way by which a message arrives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MessageSource {
+    /// The stream of its origin to this node, or a publisher on this node.
+    Route,
+    /// A reply to a read.
+    Reader,
+    /// A stale session.
+    StaleSession,
+}
+
+/// The positions of a session as they are stored and moved.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PortablePositions {
+    parts: Vec<SessionPart>,
+    had: Vec<(u64, u64)>,
+    /// The numbers of further publishes that the session has had, by origin. Only earlier releases write any.
+    seen: Vec<(u64, Vec<u64>)>,
+    /// See [`Session::avoid_ids`].
+    avoids_ids: bool,
+}
+
+impl Session {
+    /// Returns the positions, unless the session is with its node in all streams.
+    pub fn positions(&self) -> Option<&Positions> {
+        self.elsewhere.as_ref().map(|it| &it.positions).filter(|positions| !positions.is_empty())
+    }
+
+    /// Calls `change` with the positions, if there are any.
+    pub fn with_positions<T>(&mut self, change: impl FnOnce(&mut Positions) -> T) -> Option<T> {
+        let changed =
+            self.elsewhere.as_mut().map(|it| &mut it.positions).filter(|it| !it.is_empty()).map(change);
+        self.tidy_elsewhere();
+        changed
+    }
+
+    /// Handles a message that the session has had already or passes over. Returns `None` if the session gets it now.
+    #[cold]
+    pub(super) fn intercept(
+        &mut self,
+        source: MessageSource,
+        frames: &mut Frames<'_>,
+        qos: QoS,
+        delivery: &Delivery<'_>,
+    ) -> Option<Delivered> {
+        // A message for a group came to this session alone, so the session cannot have had it through another
+        // subscription.
+        if frames.application().qos == QoS::AtMostOnce || delivery.token.is_some() {
+            return None;
+        }
+        let publish = frames.publish()?;
+        match (source, self.judge(publish), qos) {
+            _ if self.has_had(publish) => Some(Delivered::Known),
+            // A copy with QoS 0 waits for nothing, and nothing is read for it.
+            (MessageSource::Route, Verdict::Has, _) | (MessageSource::Reader, _, QoS::AtMostOnce) => {
+                Some(Delivered::Known)
+            }
+            (MessageSource::Route, Verdict::PassesOver, QoS::AtLeastOnce | QoS::ExactlyOnce) => {
+                let queued =
+                    QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);
+                self.with_positions(|positions| positions.remember(publish, queued));
+                Some(Delivered::PassedOver)
+            }
+            _ => None,
+        }
+    }
+
+    /// Ends the reading in an origin, and queues the messages that have overtaken the last reply. Returns the parts that
+    /// are not needed any more.
+    pub fn catch_up(&mut self, origin: u64, now: Instant) -> Vec<NotNeeded> {
+        let (overtaken, not_needed) = self.with_positions(|it| it.catch_up(origin)).unwrap_or_default();
+        overtaken.into_iter().for_each(|queued| self.push_unless_had(queued));
+        self.pump(now);
+        not_needed
+    }
+
+    /// Adds the messages that arrived here while the session was moving, and that it does not have. They are in the
+    /// queue of `other`. The queue may then have up to twice the messages and bytes that the limits allow. `claim` is
+    /// that of the last owner: the session reads what the streams to that node have, too.
+    pub fn absorb(&mut self, mut other: Session, claim: u64) {
+        let known = self.publishes();
+        let is_read = |session: &Session, publish: PublishId| {
+            let mut parts = session.positions().into_iter().flat_map(Positions::parts);
+            parts.any(|part| part.claim == claim && part.after.contains_key(&publish.origin))
+        };
+        for queued in other.take_queued_if(|_| true) {
+            // A message for a shared subscription went to this session only, even if its other subscriptions match it
+            // as well.
+            let publish = queued.message.publish.filter(|_| queued.token.is_none());
+            if publish
+                .is_none_or(|it| !known.contains(it) && self.judge(it) != Verdict::Has && !is_read(self, it))
+            {
+                self.push_unless_had(queued);
+            }
+        }
+    }
+
+    /// Completes the session's arrival. The session has [absorbed](Session::absorb) everything that the origins had
+    /// sent here, except those in `missing`. Messages that are still on their way from these may have reached the
+    /// session elsewhere.
+    pub fn finish_arrival(&mut self, missing: &[u64]) {
+        if !missing.is_empty() {
+            self.note_publishes();
+        }
+        self.elsewhere.iter_mut().for_each(|elsewhere| elsewhere.positions.finish_arrival(missing));
+        self.tidy_elsewhere();
+    }
+
+    /// Notes origins that may have sent publishes to the session's former owners, if it is behind. With `only_unknown`,
+    /// those are left out of which its last owner has told.
+    pub fn meet_origins(&mut self, origins: &[u64], only_unknown: bool) {
+        self.with_positions(|positions| {
+            let known = if only_unknown { positions.origins() } else { Default::default() };
+            origins
+                .iter()
+                .filter(|origin| !known.contains(origin))
+                .for_each(|origin| positions.meet(*origin));
+        });
+    }
+
+    /// Returns the positions for the next owner. See [`Positions::export`].
+    pub fn export_positions(&self, own: &mut SessionPart, reached: &[(u64, u64)]) -> PortablePositions {
+        let (parts, had) = self.positions().unwrap_or(&Positions::default()).export(own, reached);
+        PortablePositions { parts, had, seen: Vec::new(), avoids_ids: self.window.leaps() }
+    }
+
+    /// Returns the positions that this owner needs after a restart, if it needs any.
+    pub(super) fn saved_positions(&self) -> Option<PortablePositions> {
+        self.positions().map(|_| self.export_positions(&mut SessionPart::default(), &[]))
+    }
+
+    /// Notes that the session continues from the copy of a lost node. `own` is the part of that node. It may have used
+    /// packet identifiers that the copy does not know.
+    pub fn continue_from_copy(&mut self, own: &mut SessionPart) {
+        self.avoid_ids();
+        self.inherit(self.export_positions(own, &[]), false);
+    }
+
+    /// Adds the positions that came with the session, or with a stale session if `is_stale` is set. Of those, only the
+    /// parts count: what that one has had is merged by its names.
+    pub fn inherit(
+        &mut self,
+        PortablePositions { parts, had, seen, avoids_ids }: PortablePositions,
+        is_stale: bool,
+    ) {
+        if avoids_ids && !is_stale {
+            self.avoid_ids();
+        }
+        let seen = seen.into_iter().flat_map(|(origin, numbers)| {
+            numbers.into_iter().map(move |number| PublishId { origin, number })
+        });
+        let seen: PublishSet = seen.collect();
+        if !is_stale && !seen.is_empty() {
+            self.note_publishes();
+            self.add_seen(&seen);
+        }
+        self.elsewhere
+            .get_or_insert_default()
+            .positions
+            .import(parts, if is_stale { Vec::new() } else { had });
+        self.tidy_elsewhere();
+    }
+
+    /// Queues a message that has waited elsewhere, whatever the limits say.
+    pub(super) fn push_unless_had(&mut self, queued: QueuedMessage) {
+        let publish = queued.message.publish.filter(|_| queued.token.is_none());
+        if publish.is_none_or(|publish| !self.has_had(publish)) {
+            self.note(publish);
+            // Until now the message belonged to another session, so its number on disk does not count.
+            self.queue.allocate().push(queued.saved_as(0));
+        }
+    }
+
+    fn judge(&self, publish: PublishId) -> Verdict {
+        self.positions().map_or(Verdict::Takes, |positions| positions.judge(publish))
+    }
+}
