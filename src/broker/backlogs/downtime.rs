@@ -26,9 +26,10 @@ impl Broker {
             }
         });
         if sessions > 0 {
-            let text = "sessions have expired while the node was down: check its clock (NTP)";
-            tracing::warn!(sessions, "{text}");
-            self.note_event(format!("{sessions} {text}"));
+            tracing::warn!(sessions, "sessions have expired while the node was down: check its clock (NTP)");
+            self.note_event(format!(
+                "{sessions} sessions have expired while the node was down: check its clock (NTP)"
+            ));
         }
     }
 }

@@ -198,10 +198,16 @@ impl Streams {
                 .collect()
         };
         let mut leftovers = BTreeMap::<_, BTreeSet<u64>>::new();
-        for name in
-            names.into_iter().filter(|name| origin_of(&name.origin) == self.number() || has_left(&name.to))
-        {
-            leftovers.entry(name.to).or_default().insert(origin_of(&name.origin));
+        for name in names {
+            let is_leftover = origin_of(&name.origin) == self.number() || has_left(&name.to);
+            self.inherited
+                .lock()
+                .streams
+                .entry(name.clone())
+                .and_modify(|stream| stream.is_leftover = is_leftover);
+            if is_leftover {
+                leftovers.entry(name.to).or_default().insert(origin_of(&name.origin));
+            }
         }
         leftovers
     }
@@ -226,7 +232,8 @@ impl Streams {
         let mut inherited = self.inherited.lock();
         let earlier =
             inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
-        let waiting = earlier.filter(|(name, stream)| !stream.is_accepted(None) && name.to != me.name);
+        let waiting = earlier
+            .filter(|(name, stream)| !stream.is_accepted(None) && !stream.is_leftover && name.to != me.name);
         let paused: BTreeSet<NodeName> = waiting.map(|(name, _)| name.to.clone()).collect();
         let former = std::mem::replace(&mut inherited.paused, paused.clone());
         drop(inherited);

@@ -53,6 +53,8 @@ pub struct InheritedStream {
     pace: (u32, Duration),
     /// Whether the last batch was an empty one after a silence.
     is_probing: bool,
+    /// Whether the destination has left, so that only readers can want the stream.
+    pub is_leftover: bool,
 }
 
 impl InheritedStream {
