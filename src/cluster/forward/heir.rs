@@ -219,7 +219,7 @@ impl Streams {
             .streams
             .iter_mut()
             .filter(|(name, _)| name.to == *to && origins.contains(&origin_of(&name.origin)));
-        streams.for_each(|(_, stream)| _ = stream.remove_through(u64::MAX));
+        streams.for_each(|(_, stream)| stream.remove_through(u64::MAX));
     }
 
     /// Returns whether a node lacks forwards of this node's earlier starts.

@@ -15,7 +15,7 @@ mod host;
 mod source;
 mod successors;
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -54,6 +54,9 @@ pub struct Readers {
     wake: Notify,
 }
 
+/// The origin and the token of a read, and its reply. Without one, the read is lost.
+type Answer = (u64, u64, Option<Reply<Arc<Message>>>);
+
 #[derive(Default)]
 struct Table {
     /// The clients whose sessions may have positions of their own.
@@ -64,9 +67,9 @@ struct Table {
     known: HashSet<u64>,
     /// The reads that this node works on, each with the node that waits for it.
     working: BTreeSet<(ReplicaId, u64)>,
-    /// The reads of this node that wait for an answer, and the answers. Without a reply, a read is lost.
-    asked: std::collections::BTreeMap<u64, u64>,
-    answers: Vec<(u64, u64, Option<Reply<Arc<Message>>>)>,
+    /// The origins of this node's reads that wait for an answer, by token.
+    asked: BTreeMap<u64, u64>,
+    answers: Vec<Answer>,
 }
 
 impl Readers {
