@@ -66,7 +66,7 @@ pub struct NotNeeded {
     pub origin: u64,
 }
 
-/// What a session does with a publish that its origin has sent to the session's node.
+/// A session's decision about a publish that its origin has sent to the session's node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// It takes the publish.

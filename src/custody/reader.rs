@@ -73,7 +73,7 @@ pub struct Step {
     pub clients: Vec<Box<str>>,
 }
 
-/// What a reply has done for a session.
+/// The effect of a reply on a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
     /// The session has taken it, and is still behind.

@@ -18,15 +18,15 @@ use crate::router::PeerIndex;
 /// The time after which a node is asked again for its routes.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
-/// What a stream may send.
+/// The forwards that a stream may send.
 #[derive(Clone, Default)]
 pub enum Sieve {
-    /// All.
+    /// All forwards.
     #[default]
     Off,
-    /// Nothing.
+    /// No forward.
     Closed,
-    /// What matches the routes of this incarnation.
+    /// The forwards that match the routes of this incarnation.
     Open(ReplicaId, PeerIndex, Arc<dyn Host>),
 }
 

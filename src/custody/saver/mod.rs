@@ -27,7 +27,7 @@ pub struct Saver {
     pub disk: Option<DiskQueue>,
     /// The batches on their way to the keeper, if there is one.
     pub copy: Option<CopyWindow>,
-    /// What clients are promised.
+    /// The promise to clients.
     pub promise: DiskPromise,
     collected: u64,
     progress: Progress,

@@ -34,7 +34,7 @@ pub(super) struct Driver {
     has_ended: bool,
     /// The states that the broker and the cluster were last told.
     shown: (Option<DiskState>, Option<KeeperState>),
-    /// What waits until batches are written, safe, stored, and on the keeper.
+    /// The work that waits until batches are written, safe, stored, and on the keeper.
     origins: Pending<Waiting>,
     waiting: Pending<Waiting>,
     stored: Pending<Stored>,
