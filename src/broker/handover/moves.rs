@@ -8,8 +8,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::reading::with_session_here;
 use super::{ImageSource, PortableRecord, SessionImage};
-use crate::backlog::{BlockRef, Run};
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::backlog::{BlockRef, EndReason, Exit, LossReason, Publishes, Receiver, Run};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::publish::{Occasion, deliver_copy};
@@ -90,6 +89,10 @@ impl Broker {
         state.take_over();
         state.tell(|_| TraceEvent::of(Happening::SessionLeaves, id).with_some("to", node.as_ref()));
         let departing = if purpose == Purpose::Discard || state.record.expiry.is_zero() {
+            // A holding from a disk or a copy may have messages that its client has acknowledged elsewhere.
+            if state.record.expiry.is_zero() || state.record.lineage.ancestry.is_served {
+                self.note_session_end(&client, &state, EndReason::SessionEnded);
+            }
             self.end_session(&client, state, &mut batch);
             None
         } else {
@@ -363,12 +366,15 @@ impl Arriving for Expected {
         // The origins of messages for groups are told when these are accepted.
         broker.check_newest(client.id(), claim)?;
         let image = broker.read_image(state)?;
+        let met = broker.member_origins();
         broker.install(&client, image, claim, ImageSource::Move(missing))?;
         self.client = None;
         let (broker, client) = (self.broker.clone(), Arc::downgrade(&client));
         Ok(Box::new(move |missing| {
             if let Some((broker, client)) = broker.upgrade().zip(client.upgrade()) {
-                let origins = broker.member_origins();
+                // The session has dropped its positions in the streams that it is done with, so those look unknown by now.
+                let mut origins = broker.member_origins();
+                origins.retain(|origin| !met.contains(origin));
                 with_session_here(&client, |state| {
                     state.session.meet_origins(&origins, true);
                     state.session.finish_arrival(missing);
