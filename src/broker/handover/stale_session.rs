@@ -297,23 +297,23 @@ impl Broker {
     ) -> Option<u64> {
         let changing = client.change_subscriptions();
         let has_version = other.version.is_known();
-        let (own, ended) = {
+        let (own, own_began, ended) = {
             let mut state = client.lock();
             let mut own = Ancestry::clone(&state.record.lineage.ancestry);
             if state.awareness() == ClientAwareness::Unknown {
                 discount_unknown(&state.record, &mut own);
                 state.record.lineage.ancestry.allocate().notes = own.notes.clone();
             }
-            // If the client has returned here from a new session, that one lacks filters which the client never ended.
-            let has_returned = own.version.rank > other.version.rank && began > state.record.lineage.began;
+            // A session that has begun later, because this one could not be reached, lacks filters which the client never ended.
+            let is_new = began > state.record.lineage.began;
             let is_ended = |filter: &&SubscriptionFilter| {
                 has_version
-                    && (!has_returned || other.notes.changed.contains_key(filter))
+                    && (!is_new || other.notes.changed.contains_key(filter))
                     && !subscriptions.contains_key(filter)
                     && other.rank_of(filter) > own.rank_of(filter)
             };
             let ended: Vec<_> = state.record.subscriptions.keys().filter(is_ended).cloned().collect();
-            (own, ended)
+            (own, state.record.lineage.began, ended)
         };
         for filter in &ended {
             self.routing.drop_subscription(client, filter, now).ok();
@@ -323,7 +323,10 @@ impl Broker {
         let refuses = self.permissions.access().refuses_wide_subscriptions();
         for (filter, subscription) in subscriptions {
             let unknown = Rank { connected: claim, changes: u64::MAX };
-            if (if has_version { other.rank_of(&filter) } else { unknown }) <= own.rank_of(&filter) {
+            let is_older =
+                (if has_version { other.rank_of(&filter) } else { unknown }) <= own.rank_of(&filter);
+            let is_unknown = began.is_some() && own_began > began && !own.notes.changed.contains_key(&filter);
+            if is_older && (!is_unknown || client.lock().record.subscriptions.contains_key(&filter)) {
                 continue;
             }
             let restricted = self.restriction(client, &filter, subscription.qos).is_some();
