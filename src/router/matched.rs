@@ -25,6 +25,8 @@ pub struct Match<S> {
     pub groups: Box<[Arc<ShareGroup<S>>]>,
     /// The rules that run on the topic.
     pub rules: Box<[Arc<Rule>]>,
+    /// Whether No Local withholds the message from a subscription of its publisher.
+    pub is_withheld: bool,
     pub(super) stamp: CacheStamp,
 }
 
@@ -113,6 +115,7 @@ pub(super) struct Collector<'a, S> {
     locals: SubscriberMap<S, CombinedOptions>,
     peers: PeerSet,
     groups: Vec<Arc<ShareGroup<S>>>,
+    is_withheld: bool,
 }
 
 /// The combined options of one subscriber's subscriptions.
@@ -130,6 +133,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
             locals: SubscriberMap::default(),
             peers: PeerSet::default(),
             groups: Vec::new(),
+            is_withheld: false,
         }
     }
 
@@ -142,6 +146,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
         let first = self.locals.is_empty();
         for (subscriber, subscription) in entry.locals.iter() {
             if subscription.no_local && self.publisher == Some(subscriber) {
+                self.is_withheld = true;
                 continue;
             }
             match if first { None } else { self.locals.value_mut(subscriber) } {
@@ -159,7 +164,14 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
             restricted: options.restricted,
             identifiers: options.identifiers,
         });
-        Match { locals: locals.collect(), peers: self.peers, groups: self.groups.into(), rules, stamp }
+        Match {
+            locals: locals.collect(),
+            peers: self.peers,
+            groups: self.groups.into(),
+            rules,
+            is_withheld: self.is_withheld,
+            stamp,
+        }
     }
 }
 

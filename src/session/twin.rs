@@ -69,9 +69,9 @@ impl Session {
         self.elsewhere.get_or_insert_default().seen.get_or_insert_default().add(names);
     }
 
-    /// Notes that the session has had a publish.
+    /// Notes that the session has had a publish, or that No Local has withheld it.
     #[inline]
-    pub(super) fn note(&mut self, publish: Option<PublishId>) {
+    pub fn note(&mut self, publish: Option<PublishId>) {
         if let Some((seen, publish)) = self.elsewhere.as_mut().and_then(|it| it.seen.as_mut()).zip(publish) {
             seen.insert(publish);
         }

@@ -189,8 +189,8 @@ impl DisconnectReason {
                 ("it sent a packet above the limit", "raise max_packet_size, or have it send less at a time")
             }
             QuotaExceeded => (
-                "it had more under way than it may",
-                "have it keep to the Receive Maximum and to max_filters_per_subscribe",
+                "it had more under way than it may, or the node had no room for its publish",
+                "check `rumormq status`, and have it keep to the Receive Maximum and to max_filters_per_subscribe",
             ),
             InvalidMessage => (
                 "it sent a topic, a topic alias or a payload that is not what it has to be",

@@ -54,6 +54,10 @@ impl Broker {
         let publish = publication
             .and_then(|publication| Some(self.context.cluster.get()?.streams.publish_id(publication)));
         publish.inspect(|publish| trace_name(*publish, application.topic.as_str(), application.payload));
+        // A twin of the publisher's session gets the message like any other, and must not pass it on [MQTT-3.8.3-3].
+        if let Some(from) = from.filter(|_| matches.is_withheld && !peers.is_empty()) {
+            from.lock().session.note(publish);
+        }
         // A PUBREC waits at the gate, because the packet identifier has to be safe in any case.
         batch.waiter =
             (publisher.is_some() && application.qos == QoS::AtLeastOnce).then_some(WaiterKind::Publisher);
@@ -207,9 +211,7 @@ impl Publisher<'_> {
         match state.session.handle_publish(publish.qos, self.packet_id, publish.dup) {
             Incoming::New => Ok(true),
             // The publish was accepted before the disk failed, so it can neither be acknowledged nor refused.
-            Incoming::Duplicate
-                if broker.storage.is_disk_failing() && broker.storage.gate.waits_for_disk() =>
-            {
+            Incoming::Duplicate if broker.storage.is_disk_failing() && !broker.storage.gate.is_on() => {
                 Err(ReasonCode::QuotaExceeded)
             }
             Incoming::Duplicate => {
