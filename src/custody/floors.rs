@@ -45,6 +45,8 @@ pub struct Floors {
     unsaved: Option<BTreeSet<Box<str>>>,
     /// The last client that [`Floors::poll_doubts`] has returned.
     doubted: Option<Box<str>>,
+    /// Whether the node's disk fails. It then answers for no forward, so origins write theirs before publishers are told.
+    pub lacks_disk: bool,
 }
 
 impl Floors {

@@ -323,6 +323,7 @@ impl Storage {
     pub fn note_disk(&self, works: bool) {
         // In this order, no publish is accepted whose acknowledgement does not wait.
         self.unsaved.is_failing.store(true, Ordering::Release);
+        self.context.cluster.get().inspect(|cluster| cluster.streams.floors().lacks_disk = !works);
         self.gate.note_disk(works);
         self.let_publishers_wait();
         self.unsaved.is_failing.store(!works, Ordering::Release);

@@ -299,7 +299,7 @@ impl Cluster {
             while !held.may_send(inbound.crowd(), clock::now()) {
                 tokio::time::sleep(CHECK_EVERY).await;
             }
-            let ack = cluster.streams.acknowledgement(origin_of(&origin), &received);
+            let ack = received.lock().acknowledgement(&cluster.streams.floors(), origin_of(&origin));
             cluster.tell_heir(&heir, HeirMessage::Ack(origin, ack.sequence, ack.released));
             drop(answer);
         });

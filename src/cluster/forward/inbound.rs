@@ -10,8 +10,7 @@ use rumormq_gossip::{Incarnation, ReplicaId};
 use super::origin_of;
 use super::wire::ForwardAck;
 use crate::custody::unsettled::Unsettled;
-
-use crate::custody::StreamPosition;
+use crate::custody::{Floors, StreamPosition};
 
 /// The most streams of ended incarnations whose positions are remembered. Their heirs may still deliver forwards.
 const ENDED_MAX: usize = 64;
@@ -117,10 +116,13 @@ impl HighWater {
         self.unsettled.limit().unwrap_or(self.position())
     }
 
-    /// Returns the acknowledgement for the origin, and notes that it is sent.
-    pub fn acknowledgement(&mut self, pinned: Option<u64>) -> ForwardAck {
+    /// Returns the acknowledgement for the origin with this number, and notes that it is sent. Lock the floors after the
+    /// stream, because pins are set while that is locked.
+    pub fn acknowledgement(&mut self, floors: &Floors, origin: u64) -> ForwardAck {
+        let pinned = floors.of(origin);
         self.told = self.released(pinned);
-        ForwardAck { sequence: self.settled().sequence, released: self.told, is_pinned: pinned.is_some() }
+        let is_pinned = pinned.is_some() || floors.lacks_disk;
+        ForwardAck { sequence: self.settled().sequence, released: self.told, is_pinned }
     }
 
     /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived by another way. Then this one would be out of

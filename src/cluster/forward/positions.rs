@@ -4,8 +4,6 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::ReplicaId;
 
-use super::Received;
-use super::wire::ForwardAck;
 use crate::cluster::Streams;
 use crate::cluster::{Peer, origin_of};
 use crate::custody::StreamPosition;
@@ -51,17 +49,10 @@ impl Streams {
                 && let Some(peer) =
                     self.context.peers.find(&origin.name).filter(|peer| !is_withheld(peer, &origin))
             {
-                let acknowledgement = self.acknowledgement(origin_of(&origin), &stream);
+                let acknowledgement = stream.lock().acknowledgement(&self.floors(), origin_of(&origin));
                 peer.send(&origin, |out| acknowledgement.append(out));
             }
         }
-    }
-
-    /// Returns the acknowledgement for an origin's stream, and notes that it is sent.
-    pub(crate) fn acknowledgement(&self, origin: u64, stream: &Received) -> ForwardAck {
-        // Pins are set while the stream is locked.
-        let mut stream = stream.lock();
-        stream.acknowledgement(self.floors().of(origin))
     }
 
     /// Waits until this forward of the peer has arrived. It is delivered when all turns that run at that time are over.

@@ -59,6 +59,8 @@ pub struct ForwardStream {
     charge: Charge,
     /// The numbers of the copies of dropped shared messages. Their origin must choose other members for them.
     lost: Vec<u64>,
+    /// Those of shared messages that the destination has accepted after no publisher waited for it any more.
+    handed_on: Vec<u64>,
     /// The forwards up to this one count as stored.
     saved: u64,
     /// The forwards up to this one are to be stored, unless the destination accepts them before.
@@ -120,6 +122,7 @@ impl ForwardStream {
             limits,
             charge: Charge::new(budget),
             lost: Vec::new(),
+            handed_on: Vec::new(),
             saved: 0,
             to_store: 0,
             is_overdue: false,
@@ -194,7 +197,11 @@ impl ForwardStream {
         // An heir may have delivered forwards that were not sent from here.
         self.sent_ever = self.sent_ever.max(received);
         self.take_back(received, now);
-        // The next acknowledgement tells which of these forwards the destination has released.
+        // The destination may have the last of these forwards only in memory. Its next acknowledgement tells which it has
+        // released.
+        if self.charge.budget().waits_for_storage() && received >= self.first {
+            self.handle_pinned(received, done);
+        }
         self.accept(received, now, done);
         self.acked = received;
         self.rewind();
@@ -317,6 +324,12 @@ impl ForwardStream {
         Some(Outgoing::Forward(Forwarding { place, message: &forward.message, shares, again, late }))
     }
 
+    /// Returns the copies of shared messages that the destination has written since the last call, and that may be on this
+    /// node's disk.
+    pub fn take_handed_on(&mut self) -> Vec<u64> {
+        std::mem::take(&mut self.handed_on)
+    }
+
     /// Removes shared messages for which other nodes choose members now.
     pub fn revoke(&mut self, is_revoked: impl Fn(u64) -> bool) {
         for shares in self.log.backlog.loose_mut(0).filter_map(|forward| forward.shares.as_mut()) {
@@ -333,7 +346,8 @@ impl ForwardStream {
         settled
     }
 
-    /// Notes that a session will read forwards up to this one later. Their publishers wait until this node has stored them.
+    /// Notes that the destination does not answer for the forwards up to this one, although it has them. Their publishers wait
+    /// until this node has stored them.
     pub fn handle_pinned(&mut self, sequence: u64, done: &mut Vec<Receipt>) {
         self.let_go(self.first, |forward| forward.sequence <= sequence, done);
         (self.pinned_through, self.is_overdue) = (self.pinned_through.max(sequence.min(self.last)), true);
@@ -348,6 +362,11 @@ impl ForwardStream {
         let (sequence, before, from) =
             (sequence.min(self.last), self.accepted.0, self.log.index_of(self.first));
         for forward in self.log.backlog.loose_mut(from).take_while(|it| it.sequence <= sequence) {
+            if let (None, Some(shares)) = (&forward.receipt, &forward.shares)
+                && forward.sequence > self.pinned_through
+            {
+                self.handed_on.extend(shares.list.iter().map(|share| share.copy));
+            }
             self.receipts -= usize::from(forward.receipt.is_some());
             done.extend(forward.receipt.take());
             if forward.sequence <= self.sent {

@@ -183,7 +183,7 @@ impl World {
                         }
                     }
                 }
-                self.acks.push_back(self.high_water.acknowledgement(None));
+                self.acks.push_back(self.high_water.acknowledgement(&Default::default(), 0));
             }
             Step::Ack(count) => {
                 for ack in self.acks.drain(..count.min(self.acks.len())).collect::<Vec<_>>() {

@@ -258,6 +258,13 @@ impl Cluster {
             held.holders().cloned().collect()
         });
         for holder in holders {
+            // The holder has written these, so the next start of this node must not send them again.
+            let written = self.context.peers.find(&holder.name).map(|peer| peer.stream().take_handed_on());
+            self.shared.change(|table| {
+                for copy in written.into_iter().flatten() {
+                    table.held.get_mut(copy).into_iter().for_each(|kept| kept.entry.on_disk = None);
+                }
+            });
             let kept = match self.sets.is_gone(&holder) {
                 true => {
                     let held = self.shared.change(|table| table.held.take_held(&holder));

@@ -29,7 +29,7 @@ impl Confirm for DeferredAcks {
         let mut has_news = false;
         receipts.iter().for_each(|receipt| has_news |= received.unsettled.handle_settled(receipt.slot));
         if has_news && !self.is_held.load(Ordering::Relaxed) {
-            let acknowledgement = received.acknowledgement(self.floors.lock().of(origin_of(&self.origin)));
+            let acknowledgement = received.acknowledgement(&self.floors.lock(), origin_of(&self.origin));
             drop(received);
             self.peer.send(&self.origin, |out| acknowledgement.append(out));
         }

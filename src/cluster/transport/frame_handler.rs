@@ -189,8 +189,7 @@ impl FrameHandler {
         let may_send = !self.is_withheld && self.held.may_send(self.inbound.crowd(), now);
         self.deferred.is_held.store(!may_send, Ordering::Relaxed);
         if may_send {
-            let mut received = self.received.lock();
-            received.acknowledgement(self.deferred.floors.lock().of(self.origin)).append(answers);
+            self.received.lock().acknowledgement(&self.deferred.floors.lock(), self.origin).append(answers);
         }
     }
 
