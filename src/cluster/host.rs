@@ -256,14 +256,14 @@ pub trait Inbound: Send {
     fn begin(&mut self, now: Instant);
 
     /// Delivers a message to the sessions of this node, but not to other nodes. `retained` is the stamp from the
-    /// publisher's node if the message was retained.
+    /// publisher's node if the message was retained. Returns `false` if it goes back to its origin for a group.
     fn deliver(
         &mut self,
         publish: PublishId,
         application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
         addressees: Addressees<'_>,
-    );
+    ) -> bool;
 
     /// Notes that the origin waits until stored sessions have acknowledged their messages, or these are written. From
     /// now on, call [`Inbound::hold_receipt`] after each message.

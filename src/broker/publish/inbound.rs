@@ -34,8 +34,8 @@ impl Inbound for LinkInbound {
         application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
         addressees: Addressees<'_>,
-    ) {
-        let Some(broker) = self.broker.upgrade() else { return };
+    ) -> bool {
+        let Some(broker) = self.broker.upgrade() else { return true };
         if let Some(stamp) = retained {
             broker.retained.retain_ahead(application, stamp, self.batch.now);
         }
@@ -47,12 +47,15 @@ impl Inbound for LinkInbound {
         if addressees.plain {
             broker.deliver(application, Some(publish), matches, &mut self.batch);
         }
+        let mut stays = true;
         for share in addressees.shares {
-            broker.deliver_share(application, publish, matches, share, &self.origin, &mut self.batch);
+            stays &=
+                broker.deliver_share(application, publish, matches, share, &self.origin, &mut self.batch);
         }
         if let Some(traced) = traced {
             broker.context.trace_routed(&traced, application.topic, matches, false, &self.batch);
         }
+        stays
     }
 
     fn defer_receipts(&mut self) {

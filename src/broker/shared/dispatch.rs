@@ -193,7 +193,8 @@ impl Broker {
         None
     }
 
-    /// Chooses a member of this node, as requested by another node.
+    /// Chooses a member of this node, as requested by another node. Returns `false` if the message goes back to that node.
+
     pub(crate) fn deliver_share(
         &self,
         application: &ApplicationMessage<'_>,
@@ -202,7 +203,7 @@ impl Broker {
         share: &ForwardedShare<'_>,
         origin: &Arc<dyn TokenOrigin>,
         batch: &mut Batch,
-    ) {
+    ) -> bool {
         let is_it = |group: &&Arc<ShareGroup<Subscriber>>| {
             let SubscriptionFilter { share: name, filter } = &*group.share;
             filter.as_str() == share.filter && name.as_ref().is_some_and(|name| name.as_str() == share.name)
@@ -211,7 +212,7 @@ impl Broker {
             if share.copy > 0 {
                 origin.report(share.copy, ShareOutcome::Returned);
             }
-            return;
+            return share.copy == 0;
         };
         let token = match share.copy {
             0 => group.token.clone(),
@@ -234,6 +235,7 @@ impl Broker {
         if is_denied && result.is_err() && !group.has_unrestricted() {
             // No other node knows of a member that may read more.
             token.consume();
+            return true;
         }
         // Otherwise, the node that published the message chooses another node as soon as the token is dropped.
         if let Err(reason) = result
@@ -242,6 +244,7 @@ impl Broker {
         {
             batch.count_delivered(Delivered::Dropped(reason), application.qos);
         }
+        result.is_ok() || share.copy == 0
     }
 
     /// Looks for a member: first for a connected one anywhere in the cluster, then for one without a connection. If no

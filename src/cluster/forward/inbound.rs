@@ -33,6 +33,8 @@ pub struct HighWater {
     is_new: bool,
     /// The value of [`HighWater::released`] that was last sent to the origin.
     told: u64,
+    /// The last forward that has gone back to the origin for a group, until an acknowledgement covers it.
+    returned: Option<u64>,
     /// The newest QoS 0 publish, and the way by which it arrived.
     newest: (u64, Way),
     /// The newest QoS 0 publish that arrived by any other way.
@@ -78,6 +80,11 @@ impl HighWater {
         }
     }
 
+    /// Notes that no member of a group has taken the last forward. The origin has to store it before its publisher is answered.
+    pub fn note_returned(&mut self) {
+        self.returned = Some(self.sequence);
+    }
+
     /// Notes that no forward up to `to` will come.
     pub fn skip(&mut self, to: u64) {
         self.sequence = self.sequence.max(to);
@@ -121,8 +128,10 @@ impl HighWater {
     pub fn acknowledgement(&mut self, floors: &Floors, origin: u64) -> ForwardAck {
         let pinned = floors.of(origin);
         self.told = self.released(pinned);
-        let is_pinned = pinned.is_some() || floors.lacks_disk;
-        ForwardAck { sequence: self.settled().sequence, released: self.told, is_pinned }
+        let is_pinned = pinned.is_some() || floors.lacks_disk || self.returned.is_some();
+        let sequence = self.settled().sequence;
+        self.returned.take_if(|returned| *returned <= sequence);
+        ForwardAck { sequence, released: self.told, is_pinned }
     }
 
     /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived by another way. Then this one would be out of
@@ -288,6 +297,17 @@ mod tests {
         assert!(admits(1, 8) && admits(2, 12));
         assert!(!admits(1, 11) && admits(2, 10));
         assert!(admits(0, 20) && !admits(2, 19));
+    }
+
+    #[test]
+    fn the_origin_answers_for_a_forward_that_goes_back() {
+        let mut high_water = HighWater::default();
+        high_water.admit(1, 0);
+        high_water.note_returned();
+        high_water.admit(2, 1);
+        assert!(high_water.acknowledgement(&Floors::default(), 0).is_pinned);
+        high_water.admit(3, 2);
+        assert!(!high_water.acknowledgement(&Floors::default(), 0).is_pinned);
     }
 
     #[test]

@@ -27,6 +27,8 @@ pub struct GroupEntry {
     pub key: u64,
     /// Its number in the backlog. It is 0 until this node has kept the message.
     pub place: u64,
+    /// Whether a node has sent it back since it has last waited in the backlog.
+    pub(super) was_returned: bool,
     pub(super) on_disk: Option<Arc<DiskPlace>>,
 }
 
@@ -55,7 +57,7 @@ impl SharedMessage {
 impl GroupEntry {
     /// Creates an entry that is not on disk.
     pub fn new(message: Arc<Message>, key: u64, place: u64) -> GroupEntry {
-        GroupEntry { message, key, place, on_disk: None }
+        GroupEntry { message, key, place, was_returned: false, on_disk: None }
     }
 
     /// Takes the place on disk, if there is one. Returns the receipts that keep it until another node has the message.

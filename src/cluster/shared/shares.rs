@@ -193,9 +193,18 @@ impl SharedCopies {
         let mut returned = Vec::new();
         self.change(|table| {
             for &(copy, outcome) in &report.outcomes {
-                let Some(kept) = table.held.handle_report(from, copy, outcome) else { continue };
-                table.note_room(&kept.share);
-                returned.extend((outcome == ShareOutcome::Returned).then_some(kept));
+                let Some(mut kept) = table.held.handle_report(from, copy, outcome) else { continue };
+                if outcome != ShareOutcome::Returned {
+                    table.note_room(&kept.share);
+                    continue;
+                }
+                table.waiting.store(&mut kept);
+                // Nodes whose members are at their limits would send it back as fast as it comes.
+                kept.entry.was_returned = !kept.entry.was_returned;
+                match kept.entry.was_returned {
+                    true => returned.push(kept),
+                    false => _ = table.waiting.insert(kept),
+                }
             }
         });
         if !returned.is_empty() {

@@ -206,7 +206,7 @@ impl FrameHandler {
             if place.sequence == 0 {
                 turn.received += 1;
                 match received.admit_at_most_once(*way, publish.number) {
-                    true => inbound.deliver(publish, application, place.publication.retained, addressees),
+                    true => _ = inbound.deliver(publish, application, place.publication.retained, addressees),
                     false => turn.late += 1,
                 }
                 return Ok(());
@@ -215,7 +215,10 @@ impl FrameHandler {
             match received.admit(place.sequence, publish.number) {
                 ForwardVerdict::Next => {
                     turn.received += 1;
-                    inbound.deliver(publish, application, place.publication.retained, addressees);
+                    if !inbound.deliver(publish, application, place.publication.retained, addressees) {
+                        received.note_returned();
+                    }
+
                     inbound.hold_receipt(&mut || {
                         received.unsettled.handle_begun(place.sequence, before);
                         Receipt { to: deferred.clone(), slot: place.sequence }
