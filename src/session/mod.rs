@@ -234,6 +234,11 @@ impl Session {
 
     // Inputs: packets of the client.
 
+    /// Returns whether a QoS 2 publish with this identifier is a repeat.
+    pub fn is_unreleased(&self, packet_id: PacketId) -> bool {
+        self.unreleased.contains(&packet_id)
+    }
+
     /// Handles a PUBLISH with QoS 1 or 2 and this DUP flag.
     pub fn handle_publish(&mut self, qos: QoS, packet_id: PacketId, dup: bool) -> Incoming {
         if qos == QoS::ExactlyOnce && self.resolve_doubt(packet_id) && dup {

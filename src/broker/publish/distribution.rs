@@ -207,13 +207,15 @@ impl Publisher<'_> {
         }
         if publish.qos == QoS::ExactlyOnce {
             batch.note_unsaved(&mut state);
+            // A publish that was accepted before the disk failed can neither be acknowledged nor refused.
+            let is_unwritable = broker.storage.is_disk_failing() && !broker.storage.gate.is_on();
+            if is_unwritable && state.session.is_unreleased(self.packet_id) {
+                return Err(ReasonCode::QuotaExceeded);
+            }
         }
         match state.session.handle_publish(publish.qos, self.packet_id, publish.dup) {
             Incoming::New => Ok(true),
-            // The publish was accepted before the disk failed, so it can neither be acknowledged nor refused.
-            Incoming::Duplicate if broker.storage.is_disk_failing() && !broker.storage.gate.is_on() => {
-                Err(ReasonCode::QuotaExceeded)
-            }
+
             Incoming::Duplicate => {
                 drop(state);
                 batch.touch(self.client);
