@@ -77,7 +77,7 @@ impl Entry {
     }
 
     /// Reads an element. Returns `None` if the element does not have the format, which a faulty peer can cause.
-    pub(crate) fn read(element: &Element) -> Option<Entry> {
+    pub fn read(element: &Element) -> Option<Entry> {
         let header = Header::read(element)?;
         let Header { stamp, is_tombstone, len, .. } = header;
         Some(Entry { element: element.clone(), stamp, body_at: len, is_tombstone })

@@ -42,6 +42,8 @@ pub struct Blocks {
     pub wanted: Notify,
     /// The acknowledged messages that were lost.
     pub losses: Losses,
+    /// The clock by which runs have their times.
+    pub clock: super::ClockWatch,
 }
 
 #[derive(Debug, Default)]

@@ -18,7 +18,7 @@ pub enum LossReason {
     Budget,
     /// The limit that the operator has set for one queue or buffer was reached.
     Limit,
-    /// They had waited for a node for too long, or that node was forgotten.
+    /// They had waited for a node or a client for longer than the operator allows, or that node was forgotten.
     Abandoned,
     /// Their block is damaged on all nodes, or was only on a node that is lost.
     Damage,
@@ -30,6 +30,8 @@ pub enum LossReason {
     Downtime,
     /// They belong to `local_topics`, and their session has gone to another site.
     Site,
+    /// Their session is lost with all its places.
+    Session,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -65,7 +67,7 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 8] = [
+    pub const ALL: [LossReason; 9] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
@@ -74,6 +76,7 @@ impl LossReason {
         LossReason::NoMember,
         LossReason::Downtime,
         LossReason::Site,
+        LossReason::Session,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -87,6 +90,7 @@ impl LossReason {
             LossReason::NoMember => "no_member",
             LossReason::Downtime => "downtime",
             LossReason::Site => "site",
+            LossReason::Session => "session",
         }
     }
 
@@ -95,7 +99,9 @@ impl LossReason {
         match self {
             LossReason::Budget => "see `rumormq backlogs`, and raise backlog_disk or backlog_memory",
             LossReason::Limit => "raise or remove the limits max_queued_*, forward_* and shared_buffer_bytes",
-            LossReason::Abandoned => "bring nodes back sooner, or raise forward_buffer_age",
+            LossReason::Abandoned => {
+                "bring nodes and clients back sooner, or raise forward_buffer_age, forget_after or max_session_expiry"
+            }
             LossReason::Damage => {
                 "check the disk with `rumormq check --data-dir`; if a node was lost, raise its keeper's backlog_disk"
             }
@@ -103,6 +109,9 @@ impl LossReason {
             LossReason::NoMember => "give a member of the group a session that outlives its connection",
             LossReason::Downtime => "check the clock of this node (NTP), and start nodes again sooner",
             LossReason::Site => "check that no two sites have clients with the same identifier",
+            LossReason::Session => {
+                "give each node a data directory, and each site a second node or copy_across_line"
+            }
         }
     }
 }

@@ -14,6 +14,7 @@
 
 mod blocks;
 mod budget;
+mod clock_steps;
 mod entries;
 mod exit;
 mod losses;
@@ -29,6 +30,7 @@ mod tests;
 
 pub use blocks::{BlockRef, Blocks, UnusedBlock};
 pub use budget::{BacklogOverflow, BacklogSize, Budget, UNLIMITED, Usage};
+pub use clock_steps::{ClockSteps, ClockWatch};
 pub use entries::{Backlog, Entry, Item, interleave};
 pub use exit::{EndReason, Exit, Receiver, trace_name};
 pub use losses::{Loss, LossReason, Losses, UnseenLosses};

@@ -1,31 +1,31 @@
 //! Finds the messages of a backlog that its receiver will never get, without reading a block.
 
 use super::blocks::Place;
-use super::{Backlog, BlockRef, Blocks, Entry, Publishes, Run};
+use super::{Backlog, BlockRef, Blocks, ClockSteps, Entry, Publishes, Run};
 use crate::machine::clock::Clocks;
 
 impl Run {
     /// Returns whether all its messages have expired.
-    pub fn is_expired(&self, clocks: Clocks) -> bool {
-        self.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms)
+    pub fn is_expired(&self, clocks: Clocks, steps: &ClockSteps) -> bool {
+        self.times().expired_ms.is_some_and(|at| at.saturating_add(steps.skipped(self)) <= clocks.wall_ms)
     }
 }
 
 impl<T: Entry> Backlog<T> {
     /// Returns the messages that have expired at this time: those in memory, and those of runs that have no others.
-    pub fn expired(&self, at: Clocks) -> Publishes {
+    pub fn expired(&self, at: Clocks, steps: &ClockSteps) -> Publishes {
         let loose =
             self.loose().iter().filter(|it| it.sealable().is_some_and(|message| message.is_expired(at.now)));
         let mut expired: Publishes = loose.map(|entry| entry.describe().0).collect();
         self.unloaded_from(0)
-            .filter(|run| run.is_expired(at))
+            .filter(|run| run.is_expired(at, steps))
             .for_each(|run| expired.add_run(run, &(0..=u64::MAX)));
         expired
     }
 
     /// Returns whether it may have messages that have expired, or whose blocks are lost.
     pub fn may_need_purge(&self, clocks: Clocks) -> bool {
-        self.has_runs() || self.expired(clocks).count() > 0
+        self.has_runs() || self.expired(clocks, &ClockSteps::default()).count() > 0
     }
 
     /// Removes the messages whose blocks no node has, and returns them.

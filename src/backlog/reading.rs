@@ -23,6 +23,8 @@ pub struct LoadedRun {
     /// The run.
     pub run: Run,
     blocks: Vec<Option<Bytes>>,
+    /// The milliseconds that the wall clock has skipped since the run began.
+    skipped_ms: u64,
 }
 
 impl Blocks {
@@ -32,7 +34,7 @@ impl Blocks {
         for block in run.blocks() {
             blocks.push(self.read(block.name()).await);
         }
-        LoadedRun { run, blocks }
+        LoadedRun { skipped_ms: self.clock.steps().skipped(&run), run, blocks }
     }
 
     /// Like [`Blocks::load`], but blocks the thread. Returns `None` if a block has still to be fetched.
@@ -41,7 +43,7 @@ impl Blocks {
             self.read_now(name).map(Some).or_else(|| (self.place(name).0 == Place::Lost).then_some(None))
         };
         let blocks: Option<_> = run.blocks().iter().map(|block| read(block.name())).collect();
-        Some(LoadedRun { run: run.clone(), blocks: blocks? })
+        Some(LoadedRun { run: run.clone(), blocks: blocks?, skipped_ms: self.clock.steps().skipped(run) })
     }
 
     async fn read(self: &Arc<Self>, name: u64) -> Option<Bytes> {
@@ -121,6 +123,7 @@ impl Blocks {
 impl LoadedRun {
     /// Returns the entries, and the messages that cannot be read.
     pub fn entries<T: Entry>(&self, clocks: Clocks) -> (Vec<T>, Publishes) {
+        let clocks = Clocks { wall_ms: clocks.wall_ms.saturating_sub(self.skipped_ms), ..clocks };
         let decode = |bytes: &Option<Bytes>| postcard::from_bytes(bytes.as_ref()?).ok();
         let mut blocks: Vec<Option<(u64, Vec<Option<PortableMessage>>)>> =
             self.blocks.iter().map(decode).collect();

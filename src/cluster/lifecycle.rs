@@ -40,7 +40,7 @@ impl Cluster {
     /// Waits until the sessions that are on their way have moved, and the linked peers have all forwards, at most until
     /// `deadline`. The next batch then has all forwards that are not released.
     pub async fn finish_work(&self, deadline: Instant) {
-        wait_while(deadline, || self.has_moves(None) || self.context.peers.has_backlog()).await;
+        wait_while(deadline, || self.has_moves() || self.context.peers.has_backlog()).await;
         self.streams.save_all();
     }
 

@@ -59,7 +59,7 @@ pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Retained, Sets, state_l
 use shared::SharedCopies;
 
 use crate::machine::clock;
-pub use transport::{ClusterTransport, Endpoint, NameTaken, SecretsError};
+pub use transport::{ClusterTransport, Downtime, Endpoint, NameTaken, SecretsError};
 
 /// A node as a member of its cluster. Each part has its own state and locks. Work for several parts at once is done
 /// here.

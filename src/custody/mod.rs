@@ -14,7 +14,8 @@
 //! | [`Positions`] | a session | in which streams it is behind, and which publishes it takes |
 //! | [`Reader`] | a node, for each origin | whom it asks for which sessions, and when |
 //! | [`Floors`] | a node | what origins have to keep of their streams to it |
-//! | [`Successors`] | a node | when no session anywhere needs a stream |
+//! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
+//! | [`Return`] | a node | when its earlier starts are accounted for |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
@@ -26,6 +27,7 @@ pub mod open_turns;
 mod positions;
 mod read;
 mod reader;
+mod returning;
 pub mod saver;
 mod successors;
 pub mod unsettled;
@@ -34,4 +36,9 @@ pub use floors::{Floors, Pin, PinId};
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
 pub use read::{Read, ReadEntry, ReadStream, Reply};
 pub use reader::{Action, Progress, Reader, Sources, Step};
+pub use returning::{Return, ReturnStep, Round, Settlement};
 pub use successors::Successors;
+
+/// The rounds of questions in succession that count as evidence. A session or a run that moves during one may be in no
+/// answer.
+pub const QUIET_ROUNDS: u8 = 2;

@@ -1,10 +1,10 @@
 //! Decides when no session needs a stream whose destination cannot say so: it has left, or does not know what its earlier
-//! starts have handed on. All other members say it in its place, in rounds of questions.
+//! starts have handed on. All other members say it in its place, in rounds of questions. They also say in this way that an
+//! origin which has ended has no further heir.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A session that moves during one round may be in no answer.
-const QUIET_ROUNDS: u8 = 2;
+use super::QUIET_ROUNDS;
 
 /// The streams to one node that wait for the word of all members, by origin, each with its quiet rounds in succession.
 #[derive(Debug, Default)]

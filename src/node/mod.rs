@@ -272,7 +272,7 @@ impl Node {
         broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
         let scope = if config.session_copies > 1 { CopyScope::Sessions } else { CopyScope::Wills };
         let configuration = Configuration::new(config.clone(), authentication, broker.clone());
-        let unwitnessed_until = cluster.transport.check_clock(scope == CopyScope::Sessions).await;
+        let downtime = cluster.transport.check_clock(scope == CopyScope::Sessions).await;
         let saver = Saver::start(
             directory,
             scope,
@@ -282,7 +282,7 @@ impl Node {
             configuration.clone(),
         );
         let saver = Some(saver.await?);
-        broker.announce_downtime(unwitnessed_until);
+        broker.announce_downtime(downtime);
         let (bridges, common_bridges, bridge_states) =
             Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
         let mut bridges = bridges.with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));

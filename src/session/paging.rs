@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Session;
-use crate::backlog::{Backlog, Blocks, Item, Publishes, Run, Stub, UNLIMITED};
+use crate::backlog::{Backlog, Blocks, ClockSteps, Item, Publishes, Run, Stub, UNLIMITED};
 use crate::machine::clock::Clocks;
 use crate::message::QueuedMessage;
 
@@ -83,9 +83,9 @@ impl Session {
     }
 
     /// Drops the runs whose messages have all expired.
-    pub fn purge_runs(&mut self, clocks: Clocks) {
+    pub fn purge_runs(&mut self, clocks: Clocks, steps: &ClockSteps) {
         if let Some(queue) = self.queue.if_allocated() {
-            let is_expired = |run: &Run| run.is_expired(clocks);
+            let is_expired = |run: &Run| run.is_expired(clocks, steps);
             self.expired +=
                 queue.backlog.retain_stubs(is_expired, |_| false) as u64 + queue.purge_expired(clocks.now);
         }

@@ -67,6 +67,13 @@ impl Session {
         self.take_queued_if(is_chosen)
     }
 
+    /// Returns the messages of shared subscriptions that no other member may get, each with its subscription: those with
+    /// QoS 2 that were sent and not acknowledged.
+    pub fn bound_shares(&self) -> impl Iterator<Item = (&SubscriptionFilter, &QueuedMessage)> {
+        let bound = self.sent().filter(|queued| queued.qos == QoS::ExactlyOnce);
+        bound.filter_map(|queued| Some((&**queued.token.as_ref()?.share(), queued)))
+    }
+
     /// Settles the messages that were sent and not acknowledged, because the session ends. No other member gets them
     /// [MQTT-4.8.2-5].
     pub fn consume_in_delivery(&self) {

@@ -43,6 +43,7 @@ mod shared;
 mod takeover;
 mod tls_links;
 mod top;
+mod upgrade;
 mod users;
 #[path = "../support"]
 #[allow(dead_code, reason = "other targets use it, too")]

@@ -26,7 +26,7 @@ const COOKIE: &str = "a secret for tests only";
 
 /// Returns the command of the released version. If it was not built, prints that and returns `None`, and the test has
 /// to end.
-fn released() -> Option<String> {
+pub fn released() -> Option<String> {
     let command = std::env::var("RUMORMQ_RELEASED").ok();
     if command.as_deref() == Some("") {
         eprintln!("SKIPPED: the history does not go back to the released version");

@@ -38,6 +38,8 @@ pub struct History {
     pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
     /// The `session_copies` of each node at the end.
     pub copies: BTreeMap<HostId, u64>,
+    /// The nodes that still count two starts of a member at the end.
+    pub unsettled: Vec<HostId>,
     /// When each node was asked for its `unseen_losses` at the end, and their number.
     pub shown_losses: BTreeMap<HostId, (Millis, u64)>,
 }

@@ -29,7 +29,7 @@ fn sleeper(script: &mut Script, node: HostId, id: &'static str, filter: &'static
 }
 
 /// Kills these nodes at once, and starts them again.
-fn kill(script: &mut Script, nodes: &[HostId]) {
+pub fn kill(script: &mut Script, nodes: &[HostId]) {
     nodes.iter().for_each(|node| script.nodes.world.kill(*node));
     nodes.iter().for_each(|node| script.nodes.start(*node));
     script.awaits("all are ready", 6 * SOON, |script| nodes.iter().all(|node| script.nodes.is_ready(*node)));

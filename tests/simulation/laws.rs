@@ -23,12 +23,12 @@ fn payloads(numbers: Range<usize>) -> Vec<String> {
     numbers.map(|number| format!("{number:>200}")).collect()
 }
 
-fn publish(script: &mut Script, node: HostId, topic: &'static str, numbers: Range<usize>) {
+pub fn publish(script: &mut Script, node: HostId, topic: &'static str, numbers: Range<usize>) {
     publish_expiring(script, node, topic, numbers, None);
 }
 
 /// Publishes with QoS 1 and this Message Expiry Interval, and waits until all messages are accepted.
-fn publish_expiring(
+pub fn publish_expiring(
     script: &mut Script,
     node: HostId,
     topic: &'static str,
@@ -56,20 +56,20 @@ fn publish_expiring(
 
 /// Asserts that a client gets these messages within this time, in order, and no others.
 #[track_caller]
-fn gets(script: &mut Script, client: &Client, numbers: Range<usize>, limit: Millis) {
+pub fn gets(script: &mut Script, client: &Client, numbers: Range<usize>, limit: Millis) {
     script.awaits("the messages", limit, |_| client.messages() >= numbers.len());
     let got: Vec<usize> =
         script.payloads(client).iter().map(|it| it.trim().parse().expect("a number")).collect();
     assert!(got.iter().copied().eq(numbers), "{got:?}");
 }
 
-fn stop(script: &mut Script, node: HostId) {
+pub fn stop(script: &mut Script, node: HostId) {
     script.nodes.terminate(node);
     script.awaits("the node ends", 10 * SOON, |script| !script.nodes.world.is_running(node));
 }
 
 /// Leaves a session on a node that has subscribed to this filter.
-fn leave_session(script: &mut Script, node: HostId, id: &'static str, filter: &'static str) {
+pub fn leave_session(script: &mut Script, node: HostId, id: &'static str, filter: &'static str) {
     let client = script.connect(node, lasting(id));
     script.subscribe(&client, filter);
     script.nodes.world.kill(client.host);
@@ -77,13 +77,13 @@ fn leave_session(script: &mut Script, node: HostId, id: &'static str, filter: &'
 }
 
 /// Returns the number of messages that the running nodes have announced as lost for this reason, or with "" for any.
-fn lost(script: &mut Script, reason: &str) -> usize {
+pub fn lost(script: &mut Script, reason: &str) -> usize {
     let nodes = script.nodes.members().into_iter();
     nodes.filter_map(|node| script.nodes.labelled(node, "messages_lost_total", reason)).sum::<f64>() as usize
 }
 
 /// Returns the findings with this subject that `rumormq status` gets from a node.
-fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
+pub fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
     let answer = Arc::new(OnceLock::new());
     script.nodes.ask(node, |view| {
         let (overview, answer) = (view.inspection().expect("a whole node").overview(None), answer.clone());

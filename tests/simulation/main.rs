@@ -13,7 +13,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`kills`], [`laws`], [`rules`], [`sinks`], [`sites`] and [`timers`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`endings`], [`kills`], [`laws`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -23,6 +23,7 @@ mod bridges;
 mod check;
 mod custody;
 mod device;
+mod endings;
 mod features;
 mod history;
 mod isolation;
@@ -44,4 +45,5 @@ mod search;
 mod sinks;
 mod sites;
 mod timers;
+mod traps;
 mod world;

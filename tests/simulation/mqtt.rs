@@ -18,6 +18,8 @@ use crate::world::{HostId, address_of};
 
 /// The Keep Alive of all clients.
 pub const KEEP_ALIVE_SECS: u16 = 10;
+/// The Session Expiry Interval of a session that outlives its connection.
+pub const EXPIRY_SECS: u32 = 86_400;
 /// How long a client waits for its CONNACK.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
 
@@ -40,6 +42,15 @@ pub struct Login<'a> {
 impl Connection {
     /// Connects to a node. Also returns Session Present.
     pub async fn open(node: HostId, login: Login<'_>) -> io::Result<(Connection, bool)> {
+        Connection::open_for(node, login, EXPIRY_SECS).await
+    }
+
+    /// Like [`Connection::open`]. A lasting session has this expiry interval.
+    pub async fn open_for(
+        node: HostId,
+        login: Login<'_>,
+        expiry_secs: u32,
+    ) -> io::Result<(Connection, bool)> {
         let Login { id, version, lasts, will } = login;
         let will = will.map(|(name, payload, will_delay_interval_secs)| Will {
             topic: topic(name),
@@ -48,7 +59,7 @@ impl Connection {
             retain: true,
             properties: PropertySet { will_delay_interval_secs, ..PropertySet::EMPTY }.into(),
         });
-        let expiry = lasts.then_some(86_400);
+        let expiry = lasts.then_some(expiry_secs);
         let connect = Connect {
             version,
             clean_start: !lasts,

@@ -14,12 +14,12 @@ use crate::world::{HostId, Line};
 
 /// The nodes of the two sites.
 const CLOUD: [HostId; 2] = [1, 3];
-const SHOP: HostId = 2;
+pub const SHOP: HostId = 2;
 /// 1 Mbit/s.
 const THIN: Line = Line { rate: 125, ..Layout::TWO.line };
 
 /// Returns payloads of 10 kB that hardly compress.
-fn payloads(numbers: Range<u64>) -> Vec<String> {
+pub fn payloads(numbers: Range<u64>) -> Vec<String> {
     let payload = |number| {
         let mut random = Random::of(number, 1);
         format!("{number} ")
@@ -28,7 +28,7 @@ fn payloads(numbers: Range<u64>) -> Vec<String> {
     numbers.map(payload).collect()
 }
 
-fn publish(script: &mut Script, publisher: &Client, topic: &str, numbers: Range<u64>) {
+pub fn publish(script: &mut Script, publisher: &Client, topic: &str, numbers: Range<u64>) {
     payloads(numbers).iter().for_each(|payload| script.publish(publisher, topic, payload, false));
 }
 
@@ -45,19 +45,19 @@ fn outage(script: &mut Script) -> Client {
     publisher
 }
 
-fn heal_thinly(script: &mut Script) {
+pub fn heal_thinly(script: &mut Script) {
     script.nodes.world.network().lines.values_mut().for_each(|line| *line = THIN);
     script.separate(&CLOUD, &[SHOP], false);
 }
 
-fn drain(script: &mut Script, node: HostId) {
+pub fn drain(script: &mut Script, node: HostId) {
     assert!(script.nodes.leave(node, true));
     script.awaits("it leaves", 120_000, |script| !script.nodes.world.is_running(node));
     script.nodes.remove(node);
 }
 
 #[track_caller]
-fn assert_nothing_is_kept(script: &mut Script) {
+pub fn assert_nothing_is_kept(script: &mut Script) {
     script.awaits("the shop keeps nothing", 60_000, |script| {
         script.nodes.metric(SHOP, "backlog_bytes").is_some_and(|bytes| bytes < 10_000.0)
     });

@@ -1,10 +1,11 @@
 //! Runs devices and an operator, lets the cluster settle, and returns the history.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rumormq::admin::view::MemberState;
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, ProtocolVersion, QoS};
 use tokio::time::timeout;
@@ -139,6 +140,8 @@ impl Scenario {
         (nodes.layout, nodes.features) = (self.layout, self.features.clone());
         nodes.configure = match self.room {
             Room::Default => |_| {},
+            // The windows of bulky messages have to fit.
+            Room::Small if is_thin => |config| config.backlog_memory = 2 << 20,
             Room::Small => |config| config.backlog_memory = 200 << 10,
             Room::Tight => |config| (config.backlog_memory, config.backlog_disk) = (24 << 10, 3 << 10),
         };
@@ -174,7 +177,11 @@ impl Scenario {
             let copies = nodes.metric(node, "session_copies").expect("the node answers");
             let is_alone = self.layout.is_some() && nodes.metric(node, "site_members") == Some(1.0);
             let shown = nodes.metric(node, "unseen_losses").expect("the node answers");
+            let members = nodes.ask(node, |view| view.cluster().members).expect("the node answers");
+            let names = members.iter().filter(|it| it.state != MemberState::Left).map(|it| &it.name);
+            let is_unsettled = names.clone().count() > names.collect::<BTreeSet<_>>().len();
             let history = &mut plant.lock().history;
+            history.unsettled.extend(is_unsettled.then_some(node));
             history.copies.extend((!is_alone).then_some((node, copies as u64)));
             history.shown_losses.insert(node, (nodes.world.now(), shown as u64));
         }

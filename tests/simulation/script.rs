@@ -12,7 +12,7 @@ use rumormq::config::Config;
 use tokio::sync::mpsc;
 
 use crate::layout::Layout;
-use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login};
+use crate::mqtt::{self, Connection, EXPIRY_SECS, KEEP_ALIVE_SECS, Login};
 use crate::nodes::{Nodes, name_of};
 use crate::world::{HostId, Millis};
 
@@ -34,7 +34,7 @@ pub struct Client {
 }
 
 enum Order {
-    Subscribe(&'static str),
+    Subscribe { filter: &'static str, no_local: bool },
     Publish { topic: String, payload: String, retain: bool },
 }
 
@@ -127,11 +127,18 @@ impl Script {
     }
 
     pub fn connect(&mut self, node: HostId, login: Login<'static>) -> Client {
+        self.connect_for(node, login, EXPIRY_SECS)
+    }
+
+    /// Like [`Script::connect`]. A lasting session has this expiry interval.
+    pub fn connect_for(&mut self, node: HostId, login: Login<'static>, expiry_secs: u32) -> Client {
         self.last_client += 1;
         let (orders, ordered) = mpsc::unbounded_channel();
         let client = Client { host: self.last_client, had_session: false, orders, seen: Arc::default() };
         let seen = client.seen.clone();
-        self.nodes.world.start(client.host, async move { drop(serve(node, login, ordered, seen).await) });
+        self.nodes
+            .world
+            .start(client.host, async move { drop(serve(node, (login, expiry_secs), ordered, seen).await) });
         self.awaits("CONNACK", SOON, |_| client.seen.lock().answers > 0);
         let had_session = client.seen.lock().had_session;
         Client { had_session, ..client }
@@ -149,7 +156,11 @@ impl Script {
     }
 
     pub fn subscribe(&mut self, client: &Client, filter: &'static str) {
-        self.order(client, Order::Subscribe(filter));
+        self.order(client, Order::Subscribe { filter, no_local: false });
+    }
+
+    pub fn subscribe_no_local(&mut self, client: &Client, filter: &'static str) {
+        self.order(client, Order::Subscribe { filter, no_local: true });
     }
 
     /// Publishes with QoS 1, and waits for the acknowledgement.
@@ -189,11 +200,11 @@ impl Client {
 
 async fn serve(
     node: HostId,
-    login: Login<'static>,
+    (login, expiry_secs): (Login<'static>, u32),
     mut orders: mpsc::UnboundedReceiver<Order>,
     seen: Arc<Mutex<Seen>>,
 ) -> io::Result<()> {
-    let (mut connection, had_session) = Connection::open(node, login).await?;
+    let (mut connection, had_session) = Connection::open_for(node, login, expiry_secs).await?;
     *seen.lock() = Seen { answers: 1, had_session, ..Seen::default() };
     let mut pings = tokio::time::interval(Duration::from_secs(KEEP_ALIVE_SECS.into()));
     let (qos, id) = (QoS::AtLeastOnce, PacketId::MIN);
@@ -201,7 +212,13 @@ async fn serve(
         tokio::select! {
             _ = pings.tick() => connection.send(Packet::PingReq).await?,
             Some(order) = orders.recv() => match order {
-                Order::Subscribe(filter) => connection.send(mqtt::subscribe(&[filter], qos, id)).await?,
+                Order::Subscribe { filter, no_local } => {
+                    let mut packet = mqtt::subscribe(&[filter], qos, id);
+                    if let Packet::Subscribe(subscribe) = &mut packet {
+                        subscribe.filters[0].1.no_local = no_local;
+                    }
+                    connection.send(packet).await?;
+                }
                 Order::Publish { topic, payload, retain } => {
                     let publish = Publish { retain, ..mqtt::publish(&topic, &payload, qos, id) };
                     connection.send(Packet::Publish(publish)).await?;

@@ -125,10 +125,11 @@ fn random_operators() {
     }
 }
 
-/// Runs the first seeds for two simulated minutes each.
+/// Runs the first seeds for two simulated minutes each, every other one with its features.
 #[test]
 fn fixed_seeds_have_no_finding() {
-    if !run_if_isolated(|seed| judge_random(seed, 2, false, Vec::new())) {
+    let features = |seed| if seed % 2 == 0 { Feature::random(seed) } else { Vec::new() };
+    if !run_if_isolated(|seed| judge_random(seed, 2, false, features(seed))) {
         run_seeds(1..=FIXED_SEEDS);
     }
 }

@@ -74,6 +74,9 @@ pub struct NodeReport {
     pub sites: Vec<SiteView>,
     /// The used share of its fuller budget for backlogs, from 0 to 1.
     pub budget_used: f64,
+    /// Whether its disk fails or is nearly full, so that it refuses publishes for stored sessions.
+    #[serde(default)]
+    pub lacks_disk: bool,
     /// The limit because of which it refuses new clients.
     pub refusing: Option<String>,
     /// Acknowledged messages that are lost, as far as no operator has seen that.

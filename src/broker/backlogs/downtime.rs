@@ -4,25 +4,34 @@
 
 use crate::backlog::{Exit, LossReason, Receiver};
 use crate::broker::Broker;
+use crate::cluster::Downtime;
 use crate::machine::clock::Clocks;
 
 impl Broker {
     /// Announces the restored messages that have expired by this time, or whose sessions have. Call this before the first
     /// tick, which ends them. Those that had expired in the last run are not stored any more.
-    pub fn announce_downtime(&self, until_ms: u64) {
+    pub fn announce_downtime(&self, Downtime { until_ms, is_doubtful }: Downtime) {
+        let steps = self.context.blocks.clock.steps();
         let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };
         let (blocks, exit, mut sessions) = (&self.context.blocks, Exit::Loss(LossReason::Downtime), 0);
         for client in self.sessions.registry.clients() {
-            let state = client.lock();
-            let has_ended = state.record.timers.expiry.is_some_and(|timer| timer.at() <= until.now);
-            let lost =
-                || if has_ended { state.session.owed() } else { state.session.backlog().expired(until) };
+            let mut state = client.lock();
+            let mut has_ended = state.record.timers.expiry.is_some_and(|timer| timer.at() <= until.now);
+            // Other nodes may have messages for the session, whose loss this one could not announce.
+            if has_ended && is_doubtful {
+                self.sessions.cancel_timer(state.record.timers.allocate().expiry.take());
+                self.sessions.set_expiry_timer(&client, &mut state, Clocks::read().now);
+                has_ended = false;
+            }
+            let lost = || {
+                if has_ended { state.session.owed() } else { state.session.backlog().expired(until, &steps) }
+            };
             blocks.note_exit(exit, Receiver::Client(client.id()), lost);
             sessions += u64::from(has_ended);
         }
         self.with_groups(|groups| {
             for (share, backlog) in groups.backlogs() {
-                blocks.note_exit(exit, Receiver::Group(share), || backlog.expired(until));
+                blocks.note_exit(exit, Receiver::Group(share), || backlog.expired(until, &steps));
             }
         });
         if sessions > 0 {

@@ -115,6 +115,7 @@ impl Broker {
 
     fn purge_backlogs(&self) {
         let (blocks, clocks) = (&self.context.blocks, Clocks::read());
+        let steps = blocks.clock.steps();
         for (_, client) in self.backlogs(|state| usize::from(state.session.backlog().may_need_purge(clocks)))
         {
             let mut state = client.lock();
@@ -124,7 +125,7 @@ impl Broker {
                 state.note_stored_form();
                 state.tend_backlog(&client, &self.context);
             }
-            state.session.purge_runs(clocks);
+            state.session.purge_runs(clocks, &steps);
             if let expired @ 1.. = state.session.take_expired() {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired);
                 let (exit, receiver) = (Exit::End(EndReason::Expired), Receiver::Client(client.id()));
@@ -137,13 +138,13 @@ impl Broker {
             let lost = self.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
             blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(&share), || lost);
             let purge = |backlog: &mut Backlog<GroupEntry>| {
-                backlog.retain_stubs(|run| run.is_expired(clocks), |_| false)
+                backlog.retain_stubs(|run| run.is_expired(clocks, &steps), |_| false)
                     + backlog.take_if(|entry| entry.message.is_expired(clocks.now)).len()
             };
             let expired = self.with_groups(|it| it.change(&share, purge));
             self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired as u64);
         }
-        self.context.cluster.get().inspect(|cluster| cluster.streams.purge_runs(clocks));
+        self.context.cluster.get().inspect(|cluster| cluster.streams.purge_runs(clocks, &steps));
     }
 
     /// Frees about this many bytes. Expired messages go first, then blocks in copies, which their nodes have

@@ -336,7 +336,7 @@ impl Broker {
             drop(state);
             if has_ended {
                 // The session ended before it was claimed.
-                cluster.retire_session(client.id(), claimed.stamp, batch.now);
+                cluster.retire_session(client.id(), claimed.stamp, None, batch.now);
             }
         }
         batch.touch(client);

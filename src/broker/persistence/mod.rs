@@ -272,6 +272,7 @@ impl Broker {
         changes.append(kept);
         self.take_groups(changes);
         self.storage.take_losses(changes);
+        self.storage.take_clock_steps(changes);
         self.context.blocks.take_unsaved(changes);
         let count = self.storage.unsaved.collected.swap(0, Ordering::Relaxed);
         let (of_origins, turns) = turns.into_iter().partition(|turn| turn.kind == WaiterKind::Origin);
@@ -355,7 +356,7 @@ impl Storage {
 
     /// Returns whether the disk fails or is nearly full.
     #[inline]
-    pub(super) fn lacks_disk(&self) -> bool {
+    pub fn lacks_disk(&self) -> bool {
         self.is_disk_failing() || self.unsaved.is_short.load(Ordering::Relaxed)
     }
 

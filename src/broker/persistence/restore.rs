@@ -68,6 +68,7 @@ impl Broker {
         self.storage.restore_floors(state, &mut restored.unreadable)?;
         self.restore_sessions(state, &mut restored, clocks)?;
         self.storage.copies.restore(state, &mut restored.unreadable)?;
+        self.storage.restore_clock_steps(state, &mut restored.unreadable)?;
         self.storage.restore_losses(state, &mut restored.unreadable)?;
         self.context.blocks.finish_restore();
         Ok(restored)

@@ -11,6 +11,9 @@ use crate::store::{Changes, StateFile, StoreError, Table};
 /// Has the [`UnseenLosses`] under an empty key.
 const LOSSES: Table = Table("losses");
 
+/// Has the [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
+const CLOCK_STEPS: Table = Table("clock_steps");
+
 impl Storage {
     /// Adds the changes of a backlog's runs to `changes`. A key is the backlog's name, followed by the number of the run's
     /// first message.
@@ -48,6 +51,26 @@ impl Storage {
             .take_unsaved()
             .filter(|_| self.unsaved.has_disk.load(Ordering::Relaxed));
         losses.into_iter().for_each(|it| changes.set(LOSSES, &[], (it.messages > 0).then(|| write(&it))));
+    }
+
+    pub(super) fn take_clock_steps(&self, changes: &mut Changes) {
+        let steps = self
+            .context
+            .blocks
+            .clock
+            .take_unsaved()
+            .filter(|_| self.unsaved.has_disk.load(Ordering::Relaxed));
+        steps.into_iter().for_each(|steps| changes.set(CLOCK_STEPS, &[], Some(write(&steps))));
+    }
+
+    pub(super) fn restore_clock_steps(
+        &self,
+        state: &StateFile,
+        unreadable: &mut usize,
+    ) -> Result<(), StoreError> {
+        for_each_raw(state, CLOCK_STEPS, unreadable, |_, value| {
+            postcard::from_bytes(value).ok().map(|steps| self.context.blocks.clock.restore(steps))
+        })
     }
 
     pub(super) fn restore_losses(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {

@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::MutexGuard;
+use rumormq_gossip::Stamp;
 
 use super::timers::{Due, TimerKey};
-use crate::backlog::{EndReason, Exit, Receiver};
+use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState, Close};
 use crate::broker::retained::OwedRetained;
@@ -52,8 +53,7 @@ impl Broker {
                 Due::SessionExpiry if state.record.timers.expiry == Some(key) => {
                     self.context.metrics.sessions_expired.inc();
                     state.tell(|_| TraceEvent::of(Happening::SessionExpired, client.id()));
-                    self.note_session_end(&client, &state, EndReason::SessionEnded);
-                    self.end_session(&client, state, batch);
+                    self.expire_session(&client, state, batch);
                 }
                 Due::TokenExpiry if state.record.timers.token == Some(key) => {
                     state.record.timers.allocate().token = None;
@@ -64,6 +64,19 @@ impl Broker {
                 Due::Will | Due::SessionExpiry | Due::TokenExpiry => {}
             }
         }
+    }
+
+    /// Ends a session whose time is over. Another holding of its client's last connection goes by its own clock: that
+    /// connection may still be open beyond a cut.
+    fn expire_session(&self, client: &Arc<Client>, state: MutexGuard<'_, ClientState>, batch: &mut Batch) {
+        // The client has not chosen the operator's limit.
+        if state.record.expiry >= self.context.limits().max_session_expiry {
+            let (exit, receiver) = (Exit::Loss(LossReason::Abandoned), Receiver::Client(client.id()));
+            self.context.blocks.note_exit(exit, receiver, || state.session.owed());
+        }
+        self.note_session_end(client, &state, EndReason::SessionEnded);
+        let connected = state.connected(client);
+        self.end_holding(client, state, Some(connected), batch);
     }
 
     /// Returns whether another holding of the session may publish its will, or may have done so.
@@ -77,6 +90,11 @@ impl Broker {
         self.context
             .blocks
             .note_exit(Exit::End(reason), Receiver::Client(client.id()), || state.session.owed());
+        // The group has not chosen this end, and cannot have these messages [MQTT-4.8.2-5].
+        for (share, queued) in state.session.bound_shares() {
+            let (exit, lost) = (Exit::Loss(LossReason::NoMember), || Publishes::one(queued.message.publish));
+            self.context.blocks.note_exit(exit, Receiver::Group(share), lost);
+        }
     }
 
     /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is
@@ -84,7 +102,18 @@ impl Broker {
     pub(crate) fn end_session(
         &self,
         client: &Arc<Client>,
+        state: MutexGuard<'_, ClientState>,
+        batch: &mut Batch,
+    ) {
+        self.end_holding(client, state, None, batch);
+    }
+
+    /// Like [`Broker::end_session`]. Holdings on other nodes stay if they have the claim `spares`, or a later one.
+    fn end_holding(
+        &self,
+        client: &Arc<Client>,
         mut state: MutexGuard<'_, ClientState>,
+        spares: Option<Stamp>,
         batch: &mut Batch,
     ) {
         state.record.ended = true;
@@ -101,7 +130,7 @@ impl Broker {
         drop(state);
         self.sessions.registry.remove(client);
         if let Some(cluster) = self.context.cluster.get() {
-            cluster.retire_session(client.id(), client.claim(), batch.now);
+            cluster.retire_session(client.id(), client.claim(), spares, batch.now);
         }
         let changing = client.change_subscriptions();
         let subscriptions = std::mem::take(&mut client.lock().record.subscriptions);

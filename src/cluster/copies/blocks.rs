@@ -22,6 +22,7 @@ use super::{Copies, KeptCopy};
 use crate::backlog::UnusedBlock;
 use crate::cluster::membership::DECLINED;
 use crate::cluster::{Cluster, wakeups};
+use crate::custody::QUIET_ROUNDS;
 use crate::machine::clock;
 
 /// The time between two checks whether the asked node still answers.
@@ -115,8 +116,7 @@ pub(in crate::cluster) async fn collect(cluster: Arc<Cluster>) {
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
-            // A run that moves during one round of questions may be missed.
-            for _ in 0..2 {
+            for _ in 0..QUIET_ROUNDS {
                 let answers =
                     cluster.ask_all(&CustodyQuestion::Blocks(names.iter().copied().collect())).await;
                 blocks.lend(answers.held.needs.iter().copied());

@@ -9,6 +9,7 @@
 //! | the node cannot be reached | its keeper passes the copy on to its own keeper, delivers its streams, and continues a session whose client connects elsewhere | `kept` |
 //! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
 //! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning`, `awaited_keepers` |
+//! | no disk and no copy has a start that ends | a peer of its next start, or the node that forgets it, announces its sessions as lost | `lost_sessions` |
 //! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
 //! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `questions` |
 //!
@@ -18,6 +19,7 @@ mod awaited_keepers;
 mod blocks;
 mod host;
 mod kept;
+mod lost_sessions;
 mod own;
 mod questions;
 mod receiving;
@@ -25,6 +27,7 @@ mod returning;
 mod takeover;
 pub mod wire;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -40,12 +43,12 @@ use own::OwnCopy;
 pub use own::{CopyAnswer, CopyScope, CopyTarget, Keeper};
 use questions::OpenQuestions;
 use receiving::IncomingCopies;
-use returning::Settlement;
 use wire::{CopyMessage, CustodyMessage};
 
-use super::membership::{PROCESS, RESTORED, RETURNING};
+use super::membership::{PROCESS, RETURNING};
 use super::sets::ROUTES;
 use super::{Cluster, ClusterContext};
+use crate::custody::Settlement;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 
@@ -66,12 +69,14 @@ pub struct Copies {
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
     /// See [`PROCESS`].
     process: u64,
-    /// See [`RESTORED`].
+    /// Whether the node has found its sessions on its disk.
     is_restored: AtomicBool,
     /// See [`Copies::is_returning`].
     is_returning: AtomicBool,
     /// Whether a keeper's copy [outdates](Outdated::Sessions) the sessions that the node has found on its disk.
     is_outdated: AtomicBool,
+    /// The earlier starts of this node whose copies were taken over.
+    taken_starts: Mutex<BTreeSet<ReplicaId>>,
     settlement: Mutex<Settlement>,
     /// The lock of the replicated sets is taken under this one.
     awaited: Mutex<awaited_keepers::AwaitedKeepers>,
@@ -94,6 +99,7 @@ impl Copies {
             is_restored: AtomicBool::new(false),
             is_returning: AtomicBool::new(false),
             is_outdated: AtomicBool::new(false),
+            taken_starts: Mutex::default(),
             settlement: Mutex::new(Settlement::Alone),
             awaited: Mutex::default(),
             is_stopping: AtomicBool::new(false),
@@ -102,15 +108,9 @@ impl Copies {
 
     /// Returns the keys that the node publishes about itself by gossip.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
-        let flags = [
-            (RESTORED, self.is_restored.load(Ordering::Relaxed)),
-            (RETURNING, self.settlement() != Settlement::Done),
-        ];
-        let flags = flags
-            .into_iter()
-            .filter(|(_, is_set)| *is_set)
-            .map(|(key, _)| (key.to_owned(), "yes".to_owned()));
-        flags.chain([(PROCESS.to_owned(), format!("{:016x}", self.process))]).collect()
+        let returning =
+            (self.settlement() != Settlement::Done).then(|| (RETURNING.to_owned(), "yes".to_owned()));
+        returning.into_iter().chain([(PROCESS.to_owned(), format!("{:016x}", self.process))]).collect()
     }
 
     /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
@@ -128,6 +128,11 @@ impl Copies {
     /// Notes that the node stops or leaves.
     pub fn note_stopping(&self) {
         self.is_stopping.store(true, Ordering::Release);
+    }
+
+    /// Returns whether keepers get sessions, as far as this node's settings tell.
+    fn have_sessions(&self) -> bool {
+        self.own.lock().scope != Some(CopyScope::Wills)
     }
 
     fn settlement(&self) -> Settlement {
@@ -175,6 +180,9 @@ impl Cluster {
                     .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES))));
             }
             CustodyMessage::Routes(routes) => self.handle_routes(from, routes),
+            CustodyMessage::Accounted(found) => {
+                lost_sessions::announce_before(&self.context, &self.sets, from, &found)
+            }
             CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }
     }

@@ -7,11 +7,11 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
 use tokio::time::sleep;
 
-use super::CopyStage;
-use super::returning::Settlement;
 use super::wire::{CustodyMessage, CustodyQuestion, Held};
+use super::{CopyStage, KeptCopy, lost_sessions};
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, origin_of};
+use crate::custody::{QUIET_ROUNDS, Settlement};
 use crate::machine::clock;
 
 /// The longest time to wait for the answers to one question.
@@ -22,8 +22,6 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 const WHOLE_MAX: Duration = Duration::from_secs(5);
 /// The longest time for which it waits until a node that has just started has all its sessions again.
 const RETURN_MAX: Duration = Duration::from_secs(15);
-/// The longest time to wait until keepers have taken over the copy of a node that will not come back.
-const TAKEOVER_MAX: Duration = Duration::from_secs(120);
 
 /// The answers that have arrived, by the number of their question.
 #[derive(Default)]
@@ -61,18 +59,14 @@ impl Cluster {
         peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
     }
 
-    /// Asks all nodes that can be reached . A stop concerns only the own site.
-    pub(super) async fn ask_all(&self, question: &CustodyQuestion) -> Answers {
-        let afar = !matches!(question, CustodyQuestion::Stops);
-        let (number, open, me) = (self.handovers.number(), &self.copies.questions.0, self.sets.me());
-        let mut reachable = self.reachable();
-        reachable.retain(|it| afar || !self.context.is_far(&it.name));
-        let asked: Vec<_> = reachable.iter().collect();
+    /// Asks these nodes. Returns the answers of those that are not silent.
+    async fn ask(&self, asked: &[ReplicaId], question: &CustodyQuestion) -> BTreeMap<ReplicaId, Held> {
+        let (number, open) = (self.handovers.number(), &self.copies.questions.0);
         let unlinked: Vec<_> =
             asked.iter().filter(|to| self.context.peers.link_to(&to.name).is_none()).collect();
         open.lock().insert(number, BTreeMap::new());
         asked.iter().for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
-        let is_awaited = |to: &&ReplicaId| {
+        let is_awaited = |to: &ReplicaId| {
             open.lock().get(&number).is_some_and(|answers| !answers.contains_key(to))
                 && self.context.answers(to)
                 && self.context.is_understood(to)
@@ -87,10 +81,17 @@ impl Cluster {
             silent.for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
             again *= 2;
         }
-        let answers = open.lock().remove(&number).unwrap_or_default();
+        open.lock().remove(&number).expect("only its own round removes a question")
+    }
+
+    /// Asks all nodes that can be reached. A stop concerns only the own site.
+    pub(super) async fn ask_all(&self, question: &CustodyQuestion) -> Answers {
+        let (mut reachable, me) = (self.reachable(), self.sets.me());
+        reachable.retain(|it| !matches!(question, CustodyQuestion::Stops) || !self.context.is_far(&it.name));
+        let answers = self.ask(&reachable, question).await;
         let mut held = self.answer_custody(&me, question);
         let (has_all, from) = (
-            answers.len() >= asked.len(),
+            answers.len() >= reachable.len(),
             answers.iter().map(|(from, it)| (from.name.clone(), it.is_busy)).collect(),
         );
         let lags = answers.values().any(|it| !it.needs.is_empty() && it.reaches < reachable.len());
@@ -129,6 +130,18 @@ impl Cluster {
             CustodyQuestion::Blocks(names) => {
                 held.needs =
                     if *asker == self.sets.me() { BTreeSet::new() } else { self.needed_blocks(names) };
+                return held;
+            }
+            CustodyQuestion::Heirs => {
+                let is_untaken = |copy: &KeptCopy| {
+                    copy.head.stage < CopyStage::Taken
+                        && !self.sets.is_member(&copy.head.of)
+                        && self.answers_for(copy)
+                };
+                held.is_busy = !self.transport.is_ready()
+                    || self.sets.has_returning()
+                    || self.context.host.copies().iter().any(is_untaken);
+                held.needs = self.streams.inherited_origins().iter().map(origin_of).collect();
                 return held;
             }
             CustodyQuestion::Forget(name) => {
@@ -192,7 +205,7 @@ impl Cluster {
                 _ => self.change_watch(copy.id, |watch| watch.is_wanted = true),
             }
         }
-        held.is_busy |= matches!(question, CustodyQuestion::Returned(_)) && self.has_moves(Some(asker));
+        held.is_busy |= matches!(question, CustodyQuestion::Returned(_)) && self.hands_back_to(asker);
         if !held.is_busy {
             held.needs = self.readers.needed_origins(about);
         }
@@ -224,6 +237,37 @@ impl Cluster {
         (has_all && !held.is_busy && !lags).then_some(held.needs)
     }
 
+    /// Returns the members that may have inherited the streams of an origin that has ended: those of its site, unless its
+    /// keeper may have been in another one. Returns `None` if one of them cannot be asked.
+    pub(in crate::cluster) fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<ReplicaId>> {
+        let stays = origin.filter(|name| !self.context.site().copies_across && !self.sets.has_left(name));
+        let site = stays.map(|name| self.context.site_of(name));
+        let mut names = self.member_names(clock::now());
+        names.retain(|name| {
+            name != self.context.name_of_node()
+                && !self.sets.has_left(name)
+                && site.as_ref().is_none_or(|site| *site == self.context.site_of(name))
+        });
+        let can_answer =
+            |it: &ReplicaId| self.context.is_reachable(it) && self.context.protocol_of(it) >= Some(6);
+        names.iter().map(|name| self.context.peers.destination(name.as_str()).filter(can_answer)).collect()
+    }
+
+    /// Returns the origins of which one of these members or this node is an heir that gossip has not told of. Returns
+    /// `None` if a member has not answered, or may still become an heir.
+    pub(in crate::cluster) async fn ask_unannounced(&self, members: &[ReplicaId]) -> Option<BTreeSet<u64>> {
+        let (mut answers, me) = (self.ask(members, &CustodyQuestion::Heirs).await, self.sets.me());
+        answers.insert(me.clone(), self.answer_custody(&me, &CustodyQuestion::Heirs));
+        let known = self.presence(clock::now()).heirs;
+        let named =
+            answers.iter().flat_map(|(heir, held)| held.needs.iter().map(move |origin| (*origin, heir)));
+        let unannounced =
+            named.filter(|(origin, heir)| known.get(origin).is_none_or(|it| !it.contains(heir)));
+        let are_sure =
+            members.iter().all(|it| answers.contains_key(it)) && answers.values().all(|it| !it.is_busy);
+        are_sure.then(|| unannounced.map(|(origin, _)| origin).collect())
+    }
+
     /// Waits until the other nodes have all that they answer for in two places without this node, which stops.
     pub async fn await_whole(&self) {
         let began = clock::now();
@@ -238,14 +282,17 @@ impl Cluster {
     }
 
     /// Has the keepers take over the copies of a node that will not come back, and waits until its sessions have all
-    /// that was sent to it. Its routes must count until then.
-    pub async fn have_taken_over(&self, name: &NodeName) {
-        let (began, question, mut quiet) = (clock::now(), CustodyQuestion::TakeOver(name.clone()), 0);
-        // A session that moves during one round of questions may be missed.
-        while clock::since(began) < TAKEOVER_MAX && quiet < 2 {
-            quiet = if self.ask_all(&question).await.is_quiet { quiet + 1 } else { 0 };
+    /// that was sent to it. Its routes must count until then. Returns whether a keeper had a copy to take over.
+    pub async fn have_taken_over(&self, name: &NodeName) -> bool {
+        let (began, question) = (clock::now(), CustodyQuestion::TakeOver(name.clone()));
+        let (mut quiet, mut had_copy) = (0, false);
+        while quiet < QUIET_ROUNDS {
+            let answers = self.ask_all(&question).await;
+            had_copy |= answers.held.is_busy;
+            quiet = if answers.is_quiet { quiet + 1 } else { 0 };
             pause(began).await;
         }
+        had_copy
     }
 
     /// Returns whether the member with this name answers, or `None` if there is no such member.
@@ -262,15 +309,23 @@ impl Cluster {
         if self.awaits_member(name) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and say it again if this node restarts before");
         }
+        let mut had_copy = false;
         while self.member_answers(name) == Some(false) {
             if self.awaits_member(name) {
-                self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
+                had_copy |= self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await.held.is_busy;
                 sleep(PAUSE_MAX).await;
                 continue;
             }
-            self.have_taken_over(name).await;
+            had_copy |= self.have_taken_over(name).await;
             // The keeper may have fallen silent just now.
             if !self.awaits_member(name) {
+                if !(had_copy && self.copies.have_sessions()) {
+                    lost_sessions::announce(
+                        &self.context,
+                        &self.sets,
+                        &lost_sessions::starts_of(&self.sets, name),
+                    );
+                }
                 self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
                 return;
             }

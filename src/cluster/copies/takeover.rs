@@ -150,6 +150,7 @@ impl Cluster {
     ) -> CustodyMessage {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
+        self.copies.taken_starts.lock().extend(whole.map(|_| of.clone()));
         let is_own = self.copies.own.lock().incarnations.contains(&of);
         // This process still has its publishers, whose next rows must not overtake those that the keeper has.
         self.shared.with_backlogs(|it| it.remove_places(&shares, |key| is_own && SinkKeys::is_of_rows(key)));

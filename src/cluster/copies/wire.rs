@@ -72,12 +72,23 @@ pub enum CustodyMessage {
     WantBlock(u64),
     /// The answer. It has no bytes if the sender does not have the block.
     Block(u64, #[serde(with = "serde_bytes")] Option<Vec<u8>>),
-    /// A message about a read. Link protocol 5 lacks this one and the next two.
+    /// A message about a read. Link protocol 5 lacks this one and those after it.
     Reading(ReadMessage),
     /// Asks for [`CustodyMessage::Routes`].
     AskRoutes,
     /// The sender's last change in the set of routes, if it has all the sessions of its earlier starts.
     Routes(Option<u64>),
+    /// The sender is about to settle. The receiver announces the lost sessions of its earlier starts.
+    Accounted(Accounted),
+}
+
+/// The earlier starts of a node whose sessions it has found again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Accounted {
+    /// The last start that its disk has. The earlier ones count, too.
+    pub stored: Option<ReplicaId>,
+    /// The starts whose copies a keeper has taken over.
+    pub taken: BTreeSet<ReplicaId>,
 }
 
 /// The reason why a node asks all others what they hold.
@@ -96,6 +107,8 @@ pub enum CustodyQuestion {
     Blocks(Vec<u64>),
     /// The sender keeps streams to this node, which has left. Link protocol 5 lacks this.
     Needs(NodeName),
+    /// The sender has to know all heirs of an origin that has ended. Link protocol 5 lacks this.
+    Heirs,
 }
 
 /// The state that a node has of its earlier starts.
@@ -112,7 +125,8 @@ pub struct DiskState {
 pub struct Held {
     /// Whether it is still taking over a copy, or handing sessions back.
     pub is_busy: bool,
-    /// The origins whose streams to that node its sessions still need, or the blocks that it still needs.
+    /// The origins whose streams to that node its sessions still need, the blocks that it still needs, or the origins whose
+    /// heir it is.
     pub needs: BTreeSet<u64>,
     /// Whether all that it answers for is in two places, or it has no other node to copy to. For a node that has
     /// started, also whether that can get all retained messages.
@@ -197,7 +211,7 @@ mod tests {
     use crate::cluster::handover::wire::HandoverMessage;
 
     #[test]
-    fn messages_of_version_4_are_what_they_were() {
+    fn pieces_and_their_answers_are_those_of_protocol_5() {
         let piece = Piece { series: 1, number: 2, bytes: &[3], is_last: true };
         for (message, written) in [
             (CopyMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),

@@ -341,6 +341,10 @@ impl Cluster {
 
     /// Drops the forwards of a stream whose destination cannot be reached, if they are too old.
     fn age_inherited(&self, name: &StreamName, now: Instant) {
+        // Stored forwards have their age by the wall clock, which may have been wrong at the start.
+        if now < self.sets.started() + self.context.config.forward.age {
+            return;
+        }
         let mut inherited = self.streams.inherited.lock();
         let Some(stream) = inherited.streams.get_mut(name) else { return };
         let last = stream.log.last_older_than(0, self.context.config.forward.age, now);

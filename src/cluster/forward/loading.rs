@@ -6,7 +6,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::inherited::StreamName;
 use super::log::Forward;
-use crate::backlog::{Blocks, Exit, LossReason, Publishes, Receiver, Run};
+use crate::backlog::{Blocks, ClockSteps, Exit, LossReason, Publishes, Receiver, Run};
 use crate::cluster::host::confirm_all;
 use crate::cluster::{Cluster, Peer, Streams};
 use crate::machine::clock::{self, Clocks};
@@ -47,8 +47,8 @@ impl Cluster {
 
 impl Streams {
     /// Drops the runs whose messages have all expired.
-    pub fn purge_runs(&self, clocks: Clocks) {
-        self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks));
+    pub fn purge_runs(&self, clocks: Clocks, steps: &ClockSteps) {
+        self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks, steps));
     }
 
     /// Drops at least this many bytes of the oldest forwards in the largest stream. Returns its destination and the

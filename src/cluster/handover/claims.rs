@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner, Written};
+use rumormq_gossip::{Entry, NodeName, ReplicaId, Stamp, Winner, Written};
 use serde::{Deserialize, Serialize};
 
 use super::HandoverMessage;
@@ -15,7 +15,8 @@ pub struct ClaimValue {
     /// Sessions with older claims than this have ended. There has been a clean start since, or the session has
     /// continued elsewhere and has ended.
     pub discard_below: Stamp,
-    /// Whether the client has not connected, and the node takes its session from one that leaves.
+    /// Whether the client has not connected, and the node takes its session from one that leaves. In a tombstone, the session
+    /// may go on there.
     pub adopts: bool,
     /// The wills of sessions with older claims than this must not be published. The client has been connected since, so
     /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
@@ -143,10 +144,10 @@ impl Cluster {
         }
     }
 
-    /// Ends the session that was claimed with `claim`. Stale sessions on other nodes end, too. Nothing happens if the
-    /// session belongs to another claim by now.
-    pub fn retire_session(&self, id: &str, claim: Stamp, now: Instant) {
-        self.retire_claim(id, claim, claim, now);
+    /// Ends the session that was claimed with `claim`. Stale sessions on other nodes end, too, unless they have the claim
+    /// `spares` or a later one. Nothing happens if the session belongs to another claim by now.
+    pub fn retire_session(&self, id: &str, claim: Stamp, spares: Option<Stamp>, now: Instant) {
+        self.retire_claim(id, claim, spares.map_or(claim, |spares| spares.min(claim)), now);
     }
 
     /// Takes back this node's own claim, if it still counts. Sessions with older claims than `discard_below` have
@@ -159,6 +160,7 @@ impl Cluster {
             let remark = ClaimValue {
                 discard_below: discard_below.max(own.value.discard_below),
                 cancel_wills_below: discard_below.max(own.value.cancel_wills_below),
+                adopts: own.value.adopts && (Stamp(1)..claim).contains(&discard_below),
                 ..ClaimValue::default()
             };
             let remark = remark.write();
@@ -305,6 +307,22 @@ impl Sets {
             (String::from_utf8_lossy(claim.entry.key()).into_owned(), Claim::of(&claim).owner.name)
         });
         owned.filter(|(_, owner)| !live.contains(owner)).map(|(id, owner)| (id, owner.to_string())).collect()
+    }
+
+    /// Returns the clients whose lasting sessions a replica has claimed, whether these claims count or not.
+    pub(in crate::cluster) fn lasting_sessions_of(&self, replica: &ReplicaId) -> Vec<String> {
+        let node = self.node();
+        let claims = node.elements_of(SESSIONS, replica).filter_map(Entry::read);
+        let lasting =
+            claims.filter(|it| it.value().is_some_and(|value| !ClaimValue::read(value).is_transient));
+        lasting.map(|claim| String::from_utf8_lossy(claim.key()).into_owned()).collect()
+    }
+
+    /// Returns whether a session that is here has to be claimed again, because no claim counts. Other sites find a session
+    /// only by its claim, and a node that had adopted it may have let its own holding expire.
+    pub(super) fn lacks_claim(&self, id: &str, has_sites: bool) -> bool {
+        self.session_owner(id).is_none()
+            && (has_sites || self.latest_claim(id).is_some_and(|it| it.value.adopts))
     }
 
     /// Returns the node whose claim on a session counts. Do not call this while a client is locked.

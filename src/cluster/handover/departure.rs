@@ -128,7 +128,7 @@ pub struct SessionClaims {
     pub is_connected: bool,
     /// The claim that has ended the session, if no node owns it.
     pub end: Option<Claim>,
-    /// Whether no claim counts, although other sites find a session only by its claim.
+    /// Whether no claim counts, although the session needs one.
     pub lacks_claim: bool,
 }
 

@@ -174,8 +174,7 @@ impl Driver<'_> {
         let own = self.cluster.context.host.session_claim(self.id);
         let end = own.filter(|_| owner.is_none()).and_then(|own| self.cluster.sets.end_of(self.id, own));
         let (connected, is_connected) = self.cluster.context.host.connection(self.id).unwrap_or_default();
-        let lacks_claim =
-            self.cluster.context.has_sites() && self.cluster.sets.session_owner(self.id).is_none();
+        let lacks_claim = self.cluster.sets.lacks_claim(self.id, self.cluster.context.has_sites());
         SessionClaims { owner, own, connected, is_connected, end, lacks_claim }
     }
 

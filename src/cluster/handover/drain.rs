@@ -65,13 +65,23 @@ impl Handovers {
 }
 
 impl Cluster {
-    /// Returns whether a session is on its way from or to another node that can be reached. With `to`, only sessions
-    /// for that node count.
-    pub(in crate::cluster) fn has_moves(&self, to: Option<&ReplicaId>) -> bool {
-        let counts = |owner: &ReplicaId| to.map_or_else(|| self.context.answers(owner), |to| to == owner);
-        let departs = |id: &str| self.sets.owner_elsewhere(id).is_some_and(|claim| counts(&claim.owner));
-        self.handovers.departing().iter().any(|id| departs(id))
-            || to.is_none() && !self.handovers.arrivals.is_empty()
+    /// Returns whether a session is on its way from or to another node that can be reached.
+    pub(in crate::cluster) fn has_moves(&self) -> bool {
+        let departs =
+            |id: &str| self.sets.owner_elsewhere(id).is_some_and(|it| self.context.answers(&it.owner));
+        self.handovers.departing().iter().any(|id| departs(id)) || !self.handovers.arrivals.is_empty()
+    }
+
+    /// Answers a node that has started, and asks in rounds whether sessions are on their way to it. A move counts from
+    /// the second round that meets it, because busy clients would let no round be quiet. Two quiet rounds still outlast it.
+    pub(in crate::cluster) fn hands_back_to(&self, asker: &ReplicaId) -> bool {
+        let mut ids = self.handovers.departing();
+        ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *asker));
+        let mut met = self.handovers.met_by_rounds.lock();
+        let former = met.get(&asker.name).filter(|(start, _)| start == asker);
+        let is_busy = ids.iter().any(|id| former.is_none_or(|(_, former)| former.contains(id)));
+        met.insert(asker.name.clone(), (asker.clone(), ids.into_iter().collect()));
+        is_busy
     }
 
     /// Waits until the other nodes have everything that this node has forwarded and written, and until late publishes

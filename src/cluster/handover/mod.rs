@@ -51,13 +51,13 @@ mod tests;
 pub mod wire;
 
 use crate::cluster::{Cluster, ClusterContext, protocol_5};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::{ReplicaId, Stamp, Winner};
+use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
@@ -91,6 +91,8 @@ pub struct Handovers {
     arrivals: Arrivals,
     /// The tasks that handle messages of new owners, by client identifier.
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
+    /// The departures that the last round of questions of each node has met, see [`Cluster::hands_back_to`].
+    met_by_rounds: Mutex<HashMap<NodeName, (ReplicaId, ClientIds)>>,
     /// The tasks that handle messages of holders, by holder and offer.
     offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
     fences: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
@@ -107,6 +109,8 @@ pub struct Handovers {
     jobs: mpsc::UnboundedSender<Job>,
     waiting_jobs: Mutex<Option<mpsc::UnboundedReceiver<Job>>>,
 }
+
+type ClientIds = HashSet<Box<str>>;
 
 /// A message of a new owner about a session that is here.
 struct FromOwner {
@@ -160,6 +164,7 @@ impl Handovers {
         Handovers {
             arrivals: Arrivals::default(),
             departures: Mutex::default(),
+            met_by_rounds: Mutex::default(),
             offers: Mutex::default(),
             fences: Mutex::default(),
             late_wills: LateWills::default(),
@@ -230,7 +235,8 @@ impl Handovers {
     /// may have come and gone in between. Otherwise it needs a new claim, by which other sites find it.
     pub(super) fn handle_cleared(&self, latest: &Winner) {
         let Ok(id) = std::str::from_utf8(latest.entry.key()) else { return };
-        let is_concerned = |own| Claim::of(latest).discards(own) || self.context.has_sites();
+        let end = Claim::of(latest);
+        let is_concerned = |own| end.discards(own) || end.value.adopts || self.context.has_sites();
         if self.context.host.session_claim(id).is_some_and(is_concerned) {
             self.begin_departure(id);
         }

@@ -149,6 +149,7 @@ pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
     // The next owner may not have the snapshot yet.
     pins.retain(|pin| !cluster.handovers.departures.lock().contains_key(&pin.client));
     let (presence, me) = (cluster.presence(now), cluster.sets.me());
+    cluster.sets.want_heirs(&presence, pins.iter().map(|pin| pin.origin));
     let is_current = cluster.sets.is_current(&presence);
     let (mut not_needed, mut questions) = (Vec::new(), BTreeMap::<ReplicaId, Vec<PinId>>::new());
     for pin in pins {

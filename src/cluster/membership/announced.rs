@@ -14,8 +14,6 @@ pub const COPIED: &str = "copied";
 /// The key of a value that stays the same while the process runs, even if the node has to take another
 /// incarnation.
 pub const PROCESS: &str = "process";
-/// The key that tells that the node has found its sessions on its disk.
-pub const RESTORED: &str = "restored";
 /// Not empty while the node has no room for backlogs, and wants publishes for it to be refused.
 pub const FULL: &str = "full";
 /// The key with the highest link protocol that the node speaks.

@@ -7,10 +7,12 @@
 mod reads;
 mod replays;
 
-use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use std::collections::BTreeSet;
 
-use super::{ClusterContext, Peer};
+use parking_lot::Mutex;
+use rumormq_gossip::{NodeName, ReplicaId};
+
+use super::{Cluster, ClusterContext, Peer};
 use crate::custody::Floors;
 pub(super) use reads::{OpenReplays, may_share, read};
 pub use replays::ReplayAddress;
@@ -19,6 +21,13 @@ pub(super) use replays::{answer_as_heir, answer_as_origin};
 /// Returns whether a peer speaks no later protocol.
 pub(super) fn is_spoken_by(context: &ClusterContext, peer: &ReplicaId) -> bool {
     peer.name != *context.name_of_node() && context.protocol_of(peer) == Some(5)
+}
+
+/// Returns the members whose last start speaks no later protocol.
+pub fn members(cluster: &Cluster) -> BTreeSet<NodeName> {
+    let starts: Vec<ReplicaId> = cluster.sets.node().replicas().cloned().collect();
+    let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[ReplicaId]>::last);
+    last.filter(|it| is_spoken_by(&cluster.context, it)).map(|it| it.name.clone()).collect()
 }
 
 /// Returns whether the forwards of a peer must not be acknowledged now. One in another site stores all of them anyway.

@@ -147,6 +147,7 @@ impl Driver {
             return;
         }
         let (cluster, presence) = (self.cluster.clone(), self.cluster.presence(now));
+        cluster.sets.want_heirs(&presence, origins.iter().copied());
         for (number, origin) in self.readers.iter_mut().filter(|(number, _)| origins.contains(number)) {
             let me = (*number == cluster.streams.number()).then(|| cluster.sets.me());
             origin.replica = me.or_else(|| presence.replicas.get(number).cloned());

@@ -4,6 +4,8 @@
 //! |---|---|---|
 //! | to a node that has left or is forgotten | its origin, or an heir | any member is away, or has a session that reads it |
 //! | from a new origin to a node whose earlier start has handed on sessions | that node's floor | a member that can be reached has such a session |
+//!
+//! It also asks for the heirs of origins that have ended. Sessions and pins wait for such an origin until all are known.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,6 +13,7 @@ use std::time::Duration;
 
 use rumormq_gossip::NodeName;
 
+use crate::cluster::sets::Doubts;
 use crate::cluster::{Cluster, wakeups};
 use crate::custody::Successors;
 use crate::machine::clock;
@@ -22,11 +25,13 @@ const PAUSE: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs
 pub async fn run(cluster: Arc<Cluster>) {
     let mut rounds: BTreeMap<NodeName, Successors> = BTreeMap::new();
     let (mut former, mut since, mut next) = (Default::default(), clock::now(), clock::now());
+    let mut of_heirs = (0, Successors::default());
     loop {
         wakeups::sleep(PAUSE.0).await;
         let (me, now) = (cluster.context.name_of_node(), clock::now());
         let left = cluster.streams.leftovers(|to| cluster.sets.has_left(to));
-        let kept = (left, cluster.streams.inbound().new_origins(), cluster.context.reaches_all());
+        let kept =
+            (left, cluster.streams.inbound().new_origins(), cluster.context.reaches_all(), cluster.doubts());
         if std::mem::replace(&mut former, kept.clone()) != kept {
             (since, next) = (now, now);
         }
@@ -34,16 +39,22 @@ pub async fn run(cluster: Arc<Cluster>) {
             continue;
         }
         next = now + ((now - since) / 8).min(PAUSE.1);
-        let (left, new, reaches_all) = kept;
+        let (left, new, reaches_all, doubts) = kept;
+        if of_heirs.0 != doubts.epoch {
+            of_heirs = (doubts.epoch, Successors::default());
+        }
+        ask_for_heirs(&cluster, doubts, &mut of_heirs.1).await;
         rounds.retain(|name, _| left.contains_key(name) || name == me && !new.is_empty());
         for (name, origins) in left.iter().filter(|(name, _)| *name != me) {
             let needed = if reaches_all { cluster.ask_needs(name).await } else { None };
-            let unneeded = handle_round(rounds.entry(name.clone()).or_default(), origins, needed);
+            let unneeded =
+                handle_round("successors", rounds.entry(name.clone()).or_default(), origins, needed);
             cluster.streams.drop_leftovers(name, &unneeded);
         }
         if !new.is_empty() {
             let needed = cluster.ask_own_needs().await;
             cluster.streams.inbound().end_new(&handle_round(
+                "successors",
                 rounds.entry(me.clone()).or_default(),
                 &new,
                 needed,
@@ -52,7 +63,25 @@ pub async fn run(cluster: Arc<Cluster>) {
     }
 }
 
+/// Asks a round about those origins whose possible heirs can all be asked.
+async fn ask_for_heirs(cluster: &Cluster, doubts: Doubts, rounds: &mut Successors) {
+    let (mut origins, mut members) = (BTreeSet::new(), BTreeSet::new());
+    for (origin, node) in &doubts.origins {
+        if let Some(possible) = cluster.possible_heirs(node.as_ref()) {
+            origins.insert(*origin);
+            members.extend(possible);
+        }
+    }
+    if origins.is_empty() {
+        *rounds = Successors::default();
+        return;
+    }
+    let unannounced = cluster.ask_unannounced(&Vec::from_iter(members)).await;
+    cluster.sets.note_heirs_known(&handle_round("heirs", rounds, &origins, unannounced), doubts.epoch);
+}
+
 fn handle_round(
+    machine: &str,
     successors: &mut Successors,
     kept: &BTreeSet<u64>,
     needed: Option<BTreeSet<u64>>,
@@ -64,6 +93,6 @@ fn handle_round(
         Some(needed) if needed.is_disjoint(kept) => "quiet",
         Some(_) => "needed",
     };
-    tracing::trace!(target: "rumormq::custody", machine = "successors", state);
+    tracing::trace!(target: "rumormq::custody", machine, state);
     unneeded
 }

@@ -11,11 +11,11 @@ use rumormq_gossip::{MemberState, NodeName, ReplicaId};
 use super::LOCAL_ROUTES;
 use super::interest::{ROUTES, SESSIONS, filter_of, is_transient};
 use super::replication::Replication;
-use crate::backlog::{Exit, LossReason, Receiver};
-use crate::cluster::Cluster;
+use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::handover::Claim;
 use crate::cluster::membership::Peer;
+use crate::cluster::{Cluster, Sets};
 use crate::topic::TopicFilter;
 
 /// The time between two searches for the sessions of an awaited member.
@@ -96,6 +96,15 @@ impl Replication {
         routes.filter_map(|route| Some(filter_of(route.key())?.filter)).collect()
     }
 
+    /// Announces that clients of this node have missed messages, because other nodes have dropped its routes. That counts as
+    /// one message: these nodes could not know that the clients were still connected.
+    pub(super) fn note_missed(&self, context: &ClusterContext) {
+        if self.routes_of(self.node.me()).next().is_some() {
+            let receiver = Receiver::Node(self.node.me().name.as_str());
+            context.blocks().note_exit(Exit::Loss(LossReason::Abandoned), receiver, || Publishes::unnamed(1));
+        }
+    }
+
     /// Handles a replica that is live. If it was awaited, all its routes count again.
     pub(super) fn handle_return(&mut self, replica: &ReplicaId, context: &ClusterContext) {
         self.awaited.names.remove(&replica.name);
@@ -104,6 +113,13 @@ impl Replication {
         {
             context.host.insert_routes(&self.transient_routes(replica), index);
         }
+    }
+}
+
+impl Sets {
+    /// Returns when this node has started.
+    pub(in crate::cluster) fn started(&self) -> Instant {
+        self.started
     }
 }
 

@@ -33,7 +33,7 @@ pub use access::AccessWatermark;
 pub(super) use interest::{ACCESS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, SESSIONS, SITES};
 pub use interest::{ROUTES, SETS, crosses_lines, is_shown};
 use presence::EndedOrigins;
-pub(super) use presence::Presence;
+pub(super) use presence::{Doubts, Presence};
 pub(super) use replication::Replication;
 use unknown_members::Unknown;
 

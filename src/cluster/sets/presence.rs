@@ -8,8 +8,8 @@ use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
 
 use crate::cluster::{Cluster, Sets, origin_of};
 
-/// The time in which gossip brings the announcement of an heir.
-const ANNOUNCED_WITHIN: Duration = Duration::from_secs(5);
+/// The time in which gossip brings the changes of a member that this node has just met.
+const CHANGES_WITHIN: Duration = Duration::from_secs(5);
 
 /// The other origins of which publishes may still come.
 pub(crate) struct Presence {
@@ -19,18 +19,34 @@ pub(crate) struct Presence {
     pub heirs: BTreeMap<u64, Vec<ReplicaId>>,
     /// The origins that have ended, and of which all heirs are known.
     pub ended: HashSet<u64>,
+    /// The origins that are in the replicated sets.
+    members: HashSet<u64>,
     /// Whether all nodes that may return are among them. After a restart or a split, that takes a while.
     is_complete: bool,
+}
+
+/// The origins whose heirs this node has to ask for, each with its node if that is known.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Doubts {
+    pub origins: BTreeMap<u64, Option<NodeName>>,
+    /// Answers count only while this stays the same.
+    pub epoch: u64,
 }
 
 /// Origins that are not in the replicated sets, and of which publishes may still come.
 pub(super) struct EndedOrigins {
     /// When this node has started, or has last met a member whose announcements it may lack.
-    pub met: Instant,
+    met: Instant,
     /// When the last origin has ended.
     last: Option<Instant>,
-    /// For each origin, until when a further heir may turn up.
-    uncertain: BTreeMap<ReplicaId, Instant>,
+    /// The origins of which a further heir may turn up.
+    uncertain: BTreeSet<ReplicaId>,
+    /// Further such origins, which only sessions or pins name.
+    named: BTreeSet<u64>,
+    /// The origins for which the members have said in this epoch that all heirs are known.
+    certain: HashSet<u64>,
+    /// It grows whenever a member is met or ends, because either can bring an heir.
+    epoch: u64,
     /// Each origin with one of its heirs.
     heirs: Vec<(ReplicaId, ReplicaId)>,
     /// The origins from before this node's start of which nothing is known since.
@@ -42,10 +58,24 @@ impl EndedOrigins {
         EndedOrigins {
             met: started,
             last: None,
-            uncertain: BTreeMap::new(),
+            uncertain: BTreeSet::new(),
+            named: BTreeSet::new(),
+            certain: HashSet::new(),
+            epoch: 0,
             heirs: Vec::new(),
             unheard: Vec::new(),
         }
+    }
+
+    /// Notes that this node has met a member whose announcements it may lack.
+    pub fn note_met(&mut self, now: Instant) {
+        self.met = now;
+        self.begin_epoch();
+    }
+
+    fn begin_epoch(&mut self) {
+        self.epoch += 1;
+        self.certain.clear();
     }
 }
 
@@ -53,7 +83,7 @@ impl Presence {
     /// Returns whether nothing more comes of the origin with this number: its node has restarted or left, or was away
     /// for so long that the cluster has forgotten it, and it has no heir.
     pub fn is_gone(&self, origin: u64) -> bool {
-        self.is_complete && !self.replicas.contains_key(&origin)
+        self.ended.contains(&origin) && !self.replicas.contains_key(&origin)
     }
 }
 
@@ -64,12 +94,28 @@ impl Sets {
         let mut present: HashMap<u64, ReplicaId> = {
             let ended = self.ended.lock();
             let inherited = ended.heirs.iter().map(|(origin, _)| origin);
-            ended.uncertain.keys().chain(inherited).chain(&ended.unheard).map(numbered).collect()
+            ended.uncertain.iter().chain(inherited).chain(&ended.unheard).map(numbered).collect()
         };
         let node = self.node();
         present.extend(node.replicas().map(numbered));
         present.remove(&origin_of(node.me()));
         present
+    }
+
+    /// Notes origins that a session or a pin waits for. The members are asked for the heirs of those that have ended.
+    pub(crate) fn want_heirs(&self, presence: &Presence, origins: impl Iterator<Item = u64>) {
+        let doubted = origins.filter(|it| !presence.members.contains(it) && !presence.ended.contains(it));
+        self.ended.lock().named.extend(doubted);
+    }
+
+    /// Notes that the members know of no further heir of these origins, if they were asked in this epoch.
+    pub(crate) fn note_heirs_known(&self, origins: &BTreeSet<u64>, epoch: u64) {
+        let mut ended = self.ended.lock();
+        if ended.epoch == epoch {
+            ended.uncertain.retain(|origin| !origins.contains(&origin_of(origin)));
+            ended.named.retain(|origin| !origins.contains(origin));
+            ended.certain.extend(origins);
+        }
     }
 
     /// Returns whether a replica is in the replicated sets.
@@ -110,8 +156,7 @@ impl Sets {
     pub(crate) fn has_met_lately(&self, now: Instant) -> bool {
         let met = self.ended.lock().met;
         let is_back = |replica: &ReplicaId| self.context.answers(replica);
-        now < met + ANNOUNCED_WITHIN
-            || self.node().members_in(|state| state == MemberState::Dead).any(is_back)
+        now < met + CHANGES_WITHIN || self.node().members_in(|state| state == MemberState::Dead).any(is_back)
     }
 
     /// Returns whether any replica has ceased to be a member since this time.
@@ -142,21 +187,41 @@ impl Cluster {
         let knows_all = self.transport.is_ready()
             && self.transport.recent_members(now).iter().all(|name| names.contains(name));
         let origins = self.sets.ended.lock();
-        let is_complete = knows_all && now >= origins.met + ANNOUNCED_WITHIN;
-        let (mut heirs, mut ended) = (BTreeMap::<_, Vec<_>>::new(), HashSet::new());
-        for (origin, heir) in &origins.heirs {
-            heirs.entry(origin_of(origin)).or_default().push(heir.clone());
-            if is_complete && !members.contains(origin) && !origins.uncertain.contains_key(origin) {
-                ended.insert(origin_of(origin));
+        let is_complete = knows_all && now >= origins.met + CHANGES_WITHIN;
+        let mut heirs = BTreeMap::<_, Vec<_>>::new();
+        origins
+            .heirs
+            .iter()
+            .for_each(|(origin, heir)| heirs.entry(origin_of(origin)).or_default().push(heir.clone()));
+        let members: HashSet<u64> = members.iter().map(origin_of).chain([self.streams.number()]).collect();
+        let ended = origins.certain.difference(&members).copied().filter(|_| knows_all).collect();
+        Presence { replicas, heirs, ended, members, is_complete }
+    }
+
+    /// Returns the origins whose heirs this node has to ask for.
+    pub(crate) fn doubts(&self) -> Doubts {
+        let members: HashSet<u64> = self.sets.node().replicas().map(origin_of).collect();
+        let mut ended = self.sets.ended.lock();
+        ended.named.retain(|origin| !members.contains(origin));
+        ended.uncertain.retain(|origin| !members.contains(&origin_of(origin)));
+        let numbers = ended.uncertain.iter().map(origin_of).chain(ended.named.iter().copied());
+        let mut doubts =
+            Doubts { origins: numbers.map(|origin| (origin, None)).collect(), epoch: ended.epoch };
+        drop(ended);
+        if !doubts.origins.is_empty() {
+            let had = self.streams.inbound().all().into_iter().map(|(origin, _)| origin);
+            for replica in had.chain(self.sets.present_replicas().into_values()) {
+                doubts.origins.entry(origin_of(&replica)).and_modify(|name| *name = Some(replica.name));
             }
         }
-        Presence { replicas, heirs, ended, is_complete }
+        doubts
     }
 
     /// Notes that a replica is no member any more.
     pub(super) fn note_ended(&self, replica: ReplicaId, now: Instant) {
         let mut ended = self.sets.ended.lock();
-        ended.uncertain.insert(replica, now + ANNOUNCED_WITHIN);
+        ended.uncertain.insert(replica);
+        ended.begin_epoch();
         ended.last = Some(now);
         drop(ended);
         let present = self.sets.present_replicas();
@@ -188,10 +253,9 @@ impl Cluster {
         ended.unheard = unheard;
         // An heir that ends has heirs itself.
         for (origin, heir) in std::mem::replace(&mut ended.heirs, heirs) {
-            if ended.uncertain.contains_key(&heir) {
-                ended.uncertain.insert(origin, now + ANNOUNCED_WITHIN);
+            if ended.uncertain.contains(&heir) {
+                ended.uncertain.insert(origin);
             }
         }
-        ended.uncertain.retain(|_, until| now < *until);
     }
 }

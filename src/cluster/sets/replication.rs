@@ -347,7 +347,7 @@ impl Replication {
             Event::RestartLane { reason, after } => {
                 let node = self.node.me();
                 match reason {
-                    RestartReason::Forgotten => {}
+                    RestartReason::Forgotten => self.note_missed(context),
                     RestartReason::Outdone => tracing::warn!(
                         %node,
                         ?after,
@@ -511,7 +511,7 @@ impl Effects {
         }
         confirm_all(self.confirmed, now);
         if self.has_met {
-            cluster.sets.ended.lock().met = now;
+            cluster.sets.ended.lock().note_met(now);
         }
         for peer in self.abandoned {
             // A later start of the node may have left while this one was cut off.

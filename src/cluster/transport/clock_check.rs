@@ -29,18 +29,28 @@ struct Witness {
     started_ms: Option<u64>,
 }
 
+/// The time for which a node was down, as far as its members can tell.
+#[derive(Clone, Copy, Debug)]
+pub struct Downtime {
+    /// The end of the time that may have passed without a witness, in milliseconds since 1970.
+    pub until_ms: u64,
+    /// Whether the node has members, and none has said whether its clock is right.
+    pub is_doubtful: bool,
+}
+
 impl ClusterTransport {
     /// [Corrects](clock::correct) the clock if it tells of a long downtime, and the members say that it is ahead.
     ///
-    /// Returns the end of the time that may have passed without a witness, in milliseconds since 1970. With `has_copy`,
-    /// a running node of this site is one: the sessions have gone on there, and have expired in the usual way.
-    pub async fn check_clock(&self, has_copy: bool) -> u64 {
+    /// With `has_copy`, a running node of this site is a witness: the sessions have gone on there, and have expired in the
+    /// usual way.
+    pub async fn check_clock(&self, has_copy: bool) -> Downtime {
         let last_ms = self.context.config.known.iter().map(|member| member.last_seen_ms).max();
-        let mut witnesses = Vec::new();
+        let (mut witnesses, mut is_doubtful) = (Vec::new(), false);
         if let Some(last_ms) =
             last_ms.filter(|last_ms| wall_clock_ms().saturating_sub(*last_ms) > TOLERANCE_MS)
         {
             witnesses = self.ask_members(last_ms).await;
+            is_doubtful = witnesses.is_empty();
             if let Some(ahead_ms) = lead_of(&witnesses, clock::wall_ms().saturating_sub(last_ms)) {
                 tracing::warn!(
                     ahead_seconds = ahead_ms / 1000,
@@ -50,7 +60,10 @@ impl ClusterTransport {
             }
         }
         let starts = witnesses.iter().filter_map(|witness| witness.started_ms).filter(|_| has_copy);
-        starts.fold(wall_clock_ms().saturating_sub(TOLERANCE_MS), u64::min)
+        Downtime {
+            until_ms: starts.fold(wall_clock_ms().saturating_sub(TOLERANCE_MS), u64::min),
+            is_doubtful,
+        }
     }
 
     /// Asks the members, those of this site first. This node has last seen one at `last_ms`.

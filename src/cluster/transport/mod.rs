@@ -33,6 +33,7 @@ use super::sites::DEFAULT_SITE;
 use super::wall_clock_ms;
 use crate::machine::clock;
 use crate::store::KnownPeer;
+pub use clock_check::Downtime;
 use dialer::Dialer;
 pub(super) use dialer::dial_site;
 pub use endpoint::Endpoint;

@@ -33,12 +33,13 @@ pub(super) fn summary(view: &OverviewView) -> String {
 
 /// Returns the findings, the worst first. `revisions` has the one in force, and those that have lost. `secrets`
 /// describes the secrets that the one in force has written out. `apart` has the nodes of each site that reach each other
-/// only through another one.
+/// only through another one. `old` has the members of the release before.
 pub(super) fn of(
     view: &OverviewView,
     revisions: &[Arc<Revision>],
     secrets: &[String],
     apart: &BTreeMap<SiteName, BTreeSet<NodeName>>,
+    old: &BTreeSet<NodeName>,
 ) -> Vec<Finding> {
     let mut found = Findings { view, all: Vec::new() };
     for (site, nodes) in apart {
@@ -58,6 +59,15 @@ pub(super) fn of(
         let advice =
             format!("All nodes and backups keep it. Take it out, and apply the file again: {secret}");
         found.add(false, "config", "The cluster's configuration has a secret.".to_owned(), &advice);
+    }
+    if let Some(old) = names(old.iter().map(NodeName::as_str)) {
+        let advice = "Finish it soon. Until then, stop only one node at a time, and use no new settings.";
+        found.add(
+            false,
+            "members",
+            format!("An upgrade is under way. Still on the release before: {old}."),
+            advice,
+        );
     }
     found.all.sort_by_key(|finding| !finding.critical);
     found.all
@@ -239,6 +249,11 @@ impl<'a> Findings<'a> {
     }
 
     fn backlogs(&mut self) {
+        if let Some((_, nodes)) = self.sum(|it| it.lacks_disk.into()) {
+            let advice =
+                "Publishes for stored sessions are refused there: make room, or check the disk and the log.";
+            self.add(true, "backlogs", format!("The disk is full or fails on {nodes}."), advice);
+        }
         if let Some((_, nodes)) = self.sum(|it| (it.budget_used > 0.8).into()) {
             let advice = "Messages are dropped or refused when it is full: see `rumormq backlogs`, and raise backlog_disk or backlog_memory.";
             self.add(
@@ -399,7 +414,7 @@ mod tests {
 
     fn sentence(nodes: Vec<NodeOverview>) -> String {
         let mut view = OverviewView { nodes, ..OverviewView::default() };
-        view.findings = of(&view, &[], &[], &BTreeMap::new());
+        view.findings = of(&view, &[], &[], &BTreeMap::new(), &BTreeSet::new());
         summary(&view)
     }
 

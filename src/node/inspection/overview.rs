@@ -14,6 +14,7 @@ use super::{Inspector, findings};
 use crate::admin::view::{
     DeclinedView, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats,
 };
+use crate::cluster::protocol_5;
 use crate::machine::{clock, spawn_blocking};
 use crate::node::members::{sites, state_of};
 use crate::node::questions::NodeQuestion;
@@ -145,6 +146,7 @@ impl Inspector {
                 .disk
                 .map_or(0.0, |disk| share(usage.disk, disk))
                 .max(share(usage.memory, budget.memory)),
+            lacks_disk: broker.storage.lacks_disk(),
             unseen_losses: blocks.losses.unseen().messages,
             dropped: self.recent_drops(),
             sinks,
@@ -207,6 +209,7 @@ impl Inspector {
             &self.node.broker.permissions.revisions(),
             &in_force.common.literal_secrets(),
             &cluster.nodes_kept_apart(),
+            &protocol_5::members(cluster),
         );
         view.summary = findings::summary(&view);
         view

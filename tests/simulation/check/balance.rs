@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 
 use super::{Broken, Finding, Judge};
 use crate::device::{CREW, Habit, ROW_READER, WORKERS};
-use crate::history::{DeviceId, End, History, Kind, Message, MessageId};
+use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
 use crate::nodes::name_of;
+use crate::operator::Fault;
 use crate::world::Millis;
 
 /// The exits of a history, by the publishes that they name.
@@ -127,7 +128,13 @@ impl Judge<'_> {
             let lasts = connection.ended.is_none_or(|(ended, end)| {
                 message.kind == Kind::Task && end != End::Lost && message.acknowledged < Some(ended)
             });
-            lasts && connection.subscribed.is_some_and(|at| self.excuses.known_at(at) < message.sent[0].0)
+            // A machine that is gone for good closes no connection, so its client does not know that its session is over.
+            let is_over = |it: &Incident| {
+                it.fault == Fault::Forget && it.node == connection.node && it.time.end <= message.sent[0].0
+            };
+            lasts
+                && !self.history.incidents.iter().any(is_over)
+                && connection.subscribed.is_some_and(|at| self.excuses.known_at(at) < message.sent[0].0)
         })
     }
 

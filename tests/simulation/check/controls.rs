@@ -100,5 +100,6 @@ fn the_checker_notices_each_broken_promise() {
         };
         assert_eq!(broken(&leaks), [Broken::Leaked]);
         assert_eq!(broken(&|it| it.copies.extend([(1, 1)])), [Broken::NoCopy]);
+        assert_eq!(broken(&|it| it.unsettled.push(1)), [Broken::Unsettled]);
     });
 }

@@ -47,6 +47,8 @@ pub enum Broken {
     SlowStart,
     /// A node has no copy of its sessions at the end.
     NoCopy,
+    /// A node still keeps the routes of an earlier start of a member at the end.
+    Unsettled,
 }
 
 #[derive(Debug)]
@@ -114,6 +116,10 @@ pub fn findings(history: &History) -> Vec<Finding> {
     for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
         let text = format!("n{node} says session_copies {copies}");
         judge.findings.push(Finding { broken: Broken::NoCopy, device: None, text });
+    }
+    for node in &history.unsettled {
+        let text = format!("n{node} has two starts of one member");
+        judge.findings.push(Finding { broken: Broken::Unsettled, device: None, text });
     }
     judge.findings
 }

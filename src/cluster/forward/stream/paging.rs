@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::ForwardStream;
-use crate::backlog::Run;
+use crate::backlog::{ClockSteps, Run};
 use crate::cluster::forward::log::Forward;
 use crate::machine::clock::Clocks;
 
@@ -53,10 +53,9 @@ impl ForwardStream {
     }
 
     /// Drops the runs that were not sent, and whose messages have all expired.
-    pub fn purge_runs(&mut self, clocks: Clocks) {
+    pub fn purge_runs(&mut self, clocks: Clocks, steps: &ClockSteps) {
         let from = self.next_to_send();
-        let is_expired =
-            |run: &Run| run.first() >= from && run.times().expired_ms.is_some_and(|at| at <= clocks.wall_ms);
+        let is_expired = |run: &Run| run.first() >= from && run.is_expired(clocks, steps);
         self.expired += self.log.backlog.retain_stubs(is_expired, |_| false) as u64;
         self.recount();
     }

@@ -1,0 +1,95 @@
+//! The steps of the wall clock. Runs have their times by that clock, and do not change when it is set. A box without a
+//! battery sets it some time after each start, and no waiting message has become older by that.
+
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+use super::Run;
+use crate::machine::clock::Clocks;
+
+/// A smaller step does not count.
+const STEP_MIN_MS: u64 = 30_000;
+/// The most steps that are remembered.
+const STEPS_MAX: usize = 16;
+
+/// The steps forward, oldest first: the time after each, and its size, in milliseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClockSteps(Vec<(u64, u64)>);
+
+/// Notices the steps of a node's clock. No other lock is taken under its own.
+#[derive(Debug, Default)]
+pub struct ClockWatch(Mutex<Watched>);
+
+#[derive(Debug, Default)]
+struct Watched {
+    steps: ClockSteps,
+    last: Option<Clocks>,
+    is_unsaved: bool,
+}
+
+impl ClockSteps {
+    /// Returns the milliseconds that the clock has skipped since a run began.
+    pub fn skipped(&self, run: &Run) -> u64 {
+        self.skipped_since(run.times().oldest_ms)
+    }
+
+    fn skipped_since(&self, wall_ms: u64) -> u64 {
+        self.0.iter().filter(|(after, _)| wall_ms < *after).fold(0, |sum, (_, by)| sum.saturating_add(*by))
+    }
+
+    /// Notes that the clock shows `shown` in place of `expected`. A step back undoes the last steps forward.
+    fn handle_step(&mut self, expected: u64, shown: u64) {
+        let mut back = expected.saturating_sub(shown);
+        while back >= STEP_MIN_MS
+            && let Some((after, by)) = self.0.pop()
+        {
+            self.0.extend((by >= back + STEP_MIN_MS).then(|| (after - back, by - back)));
+            back = back.saturating_sub(by);
+        }
+        self.0.extend((shown > expected).then(|| (shown, shown - expected)));
+        self.0.drain(..self.0.len().saturating_sub(STEPS_MAX));
+    }
+}
+
+impl ClockWatch {
+    /// Returns the steps up to now. Read the clocks before this.
+    pub fn steps(&self) -> ClockSteps {
+        let Watched { steps, last, is_unsaved } = &mut *self.0.lock();
+        let clocks = Clocks::read();
+        let expected = last.replace(clocks).map_or(clocks.wall_ms, |last| last.to_wall_ms(clocks.now));
+        if expected.abs_diff(clocks.wall_ms) >= STEP_MIN_MS {
+            // Runs that were made between the step and this call count as older ones, and expire late.
+            steps.handle_step(expected, clocks.wall_ms);
+            *is_unsaved = true;
+        }
+        steps.clone()
+    }
+
+    /// Restores the steps of earlier starts.
+    pub fn restore(&self, steps: ClockSteps) {
+        self.0.lock().steps = steps;
+    }
+
+    /// Returns the steps if they have changed since the last call.
+    pub fn take_unsaved(&self) -> Option<ClockSteps> {
+        let steps = self.steps();
+        std::mem::take(&mut self.0.lock().is_unsaved).then_some(steps)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_counts_for_earlier_times_until_it_is_undone() {
+        const DAY: u64 = 86_400_000;
+        let mut steps = ClockSteps::default();
+        steps.handle_step(DAY, 31 * DAY);
+        assert_eq!([DAY, 31 * DAY].map(|since| steps.skipped_since(since) / DAY), [30, 0]);
+        steps.handle_step(32 * DAY, 22 * DAY);
+        assert_eq!([DAY, 22 * DAY].map(|since| steps.skipped_since(since) / DAY), [20, 0]);
+        steps.handle_step(23 * DAY, 3 * DAY);
+        assert_eq!(steps, ClockSteps::default());
+    }
+}

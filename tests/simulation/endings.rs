@@ -1,0 +1,207 @@
+//! Sessions and messages end only by their own time or their client's choice. Any other end is announced.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rumormq::codec::Packet;
+use rumormq::codec::packet::{PacketId, Publish, QoS};
+
+use crate::isolation::isolated;
+use crate::kills::kill;
+use crate::laws::{gets, leave_session, lost, publish, publish_expiring, status, stop};
+use crate::mqtt::{self, Connection};
+use crate::operator::MONTH;
+use crate::rules::lasting;
+use crate::script::{SOON, Script};
+use crate::sites::two_sites;
+use crate::world::Contents;
+
+#[test]
+fn a_keeper_lets_no_session_expire_whose_client_is_connected_beyond_a_cut() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let client = script.connect_for(3, lasting("c"), 20);
+        script.subscribe(&client, "a");
+        script.separate(&[1, 2], &[3], true);
+        publish(script, 1, "a", 0..10);
+        script.nodes.world.run(110_000);
+        publish(script, 1, "a", 10..20);
+        script.separate(&[1, 2], &[3], false);
+        gets(script, &client, 0..20, 6 * SOON);
+        script.await_converged(4 * SOON);
+        assert!(script.connect_for(1, lasting("c"), 20).had_session);
+    });
+}
+
+#[test]
+fn a_new_session_beyond_a_cut_ends_no_subscription_of_the_old_one() {
+    isolated(|seed| {
+        for comes_home in [false, true] {
+            let script = &mut two_sites(seed, 2, |_| {});
+            leave_session(script, 2, "c", "a");
+            publish(script, 2, "a", 0..10);
+            script.separate(&[1], &[2], true);
+            script.nodes.world.run(30_000);
+            let mut client = script.connect(1, lasting("c"));
+            script.subscribe(&client, "other");
+            script.nodes.world.run(15_000);
+            if comes_home {
+                script.nodes.world.kill(client.host);
+            }
+            script.separate(&[1], &[2], false);
+            script.nodes.world.run(30_000);
+            if comes_home {
+                client = script.connect(2, lasting("c"));
+            }
+            publish(script, 2, "a", 10..20);
+            gets(script, &client, 0..20, 2 * SOON);
+        }
+    });
+}
+
+#[test]
+fn a_session_that_is_lost_with_its_only_place_is_announced() {
+    isolated(|seed| {
+        for is_forgotten in [false, true] {
+            let script = &mut two_sites(seed, 3, |_| {});
+            leave_session(script, 2, "till", "a");
+            script.nodes.world.run(SOON);
+            script.nodes.world.power_off(2);
+            script.nodes.world.run(30_000);
+            publish(script, 1, "a", 0..10);
+            if is_forgotten {
+                assert!(script.nodes.forget(2));
+            } else {
+                script.nodes.world.disk(2).restore(Contents::new());
+                script.start(2);
+            }
+            script.awaits("it is announced", 6 * SOON, |script| lost(script, "session") == 1);
+        }
+    });
+}
+
+#[test]
+fn messages_that_end_with_the_operators_limit_for_sessions_are_announced() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |it| it.limits.max_session_expiry = Duration::from_secs(60));
+        leave_session(script, 1, "capped", "a");
+        let client = script.connect_for(1, lasting("has chosen"), 30);
+        script.subscribe(&client, "a");
+        script.nodes.world.kill(client.host);
+        publish(script, 1, "a", 0..10);
+        script.nodes.world.run(70_000);
+        assert_eq!((lost(script, "abandoned"), lost(script, "")), (10, 10));
+    });
+}
+
+#[test]
+fn a_clock_that_is_set_forward_ages_no_message_of_a_long_backlog() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        leave_session(script, 1, "c", "a");
+        publish_expiring(script, 1, "a", 0..5000, Some(3600));
+        script.nodes.world.set_clock(1, MONTH);
+        script.nodes.world.run(60_000);
+        stop(script, 1);
+        script.start(1);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..5000, 2 * SOON);
+    });
+}
+
+#[test]
+fn a_member_that_can_ask_no_other_for_the_time_keeps_its_sessions() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 2, |_| {});
+        leave_session(script, 2, "c", "a");
+        script.nodes.world.run(SOON);
+        script.separate(&[1], &[2], true);
+        publish(script, 1, "a", 0..10);
+        stop(script, 2);
+        script.nodes.world.set_clock(2, MONTH);
+        script.start(2);
+        script.nodes.world.set_clock(2, 0);
+        script.separate(&[1], &[2], false);
+        let client = script.connect(2, lasting("c"));
+        gets(script, &client, 0..10, 12 * SOON);
+    });
+}
+
+#[test]
+fn a_repeated_qos_2_publish_is_not_acknowledged_while_it_cannot_be_written() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        leave_session(script, 1, "c", "a");
+        let (publisher, attempts) = (99, [false, true]);
+        script.nodes.world.start(publisher, async move {
+            for dup in attempts {
+                let (mut connection, _) = Connection::open(1, lasting("p")).await.expect("the node is ready");
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                // A small write would fit into the part of the log that is allocated ahead.
+                let payload = "x".repeat(100_000);
+                let publish =
+                    Publish { dup, ..mqtt::publish("a", &payload, QoS::ExactlyOnce, PacketId::MIN) };
+                connection.send(Packet::Publish(publish)).await.expect("the node reads");
+                if let Ok(frame) = connection.receive().await {
+                    let answer = connection.decode(&frame);
+                    assert!(matches!(answer, Packet::Disconnect(_)), "{answer:?}");
+                }
+            }
+        });
+        script.nodes.world.run(500);
+        script.nodes.world.disk(1).is_full = true;
+        script.awaits("both attempts fail", 2 * SOON, |script| !script.nodes.world.is_running(publisher));
+        assert_eq!(status(script, 1, "backlogs"), ["The disk is full or fails on n1@127.0.1.1."]);
+    });
+}
+
+#[test]
+fn a_restart_sends_no_job_again_that_waits_with_a_member_in_another_site() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 2, |_| {});
+        leave_session(script, 1, "w", "$share/g/a");
+        script.nodes.world.run(SOON);
+        publish(script, 2, "a", 0..100);
+        script.nodes.world.run(SOON);
+        stop(script, 2);
+        script.start(2);
+        script.nodes.world.run(4 * SOON);
+        let worker = script.connect(1, lasting("w"));
+        gets(script, &worker, 0..100, SOON);
+    });
+}
+
+#[test]
+fn a_session_that_moves_reads_no_stream_again_that_a_full_disk_has_not_released() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 5, |_| {});
+        let client = script.connect(1, lasting("c"));
+        script.subscribe(&client, "a");
+        script.nodes.world.disk(1).is_full = true;
+        publish(script, 5, "a", 0..10);
+        gets(script, &client, 0..10, SOON);
+        let client = script.connect(3, lasting("c"));
+        script.nodes.world.run(SOON);
+        assert_eq!(client.messages(), 0);
+    });
+}
+
+#[test]
+fn jobs_for_which_no_member_has_room_are_stored_and_wait() {
+    isolated(|seed| {
+        let script =
+            &mut Script::new(seed, 3, |it| Arc::make_mut(&mut it.limits.session).max_queued_messages = 5);
+        let members = [(2, "w2"), (3, "w3")];
+        members.iter().for_each(|(node, id)| leave_session(script, *node, id, "$share/g/a"));
+        publish(script, 1, "a", 0..11);
+        script.nodes.world.run(SOON);
+        let sent = script.nodes.metric(1, "forward_sent_total").expect("the node runs");
+        assert!(sent < 200.0, "{sent} forwards");
+        kill(script, &[1, 2, 3]);
+        let workers = members.map(|(node, id)| script.connect(node, lasting(id)));
+        script.nodes.world.run(2 * SOON);
+        let jobs: BTreeSet<_> = workers.iter().flat_map(|it| script.payloads(it)).collect();
+        assert_eq!((jobs.len(), lost(script, "")), (11, 0));
+    });
+}
