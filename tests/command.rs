@@ -796,6 +796,21 @@ fn bench_loses_nothing_on_a_node_and_measures_times() {
 }
 
 #[test]
+fn bench_checks_that_a_fleet_gets_what_has_waited() {
+    let (_node, ready) = node();
+    let fleet = |words: &str| bench(address(&ready, "mqtt"), &format!("fleet --clients=30 {words}"));
+    for words in ["--broadcasts=2", "--protocol=3.1.1 --topic=old --broadcasts=2 --window=7"] {
+        let (code, steps, error) = fleet(words);
+        assert_eq!((code, error.as_str()), (Some(0), ""), "{words}");
+        let counts: Vec<_> = steps.as_array().expect("a list").iter().map(|step| &step["count"]).collect();
+        assert_eq!(counts, [30, 90, 2, 30]);
+    }
+    let (code, steps, error) = fleet("--steps=return --patience=100ms");
+    assert_eq!((code, &steps[0]["lost"]), (Some(1), &90.into()));
+    assert!(error.contains("90 messages did not arrive"), "{error}");
+}
+
+#[test]
 fn bench_counts_messages_of_another_run() {
     let (_node, ready) = node();
     let mqtt = address(&ready, "mqtt");

@@ -12,8 +12,8 @@ use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::plan::Plan;
 use crate::codec::packet::{
-    Connect, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
-    RetainHandling, Subscribe, SubscriptionOptions,
+    Connect, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS,
+    ReasonCode, RetainHandling, Subscribe, SubscriptionOptions,
 };
 use crate::codec::{self, DecodeError, EncodeError};
 use crate::net::packet_stream::Stream;
@@ -78,6 +78,8 @@ pub struct BenchConnection {
     address: String,
     /// Most unacknowledged messages that the broker accepts.
     pub receive_maximum: u16,
+    /// Session Present of its CONNACK.
+    pub had_session: bool,
 }
 
 impl BenchConnection {
@@ -90,6 +92,17 @@ impl BenchConnection {
         address: &str,
         client_id: &str,
         idle: bool,
+    ) -> Result<BenchConnection, ClientError> {
+        BenchConnection::open_session(plan, address, client_id, idle, true).await
+    }
+
+    /// Like [`BenchConnection::open`]. Without `clean_start`, the client goes on with its session.
+    pub(super) async fn open_session(
+        plan: &Plan,
+        address: &str,
+        client_id: &str,
+        idle: bool,
+        clean_start: bool,
     ) -> Result<BenchConnection, ClientError> {
         let failed = |error| ClientError::Connect(address.to_owned(), error);
         let opening = async {
@@ -116,15 +129,16 @@ impl BenchConnection {
             version: plan.version,
             address: address.to_owned(),
             receive_maximum: u16::MAX,
+            had_session: false,
         };
-        connection.greet(plan, client_id).await?;
+        connection.greet(plan, client_id, clean_start).await?;
         Ok(connection)
     }
 
-    async fn greet(&mut self, plan: &Plan, client_id: &str) -> Result<(), ClientError> {
+    async fn greet(&mut self, plan: &Plan, client_id: &str, clean_start: bool) -> Result<(), ClientError> {
         let connect = Connect {
             version: plan.version,
-            clean_start: true,
+            clean_start,
             keep_alive_secs: KEEP_ALIVE_SECS,
             client_id,
             will: None,
@@ -150,11 +164,16 @@ impl BenchConnection {
                 return Err(ClientError::Refused(address.clone(), connack.reason));
             }
             let properties = &connack.properties;
-            accepted = Some((properties.receive_maximum, properties.server_keep_alive_secs));
+            accepted = Some((
+                properties.receive_maximum,
+                properties.server_keep_alive_secs,
+                connack.session_present,
+            ));
             Ok(true)
         })
         .await?;
-        if let Some((receive_maximum, keep_alive)) = accepted {
+        if let Some((receive_maximum, keep_alive, had_session)) = accepted {
+            self.had_session = had_session;
             self.receive_maximum = receive_maximum.map_or(u16::MAX, NonZeroU16::get);
             self.pings = keep_alive.or(Some(KEEP_ALIVE_SECS)).filter(|secs| *secs > 0).map(|secs| {
                 let mut pings = interval(Duration::from_secs(u64::from(secs)) / 2);
@@ -194,19 +213,14 @@ impl BenchConnection {
         .await
     }
 
-    /// Waits for the packet for which `is_answer` returns `true`.
-    async fn answer(
+    /// Waits for the packet for which `is_answer` returns `true`. Later packets stay in the input.
+    pub(super) async fn answer(
         &mut self,
         mut is_answer: impl FnMut(&Packet<'_>) -> Result<bool, ClientError>,
     ) -> Result<(), ClientError> {
         let waiting = async {
-            let mut answered = false;
-            while !answered {
+            while !self.handle_until(|packet, _| is_answer(packet))? {
                 self.progress().await?;
-                self.handle_input(|packet, _| {
-                    answered |= is_answer(packet)?;
-                    Ok(())
-                })?;
             }
             Ok(())
         };
@@ -269,18 +283,26 @@ impl BenchConnection {
         &mut self,
         mut handle: impl FnMut(&Packet<'_>, &mut Vec<u8>) -> Result<(), ClientError>,
     ) -> Result<(), ClientError> {
-        let mut at = 0;
-        while let Some(length) = codec::frame_len(&self.input[at..], PACKET_MAX)? {
+        self.handle_until(|packet, output| handle(packet, output).map(|()| false)).map(drop)
+    }
+
+    /// Like [`BenchConnection::handle_input`], until `handle` returns `true`. Returns whether it has.
+    fn handle_until(
+        &mut self,
+        mut handle: impl FnMut(&Packet<'_>, &mut Vec<u8>) -> Result<bool, ClientError>,
+    ) -> Result<bool, ClientError> {
+        let (mut at, mut is_done) = (0, false);
+        while !is_done && let Some(length) = codec::frame_len(&self.input[at..], PACKET_MAX)? {
             let Some(frame) = self.input.get(at..at + length) else { break };
             match codec::decode(frame, self.version)? {
                 Packet::PingResp => {}
                 Packet::Disconnect(disconnect) => return Err(ClientError::Disconnected(disconnect.reason)),
-                packet => handle(&packet, &mut self.output)?,
+                packet => is_done = handle(&packet, &mut self.output)?,
             }
             at += length;
         }
         self.input.advance(at);
-        Ok(())
+        Ok(is_done)
     }
 
     /// Appends a packet to the output.
@@ -289,6 +311,25 @@ impl BenchConnection {
     /// The packet cannot be encoded.
     pub fn append(&mut self, packet: &Packet<'_>) -> Result<(), ClientError> {
         Ok(codec::encode(packet, self.version, PACKET_MAX, &mut self.output)?)
+    }
+
+    /// Sends DISCONNECT, and waits until the broker has closed the connection, which frees this side's port at once. Passes
+    /// the messages that still arrive to `late`.
+    pub(super) async fn leave(mut self, mut late: impl FnMut(&Publish<'_>)) -> Result<(), ClientError> {
+        self.append(&Packet::Disconnect(Disconnect {
+            reason: ReasonCode::Success,
+            properties: Properties::NONE,
+        }))?;
+        let closed = self.answer(|packet| {
+            if let Packet::Publish(publish) = packet {
+                late(publish);
+            }
+            Ok(false)
+        });
+        match closed.await {
+            Err(ClientError::Lost(_)) if self.output.is_empty() => Ok(()),
+            other => other,
+        }
     }
 
     /// Sends DISCONNECT, if that is possible within a second.

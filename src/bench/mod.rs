@@ -7,6 +7,7 @@
 //! The clients work with any broker: they use the [`codec`](crate::codec), and no code of a node.
 
 pub mod connection;
+pub mod fleet;
 pub mod histogram;
 pub mod plan;
 pub mod publisher;

@@ -25,6 +25,8 @@ pub enum Shape {
     Subscribe,
     /// Idle connections
     Idle,
+    /// Devices with lasting sessions, which are away while their commands are sent
+    Fleet,
 }
 
 /// The settings of one run.
@@ -36,7 +38,7 @@ pub struct Plan {
     pub publish_at: Vec<String>,
     /// The addresses for subscribers, in turn.
     pub subscribe_at: Vec<String>,
-    /// Number of publishers or idle connections.
+    /// Number of publishers, idle connections or devices.
     pub publishers: usize,
     /// Number of subscribers. [`Shape::Pairs`] has as many as publishers instead.
     pub subscribers: usize,
@@ -107,7 +109,7 @@ impl Plan {
     /// Returns the number of subscribers that get each message.
     pub fn receivers(&self) -> usize {
         match self.shape {
-            Shape::Pairs | Shape::Share => 1,
+            Shape::Pairs | Shape::Share | Shape::Fleet => 1,
             Shape::FanOut => self.subscribers,
             Shape::Publish | Shape::Subscribe | Shape::Idle => 0,
         }
@@ -126,7 +128,7 @@ impl Plan {
         let topic = &self.topic;
         let below = if self.topics > 1 { "/+" } else { "" };
         let filter = match self.shape {
-            Shape::Pairs => format!("{topic}/{subscriber}{below}"),
+            Shape::Pairs | Shape::Fleet => format!("{topic}/{subscriber}{below}"),
             Shape::Subscribe => topic.clone(),
             Shape::Share => format!("$share/bench/{topic}/+{below}"),
             Shape::FanOut | Shape::Publish | Shape::Idle => format!("{topic}/+{below}"),

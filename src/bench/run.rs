@@ -95,7 +95,7 @@ impl Run {
         let publishers =
             if plan.receivers() > 0 || plan.shape == Shape::Publish { plan.publishers } else { 0 };
         let tally = |subscriber| match plan.shape {
-            Shape::Pairs => Tally::new(plan.run, subscriber as u32, 1),
+            Shape::Pairs | Shape::Fleet => Tally::new(plan.run, subscriber as u32, 1),
             Shape::Subscribe => Tally::of_others(),
             Shape::FanOut | Shape::Share | Shape::Publish | Shape::Idle => {
                 Tally::new(plan.run, 0, plan.publishers)
@@ -326,7 +326,7 @@ impl Run {
 
 fn subscribers(plan: &Plan) -> usize {
     match plan.shape {
-        Shape::Pairs => plan.publishers,
+        Shape::Pairs | Shape::Fleet => plan.publishers,
         Shape::FanOut | Shape::Share | Shape::Subscribe => plan.subscribers,
         Shape::Publish | Shape::Idle => 0,
     }

@@ -1,6 +1,8 @@
 //! `rumormq bench`: puts load on a broker and measures the result.
 
 use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 
@@ -8,6 +10,7 @@ use super::failure::Failure;
 use super::remote::ask::{print, tell as tell_line};
 use super::run::{StopSignals, runtime_with};
 use super::table::TextTable;
+use crate::bench::fleet::{Fleet, Step};
 use crate::bench::report::Times;
 use crate::bench::{self, Plan, Report, RunProgress, Shape};
 use crate::codec::packet::{ProtocolVersion, QoS};
@@ -27,8 +30,8 @@ pub(super) struct Bench {
     /// Brokers for subscribers, in turn
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
     subscribe_at: Vec<String>,
-    /// Number of pairs, or of publishers, subscribers or connections if there are only these
-    #[arg(long, value_name = "N", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
+    /// Number of pairs or devices, or of publishers, subscribers or connections if there are only these
+    #[arg(long, value_name = "N", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
     clients: u32,
     /// Number of publishers in fan-out and share
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000))]
@@ -36,6 +39,15 @@ pub(super) struct Bench {
     /// Number of subscribers in fan-out and share [default: --clients]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     subscribers: Option<u32>,
+    /// Number of commands for each device of a fleet
+    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u32).range(0..=100_000))]
+    commands: u32,
+    /// Number of messages for all devices of a fleet
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=100_000))]
+    broadcasts: u32,
+    /// The steps of a fleet that this run does
+    #[arg(long, value_enum, value_delimiter = ',', default_value = "enroll,command,broadcast,return")]
+    steps: Vec<Step>,
     /// Quality of service of messages and subscriptions
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=2))]
     qos: u8,
@@ -67,10 +79,10 @@ pub(super) struct Bench {
     #[arg(long, value_enum, default_value = "5.0")]
     protocol: Protocol,
     /// How long the broker keeps the clients' sessions after their connections have ended; only with MQTT 5.0 [default:
-    /// not at all]
+    /// not at all; a day in a fleet]
     #[arg(long, value_name = "TIME")]
     session_expiry: Option<String>,
-    /// Publish below this topic; `subscribe` subscribes to it [default: one that no other run uses]
+    /// Publish below this topic; `subscribe` subscribes to it [default: one that no other run uses; `fleet` in a fleet]
     #[arg(long)]
     topic: Option<String>,
     /// User name
@@ -112,6 +124,9 @@ impl Bench {
     pub(super) fn execute(self) -> Result<(), Failure> {
         let plan = self.plan()?;
         let runtime = runtime_with(Some(self.threads as usize))?;
+        if self.shape == Shape::Fleet {
+            return runtime.block_on(self.run_fleet(plan));
+        }
         let report = runtime.block_on(async {
             let mut stop = StopSignals::new(false)?;
             let tell = |progress: &RunProgress| {
@@ -133,6 +148,30 @@ impl Bench {
         }
     }
 
+    async fn run_fleet(&self, mut plan: Plan) -> Result<(), Failure> {
+        plan.session_expiry.get_or_insert(Duration::from_secs(86_400));
+        let fleet = Arc::new(Fleet { plan, commands: self.commands, broadcasts: self.broadcasts });
+        let (mut reports, mut table) =
+            (Vec::new(), TextTable::new(&["", "COUNT", "SECONDS", "P50", "P99", "LONGEST"]));
+        for step in &self.steps {
+            let report = fleet.run(*step).await.map_err(|error| Failure::Bench(error.to_string()))?;
+            let (name, Times { p50, p99, max, .. }) =
+                (format!("{step:?}").to_lowercase(), report.times_us.clone());
+            if !self.json {
+                tell_line(&format!("{name}: done"));
+            }
+            let counts = [name, report.count.to_string(), format!("{:.1}", report.seconds)];
+            table.push([counts, [p50, p99, max].map(time)].concat());
+            reports.push(report);
+        }
+        print(&match self.json {
+            true => serde_json::to_string_pretty(&reports).expect("a report can be written"),
+            false => format!("\n{table}"),
+        })?;
+        let broken: Vec<String> = reports.iter().flat_map(|report| report.faults.describe()).collect();
+        if broken.is_empty() { Ok(()) } else { Err(Failure::Bench(broken.join("\n"))) }
+    }
+
     fn plan(&self) -> Result<Plan, Failure> {
         let shape = self.shape;
         let run = getrandom::u32()
@@ -141,6 +180,7 @@ impl Bench {
             (None, Shape::Subscribe) => {
                 return Err(Failure::Usage("say with --topic which filter to subscribe to".to_owned()));
             }
+            (None, Shape::Fleet) => "fleet".to_owned(),
             (None, _) => format!("bench/{run:08x}"),
             (Some(topic), _) => topic.clone(),
         };
