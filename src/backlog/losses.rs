@@ -32,6 +32,8 @@ pub enum LossReason {
     Site,
     /// Their session is lost with all its places.
     Session,
+    /// A new or emptied node took them before it knew the subscriptions of its cluster.
+    Unjoined,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -67,7 +69,7 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 9] = [
+    pub const ALL: [LossReason; 10] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
@@ -77,6 +79,7 @@ impl LossReason {
         LossReason::Downtime,
         LossReason::Site,
         LossReason::Session,
+        LossReason::Unjoined,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -91,6 +94,7 @@ impl LossReason {
             LossReason::Downtime => "downtime",
             LossReason::Site => "site",
             LossReason::Session => "session",
+            LossReason::Unjoined => "unjoined",
         }
     }
 
@@ -109,6 +113,9 @@ impl LossReason {
             LossReason::NoMember => "give a member of the group a session that outlives its connection",
             LossReason::Downtime => "check the clock of this node (NTP), and start nodes again sooner",
             LossReason::Site => "check that no two sites have clients with the same identifier",
+            LossReason::Unjoined => {
+                "let a new or emptied node reach its cluster before clients publish to it"
+            }
             LossReason::Session => {
                 "give each node a data directory, and each site a second node or copy_across_line"
             }

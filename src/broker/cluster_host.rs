@@ -117,6 +117,11 @@ impl ForwardHost for ClusterHost {
         batch.finish(&broker.context.metrics);
     }
 
+    fn received_publishes(&self) -> u64 {
+        let Some(broker) = self.0.upgrade() else { return 0 };
+        broker.context.metrics.messages_received[1..].iter().map(|counter| counter.get()).sum()
+    }
+
     fn handle_caught_up(&self) {
         if let Some(broker) = self.0.upgrade() {
             broker.route_barrier.release();

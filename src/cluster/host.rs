@@ -82,6 +82,9 @@ pub trait ForwardHost {
     /// Wakes publishers that waited for missing routes. The routes have arrived, or the wait has timed out.
     fn handle_caught_up(&self);
 
+    /// Returns the number of QoS 1 and 2 publishes that clients have sent since the start.
+    fn received_publishes(&self) -> u64;
+
     /// Takes over a delayed publish from a node that leaves. `due_ms` is the rest of its delay in milliseconds.
     fn delay(&self, due_ms: u64, message: PortableMessage);
 }

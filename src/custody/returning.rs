@@ -144,8 +144,10 @@ impl Return {
             return Vec::new();
         }
         let mut steps = vec![ReturnStep::Resume];
-        // The keeper may be among the nodes that only a peer has met so far. A round is also quiet while the only line is replaced.
-        let has_met_all = round.reached >= round.peers_reach.max(1) || now >= self.began + MET_WITHIN;
+        // The keeper may be among the nodes that only a peer has met so far. A round that reaches nobody tells nothing.
+        let has_met_all =
+            round.reached > 0 && (round.reached >= round.peers_reach || now >= self.began + MET_WITHIN);
+
         if self.settlement == Settlement::Asking && has_met_all && !round.awaits_keeper {
             self.settlement = Settlement::Done;
             steps.push(ReturnStep::Settle);
@@ -181,6 +183,15 @@ mod tests {
 
     fn released(origins: &[u64]) -> ReturnStep {
         Release(origins.iter().copied().collect())
+    }
+
+    #[test]
+    fn rounds_that_reach_nobody_settle_nothing() {
+        let (now, alone) = (Instant::now(), Round { reached: 0, peers_reach: 0, ..quiet() });
+        let mut rounds = Return::new(now);
+        for round in [quiet(), alone.clone(), alone] {
+            assert!(!rounds.handle_round(round, now + WEEK).contains(&Settle));
+        }
     }
 
     #[test]

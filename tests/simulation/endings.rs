@@ -205,3 +205,18 @@ fn jobs_for_which_no_member_has_room_are_stored_and_wait() {
         assert_eq!((jobs.len(), lost(script, "")), (11, 0));
     });
 }
+
+#[test]
+fn a_node_that_joins_late_announces_what_it_has_taken_before() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 2, |_| {});
+        leave_session(script, 1, "office", "a");
+        script.separate(&[1], &[2], true);
+        script.nodes.world.power_off(2);
+        script.nodes.world.disk(2).restore(Contents::new());
+        script.start(2);
+        publish(script, 2, "a", 0..10);
+        script.separate(&[1], &[2], false);
+        script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 10);
+    });
+}

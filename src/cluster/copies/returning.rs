@@ -11,6 +11,7 @@ use tokio::sync::oneshot;
 use super::lost_sessions;
 use super::questions::{Answers, pause};
 use super::wire::{Accounted, CustodyMessage, CustodyQuestion, DiskState};
+use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::membership::RETURNING;
 use crate::cluster::{Cluster, origin_of, wakeups};
 use crate::custody::{Return, ReturnStep, Round, Settlement};
@@ -98,6 +99,10 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
     *cluster.copies.settlement.lock() = Settlement::Asking;
     let (began, mut ready) = (clock::now(), Some(ready));
     let mut rounds = Return::new(began);
+    let config = &cluster.context.config;
+    let mut was_unjoined =
+        !config.seeds.is_empty() && config.known.is_empty() && cluster.context.host.received_publishes() > 0;
+
     loop {
         // The keeper had offered all its sessions before this round of questions.
         let is_outdated = cluster.copies.is_outdated.load(Ordering::Relaxed);
@@ -107,7 +112,13 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         let mut is_released = false;
         for step in rounds.handle_round(round, clock::now()) {
             match step {
-                ReturnStep::Resume => resume(&cluster, is_outdated),
+                ReturnStep::Resume => {
+                    if !reachable.is_empty() && std::mem::take(&mut was_unjoined) {
+                        announce_unjoined(&cluster, &reachable);
+                    }
+                    resume(&cluster, is_outdated);
+                }
+
                 ReturnStep::Settle => settle(&cluster, &reachable),
                 ReturnStep::Admit => {
                     let lacks_earlier = |to: &ReplicaId| {
@@ -165,6 +176,17 @@ async fn ask(cluster: &Cluster, rounds: &mut Return, began: Instant) -> (Round, 
         has_stranded: cluster.has_stranded_sessions(),
     };
     (round, reachable)
+}
+
+/// Announces the publishes that the node has taken before it knew any member, if the cluster was there before it.
+fn announce_unjoined(cluster: &Cluster, reachable: &[ReplicaId]) {
+    let (me, context) = (cluster.sets.me(), &cluster.context);
+    let oldest =
+        reachable.iter().min_by_key(|it| it.incarnation).filter(|it| it.incarnation < me.incarnation);
+    if let Some(oldest) = oldest {
+        let (exit, receiver) = (Exit::Loss(LossReason::Unjoined), Receiver::Node(oldest.name.as_str()));
+        context.blocks().note_exit(exit, receiver, || Publishes::unnamed(context.host.received_publishes()));
+    }
 }
 
 fn resume(cluster: &Cluster, is_outdated: bool) {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::{Broken, Finding, Judge};
 use crate::device::{CREW, Habit, ROW_READER, WORKERS};
-use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
+use crate::history::{ConnectionId, DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
 use crate::nodes::name_of;
 use crate::operator::Fault;
@@ -51,6 +51,29 @@ impl<'a> Exits<'a> {
         })
     }
 
+    /// Returns whether a loss covers a message although no node can name it: the node that took it had not joined yet, or
+    /// the device's session is lost and has not subscribed again.
+    fn is_lost_unnamed(&self, message: &Message, device: DeviceId) -> bool {
+        let history = self.history;
+        history.journal.losses().any(|loss| match &*loss.reason {
+            "unjoined" => {
+                let starts =
+                    history.incidents.iter().filter(|it| it.node == loss.node).filter_map(|it| it.ended);
+                let start = starts.filter(|at| *at < loss.at).max().unwrap_or(0);
+                let is_at_node = |(at, connection): &(Millis, ConnectionId)| {
+                    history.connections[*connection].node == loss.node && (start..=loss.at).contains(at)
+                };
+                message.sent.iter().any(is_at_node)
+            }
+            "session" => {
+                let mut subscribed = history.connections_of(device).filter_map(|(_, it)| it.subscribed);
+                loss.receiver == history.client_id(device)
+                    && !subscribed.any(|at| (loss.at..message.sent[0].0).contains(&at))
+            }
+            _ => false,
+        })
+    }
+
     /// Returns whether the device had been at the node of a loss, or at one whose sessions others may have taken.
     fn may_have_session(&self, loss: &Exit, device: DeviceId) -> bool {
         let History { connections, incidents, .. } = self.history;
@@ -72,6 +95,7 @@ impl Judge<'_> {
                 if history.arrivals(message, device).is_empty()
                     && self.is_owed(id, device)
                     && !self.exits.is_lost_for(&history.payload(id), device)
+                    && !self.exits.is_lost_unnamed(message, device)
                 {
                     self.find_lost(id, device);
                 }
@@ -83,6 +107,7 @@ impl Judge<'_> {
             };
             if members.iter().all(|it| history.arrivals(message, *it).is_empty() && self.is_owed(id, *it))
                 && !self.exits.is_lost_for_group(&history.payload(id), group, members)
+                && !members.iter().any(|member| self.exits.is_lost_unnamed(message, *member))
             {
                 self.find_lost(id, members[0]);
             }

@@ -101,16 +101,10 @@ fn reaches_state(history: &History, incident: &Incident) -> Option<Millis> {
             .iter()
             .any(|it| it.node == *node && ends(it) && it.ended.is_some_and(|at| at <= started))
     };
-    // No member knows a new node, so one behind NAT does not dial it either.
-    let is_walled = |node: &HostId| {
-        let site = history.site_of(*node);
-        incident.fault == Fault::Add
-            && history.layout.is_some_and(|it| site >= it.nat_from && site != it.site_of(incident.node))
-    };
     incident
         .others
         .iter()
-        .filter(|node| !has_left(node) && !is_walled(node))
+        .filter(|node| !has_left(node))
         .filter_map(back)
         .min()
         .filter(|_| starts_empty(incident))
@@ -226,6 +220,7 @@ impl<'a> Excuses<'a> {
             "damage" => self.may_forget(&before) || self.is_damaged(&before) || history.room == Room::Tight,
             "no_member" => loss.receiver == CREW || self.may_forget(&before),
             "session" => self.may_forget(&before),
+            "unjoined" => history.incidents.iter().any(|it| it.node == loss.node && starts_empty(it)),
             "site" => history.has(Feature::Twins),
             "downtime" => {
                 history.incidents.iter().any(|it| it.fault == Fault::StartAhead && it.node == loss.node)
