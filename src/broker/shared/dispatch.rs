@@ -194,7 +194,6 @@ impl Broker {
     }
 
     /// Chooses a member of this node, as requested by another node. Returns `false` if the message goes back to that node.
-
     pub(crate) fn deliver_share(
         &self,
         application: &ApplicationMessage<'_>,
