@@ -30,6 +30,8 @@ pub struct ClusterConfig {
     pub seeds: Vec<String>,
     /// Members that this node met before it was restarted.
     pub known: Vec<KnownPeer>,
+    /// When the cluster of its earlier starts was founded, in milliseconds since 1970.
+    pub founded: Option<u64>,
     /// The keys that protect the traffic between nodes. `None` on loopback.
     pub keys: Option<ClusterKeys>,
     /// Certificates for links. `None` if only the cookie protects them.

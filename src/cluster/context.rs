@@ -131,6 +131,12 @@ impl ClusterContext {
         live.chain([self.config.replica.clone()]).map(|replica| origin_of(&replica)).collect()
     }
 
+    /// Returns the peers that count as alive and can be reached.
+    pub(super) fn reachable(&self) -> Vec<ReplicaId> {
+        let peers = self.peers.all();
+        peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
+    }
+
     /// Returns the protocol version that this node and a peer have in common. For a peer that is reached through a third
     /// node, this is known once the peer's announcements have arrived.
     pub(super) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {

@@ -21,6 +21,7 @@ pub mod config;
 mod context;
 pub mod copies;
 pub mod forward;
+mod founding;
 pub mod handover;
 pub mod host;
 mod lifecycle;
@@ -47,6 +48,7 @@ pub use config::ClusterConfig;
 pub use context::ClusterContext;
 use copies::Copies;
 pub use forward::{SavedStreams, Streams, origin_of};
+use founding::ClusterAge;
 use handover::Handovers;
 use host::Host;
 #[cfg(any(test, fuzzing))]
@@ -81,6 +83,8 @@ pub struct Cluster {
     open_replays: protocol_5::OpenReplays,
     /// Copies of sessions.
     pub copies: Copies,
+    /// When the cluster was founded.
+    pub age: ClusterAge,
     /// Questions of operators.
     pub admin_rpc: AdminRpc,
     /// The sites as last reviewed. The lock of the replicated sets is taken under this one.
@@ -101,6 +105,7 @@ impl Cluster {
             readers: Readers::new(context.clone()),
             open_replays: Default::default(),
             copies: Copies::new(context.clone()),
+            age: ClusterAge::new(context.config.founded),
             admin_rpc: AdminRpc::default(),
             site_review: Default::default(),
             context,

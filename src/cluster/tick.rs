@@ -83,6 +83,7 @@ impl Cluster {
         if self.context.blocks().budget().overflow == BacklogOverflow::Refuse {
             self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
         }
+        self.age.review(&self.context, &self.transport);
         self.review_awaited_members(now);
         self.review_unknown_members(now);
         self.drop_own_stream(now);

@@ -16,12 +16,14 @@
 //! | [`Floors`] | a node | what origins have to keep of their streams to it |
 //! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
 //! | [`Return`] | a node | when its earlier starts are accounted for |
+//! | [`Founding`] | a node | whether it has served clients outside its cluster |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
 //! | [`unsettled`] | a node, for each origin | how far it may acknowledge that stream |
 
 mod floors;
+mod founding;
 pub mod id_reserve;
 pub mod open_turns;
 mod positions;
@@ -33,6 +35,7 @@ mod successors;
 pub mod unsettled;
 
 pub use floors::{Floors, Pin, PinId};
+pub use founding::{Founding, LONG_AGO, MemberAge};
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
 pub use read::{Read, ReadEntry, ReadStream, Reply};
 pub use reader::{Action, Progress, Reader, Sources, Step};

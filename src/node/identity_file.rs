@@ -68,6 +68,7 @@ impl Start {
     }
 
     fn identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
+        let founded_ms = former.as_ref().and_then(|former| former.founded_ms);
         let (last, peers) = former.map_or((0, Vec::new()), |former| (former.incarnation.0, former.peers));
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = wall_clock_ms();
@@ -78,7 +79,7 @@ impl Start {
                 "the clock is behind this node's last start, and the node goes on as if it were later: check the clock (NTP)"
             );
         }
-        StoredIdentity { node, incarnation, peers }
+        StoredIdentity { node, incarnation, peers, founded_ms }
     }
 }
 
@@ -151,12 +152,12 @@ impl Book {
         loop {
             tokio::select! {
                 _ = ticks.tick() => {}
-                () = self.cluster.transport.known_peers_changed() => {}
+                () = self.cluster.transport.identity_changed() => {}
                 asked = &mut stopping => {
                     if let Ok(last) = asked {
                         let mut present = self.present();
                         if last == Last::Incarnation {
-                            present.peers.clear();
+                            (present.peers, present.founded_ms) = (Vec::new(), None);
                         }
                         self.write(present).await;
                     }
@@ -176,6 +177,7 @@ impl Book {
             node: me.name,
             incarnation: me.incarnation,
             peers: self.cluster.transport.known_peers(),
+            founded_ms: self.cluster.age.founded(),
         }
     }
 
@@ -199,10 +201,10 @@ impl Book {
     }
 }
 
-/// Returns whether a member came, left or moved. The time at which a member was last seen does not matter.
+/// Returns whether a member came, left or moved, or the cluster is another one. The time at which a member was last seen does not matter.
 fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
     let places = |identity: &StoredIdentity| -> Vec<(NodeName, String)> {
         identity.peers.iter().map(|peer| (peer.name.clone(), peer.address.clone())).collect()
     };
-    places(written) != places(present)
+    places(written) != places(present) || written.founded_ms != present.founded_ms
 }

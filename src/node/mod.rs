@@ -675,6 +675,7 @@ fn cluster_config(
         advertise_socket,
         seeds: config.join.iter().map(ToString::to_string).collect(),
         known: start.peers.clone(),
+        founded: start.founded_ms,
         keys,
         tls: tls.map(Arc::new),
         gossip: rumormq_gossip::Config {

@@ -20,6 +20,10 @@ pub struct StoredIdentity {
     pub incarnation: Incarnation,
     /// Other members that it has met, at most 4,000.
     pub peers: Vec<KnownPeer>,
+    /// When its cluster was founded, in milliseconds since 1970. It is 0 if a release has not stored that, and `None`
+    /// for a node that has never been in one.
+    #[serde(default = "long_ago")]
+    pub founded_ms: Option<u64>,
 }
 
 /// Another member, as last known.
@@ -47,8 +51,7 @@ pub(super) enum Unreadable {
 
 impl StoredIdentity {
     pub(super) fn encode(&self) -> Vec<u8> {
-        // Names and numbers can always be written.
-        let body = serde_json::to_string_pretty(self).unwrap_or_default() + "\n";
+        let body = serde_json::to_string_pretty(self).expect("names and numbers can be written") + "\n";
         let checksum = checksum(body.as_bytes());
         format!("rumormq identity, format {FORMAT}, sha256 {checksum}\n{body}").into_bytes()
     }
@@ -68,8 +71,13 @@ impl StoredIdentity {
         }
         let mut identity: StoredIdentity = serde_json::from_str(body).map_err(|_| Unreadable::Damaged)?;
         identity.peers.truncate(MAX_PEERS);
+        identity.founded_ms.take_if(|founded| Some(*founded) == long_ago() && identity.peers.is_empty());
         Ok(identity)
     }
+}
+
+fn long_ago() -> Option<u64> {
+    Some(0)
 }
 
 fn checksum(bytes: &[u8]) -> String {

@@ -47,6 +47,7 @@ fn identity(incarnation: u64) -> StoredIdentity {
         node: name("n@h"),
         incarnation: Incarnation(incarnation),
         peers: (1..4).map(peer).collect(),
+        founded_ms: Some(0),
     }
 }
 

@@ -220,3 +220,23 @@ fn a_node_that_joins_late_announces_what_it_has_taken_before() {
         script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 10);
     });
 }
+
+#[test]
+fn empty_nodes_that_have_met_only_each_other_announce_what_they_have_taken_also_after_a_restart() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "office", "a");
+        script.separate(&[1], &[2, 3], true);
+        for node in [2, 3] {
+            script.nodes.world.power_off(node);
+            script.nodes.world.disk(node).restore(Contents::new());
+        }
+        script.start(2);
+        script.start(3);
+        publish(script, 2, "a", 0..10);
+        publish(script, 3, "a", 10..15);
+        kill(script, &[3]);
+        script.separate(&[1], &[2, 3], false);
+        script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 10 + 1);
+    });
+}

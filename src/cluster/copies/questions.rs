@@ -53,12 +53,6 @@ pub(super) async fn pause(began: Instant) {
 }
 
 impl Cluster {
-    /// Returns the peers that count as alive and can be reached.
-    pub(super) fn reachable(&self) -> Vec<ReplicaId> {
-        let peers = self.context.peers.all();
-        peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
-    }
-
     /// Asks these nodes. Returns the answers of those that are not silent.
     async fn ask(&self, asked: &[ReplicaId], question: &CustodyQuestion) -> BTreeMap<ReplicaId, Held> {
         let (number, open) = (self.handovers.number(), &self.copies.questions.0);
@@ -86,7 +80,7 @@ impl Cluster {
 
     /// Asks all nodes that can be reached. A stop concerns only the own site.
     pub(super) async fn ask_all(&self, question: &CustodyQuestion) -> Answers {
-        let (mut reachable, me) = (self.reachable(), self.sets.me());
+        let (mut reachable, me) = (self.context.reachable(), self.sets.me());
         reachable.retain(|it| !matches!(question, CustodyQuestion::Stops) || !self.context.is_far(&it.name));
         let answers = self.ask(&reachable, question).await;
         let mut held = self.answer_custody(&me, question);
@@ -151,7 +145,7 @@ impl Cluster {
             CustodyQuestion::Returned(disk) => {
                 if *asker != self.sets.me() {
                     self.ask_for_all_topics();
-                    held.reaches = self.reachable().len();
+                    held.reaches = self.context.reachable().len();
                     held.unknown = self.unknown_members(clock::now());
                     held.is_whole &= !self.sets.node().withholds_from(asker);
                 }
@@ -175,8 +169,10 @@ impl Cluster {
             CustodyQuestion::Needs(name) => {
                 self.meet_origins([origin_of(asker)]);
                 // A session of a node that starts may be only in its copy.
-                (held.reaches, held.is_busy) =
-                    (self.reachable().len(), !self.context.reaches_all() || self.sets.has_returning());
+                (held.reaches, held.is_busy) = (
+                    self.context.reachable().len(),
+                    !self.context.reaches_all() || self.sets.has_returning(),
+                );
                 (name, &|of| of.name == *name)
             }
             CustodyQuestion::TakeOver(name) => {
@@ -222,7 +218,7 @@ impl Cluster {
     /// Returns the origins whose streams to a node that has left are needed by any session. Returns `None` if a member has
     /// not answered, or knows members that this node does not.
     pub(in crate::cluster) async fn ask_needs(&self, former: &NodeName) -> Option<BTreeSet<u64>> {
-        let (reachable, question) = (self.reachable(), CustodyQuestion::Needs(former.clone()));
+        let (reachable, question) = (self.context.reachable(), CustodyQuestion::Needs(former.clone()));
         if reachable.iter().any(|member| self.context.protocol_of(member) < Some(6)) {
             return None;
         }

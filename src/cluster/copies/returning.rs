@@ -11,7 +11,6 @@ use tokio::sync::oneshot;
 use super::lost_sessions;
 use super::questions::{Answers, pause};
 use super::wire::{Accounted, CustodyMessage, CustodyQuestion, DiskState};
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::membership::RETURNING;
 use crate::cluster::{Cluster, origin_of, wakeups};
 use crate::custody::{Return, ReturnStep, Round, Settlement};
@@ -25,7 +24,7 @@ impl Cluster {
     /// for `join_grace`. After that, another node can be stopped. Call this when the node has the state of its peers.
     pub async fn await_return(self: &Arc<Self>) {
         let (ready, is_ready) = oneshot::channel();
-        let is_alone = self.reachable().is_empty();
+        let is_alone = self.context.reachable().is_empty();
         self.transport.spawn(run(self.clone(), ready));
         if !is_alone && tokio::time::timeout(self.context.config.join_grace, is_ready).await.is_err() {
             tracing::warn!(
@@ -39,6 +38,7 @@ impl Cluster {
             self.route_to_earlier_starts();
         }
         drop(settlement);
+        self.age.begin_serving(&self.context, &self.transport);
         self.copies.is_returning.store(false, Ordering::Relaxed);
     }
 
@@ -93,16 +93,12 @@ impl Cluster {
 }
 
 async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
-    while cluster.reachable().is_empty() {
+    while cluster.context.reachable().is_empty() {
         wakeups::sleep(CHECK_EVERY).await;
     }
     *cluster.copies.settlement.lock() = Settlement::Asking;
     let (began, mut ready) = (clock::now(), Some(ready));
     let mut rounds = Return::new(began);
-    let config = &cluster.context.config;
-    let mut was_unjoined =
-        !config.seeds.is_empty() && config.known.is_empty() && cluster.context.host.received_publishes() > 0;
-
     loop {
         // The keeper had offered all its sessions before this round of questions.
         let is_outdated = cluster.copies.is_outdated.load(Ordering::Relaxed);
@@ -112,13 +108,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         let mut is_released = false;
         for step in rounds.handle_round(round, clock::now()) {
             match step {
-                ReturnStep::Resume => {
-                    if !reachable.is_empty() && std::mem::take(&mut was_unjoined) {
-                        announce_unjoined(&cluster, &reachable);
-                    }
-                    resume(&cluster, is_outdated);
-                }
-
+                ReturnStep::Resume => resume(&cluster, is_outdated),
                 ReturnStep::Settle => settle(&cluster, &reachable),
                 ReturnStep::Admit => {
                     let lacks_earlier = |to: &ReplicaId| {
@@ -147,7 +137,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
 async fn ask(cluster: &Cluster, rounds: &mut Return, began: Instant) -> (Round, Vec<ReplicaId>) {
     let Answers { held, from, is_quiet, .. } =
         cluster.ask_all(&CustodyQuestion::Returned(cluster.disk_state())).await;
-    let (now, reachable) = (clock::now(), cluster.reachable());
+    let (now, reachable) = (clock::now(), cluster.context.reachable());
     cluster.sets.note_former_groups(held.groups);
     cluster.route_to_unknown(&held.unknown, now);
     if now >= began + cluster.context.config.gossip.forget_after {
@@ -176,17 +166,6 @@ async fn ask(cluster: &Cluster, rounds: &mut Return, began: Instant) -> (Round, 
         has_stranded: cluster.has_stranded_sessions(),
     };
     (round, reachable)
-}
-
-/// Announces the publishes that the node has taken before it knew any member, if the cluster was there before it.
-fn announce_unjoined(cluster: &Cluster, reachable: &[ReplicaId]) {
-    let (me, context) = (cluster.sets.me(), &cluster.context);
-    let oldest =
-        reachable.iter().min_by_key(|it| it.incarnation).filter(|it| it.incarnation < me.incarnation);
-    if let Some(oldest) = oldest {
-        let (exit, receiver) = (Exit::Loss(LossReason::Unjoined), Receiver::Node(oldest.name.as_str()));
-        context.blocks().note_exit(exit, receiver, || Publishes::unnamed(context.host.received_publishes()));
-    }
 }
 
 fn resume(cluster: &Cluster, is_outdated: bool) {

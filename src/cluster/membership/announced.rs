@@ -26,6 +26,8 @@ pub const AWAITED: &str = "awaited";
 pub const DECLINED: &str = "declined";
 /// The key with the origins whose streams the node has inherited, each as `INCARNATION/NAME`, separated by blanks.
 pub const HEIR_OF: &str = "heir_of";
+/// The key with the time at which the node's cluster was founded, in milliseconds since 1970.
+pub const FOUNDED: &str = "founded";
 /// The key with the node's zone.
 pub const ZONE: &str = "zone";
 /// The key with the node's status: `running`, [`DRAINING`], `stopped` or `left`.

@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 
 use super::STATUS;
 use super::announced::{
-    AWAITED, COPIED, DECLINED, DRAINING, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RETURNING, WILLS_KEEPER,
-    ZONE, head_key, read_origins,
+    AWAITED, COPIED, DECLINED, DRAINING, FOUNDED, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RETURNING,
+    WILLS_KEEPER, ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -55,6 +55,8 @@ pub struct Member {
     pub protocol: Option<u16>,
     /// The origins whose streams it has inherited.
     pub heir_of: Vec<ReplicaId>,
+    /// When its cluster was founded, unless it is still joining.
+    pub founded: Option<u64>,
     /// Its zone.
     pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
@@ -72,6 +74,11 @@ impl Members {
     /// Returns what a member has published. All of it is empty if the member is not known.
     pub fn published_by(&self, replica: &ReplicaId) -> Member {
         self.known.lock().get(replica).cloned().unwrap_or_default()
+    }
+
+    /// Returns [`Member::founded`], if the member's announcements have arrived.
+    pub fn founded(&self, replica: &ReplicaId) -> Option<Option<u64>> {
+        self.known.lock().get(replica).filter(|member| member.protocol.is_some()).map(|member| member.founded)
     }
 
     /// Returns `false` if no member is [full](Member::is_full).
@@ -144,6 +151,7 @@ impl Members {
             is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),
+            founded: text(FOUNDED).and_then(|time| time.parse().ok()),
             zone: text(ZONE),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };

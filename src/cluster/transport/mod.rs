@@ -57,7 +57,7 @@ pub struct ClusterTransport {
     membership: RwLock<Option<Membership>>,
     /// The members that this node has met. Only the lock of their sites is taken while this is held.
     known_peers: Mutex<KnownPeers>,
-    known_peers_changed: Notify,
+    identity_changed: Notify,
     /// The values that other sites are told, too. No other lock is taken while this is held.
     announced: Mutex<std::collections::BTreeMap<String, String>>,
     dialer: Dialer,
@@ -83,7 +83,7 @@ impl ClusterTransport {
             announced: Mutex::default(),
             dialer: Dialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
             known_peers: Mutex::new(known_peers),
-            known_peers_changed: Notify::new(),
+            identity_changed: Notify::new(),
             demand: Demand::default(),
             secrets: RwLock::new(Secrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX),
@@ -103,9 +103,15 @@ impl ClusterTransport {
         known
     }
 
-    /// Waits until a member is new among the [known peers](ClusterTransport::known_peers), or has another address.
-    pub async fn known_peers_changed(&self) {
-        self.known_peers_changed.notified().await;
+    /// Waits until a member is new among the [known peers](ClusterTransport::known_peers), or has another address, or
+    /// until [`ClusterTransport::note_identity_changed`].
+    pub async fn identity_changed(&self) {
+        self.identity_changed.notified().await;
+    }
+
+    /// Notes that the file `identity` has to be written soon.
+    pub(super) fn note_identity_changed(&self) {
+        self.identity_changed.notify_one();
     }
 
     /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the start.
@@ -139,7 +145,7 @@ impl ClusterTransport {
         if !self.recent_members(now).contains(&member.name) {
             self.context.peers.note_site_if_new(&member.name, self.context.site().other(member).as_ref());
             self.known_peers.lock().note(&member.name, &member.address, now, member.last_seen_ms);
-            self.known_peers_changed.notify_one();
+            self.identity_changed.notify_one();
         }
     }
 
@@ -152,7 +158,7 @@ impl ClusterTransport {
         {
             if !known_peers.contains(&replica.name) {
                 known_peers.note(&replica.name, &addresses.cluster, now, wall_clock_ms());
-                self.known_peers_changed.notify_one();
+                self.identity_changed.notify_one();
             }
         }
     }
@@ -174,7 +180,7 @@ impl ClusterTransport {
         let mut names: BTreeSet<NodeName> = known_peers.addresses().map(|(name, _)| name.clone()).collect();
         drop(known_peers);
         if changed {
-            self.known_peers_changed.notify_one();
+            self.identity_changed.notify_one();
         }
         names.extend(self.context.members.addresses().into_iter().map(|(replica, ..)| replica.name));
         self.context.peers.retain_sites(|name| name == me || names.contains(name));

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use super::excuses::starts_empty;
 use super::{Broken, Finding, Judge};
 use crate::device::{CREW, Habit, ROW_READER, WORKERS};
-use crate::history::{ConnectionId, DeviceId, End, History, Incident, Kind, Message, MessageId};
+use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
 use crate::nodes::name_of;
 use crate::operator::Fault;
@@ -51,26 +52,15 @@ impl<'a> Exits<'a> {
         })
     }
 
-    /// Returns whether a loss covers a message although no node can name it: the node that took it had not joined yet, or
-    /// the device's session is lost and has not subscribed again.
-    fn is_lost_unnamed(&self, message: &Message, device: DeviceId) -> bool {
+    /// Returns whether a node has announced that it had taken this message outside its cluster, since it last started empty.
+    fn is_lost_unjoined(&self, message: &Message) -> bool {
         let history = self.history;
-        history.journal.losses().any(|loss| match &*loss.reason {
-            "unjoined" => {
-                let starts =
-                    history.incidents.iter().filter(|it| it.node == loss.node).filter_map(|it| it.ended);
-                let start = starts.filter(|at| *at < loss.at).max().unwrap_or(0);
-                let is_at_node = |(at, connection): &(Millis, ConnectionId)| {
-                    history.connections[*connection].node == loss.node && (start..=loss.at).contains(at)
-                };
-                message.sent.iter().any(is_at_node)
-            }
-            "session" => {
-                let mut subscribed = history.connections_of(device).filter_map(|(_, it)| it.subscribed);
-                loss.receiver == history.client_id(device)
-                    && !subscribed.any(|at| (loss.at..message.sent[0].0).contains(&at))
-            }
-            _ => false,
+        history.journal.losses().filter(|loss| loss.reason == "unjoined").any(|loss| {
+            let starts = history.incidents.iter().filter(|it| it.node == loss.node && starts_empty(it));
+            let start = starts.map(|it| it.time.start).filter(|at| *at < loss.at).max().unwrap_or(0);
+            message.sent.iter().any(|(at, connection)| {
+                history.connections[*connection].node == loss.node && (start..=loss.at).contains(at)
+            })
         })
     }
 
@@ -95,7 +85,7 @@ impl Judge<'_> {
                 if history.arrivals(message, device).is_empty()
                     && self.is_owed(id, device)
                     && !self.exits.is_lost_for(&history.payload(id), device)
-                    && !self.exits.is_lost_unnamed(message, device)
+                    && !self.exits.is_lost_unjoined(message)
                 {
                     self.find_lost(id, device);
                 }
@@ -107,7 +97,7 @@ impl Judge<'_> {
             };
             if members.iter().all(|it| history.arrivals(message, *it).is_empty() && self.is_owed(id, *it))
                 && !self.exits.is_lost_for_group(&history.payload(id), group, members)
-                && !members.iter().any(|member| self.exits.is_lost_unnamed(message, *member))
+                && !self.exits.is_lost_unjoined(message)
             {
                 self.find_lost(id, members[0]);
             }

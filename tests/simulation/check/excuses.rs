@@ -70,7 +70,7 @@ fn is_apart(incident: &Incident) -> bool {
 }
 
 /// Returns whether the node starts without any state after this fault.
-fn starts_empty(incident: &Incident) -> bool {
+pub fn starts_empty(incident: &Incident) -> bool {
     matches!(incident.fault, Fault::Add | Fault::LoseDisk)
         || incident.fault.ends_process() && !incident.has_disk
 }

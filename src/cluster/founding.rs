@@ -1,0 +1,67 @@
+//! Tells the other nodes when this node's cluster was [founded](Founding), and announces the publishes that it has taken
+//! outside an older one.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use parking_lot::Mutex;
+use rumormq_gossip::ReplicaId;
+
+use super::membership::FOUNDED;
+use super::{ClusterContext, ClusterTransport, protocol_5};
+use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::custody::{Founding, MemberAge};
+
+/// The age of this node's cluster.
+#[derive(Debug)]
+pub struct ClusterAge {
+    founding: Mutex<Founding>,
+    serves: AtomicBool,
+}
+
+impl ClusterAge {
+    pub(super) fn new(stored: Option<u64>) -> ClusterAge {
+        ClusterAge { founding: Mutex::new(Founding::new(stored)), serves: AtomicBool::new(false) }
+    }
+
+    /// Returns when the cluster was founded, in milliseconds since 1970, unless the node is still joining.
+    pub fn founded(&self) -> Option<u64> {
+        self.founding.lock().founded()
+    }
+
+    /// Notes that clients are let in from now on.
+    pub(super) fn begin_serving(&self, context: &ClusterContext, transport: &ClusterTransport) {
+        self.serves.store(true, Ordering::Relaxed);
+        self.review(context, transport);
+    }
+
+    /// Compares the time with those of the members. Called periodically.
+    pub(super) fn review(&self, context: &ClusterContext, transport: &ClusterTransport) {
+        let members = context.reachable();
+        let ages: Vec<_> = members.iter().map(|member| age_of(context, member)).collect();
+        let start = self.serves.load(Ordering::Relaxed).then_some(context.config.replica.incarnation.0);
+        let mut founding = self.founding.lock();
+        let before = founding.founded();
+        let missed = founding.handle_members(&ages, start, context.host.received_publishes());
+        let founded = founding.founded();
+        drop(founding);
+        if let Some((count, member)) = missed {
+            let receiver = Receiver::Node(members[member].name.as_str());
+            context
+                .blocks()
+                .note_exit(Exit::Loss(LossReason::Unjoined), receiver, || Publishes::unnamed(count));
+        }
+        if let Some(founded) = founded.filter(|_| founded != before || !transport.has_announced(FOUNDED)) {
+            transport.announce(FOUNDED, founded.to_string());
+            transport.note_identity_changed();
+        }
+    }
+}
+
+fn age_of(context: &ClusterContext, member: &ReplicaId) -> MemberAge {
+    match context.members.founded(member) {
+        _ if protocol_5::is_spoken_by(context, member) => MemberAge::Untold(member.incarnation.0),
+        None => MemberAge::Unheard,
+        Some(None) => MemberAge::Joining(member.incarnation.0),
+        Some(Some(founded)) => MemberAge::Founded(founded),
+    }
+}
