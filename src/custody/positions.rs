@@ -103,6 +103,13 @@ impl SessionPart {
         claim & PASSED_OVER != 0
     }
 
+    /// Notes an origin that the part's node did not know. The session reads its stream from the beginning.
+    pub fn meet(&mut self, origin: u64) {
+        if !SessionPart::is_passed_over(self.claim) {
+            self.after.entry(origin).or_default();
+        }
+    }
+
     fn has(&self, origin: u64, (sequence, number): (u64, u64), topic: Topic<'_>) -> bool {
         self.after.get(&origin).is_some_and(|it| sequence > it.sequence && number >= it.from)
             && self.filters.iter().any(|filter| filter.matches(topic))
@@ -287,9 +294,7 @@ impl Positions {
 
     /// Notes an origin that the former owners did not know. It may have sent them publishes for the session.
     pub fn meet(&mut self, origin: u64) {
-        for part in self.parts.iter_mut().filter(|part| !SessionPart::is_passed_over(part.claim)) {
-            part.after.entry(origin).or_default();
-        }
+        self.parts.iter_mut().for_each(|part| part.meet(origin));
         self.reading.take_if(|reading| *reading == origin);
     }
 

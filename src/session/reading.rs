@@ -1,5 +1,6 @@
 //! A session and its [positions](Positions): the messages that it passes over while it is behind, and those that it reads.
 
+use std::collections::BTreeSet;
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
@@ -31,6 +32,18 @@ pub struct PortablePositions {
     seen: Vec<(u64, Vec<u64>)>,
     /// See [`Session::avoid_ids`].
     avoids_ids: bool,
+}
+
+impl PortablePositions {
+    /// Lets a session that is behind read further origins. `others` is given those that it knows.
+    pub fn meet(&mut self, others: impl FnOnce(&BTreeSet<u64>) -> Vec<u64>) {
+        if !self.parts.is_empty() {
+            let behind = self.parts.iter().flat_map(|part| part.after.keys().copied());
+            for origin in others(&behind.chain(self.had.iter().map(|(origin, _)| *origin)).collect()) {
+                self.parts.iter_mut().for_each(|part| part.meet(origin));
+            }
+        }
+    }
 }
 
 impl Session {

@@ -57,6 +57,31 @@ fn a_stream_waits_for_a_successor_that_its_origin_has_never_met() {
 }
 
 #[test]
+fn a_stale_session_reads_a_start_of_which_only_its_new_owner_has_heard() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        let visit = |script: &mut Script, node| {
+            let device = script.connect(node, lasting("device"));
+            script.subscribe(&device, "t");
+            script.nodes.world.kill(device.host);
+            script.nodes.world.run(SOON);
+        };
+        visit(script, SHOP);
+        script.separate(&CLOUD, &[SHOP], true);
+        script.start(5);
+        publish_in(script, 5, 0..30);
+        visit(script, 1);
+        CLOUD.into_iter().for_each(|node| script.nodes.world.kill(node));
+        script.start(1);
+        script.separate(&CLOUD, &[SHOP], false);
+        script.nodes.world.run(30_000);
+        [3, 5].into_iter().for_each(|node| script.start(node));
+        let device = script.connect(1, lasting("device"));
+        gets(script, &device, &payloads(0..30), 60_000);
+    });
+}
+
+#[test]
 fn a_node_that_starts_empty_releases_nothing_before_its_keeper_has_answered() {
     isolated(|seed| {
         let script = &mut two_sites(seed, 3, |_| {});

@@ -137,7 +137,6 @@ impl Broker {
         // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
         let may_have_twin =
             cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
-        let member_origins = if session.positions().is_some() { self.member_origins() } else { Vec::new() };
         let mut state = client.lock();
         *state.record.lineage.ancestry.allocate() = ancestry;
         if may_have_twin {
@@ -150,10 +149,7 @@ impl Broker {
                 state.session.doubt_unreleased();
                 self.storage.tie_to_restored(client, &mut state, number, *saved);
             }
-            ImageSource::Move(missing) => {
-                state.session.meet_origins(&member_origins, true);
-                state.session.finish_arrival(missing);
-            }
+            ImageSource::Move(missing) => state.session.finish_arrival(missing),
             ImageSource::Copy(_) | ImageSource::Backup => state.session.finish_arrival(&[]),
         }
         // The session has had a connection, although not on this node or since its start. So it counts as present.

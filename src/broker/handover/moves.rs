@@ -365,7 +365,8 @@ impl Arriving for Expected {
         let client = self.client.clone().ok_or(MalformedSession)?;
         // The origins of messages for groups are told when these are accepted.
         broker.check_newest(client.id(), claim)?;
-        let image = broker.read_image(state)?;
+        let mut image = broker.read_image(state)?;
+        broker.meet_unheard(&mut image);
         let met = broker.member_origins();
         broker.install(&client, image, claim, ImageSource::Move(missing))?;
         self.client = None;

@@ -41,6 +41,15 @@ impl Broker {
         Ok(SessionImage { head, body: body.accept(self, clock::now()), ancestry })
     }
 
+    /// Lets a session that comes from another node, and is behind, also read the origins that only this node knows.
+    pub(super) fn meet_unheard(&self, image: &mut SessionImage) {
+        if let Some((cluster, positions)) =
+            self.context.cluster.get().zip(image.body.progress.positions.as_mut())
+        {
+            positions.meet(|named| cluster.later_origins(named));
+        }
+    }
+
     /// Returns whether the session's owner gets from their origins all messages that a holding has got since it came
     /// from a disk or a copy.
     pub(super) fn is_fresh(&self, fresh: &Fresh, now: Instant) -> bool {
@@ -56,7 +65,8 @@ impl Broker {
 
     /// Merges a stale session that another node has sent into the session here.
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
-        let image = self.read_image(bytes)?;
+        let mut image = self.read_image(bytes)?;
+        self.meet_unheard(&mut image);
         self.merge_image(&self.sessions.registry.find(id).ok_or(MalformedSession)?, image)
     }
 

@@ -107,6 +107,8 @@ impl Lineage {
 
     /// Numbers the session's messages, and adds them to its version. Returns whether they begin a line.
     pub fn advance(&mut self, session: &mut Session) -> bool {
+        // A session without messages has a line, too. Otherwise any other one would seem to descend from it.
+        session.skip_numbers(1);
         let name = || getrandom::u64().unwrap_or_default();
         self.ancestry.allocate().version.advance(session.number_messages(), name)
     }

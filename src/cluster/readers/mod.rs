@@ -139,6 +139,21 @@ impl Cluster {
         self.readers.table.lock().known.extend(new);
     }
 
+    /// Returns the starts of other nodes of which a session's former owner had not heard: for each name, those after the last
+    /// one that it has named.
+    pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
+        let mut starts: BTreeSet<_> =
+            self.streams.inbound().all().into_iter().map(|(start, _)| start).collect();
+        starts.extend(self.sets.present_replicas().into_values());
+        let is_named = |start: &&ReplicaId| named.contains(&origin_of(start));
+        let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect();
+        let is_unheard = |start: &&ReplicaId| {
+            start.name != *self.context.name_of_node()
+                && last.get(&start.name).is_none_or(|last| last < start)
+        };
+        starts.iter().filter(is_unheard).map(origin_of).collect()
+    }
+
     /// Like [`Cluster::meet_origins`], for all that are present. Called periodically.
     pub(super) fn meet_present_origins(&self) {
         let present = self.sets.present_replicas();
