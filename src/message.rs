@@ -19,7 +19,7 @@ use crate::topic::{Topic, discouraged_character};
 pub use carried::CarriedProperties;
 #[cfg(test)]
 pub(crate) use delivery_token::tests::OtherNode;
-pub use delivery_token::{DeliveryToken, PortableToken, ShareOutcome, TokenOrigin};
+pub use delivery_token::{DeliveryToken, PortableToken, ShareOutcome, StoredJob, TokenOrigin};
 pub use in_block::{BLOCK_MESSAGES_MAX, BLOCK_NAME_BITS, InBlock};
 pub use on_disk::{OnDisk, Unneeded};
 

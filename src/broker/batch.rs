@@ -4,7 +4,9 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::client::{Client, ClientState, DurabilityGate, OutputSource, RunningTurn, WaiterKind, Written};
+use super::client::{
+    Client, ClientState, DurabilityGate, OutputSource, RunningTurn, StoredCopy, WaiterKind, Written,
+};
 use super::observe::{self, Metrics};
 use crate::cluster::forward::GraceGuard;
 use crate::codec::packet::QoS;
@@ -137,10 +139,16 @@ impl Batch {
         }
     }
 
-    /// Notes that a stored session was given a QoS 1 or 2 message. `state` is the locked state of its client. `is_new`
-    /// says that the message was published just now, and joins the end of the session's messages.
-    pub fn note_delivered(&mut self, state: &mut ClientState, qos: QoS, delivered: Delivered, is_new: bool) {
-        let Some(gate) = state.gate() else { return };
+    /// Notes that a session was given a QoS 1 or 2 message, which may have to be stored. `state` is the locked state of its
+    /// client. `is_new` says that the message was published just now, and joins the end of the session's messages.
+    pub fn note_delivered(
+        &mut self,
+        state: &mut ClientState,
+        (qos, is_shared): (QoS, bool),
+        delivered: Delivered,
+        is_new: bool,
+    ) {
+        let Some(StoredCopy { gate, .. }) = state.copy_for(is_shared) else { return };
         let waiter = self.waiter.filter(|kind| match kind {
             WaiterKind::Publisher => gate.is_on(),
             WaiterKind::Origin => gate.disk_works(),
@@ -153,13 +161,13 @@ impl Batch {
                 turn.deliveries += 1;
             } else {
                 turn.needs_batch = true;
-                state.note_stored_form();
+                state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
             }
         } else {
             if self.unsaved.is_none() && gate.is_on() {
                 self.unsaved = Some(gate.clone());
             }
-            state.note_stored_form();
+            state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
         }
         match (delivered, qos) {
             (Delivered::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),

@@ -2,12 +2,13 @@
 //! lost, the message is not.
 
 use std::fmt;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::{Arc, OnceLock};
 
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
+use super::OnDisk;
 use crate::topic::SubscriptionFilter;
 
 /// A node that keeps copies of messages which it has sent to members of groups on other nodes. It is told what happens
@@ -38,6 +39,16 @@ pub enum ShareOutcome {
 pub struct DeliveryToken {
     share: Arc<SubscriptionFilter>,
     copy: Option<KeptCopy>,
+    job: OnceLock<Box<StoredJob>>,
+}
+
+/// The entry that a message has in its group's stored backlog while it is in a session that is not stored.
+#[derive(Debug)]
+pub struct StoredJob {
+    /// Its place in the backlog.
+    pub place: u64,
+    /// The number of the entry, which is removed when the token is dropped.
+    pub on_disk: OnDisk,
 }
 
 struct KeptCopy {
@@ -63,7 +74,7 @@ pub struct PortableToken {
 impl DeliveryToken {
     /// Creates a token for a message that was published on this node. Only the session has the message.
     pub fn local(share: Arc<SubscriptionFilter>) -> DeliveryToken {
-        DeliveryToken { share, copy: None }
+        DeliveryToken { share, copy: None, job: OnceLock::new() }
     }
 
     /// Creates a token for a message of which `origin` keeps a copy with this number.
@@ -72,7 +83,20 @@ impl DeliveryToken {
         origin: Arc<dyn TokenOrigin>,
         number: u64,
     ) -> DeliveryToken {
-        DeliveryToken { share, copy: Some(KeptCopy { origin, number, state: AtomicU8::new(OPEN) }) }
+        let copy = Some(KeptCopy { origin, number, state: AtomicU8::new(OPEN) });
+        DeliveryToken { share, copy, job: OnceLock::new() }
+    }
+
+    /// Returns the stored entry of the token's message. `reserve` makes one if there is none.
+    pub fn job(
+        self: &mut Arc<Self>,
+        reserve: impl FnOnce(&Arc<SubscriptionFilter>) -> StoredJob,
+    ) -> &StoredJob {
+        // The messages of this node share one token.
+        if self.copy.is_none() && self.job.get().is_none() {
+            *self = Arc::new(DeliveryToken::local(self.share.clone()));
+        }
+        self.job.get_or_init(|| Box::new(reserve(&self.share)))
     }
 
     /// Returns the shared subscription.

@@ -200,6 +200,13 @@ impl Session {
         }
     }
 
+    /// Returns the messages of shared subscriptions that have come since the last call, for a session that is not stored.
+    pub fn new_shared(&mut self, saved: &mut SavedMessages) -> impl Iterator<Item = &mut QueuedMessage> {
+        let last = std::mem::replace(&mut saved.last, self.number_messages());
+        let waiting = self.queue.if_allocated().into_iter().flat_map(move |queue| queue.after_mut(last));
+        self.window.published_mut().chain(waiting).filter(move |it| it.saved > last && it.token.is_some())
+    }
+
     /// Returns whether new messages leave no trace in the session's other state, so that a save may leave them out.
     #[inline]
     pub fn may_save_without_new(&self) -> bool {

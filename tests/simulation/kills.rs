@@ -111,6 +111,26 @@ fn a_message_for_a_group_outlives_a_kill_while_the_members_node_is_silent() {
 }
 
 #[test]
+fn the_jobs_of_a_slow_worker_with_a_clean_session_outlive_its_node_and_come_once() {
+    isolated(|seed| {
+        for (origin, killed) in [(1, &[1][..]), (2, &[1]), (2, &[1, 2, 3])] {
+            let script = &mut Script::new(seed, 3, |_| {});
+            let slow = script.subscriber(1, "slow", "$share/g/t");
+            script.nodes.world.pause(slow.host);
+            publish(script, origin, "t", 0..50);
+            // The group does not end with the first worker.
+            sleeper(script, 3, "worker", "$share/g/t");
+            kill(script, killed);
+            let worker = script.connect(3, lasting("worker"));
+            script.nodes.world.run(30_000);
+            let mut jobs: Vec<usize> = script.payloads(&worker).iter().flat_map(|it| it.parse()).collect();
+            jobs.sort_unstable();
+            assert_eq!(jobs, Vec::from_iter(0..50), "from {origin}, with {killed:?} killed");
+        }
+    });
+}
+
+#[test]
 fn a_single_node_keeps_queued_retained_and_delayed_messages() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |config| config.extras.max_delayed_messages = 10);

@@ -14,7 +14,7 @@ use rumormq_gossip::Stamp;
 pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
 pub use gated_output::DurabilityGate;
 use gated_output::GatedOutput;
-pub use stored_copy::StoredCopy;
+pub use stored_copy::{StoredCopy, StoredParts};
 pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};
 use writing::Former;
 pub use writing::{OutputSource, Written, write_out};

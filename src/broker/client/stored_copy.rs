@@ -30,10 +30,20 @@ pub struct StoredCopy {
     pub messages: SavedMessages,
     /// The number of the last copy of the node's state that has got the whole session.
     pub copied: u64,
-    /// Whether only the will is stored, because the session ends with its connection, or sessions are not stored.
-    pub is_will_only: bool,
+    pub parts: StoredParts,
     /// `None` while the client is not connected.
     pub ahead: Option<Box<AheadOfCopy>>,
+}
+
+/// The parts of a session that are stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StoredParts {
+    /// Its will, because the session ends with its connection, or sessions are not stored.
+    Will,
+    /// Its will, and its messages of shared subscriptions. These are their groups', and outlive the session.
+    Jobs,
+    /// All of it.
+    All,
 }
 
 /// The deliveries by which a connection is ahead of its session's stored copy.
@@ -63,7 +73,7 @@ impl StoredCopy {
     /// Like [`StoredCopy::note`], for a batch that has the new messages of all sessions.
     pub fn note_with_messages(&mut self) {
         self.note();
-        if !std::mem::replace(&mut self.needs_messages, true) && !self.is_will_only {
+        if !std::mem::replace(&mut self.needs_messages, true) && self.parts != StoredParts::Will {
             self.gate.want_messages();
         }
         // Messages may have changed their places, so these turns wait for the batch.
@@ -82,14 +92,21 @@ impl ClientState {
     /// Returns the node's gate, if the session is stored.
     #[inline]
     pub fn gate(&self) -> Option<&Arc<DurabilityGate>> {
-        self.stored_copy.as_ref().filter(|copy| !copy.is_will_only).map(|copy| &copy.gate)
+        self.stored_copy.as_ref().filter(|copy| copy.parts == StoredParts::All).map(|copy| &copy.gate)
+    }
+
+    /// Returns the link to the stored copy, if that has a new message of this kind.
+    #[inline]
+    pub fn copy_for(&mut self, is_shared: bool) -> Option<&mut StoredCopy> {
+        let has_it = |parts| parts == StoredParts::All || is_shared && parts == StoredParts::Jobs;
+        self.stored_copy.as_deref_mut().filter(|copy| has_it(copy.parts))
     }
 
     /// Notes that messages or packet identifiers of the session change, and holds back the client's output until the
     /// change is safe. Returns the list of waiting clients if the output of other clients that learn of the change
     /// has to wait, too.
     pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
-        let copy = self.stored_copy.as_mut().filter(|copy| !copy.is_will_only)?;
+        let copy = self.stored_copy.as_mut().filter(|copy| copy.parts == StoredParts::All)?;
         copy.note_with_messages();
         if !copy.gate.is_on() {
             return None;
@@ -110,7 +127,7 @@ impl ClientState {
     pub fn note_stored_form(&mut self) {
         self.stored_copy
             .iter_mut()
-            .filter(|copy| !copy.is_will_only)
+            .filter(|copy| copy.parts == StoredParts::All)
             .for_each(|copy| copy.note_with_messages());
     }
 
@@ -118,7 +135,9 @@ impl ClientState {
     /// reserved. Output of QoS 2 waits until the change is safe.
     #[inline]
     pub fn note_sent(&mut self) {
-        let Some(copy) = self.stored_copy.as_mut().filter(|copy| !copy.is_will_only) else { return };
+        let Some(copy) = self.stored_copy.as_mut().filter(|copy| copy.parts == StoredParts::All) else {
+            return;
+        };
         copy.note();
         if self.session.outbox().is_empty() || !copy.gate.is_on() {
             return;

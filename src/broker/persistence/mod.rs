@@ -56,7 +56,7 @@ use entries::{write, write_after};
 pub use full_sync::FullSync;
 use positions::SavedPositions;
 use sessions::UnsavedSessions;
-use shares::RestoredShare;
+use shares::{CopiedJobs, RestoredShare};
 pub use storage::Storage;
 pub(super) use wills::OrphanedWills;
 
@@ -86,6 +86,7 @@ pub(crate) struct Unsaved {
     for_keeper: Mutex<Vec<(u64, Bytes)>>,
     /// Restored messages for shared subscriptions whose origins had a copy.
     restored_shares: Mutex<Vec<RestoredShare>>,
+    restored_jobs: Mutex<CopiedJobs>,
     /// The calls that wait until all changes so far are stored.
     awaited: Mutex<Vec<WhenStored>>,
     /// Read-locked during changes that go into one batch, write-locked while a batch is collected.

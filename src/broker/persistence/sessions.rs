@@ -13,9 +13,10 @@ use parking_lot::{Mutex, RwLockWriteGuard};
 use rumormq_gossip::ReplicaId;
 
 use super::entries::{read_both, write};
+use super::shares::{Job, take_jobs};
 use super::wills::{SavedWill, put_will};
 use super::{Clocks, FullSync, SavedMessage};
-use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy, UnsavedTurn};
+use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy, StoredParts, UnsavedTurn};
 use crate::broker::handover::SessionHead;
 use crate::broker::sessions::ForkNotes;
 use crate::broker::{Broker, BrokerContext, Storage};
@@ -94,7 +95,7 @@ impl UnsavedSessions {
             is_record_changed: false,
             messages,
             copied: self.series.load(Ordering::Relaxed),
-            is_will_only: false,
+            parts: StoredParts::All,
             ahead: None,
         })
     }
@@ -181,7 +182,17 @@ impl Storage {
             && (!is_will_only || state.record.will.is_some())
         {
             let copy = self.unsaved.sessions.tie(client, &self.gate, None);
-            state.stored_copy = Some(Box::new(StoredCopy { is_will_only, ..*copy }));
+            let parts = if is_will_only { StoredParts::Will } else { StoredParts::All };
+            state.stored_copy = Some(Box::new(StoredCopy { parts, ..*copy }));
+        }
+    }
+
+    /// Stores the messages that a member of a group gets from now on, also if its session is not stored.
+    #[inline]
+    pub(in crate::broker) fn tie_member(&self, client: &Arc<Client>, state: &mut ClientState) {
+        if self.unsaved.is_on() && state.copy_for(true).is_none() {
+            let tie = || self.unsaved.sessions.tie(client, &self.gate, None);
+            state.stored_copy.get_or_insert_with(tie).parts = StoredParts::Jobs;
         }
     }
 }
@@ -254,8 +265,12 @@ impl Broker {
         clocks: Clocks,
     ) {
         let (Difference { progress, added, removed, runs }, record, version, reserves_ids) = match change {
-            SessionChange::Will(will) => return put_will(session, will, changes),
-            SessionChange::Ended(messages) => {
+            SessionChange::Unstored { will, jobs } => {
+                will.into_iter().for_each(|will| put_will(session, will, changes));
+                return self.storage.put_jobs(jobs, changes, clocks);
+            }
+            SessionChange::Ended(messages, jobs) => {
+                self.storage.put_jobs(jobs, changes, clocks);
                 changes.remove(SESSIONS, &session.to_be_bytes());
                 changes.remove(PROGRESS, &session.to_be_bytes());
                 messages.numbers().for_each(|number| changes.remove(QUEUED, &queued_key(session, number)));
@@ -287,9 +302,10 @@ impl Broker {
 
 /// The change of a session since it was last written.
 enum SessionChange {
-    /// The will of a session that ends with its connection.
-    Will(Option<SavedWill>),
-    Ended(SavedMessages),
+    /// The will of a session that is not stored, if it has changed, and its new messages of shared subscriptions.
+    Unstored { will: Option<Option<SavedWill>>, jobs: Vec<Job> },
+    /// The session has ended, or ends with its present connection.
+    Ended(SavedMessages, Vec<Job>),
     Changed {
         difference: Difference,
         record: Option<Box<(SessionHead, ForkNotes)>>,
@@ -315,12 +331,8 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     let mut copy = state.stored_copy.take()?;
     copy.is_noted = false;
     let session = copy.number;
-    if copy.is_will_only {
-        if state.record.ended {
-            return Some((session, SessionChange::Will(None)));
-        }
-        state.stored_copy = Some(copy);
-        return Some((session, SessionChange::Will(SavedWill::of(client, &state, clocks.now))));
+    if copy.parts != StoredParts::All {
+        return Some((session, compare_unstored(client, (&mut state, copy), how, context)));
     }
     let needs_messages = std::mem::take(&mut copy.needs_messages);
     if !has_messages && (needs_messages || copy.copied != series || !state.session.may_save_without_new()) {
@@ -329,7 +341,15 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
         return None;
     }
     if state.record.ended || state.record.expiry.is_zero() {
-        return Some((session, SessionChange::Ended(copy.messages)));
+        let messages = std::mem::take(&mut copy.messages);
+        let mut jobs = Vec::new();
+        if !state.record.ended {
+            jobs = take_jobs(&mut state.session, &mut copy.messages, context);
+            (copy.parts, copy.is_record_changed) = (StoredParts::Jobs, true);
+            copy.note();
+            state.stored_copy = Some(copy);
+        }
+        return Some((session, SessionChange::Ended(messages, jobs)));
     }
     let is_complete = std::mem::replace(&mut copy.copied, series) != series;
     if !has_messages && state.session.has_unnumbered() {
@@ -370,6 +390,36 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     });
     state.stored_copy = Some(copy);
     Some((session, SessionChange::Changed { difference, record, version, reserves_ids }))
+}
+
+/// Like [`compare`], for a session of which only parts are stored.
+fn compare_unstored(
+    client: &Arc<Client>,
+    (state, mut copy): (&mut ClientState, Box<StoredCopy>),
+    Collecting { series, has_messages, clocks, .. }: Collecting,
+    context: &BrokerContext,
+) -> SessionChange {
+    let mut jobs = Vec::new();
+    if state.record.ended {
+        return SessionChange::Unstored { will: Some(None), jobs };
+    }
+    let is_complete = std::mem::replace(&mut copy.copied, series) != series;
+    let is_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
+    if is_complete {
+        copy.messages.begin_anew();
+    }
+    if copy.parts == StoredParts::Jobs {
+        if std::mem::take(&mut copy.needs_messages) || has_messages || is_complete {
+            jobs = take_jobs(&mut state.session, &mut copy.messages, context);
+        } else if state.session.has_unnumbered() {
+            copy.note();
+        }
+    }
+    let will =
+        (is_changed || copy.parts == StoredParts::Will).then(|| SavedWill::of(client, state, clocks.now));
+    copy.needs_messages = false;
+    state.stored_copy = Some(copy);
+    SessionChange::Unstored { will, jobs }
 }
 
 /// Returns the three parts of a value in [`PROGRESS`]. Earlier releases have written only the first one or two.

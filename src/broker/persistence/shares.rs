@@ -10,14 +10,17 @@ use serde::{Deserialize, Serialize};
 use super::Clocks;
 use super::entries::{for_each_raw, read_both, read_number, write};
 use crate::backlog::Run;
-use crate::broker::{Broker, Storage};
-use crate::cluster::Cluster;
+use crate::broker::{Broker, BrokerContext, Storage};
 use crate::cluster::shared::{GroupEntry, ShareChange, SharedMessage, StoredGroup, WaitingShares};
+use crate::cluster::{Cluster, origin_of};
 use crate::message::Message;
+use crate::router::Choice;
+use crate::session::Session;
+use crate::session::saved::SavedMessages;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
-/// A [`SavedShare`] and its place in its backlog, by number.
+/// A [`SavedShare`] and its place in its backlog, by number. For a [`Job`], the origin that keeps a copy of it follows.
 pub(super) const SHARES: Table = Table("shares");
 /// The runs of the backlogs, by the shared subscription and the place of the run's first message.
 pub(super) const SHARED_RUNS: Table = Table("shared_runs");
@@ -38,9 +41,48 @@ pub(super) struct RestoredShare {
     pub messages: Vec<(u64, u64)>,
 }
 
+/// A message that a member has whose session is not stored. It is stored as if it were in its group's backlog.
+pub(super) struct Job {
+    number: u64,
+    kept: SharedMessage,
+    origin: Option<u64>,
+}
+
+/// The places of stored [`Job`]s of which other nodes had a copy, each with that origin.
+#[derive(Default)]
+pub(super) struct CopiedJobs(Vec<(u64, u64)>);
+
 /// The stored backlogs of all shared subscriptions.
 #[derive(Default)]
-pub(super) struct StoredGroups(BTreeMap<SubscriptionFilter, StoredGroup>);
+pub(super) struct StoredGroups(BTreeMap<SubscriptionFilter, StoredGroup>, CopiedJobs);
+
+impl CopiedJobs {
+    /// Returns the places of the jobs that these origins have given to other members, in order.
+    fn of(&self, origins: &[u64]) -> Vec<RangeInclusive<u64>> {
+        let theirs = self.0.iter().filter(|(_, origin)| origins.contains(origin));
+        let mut places: Vec<_> = theirs.map(|(place, _)| *place..=*place).collect();
+        places.sort_by_key(|range| *range.start());
+        places
+    }
+}
+
+/// Returns the jobs that a session has got since the last call.
+pub(super) fn take_jobs(
+    session: &mut Session,
+    saved: &mut SavedMessages,
+    context: &BrokerContext,
+) -> Vec<Job> {
+    let Some(cluster) = context.cluster.get() else { return Vec::new() };
+    let jobs = session.new_shared(saved).filter_map(|queued| {
+        let token = queued.token.as_mut()?;
+        let job = token.job(|share| cluster.shared.with_backlogs(|it| it.reserve(share)));
+        let (number, key) = (job.on_disk.number()?, Choice::key_of(queued.message.topic()));
+        let entry = GroupEntry::new(queued.message.clone(), key, job.place);
+        let kept = SharedMessage { share: token.share().clone(), entry };
+        Some(Job { number, kept, origin: token.origin().map(origin_of) })
+    });
+    jobs.collect()
+}
 
 impl StoredGroups {
     /// Adds an entry of [`SHARES`]. Returns `None` if it cannot be read, and otherwise the number that is not needed.
@@ -50,7 +92,10 @@ impl StoredGroups {
         value: &[u8],
         message: impl FnOnce(u64) -> Option<Arc<Message>>,
     ) -> Option<Option<u64>> {
-        let (number, (saved, place)): (_, (SavedShare, u64)) = (read_number(key)?, read_both(value)?);
+        let (number, (saved, rest)): (_, (SavedShare, _)) =
+            (read_number(key)?, postcard::take_from_bytes(value).ok()?);
+        let (place, origin): (u64, Option<u64>) = if rest.is_empty() { (0, None) } else { read_both(rest)? };
+        self.1.0.extend(origin.map(|origin| (place, origin)));
         // A message is deleted before the entry, so it may be missing.
         let Some(message) = message(saved.message) else { return Some(Some(number)) };
         let entry = GroupEntry::new(message, saved.key, if place > 0 { place } else { number });
@@ -81,6 +126,13 @@ impl StoredGroups {
         places
     }
 
+    /// Removes the jobs that these origins have given to other members.
+    pub fn drop_jobs_of(&mut self, origins: &[u64]) {
+        for place in self.1.of(origins) {
+            self.0.values_mut().for_each(|group| drop(group.loose.remove(place.start())));
+        }
+    }
+
     /// Gives each backlog to `add`. Until the other nodes have forgotten members that are away, a group that this node
     /// does not know may still have members there.
     pub fn install(
@@ -103,6 +155,11 @@ impl Broker {
     /// Drops the restored messages of shared subscriptions whose origins are these. They have noticed the end of this
     /// node's last start, and have chosen other members.
     pub(super) fn drop_restored_shares(&self, origins: &[u64]) {
+        let jobs = std::mem::take(&mut *self.storage.unsaved.restored_jobs.lock()).of(origins);
+        self.context
+            .cluster
+            .get()
+            .inspect(|it| it.shared.with_backlogs(|it| it.remove_places(&jobs, |_| false)));
         for RestoredShare { client, messages } in
             std::mem::take(&mut *self.storage.unsaved.restored_shares.lock())
         {
@@ -124,20 +181,30 @@ impl Storage {
         let save = |change: ShareChange<'_>| {
             self.unsaved.begin(1);
             match change {
-                ShareChange::Message(number, kept) => {
-                    let saved = kept.map(|SharedMessage { share, entry }| {
-                        let message = self.unsaved.sessions.put_message(changes, &entry.message, clocks);
-                        write(&(
-                            SavedShare { message, share: share.to_string(), key: entry.key },
-                            entry.place,
-                        ))
-                    });
-                    changes.set(SHARES, &number.to_be_bytes(), saved);
+                ShareChange::Message(number, None) => changes.remove(SHARES, &number.to_be_bytes()),
+                ShareChange::Message(number, Some(kept)) => {
+                    self.put_share((number, kept, None), changes, clocks)
                 }
                 ShareChange::Runs(share, runs) => self.put_runs(changes, (SHARED_RUNS, &write(share)), runs),
             }
         };
         cluster.shared.with_backlogs(|waiting| waiting.save(save));
+    }
+
+    pub(super) fn put_jobs(&self, jobs: Vec<Job>, changes: &mut Changes, clocks: Clocks) {
+        jobs.iter().for_each(|job| self.put_share((job.number, &job.kept, job.origin), changes, clocks));
+    }
+
+    fn put_share(
+        &self,
+        (number, SharedMessage { share, entry }, origin): (u64, &SharedMessage, Option<u64>),
+        changes: &mut Changes,
+        clocks: Clocks,
+    ) {
+        let message = self.unsaved.sessions.put_message(changes, &entry.message, clocks);
+        let saved = (SavedShare { message, share: share.to_string(), key: entry.key }, entry.place);
+        let value = if origin.is_some() { write(&(saved, origin)) } else { write(&saved) };
+        changes.put(SHARES, &number.to_be_bytes(), value);
     }
 
     /// Restores the messages that wait for members of shared subscriptions.
@@ -158,6 +225,7 @@ impl Storage {
         for_each_raw(state, SHARED_RUNS, unreadable, |key, value| {
             groups.add_run(key, self.read_run(value)?)
         })?;
+        *self.unsaved.restored_jobs.lock() = std::mem::take(&mut groups.1);
         groups.install(cluster, WaitingShares::restore, clocks.now);
         Ok(())
     }

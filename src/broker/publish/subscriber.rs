@@ -117,7 +117,7 @@ pub(crate) fn deliver_copy(
     if state.stored_copy.is_some() && qos > QoS::AtMostOnce {
         batch.note_delivered(
             state,
-            qos,
+            (qos, token.is_some()),
             delivered,
             matches!(occasion, Occasion::Live | Occasion::Shared(..)),
         );

@@ -69,7 +69,9 @@ impl Broker {
             if delivered != Some(Ok(())) {
                 // The node where it was published may have ended, so this one answers for it from now on.
                 token.consume();
-                self.share(SharedMessage::new(queued.message.clone(), share.clone(), key), None, batch);
+                let mut kept = SharedMessage::new(queued.message.clone(), share.clone(), key);
+                self.context.cluster.get().inspect(|it| it.shared.with_backlogs(|it| it.store(&mut kept)));
+                self.share(kept, None, batch);
             }
         }
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::room::Room;
 use crate::broker::batch::Batch;
 use crate::broker::publish::{Occasion, Skipped, Subscriber, deliver_copy};
-use crate::broker::{Broker, Permissions};
+use crate::broker::{Broker, Permissions, Storage};
 use crate::codec::packet::QoS;
 use crate::message::DeliveryToken;
 use crate::router::{Choice, ShareGroup, ShareMember};
@@ -15,6 +15,7 @@ use crate::session::{Delivered, DropReason, Session};
 /// A message for one group.
 pub(super) struct Offer<'a, 'f> {
     permissions: &'a Permissions,
+    storage: &'a Storage,
     pub frames: &'a mut Frames<'f>,
     pub choice: Choice,
     token: &'a Arc<DeliveryToken>,
@@ -37,7 +38,8 @@ impl<'a, 'f> Offer<'a, 'f> {
         batch: &'a mut Batch,
     ) -> Self {
         let (permissions, choice) = (&broker.permissions, broker.shares.choice(key));
-        Offer { permissions, frames, choice, token, batch, room, is_denied: false, is_full: false }
+        let storage = &broker.storage;
+        Offer { permissions, storage, frames, choice, token, batch, room, is_denied: false, is_full: false }
     }
 
     /// Gives the message to the member whose turn it is, or to the next one that can take it now. If none can, it waits
@@ -103,15 +105,9 @@ impl<'a, 'f> Offer<'a, 'f> {
     ) -> Result<(), DropReason> {
         let (permissions, occasion) = (self.permissions, Occasion::Shared(self.token, is_fit));
         for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
-            match deliver_copy(
-                permissions,
-                client,
-                client.lock(),
-                subscription,
-                occasion,
-                self.frames,
-                self.batch,
-            ) {
+            let mut state = client.lock();
+            self.storage.tie_member(client, &mut state);
+            match deliver_copy(permissions, client, state, subscription, occasion, self.frames, self.batch) {
                 Ok(Delivered::Dropped(why)) => reason = why,
                 Ok(_) => return Ok(()),
                 Err(skipped) => self.is_denied |= skipped == Skipped::Denied,

@@ -12,7 +12,7 @@ use crate::backlog::{
     Backlog, Blocks, Exit, Item, LossReason, Publishes, Receiver, Run, RunChanges, SavedRuns, interleave,
 };
 use crate::machine::clock::Clocks;
-use crate::message::{OnDisk, Unneeded};
+use crate::message::{OnDisk, StoredJob, Unneeded};
 use crate::topic::SubscriptionFilter;
 
 /// A group takes this many places at a time. Its numbers have few gaps then, which keeps its runs small.
@@ -145,6 +145,13 @@ impl WaitingShares {
         if let Some(unsaved) = self.unsaved.as_mut().filter(|_| entry.on_disk.is_none()) {
             unsaved.add(share, entry);
         }
+    }
+
+    /// Returns an entry for a message that a member has. The caller writes it with the present batch.
+    pub fn reserve(&mut self, share: &Arc<SubscriptionFilter>) -> StoredJob {
+        let place = self.next_place(share);
+        let unsaved = self.unsaved.get_or_insert_default();
+        StoredJob { place, on_disk: unsaved.restore(unsaved.last + 1) }
     }
 
     /// Adds a message at its place. Returns whether a run was sealed.
@@ -301,9 +308,10 @@ impl WaitingShares {
         let last = loose.keys().copied().chain(runs.iter().map(Run::last)).max();
         self.last_place = self.last_place.max(last.unwrap_or_default());
         let unsaved = self.unsaved.get_or_insert_default();
-        let entries = loose
-            .into_values()
-            .map(|(number, entry)| GroupEntry { on_disk: Some(unsaved.restore(number)), ..entry });
+        let entries = loose.into_values().map(|(number, entry)| GroupEntry {
+            on_disk: Some(Arc::new(DiskPlace(unsaved.restore(number)))),
+            ..entry
+        });
         let entries = entries.collect();
         self.groups.entry(share.clone()).or_default().saved = SavedRuns::of(&runs);
         self.change(share, |backlog| {
@@ -368,23 +376,23 @@ impl Unsaved {
     fn add(&mut self, share: &Arc<SubscriptionFilter>, entry: &mut GroupEntry) {
         let number = entry.on_disk.as_ref().and_then(|place| place.0.number()).unwrap_or_else(|| {
             self.last += 1;
-            entry.on_disk = Some(self.place_with(self.last));
+            entry.on_disk = Some(Arc::new(DiskPlace(self.place_with(self.last))));
             self.last
         });
         let entry = GroupEntry::new(entry.message.clone(), entry.key, entry.place);
         self.added.insert(number, SharedMessage { share: share.clone(), entry });
     }
 
-    /// Returns the place of a message that an earlier start has written.
-    fn restore(&mut self, number: u64) -> Arc<DiskPlace> {
+    /// Returns the place of a message that is written.
+    fn restore(&mut self, number: u64) -> OnDisk {
         self.last = self.last.max(number);
         self.last_written = self.last;
         self.place_with(number)
     }
 
-    fn place_with(&self, number: u64) -> Arc<DiskPlace> {
+    fn place_with(&self, number: u64) -> OnDisk {
         let on_disk = OnDisk::default();
         on_disk.set(number, &self.unneeded);
-        Arc::new(DiskPlace(on_disk))
+        on_disk
     }
 }

@@ -308,7 +308,7 @@ impl Broker {
     fn take_rest(&self, id: CopyId) {
         self.inherit_streams(id);
         let clocks = Clocks::read();
-        let (delayed, shares) = {
+        let (delayed, mut shares) = {
             let kept = self.storage.copies.lock();
             let Some(copy) = kept.get(id) else { return };
             let mut shares = StoredGroups::default();
@@ -327,6 +327,7 @@ impl Broker {
             }
         }
         if let Some(cluster) = self.context.cluster.get() {
+            shares.drop_jobs_of(&cluster.context.live_origins());
             shares.install(cluster, WaitingShares::adopt, clocks.now);
         }
         let mut kept = self.storage.copies.lock();
