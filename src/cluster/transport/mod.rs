@@ -198,7 +198,9 @@ impl ClusterTransport {
 
     /// Forgets a member that has left for good.
     pub(super) fn forget_member(&self, name: &NodeName) {
-        self.known_peers.lock().remove(name);
+        if self.known_peers.lock().remove(name) {
+            self.identity_changed.notify_one();
+        }
     }
 }
 
