@@ -131,6 +131,21 @@ fn the_jobs_of_a_slow_worker_with_a_clean_session_outlive_its_node_and_come_once
 }
 
 #[test]
+fn a_worker_whose_session_begins_to_outlive_its_connection_is_stored_whole() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        let worker = script.connect_for(1, lasting("worker"), 0);
+        script.subscribe(&worker, "$share/g/t");
+        publish(script, 1, "t", 0..1);
+        sleeper(script, 1, "worker", "a");
+        publish(script, 1, "a", 0..3);
+        kill(script, &[1]);
+        let worker = script.connect(1, lasting("worker"));
+        gets(script, &worker, 3, SOON);
+    });
+}
+
+#[test]
 fn a_single_node_keeps_queued_retained_and_delayed_messages() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 1, |config| config.extras.max_delayed_messages = 10);

@@ -177,6 +177,12 @@ impl Storage {
     /// Like [`Storage::keep_stored`], for a session that has not changed.
     pub(in crate::broker) fn tie_to_copy(&self, client: &Arc<Client>, state: &mut ClientState) {
         let is_will_only = state.record.expiry.is_zero() || !self.unsaved.is_on();
+        // A session may begin to outlive its connection, or get a job before it has arrived.
+        if let Some(former) =
+            state.stored_copy.take_if(|copy| !is_will_only && copy.parts != StoredParts::All)
+        {
+            self.unsaved.sessions.note_will_over(former.number);
+        }
         if self.unsaved.notes_wills()
             && state.stored_copy.is_none()
             && (!is_will_only || state.record.will.is_some())
