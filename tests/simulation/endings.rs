@@ -240,3 +240,19 @@ fn empty_nodes_that_have_met_only_each_other_announce_what_they_have_taken_also_
         script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 10 + 1);
     });
 }
+
+#[test]
+fn a_session_that_an_outdated_copy_lacks_is_announced_when_its_node_is_forgotten() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        leave_session(script, 1, "early", "a");
+        script.nodes.world.kill(3);
+        leave_session(script, 1, "late", "a");
+        script.nodes.world.run(SOON);
+        script.nodes.world.power_off(1);
+        script.start(3);
+        script.nodes.world.run(4 * SOON);
+        assert!(script.nodes.forget(1));
+        script.awaits("it is announced", 12 * SOON, |script| lost(script, "session") == 1);
+    });
+}

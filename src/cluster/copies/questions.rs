@@ -315,7 +315,8 @@ impl Cluster {
             had_copy |= self.have_taken_over(name).await;
             // The keeper may have fallen silent just now.
             if !self.awaits_member(name) {
-                if !(had_copy && self.copies.have_sessions()) {
+                // A keeper that was away lacks the newest sessions. It has claimed all others by now.
+                if !(had_copy && self.copies.have_sessions()) || self.sets.node().converged() {
                     lost_sessions::announce(
                         &self.context,
                         &self.sets,
