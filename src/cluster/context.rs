@@ -126,9 +126,7 @@ impl ClusterContext {
 
     /// Returns this node and those that count as alive, by their numbers in the names of publishes.
     pub fn live_origins(&self) -> Vec<u64> {
-        let peers = self.peers.all();
-        let live = peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it)));
-        live.chain([self.config.replica.clone()]).map(|replica| origin_of(&replica)).collect()
+        self.reachable().iter().chain([&self.config.replica]).map(origin_of).collect()
     }
 
     /// Returns the peers that count as alive and can be reached.

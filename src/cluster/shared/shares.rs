@@ -15,7 +15,7 @@ use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
 use super::{SharedMessage, WaitingShares};
 use crate::backlog::{Exit, LossReason, Publishes, Receiver, UNLIMITED};
 use crate::cluster::membership::{Peer, PeerOrigin};
-use crate::cluster::{Cluster, ClusterContext};
+use crate::cluster::{Cluster, ClusterContext, origin_of};
 use crate::message::{DeliveryToken, PortableToken, PublishId, ShareOutcome, TokenOrigin};
 use crate::router::{Choice, PeerIndex};
 use crate::topic::SubscriptionFilter;
@@ -258,6 +258,15 @@ impl Cluster {
             }
             None => DeliveryToken::local(share),
         }
+    }
+
+    /// Returns the origins that give the shared messages of `holder` to other members by themselves. An origin does that only
+    /// when the holder is gone, and one in another site learns so late of it that it may fail before.
+    pub fn origins_that_share_again(&self, holder: &ReplicaId) -> Vec<u64> {
+        let mut origins = self.context.reachable();
+        origins.push(self.sets.me());
+        origins.retain(|origin| !self.context.is_far(&origin.name) && self.sets.is_gone(holder));
+        origins.iter().map(origin_of).collect()
     }
 
     /// Chooses other members for messages whose node is gone.

@@ -203,7 +203,7 @@ impl Broker {
     /// See [`CopyHost::revive`].
     fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster.get().ok_or(MalformedSession)?;
-        let live = cluster.context.live_origins();
+        let live = copied.nodes.first().map(|of| cluster.origins_that_share_again(of)).unwrap_or_default();
         let (mut image, positions, of) = {
             let kept = self.storage.copies.lock();
             let Some(copy) = kept.get(copied.copy).filter(|copy| copy.claims(id).is_some()) else {
