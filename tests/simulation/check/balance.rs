@@ -143,9 +143,12 @@ impl Judge<'_> {
             let lasts = connection.ended.is_none_or(|(ended, end)| {
                 message.kind == Kind::Task && end != End::Lost && message.acknowledged < Some(ended)
             });
-            // A machine that is gone for good closes no connection, so its client does not know that its session is over.
+            // A client does not know that its session is over if it is too busy to read, or its machine is gone for good.
             let is_over = |it: &Incident| {
-                it.fault == Fault::Forget && it.node == connection.node && it.time.end <= message.sent[0].0
+                let over = if it.fault == Fault::Forget { Some(it.time.end) } else { it.ended };
+                let is_known = !matches!(it.fault, Fault::Kill | Fault::PowerOff | Fault::LoseDisk);
+                let over = over.filter(|_| is_known && it.node == connection.node);
+                over.is_some_and(|at| (connection.asked..=message.sent[0].0).contains(&at))
             };
             lasts
                 && !self.history.incidents.iter().any(is_over)

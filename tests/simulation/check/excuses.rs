@@ -183,11 +183,17 @@ impl<'a> Excuses<'a> {
                 splits.push(lasting(incident));
             }
             // Sites are apart until a line is back, and for as long as all nodes of one are away.
-            if history.layout.is_some() && (is_apart(incident) || incident.fault.ends_process()) {
+            if let Some(layout) = history.layout
+                && (is_apart(incident) || incident.fault.ends_process())
+            {
                 let lasts = is_apart(incident) || is_alone || is_second;
-                splits.push(
-                    at..if lasts { incident.time.end } else { incident.ended.unwrap_or(at) } + NEW_LINE,
-                );
+                let mut end = if lasts { incident.time.end } else { incident.ended.unwrap_or(at) };
+                if incident.fault == Fault::Forget {
+                    let away = earlier.filter(|it| it.fault.ends_process() && it.time.contains(&at));
+                    let of_site = away.filter(|it| layout.site_of(it.node) == layout.site_of(incident.node));
+                    end = of_site.map(|it| it.time.end).fold(end, Millis::max);
+                }
+                splits.push(at..end + NEW_LINE);
             }
         }
         let splits_in_sites = joined(splits.clone());
