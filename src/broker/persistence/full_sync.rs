@@ -72,7 +72,7 @@ impl Broker {
             self.storage.copies.begin_resend();
             if let Some(cluster) = self.context.cluster.get() {
                 cluster.streams.begin_resend();
-                cluster.shared.with_backlogs(|it| it.begin_resend());
+                cluster.shared.begin_resend();
             }
         }
         FullSync { left, has_forwards: scope == CopyScope::Sessions, passes_on: true }

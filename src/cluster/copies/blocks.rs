@@ -72,6 +72,7 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
             cluster.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
         nodes.retain(|node| cluster.context.answers(node));
         nodes.sort_by_key(|node| (Some(node) != source.as_ref(), cluster.context.is_far(&node.name)));
+        // A node that has just started has all its blocks, and its return may wait for this one.
         let mut have_all_answered = cluster.reaches_all_members();
         for node in nodes {
             have_all_answered &= cluster.ask_for_block(&node, name).await;
@@ -111,8 +112,8 @@ pub(in crate::cluster) async fn collect(cluster: Arc<Cluster>) {
             continue;
         }
         asked_at = clock::now();
-        // A member that is away may have a run, and lack its block.
-        let reaches_all = cluster.reaches_all_members();
+        // A member that is away, or has just started, may have a run, and lack its block.
+        let reaches_all = cluster.reaches_all_members() && !cluster.sets.has_returning();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
@@ -144,7 +145,7 @@ impl Cluster {
         let (now, me) = (clock::now(), self.context.name_of_node());
         let is_there =
             |name| name == me || self.sets.has_left(name) || self.member_answers(name) != Some(false);
-        self.transport.is_ready() && !self.sets.has_returning() && self.member_names(now).iter().all(is_there)
+        self.transport.is_ready() && self.member_names(now).iter().all(is_there)
     }
 
     /// Asks a node for a block. Returns whether it has answered.

@@ -127,6 +127,12 @@ impl SharedCopies {
         copies.iter().for_each(|copy| held.get_mut(*copy).into_iter().for_each(|kept| waiting.store(kept)));
     }
 
+    /// Notes that a new keeper has none of the stored messages.
+    pub fn begin_resend(&self) {
+        let Table { held, waiting, .. } = &mut *self.table.lock();
+        waiting.begin_resend(held.all_mut());
+    }
+
     /// Returns whether the operator has limited the messages that this node keeps.
     pub fn is_limited(&self) -> bool {
         self.context.config.max_shared_bytes < UNLIMITED

@@ -76,6 +76,11 @@ impl UnacknowledgedShares {
         self.held.values_mut().find_map(|held| held.copies.get_mut(&copy))
     }
 
+    /// Returns all copies.
+    pub fn all_mut(&mut self) -> impl Iterator<Item = &mut SharedMessage> {
+        self.held.values_mut().flat_map(|held| held.copies.values_mut())
+    }
+
     /// Takes the copy with this number, whichever node has the message.
     pub fn take(&mut self, copy: u64) -> Option<SharedMessage> {
         self.take_uncopied(copy);

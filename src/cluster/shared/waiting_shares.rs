@@ -330,9 +330,10 @@ impl WaitingShares {
         self.unsaved.get_or_insert_default();
     }
 
-    /// Notes that all messages are to be written again.
-    pub fn begin_resend(&mut self) {
+    /// Notes that all messages are to be written again, also those of the copies `held` that are stored.
+    pub fn begin_resend<'a>(&mut self, held: impl Iterator<Item = &'a mut SharedMessage>) {
         let unsaved = self.unsaved.get_or_insert_default();
+        held.filter(|it| it.entry.on_disk.is_some()).for_each(|it| unsaved.add(&it.share, &mut it.entry));
         for (share, group) in &mut self.groups {
             group.backlog.loose_mut(0).for_each(|entry| unsaved.add(share, entry));
         }
