@@ -256,3 +256,22 @@ fn a_session_that_an_outdated_copy_lacks_is_announced_when_its_node_is_forgotten
         script.awaits("it is announced", 12 * SOON, |script| lost(script, "session") == 1);
     });
 }
+
+#[test]
+fn a_node_that_starts_empty_awaits_the_keeper_that_has_stopped_before_it() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        leave_session(script, 1, "c", "a");
+        stop(script, 3);
+        script.nodes.world.run(SOON);
+        script.nodes.world.power_off(1);
+        script.nodes.world.disk(1).restore(Contents::new());
+        script.nodes.start(1);
+        script.nodes.world.run(60_000);
+        publish(script, 2, "a", 0..10);
+        script.start(3);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..10, 60_000);
+        assert_eq!(lost(script, "session"), 0);
+    });
+}

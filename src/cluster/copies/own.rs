@@ -9,7 +9,7 @@ use super::Copies;
 use super::wire::{CopyMessage, CustodyMessage, Piece};
 use crate::cluster::Cluster;
 use crate::cluster::handover::{DrainTarget, preferred_node};
-use crate::cluster::membership::{COPIED, KEEPER, WILLS_KEEPER};
+use crate::cluster::membership::{COPIED, FORMER_KEEPER, KEEPER, WILLS_KEEPER};
 use crate::custody::saver::{CopyPiece, KeeperWay};
 use crate::machine::clock;
 
@@ -246,6 +246,9 @@ impl Cluster {
 
     fn begin_copy(&self, scope: CopyScope, keeper: Option<ReplicaId>, had_keeper: bool) -> Option<Keeper> {
         self.copies.begin_copy_anew();
+        if let Some(former) = self.transport.announced().remove(KEEPER).filter(|name| !name.is_empty()) {
+            self.transport.announce(FORMER_KEEPER, former);
+        }
         if had_keeper || keeper.is_some() {
             self.transport.announce(scope.key(), String::new());
         }

@@ -209,7 +209,7 @@ impl Cluster {
             self.sets.node().replicas().filter(|it| is_meant(it)).cloned().collect();
         for published in earlier.iter().map(|earlier| self.context.members.published_by(earlier)) {
             held.has_awaited |= !published.awaited.is_empty();
-            let keeper = published.keeper.or(published.wills_keeper);
+            let keeper = published.keeper.or(published.wills_keeper).or(published.former_keeper);
             held.keepers.get_or_insert_default().extend(published.awaited.into_iter().chain(keeper));
         }
         held

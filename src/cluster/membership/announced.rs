@@ -9,6 +9,8 @@ const ORIGINS_LEN_MAX: usize = 1000;
 pub const KEEPER: &str = "keeper";
 /// The key with the name of a keeper that has only the node's wills.
 pub const WILLS_KEEPER: &str = "wills_keeper";
+/// The key with the name of the last keeper that the node has given up. It has its copy until another one is complete.
+pub const FORMER_KEEPER: &str = "former_keeper";
 /// The key with the number of the last copy that a keeper has got completely. Older copies are not needed.
 pub const COPIED: &str = "copied";
 /// The key of a value that stays the same while the process runs, even if the node has to take another

@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 
 use super::STATUS;
 use super::announced::{
-    AWAITED, COPIED, DECLINED, DRAINING, FOUNDED, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL, RETURNING,
-    WILLS_KEEPER, ZONE, head_key, read_origins,
+    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL,
+    RETURNING, WILLS_KEEPER, ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -43,6 +43,8 @@ pub struct Member {
     pub keeper: Option<String>,
     /// The name of the node that has only its clients' wills.
     pub wills_keeper: Option<String>,
+    /// The name of the node that was its keeper before.
+    pub former_keeper: Option<String>,
     /// The keepers that it waits for, see [`AWAITED`].
     pub awaited: Vec<String>,
     /// The nodes of which it has declined blocks.
@@ -144,6 +146,7 @@ impl Members {
             alive: observation.liveness == Liveness::Alive,
             draining: text(STATUS).as_deref() == Some(DRAINING),
             keeper: text(KEEPER).filter(|name| !name.is_empty()),
+            former_keeper: text(FORMER_KEEPER),
             wills_keeper: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
             awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
