@@ -267,7 +267,7 @@ fn identity_an_unwritable_directory_prevents_a_start_but_stops_no_running_node()
     let one = disk.launch("n1").start();
     // The next write fails.
     let obstacle = disk.of("n1").join("identity.new");
-    fs::create_dir(&obstacle).expect("there is room");
+    awaits("no write is under way", PATIENCE, || fs::create_dir(&obstacle).is_ok());
     let two = Launch::new("n2").join(one.cluster_addr()).start();
     awaits("it is counted", 2 * PATIENCE, || one.metric("data_dir_errors_total", &[]) >= 1.0);
     await_converged(&[&one, &two]);
