@@ -30,6 +30,8 @@ pub struct Excuses<'a> {
     history: &'a History,
     /// The times at which the only place of some data may have been destroyed, each with the age of that data.
     destructions: Vec<(Millis, Range<Millis>)>,
+    /// The times in which a node without state has reached no member.
+    unjoined: Vec<Range<Millis>>,
     /// The times in which a node may reach no place of a session.
     splits: Vec<Range<Millis>>,
     /// Those of the splits that are not only between sites.
@@ -141,7 +143,7 @@ fn joined(mut splits: Vec<Range<Millis>>) -> Vec<Range<Millis>> {
 impl<'a> Excuses<'a> {
     pub fn of(history: &'a History) -> Excuses<'a> {
         let (mut destructions, mut splits, mut outages) = (Vec::new(), Vec::new(), Vec::new());
-        let mut cuts_of_sites = Vec::new();
+        let (mut cuts_of_sites, mut unjoined) = (Vec::new(), Vec::new());
         for (index, incident) in history.incidents.iter().enumerate() {
             let at = incident.time.start;
             let earlier = history.incidents[..index].iter().filter(|earlier| earlier.node != incident.node);
@@ -165,7 +167,9 @@ impl<'a> Excuses<'a> {
             }
             let started = incident.time.end;
             if let Some(reached) = reaches_state(history, incident).filter(|reached| *reached > started) {
-                destructions.push((started, started.saturating_sub(NOTICE)..reached + NOTICE));
+                // Its clients find no session. It has to announce the messages that it takes.
+                destructions.push((started, started..started));
+                unjoined.push(started.saturating_sub(NOTICE)..reached + NOTICE);
             }
             if let Some(reached) = meets_newer_members(history, incident) {
                 destructions.push((started, started.saturating_sub(NOTICE)..reached + NOTICE));
@@ -198,12 +202,17 @@ impl<'a> Excuses<'a> {
         }
         let splits_in_sites = joined(splits.clone());
         splits.extend(cuts_of_sites);
-        Excuses { history, destructions, splits: joined(splits), splits_in_sites, outages }
+        Excuses { history, destructions, unjoined, splits: joined(splits), splits_in_sites, outages }
     }
 
     /// Returns whether all places of a change at this time may have been destroyed.
     pub fn is_destroyed(&self, changed: Millis) -> bool {
         self.destructions.iter().any(|(_, changes)| changes.contains(&changed))
+    }
+
+    /// Returns whether a node without state had reached no member at this time.
+    pub fn is_unjoined(&self, at: Millis) -> bool {
+        self.unjoined.iter().any(|time| time.contains(&at))
     }
 
     /// Returns whether a node has started with a damaged disk in this time.

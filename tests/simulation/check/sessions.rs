@@ -117,6 +117,7 @@ impl Judge<'_> {
             let announced = last.asked..last.asked + NOTICE;
             let is_excused = self.excuses.is_skewed(&announced)
                 || self.excuses.is_destroyed(last.asked)
+                || self.excuses.is_unjoined(last.asked)
                 || self.excuses.is_full(last.node, &announced);
             if status != Some(&online) && !is_excused {
                 let text = format!("n{node} has {status:?} for {}", history.connection(connection));
