@@ -1,6 +1,6 @@
 //! All blocks of a node: where each is, and which are still to be written, fetched or deleted.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 
@@ -8,13 +8,10 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
+use super::block_ref::{Block, BlockRef, Released};
 use super::{Budget, Losses, Usage};
 use crate::message::BLOCK_NAME_BITS;
 use crate::store::{Changes, StateFile};
-
-/// A reference to a block. The node keeps the block, or fetches it, as long as there is one.
-#[derive(Clone, Debug)]
-pub struct BlockRef(Arc<(u64, usize)>);
 
 /// A block to which nothing refers here.
 #[derive(Clone, Copy, Debug)]
@@ -60,11 +57,16 @@ struct Table {
     unwritten: usize,
     /// The parts of `total` and of `in_memory` that were unused at the last check.
     unused: (usize, usize),
+    /// The names of these blocks.
+    unused_names: BTreeSet<u64>,
+    released: Released,
+    /// The blocks that were given up. Some may have arrived since, or be unused.
+    lost: BTreeSet<u64>,
 }
 
 #[derive(Debug)]
 struct Slot {
-    block: BlockRef,
+    block: Arc<Block>,
     place: Place,
     bytes: Option<Bytes>,
     /// Whether the bytes stay in memory until they go to the keeper with the first run that refers to them.
@@ -92,26 +94,9 @@ impl Place {
     }
 }
 
-impl BlockRef {
-    /// Returns the block's name.
-    pub fn name(&self) -> u64 {
-        self.0.0
-    }
-
-    /// Returns the block's size, divided by the number of its runs.
-    pub fn share(&self) -> usize {
-        self.size() / (Arc::strong_count(&self.0) - 1).max(1)
-    }
-
-    /// Returns the block's size in bytes.
-    pub fn size(&self) -> usize {
-        self.0.1
-    }
-}
-
 impl Slot {
     fn is_used(&self) -> bool {
-        Arc::strong_count(&self.block.0) > 1
+        self.block.references() > 0
     }
 
     fn is_here(&self) -> bool {
@@ -148,14 +133,14 @@ impl Table {
     /// Returns the reference to a block, which is missing if it is new.
     fn refer(&mut self, name: u64, size: usize) -> BlockRef {
         let new = || Slot {
-            block: BlockRef(Arc::new((name, size))),
+            block: Block::new(name, size, self.released.clone()),
             place: Place::Missing,
             bytes: None,
             awaits_keeper: false,
             is_shared: true,
             is_lent: false,
         };
-        self.slots.entry(name).or_insert_with(new).block.clone()
+        self.slots.entry(name).or_insert_with(new).block.refer()
     }
 
     fn fill(&mut self, name: u64, bytes: Bytes, has_disk: bool) {
@@ -269,7 +254,7 @@ impl Blocks {
     pub(super) fn find(&self, name: u64, is_shared: bool) -> Option<BlockRef> {
         let table = self.table.lock();
         let slot = table.slots.get(&name)?;
-        (slot.is_here() && slot.is_used() && slot.is_shared >= is_shared).then(|| slot.block.clone())
+        (slot.is_here() && slot.is_used() && slot.is_shared >= is_shared).then(|| slot.block.refer())
     }
 
     /// Returns the reference to a block of a run from a disk or another node. If the block is not here, it is fetched.
@@ -378,12 +363,26 @@ impl Blocks {
 
     /// Notes that no other node has a block. Its messages are lost, unless this one has it.
     pub fn give_up(&self, name: u64) {
-        self.table.lock().change(name, |slot| match slot.place {
+        let mut table = self.table.lock();
+        table.lost.insert(name);
+        table.change(name, |slot| match slot.place {
             Place::Missing => slot.place = Place::Lost,
             Place::Unreadable => slot.place = Place::Disk,
             _ => {}
         });
         self.settled.notify_waiters();
+    }
+
+    /// Returns the blocks that no node has although runs here refer to them, in order.
+    pub fn lost(&self) -> Vec<u64> {
+        let Table { lost, slots, .. } = &mut *self.table.lock();
+        lost.retain(|name| slots.get(name).is_some_and(|slot| slot.place == Place::Lost));
+        lost.iter().copied().collect()
+    }
+
+    /// Returns the bytes of a block that is here or is referred to.
+    pub fn size_of(&self, name: u64) -> usize {
+        self.table.lock().slots.get(&name).map_or(0, |slot| slot.block.size())
     }
 
     /// Returns whether a run here refers to a block that has still to come.
@@ -406,8 +405,16 @@ impl Blocks {
     /// Returns the blocks that are here and to which nothing refers. They count for no budget from now on.
     pub fn unused(&self) -> Vec<UnusedBlock> {
         let table = &mut *self.table.lock();
-        table.slots.retain(|_, slot| slot.is_used() || slot.is_here());
-        let unused = || table.slots.iter().filter(|(_, slot)| !slot.is_used());
+        table.unused_names.extend(std::mem::take(&mut *table.released.lock()));
+        table.unused_names.retain(|name| {
+            let Some(slot) = table.slots.get(name).filter(|slot| !slot.is_used()) else { return false };
+            let is_here = slot.is_here();
+            if !is_here {
+                table.slots.remove(name);
+            }
+            is_here
+        });
+        let unused = || table.unused_names.iter().map(|name| (name, &table.slots[name]));
         table.unused =
             unused().fold((0, 0), |sum, (_, slot)| (sum.0 + slot.sizes()[0], sum.1 + slot.sizes()[1]));
         let describe = |(name, slot): (&u64, &Slot)| UnusedBlock {

@@ -12,6 +12,7 @@
 //! Runs are small, so they are stored, copied and moved with their session. Blocks follow on their own: a node that has a
 //! run and lacks one of its blocks fetches that from any node that has it. This module knows nothing of sessions or nodes.
 
+mod block_ref;
 mod blocks;
 mod budget;
 mod clock_steps;
@@ -28,7 +29,8 @@ mod sealing;
 #[cfg(test)]
 mod tests;
 
-pub use blocks::{BlockRef, Blocks, UnusedBlock};
+pub use block_ref::BlockRef;
+pub use blocks::{Blocks, UnusedBlock};
 pub use budget::{BacklogOverflow, BacklogSize, Budget, UNLIMITED, Usage};
 pub use clock_steps::{ClockSteps, ClockWatch};
 pub use entries::{Backlog, Entry, Item, interleave};
