@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 use tokio::sync::oneshot;
+use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::wire::{CustodyMessage, CustodyQuestion};
@@ -39,6 +40,8 @@ const LOST_AFTER: Duration = Duration::from_secs(5);
 const COLLECT_EVERY: Duration = Duration::from_millis(500);
 /// The least time between two questions about blocks in a cluster with sites. They cross the lines.
 const ASK_SITES_EVERY: Duration = Duration::from_secs(5);
+/// No further block is asked for while this many blocks or bytes are on their way.
+const WINDOW: (usize, usize) = (32, 192 << 10);
 /// The most blocks in one question.
 const QUESTION_MAX: usize = 32_768;
 
@@ -48,44 +51,46 @@ pub(super) struct BlockExchange(Mutex<Exchange>);
 
 #[derive(Debug, Default)]
 struct Exchange {
-    /// The block that is asked for, with the asked node.
-    asked: Option<(u64, ReplicaId, oneshot::Sender<()>)>,
+    /// The blocks that are asked for, each with the asked node.
+    asked: HashMap<(u64, ReplicaId), oneshot::Sender<()>>,
     /// When another node last got a block from this one.
     served_at: Option<Instant>,
 }
 
-/// Fetches the missing blocks, one at a time, until the node stops.
+/// Fetches the missing blocks, until the node stops.
 pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
-    let (blocks, mut source) = (cluster.context.blocks(), None);
-    let mut denied_since: HashMap<u64, Instant> = HashMap::new();
+    let (blocks, mut source, mut searches) = (cluster.context.blocks(), None, JoinSet::new());
+    let (mut under_way, mut denied_since) = (HashMap::<u64, usize>::new(), HashMap::<u64, Instant>::new());
     loop {
-        let Some(name) = blocks.next_missing() else {
-            denied_since.clear();
-            blocks.wanted.notified().await;
-            continue;
-        };
-        while blocks.is_congested() {
-            sleep(CHECK_EVERY / 10).await;
-        }
-        // A node that has announced its end still serves its blocks.
-        let mut nodes: Vec<_> =
-            cluster.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
-        nodes.retain(|node| cluster.context.answers(node));
-        nodes.sort_by_key(|node| (Some(node) != source.as_ref(), cluster.context.is_far(&node.name)));
-        // A node that has just started has all its blocks, and its return may wait for this one.
-        let mut have_all_answered = cluster.reaches_all_members();
-        for node in nodes {
-            have_all_answered &= cluster.ask_for_block(&node, name).await;
-            if !blocks.is_missing(name) {
-                source = Some(node);
-                break;
+        while under_way.len() < WINDOW.0
+            && under_way.values().sum::<usize>() < WINDOW.1
+            && let Some(name) = blocks.next_missing()
+        {
+            while blocks.is_congested() {
+                sleep(CHECK_EVERY / 10).await;
+            }
+            if under_way.insert(name, blocks.size_of(name)).is_none() {
+                searches.spawn(search(cluster.clone(), name, source.clone()));
             }
         }
-        let is_repeated = denied_since.contains_key(&name);
+        if under_way.is_empty() {
+            denied_since.clear();
+        }
+        let (name, found) = tokio::select! {
+            biased;
+            Some(Ok(ended)) = searches.join_next() => ended,
+            () = blocks.wanted.notified() => continue,
+        };
+        under_way.remove(&name);
+        let have_all_answered = found == Found::Nowhere;
+        if let Found::At(node) = found {
+            source = Some(node);
+        }
         if !blocks.is_missing(name) {
             denied_since.remove(&name);
             continue;
         }
+        let is_repeated = denied_since.contains_key(&name);
         let since = denied_since.entry(name).or_insert(clock::now());
         *since = if have_all_answered { *since } else { clock::now() };
         if clock::since(*since) >= LOST_AFTER || have_all_answered && cluster.transport.is_cluster_of_one() {
@@ -98,6 +103,35 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
             sleep(5 * CHECK_EVERY / denied_since.len().max(5) as u32).await;
         }
     }
+}
+
+/// The result of a search for a block.
+#[derive(PartialEq)]
+enum Found {
+    At(ReplicaId),
+    /// All members have said that they do not have it.
+    Nowhere,
+    /// A member has not answered.
+    NotYet,
+}
+
+/// Asks one node after the other for a block, `first` before the others.
+async fn search(cluster: Arc<Cluster>, name: u64, first: Option<ReplicaId>) -> (u64, Found) {
+    // A node that has announced its end still serves its blocks.
+    let mut nodes: Vec<_> =
+        cluster.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
+    nodes.retain(|node| cluster.context.answers(node));
+    nodes.sort_by_key(|node| (Some(node) != first.as_ref(), cluster.context.is_far(&node.name)));
+    // A node that has just started has all its blocks, and its return may wait for this one.
+    let mut have_all_answered = cluster.reaches_all_members();
+    for node in nodes {
+        have_all_answered &= cluster.ask_for_block(&node, name).await;
+        cluster.copies.blocks.0.lock().asked.remove(&(name, node.clone()));
+        if !cluster.context.blocks().is_missing(name) {
+            return (name, Found::At(node));
+        }
+    }
+    (name, if have_all_answered { Found::Nowhere } else { Found::NotYet })
 }
 
 /// Deletes the blocks that no node needs any more, until the node stops.
@@ -134,8 +168,8 @@ impl Copies {
         if let Some(bytes) = bytes.filter(|_| self.context.blocks().is_missing(name)) {
             self.context.blocks().insert(name, bytes.into());
         }
-        let asked = self.blocks.0.lock().asked.take_if(|(asked, node, _)| *asked == name && node == from);
-        asked.into_iter().for_each(|(.., answered)| _ = answered.send(()));
+        let asked = self.blocks.0.lock().asked.remove(&(name, from.clone()));
+        asked.into_iter().for_each(|answered| _ = answered.send(()));
     }
 }
 
@@ -151,7 +185,7 @@ impl Cluster {
     /// Asks a node for a block. Returns whether it has answered.
     async fn ask_for_block(&self, node: &ReplicaId, name: u64) -> bool {
         let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
-        self.copies.blocks.0.lock().asked = Some((name, node.clone(), answered));
+        self.copies.blocks.0.lock().asked.insert((name, node.clone()), answered);
         let (mut due, slowness) =
             (Duration::ZERO, if self.context.is_far(&node.name) { LINE_SLOWNESS } else { 1 });
         while self.context.is_understood(node)
