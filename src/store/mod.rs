@@ -21,6 +21,7 @@ mod key;
 mod log;
 mod names;
 mod overlay;
+mod packed_map;
 mod redb_file;
 mod reserve;
 mod state_file;
@@ -40,6 +41,7 @@ pub use disk::Sync;
 pub use fsync::Fsync;
 pub use identity::{KnownPeer, StoredIdentity};
 pub use key::Key;
+pub use packed_map::{PackedEntry, PackedMap};
 pub use state_file::StateFile;
 
 /// The reason why a data directory cannot be used.

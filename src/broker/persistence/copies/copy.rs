@@ -1,7 +1,6 @@
 //! The copied state of one node.
 
-use std::collections::{BTreeMap, HashMap};
-use std::ops::Bound;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use rumormq_gossip::{ReplicaId, Stamp};
@@ -25,8 +24,7 @@ use crate::custody::StreamPosition;
 use crate::message::Message;
 use crate::session::image::{Accept, MessageImage, MessageProgress};
 use crate::session::version::Version;
-use crate::store::Key;
-use crate::store::Table;
+use crate::store::{Key, PackedMap, Table};
 use crate::topic::SubscriptionFilter;
 
 /// The copied state of one node.
@@ -34,28 +32,28 @@ use crate::topic::SubscriptionFilter;
 pub struct Copy {
     pub head: CopyHead,
     /// The values by the index of their table, followed by their key.
-    values: BTreeMap<Key, Value>,
+    values: PackedMap,
     /// The keys that have got a value, and those that the disk has to remove, since the last batch for it. Most messages
     /// come and go between two of these batches, and are never written. `None` without a disk.
     unwritten: Option<(Vec<Key>, Vec<Key>)>,
-    /// The runs among the values.
+    /// The blocks of the runs among the values.
     pub runs: CopiedRuns,
     /// The number of the session and its claim, by client identifier.
-    clients: BTreeMap<Box<str>, (u64, Stamp)>,
+    clients: PackedMap,
     /// The number of the last batch, and of the last one that has changed each session.
     pub batch: Option<u64>,
-    changed: HashMap<u64, u64>,
+    changed: PackedMap,
     /// No session has left the copy after this batch.
     last_removal: u64,
 }
 
-#[derive(Debug)]
-struct Value {
-    bytes: Box<[u8]>,
-    /// Whether the disk has the key, and whether it has this value.
-    is_on_disk: bool,
-    is_written: bool,
-}
+/// The flags of a value: the disk has its key, and it has this value.
+pub const ON_DISK: u8 = 1;
+const WRITTEN: u8 = 2;
+
+/// The indexes of the tables with runs.
+const RUN_TABLES: [u8; 4] =
+    [place_of(RUNS), place_of(BUFFERED_RUNS), place_of(INHERITED_RUNS), place_of(SHARED_RUNS)];
 
 /// Returns the key under which a copy has a key of a table.
 pub fn key_in(table: Table, key: &[u8]) -> Key {
@@ -66,12 +64,12 @@ impl Copy {
     pub fn new(head: CopyHead, has_disk: bool, blocks: Arc<Blocks>) -> Copy {
         Copy {
             head,
-            values: BTreeMap::new(),
+            values: PackedMap::default(),
             unwritten: has_disk.then(Default::default),
             runs: CopiedRuns::new(blocks),
-            clients: BTreeMap::new(),
+            clients: PackedMap::default(),
             batch: None,
-            changed: HashMap::new(),
+            changed: PackedMap::default(),
             last_removal: 0,
         }
     }
@@ -79,8 +77,8 @@ impl Copy {
     /// Gives a key a value, or removes it. With `is_new`, the change belongs to the last batch.
     pub fn set(&mut self, key: Key, value: Option<&[u8]>, is_new: bool) {
         let Some((&place, within)) = key.split_first() else { return };
-        if const { [place_of(RUNS), place_of(BUFFERED_RUNS), place_of(INHERITED_RUNS), place_of(SHARED_RUNS)] }.contains(&place) {
-            self.runs.set(key.clone(), value);
+        if RUN_TABLES.contains(&place) {
+            self.runs.replace(&key, self.values.get(&key), value);
         }
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
         if place == const { place_of(BATCHES) } && *within == write(&self.head.of) {
@@ -94,48 +92,70 @@ impl Copy {
             session.filter(|_| place <= const { place_of(QUEUED) } || place == const { place_of(RUNS) })
         {
             if let Some(batch) = self.batch.filter(|_| is_new) {
-                self.changed.insert(session, batch);
+                self.changed.insert(&session.to_be_bytes(), &batch.to_be_bytes(), |_| 0);
             }
             if place == const { place_of(SESSIONS) } {
                 self.note_session(session, value);
-            } else if value.is_none() && !self.values.contains_key(&key_in(SESSIONS, &session.to_be_bytes()))
-            {
-                self.changed.remove(&session);
+            } else if value.is_none() && self.value(SESSIONS, &session.to_be_bytes()).is_none() {
+                self.changed.remove(&session.to_be_bytes());
             }
         }
         let Some(bytes) = value else {
-            if self.values.remove(&key).is_some_and(|former| former.is_on_disk) {
+            if self.values.remove(&key).is_some_and(|flags| flags & ON_DISK != 0) {
                 self.unwritten.iter_mut().for_each(|(_, removed)| removed.push(key.clone()));
             }
             return;
         };
-        let new = Value { bytes: Box::default(), is_on_disk: !is_new, is_written: true };
-        let value = self.values.entry(key.clone()).or_insert(new);
-        value.bytes = bytes.into();
-        if is_new && std::mem::take(&mut value.is_written) {
-            self.unwritten.iter_mut().for_each(|(added, _)| added.push(key.clone()));
-        }
+        self.values.insert(&key, bytes, |former| {
+            if !is_new {
+                return ON_DISK | WRITTEN;
+            }
+            if former.is_none_or(|flags| flags & WRITTEN != 0) {
+                self.unwritten.iter_mut().for_each(|(added, _)| added.push(key.clone()));
+            }
+            former.unwrap_or(0) & ON_DISK
+        });
     }
 
     /// Calls `write` with the changes since the last call.
     pub fn take_unwritten(&mut self, mut write: impl FnMut(&[u8], Option<&[u8]>)) {
         let Some((added, removed)) = self.unwritten.as_mut().map(std::mem::take) else { return };
         removed.iter().for_each(|key| write(key, None));
-        let mut take = |key: &Key, value: &mut Value| {
-            if !std::mem::replace(&mut value.is_written, true) {
-                value.is_on_disk = true;
-                write(key, Some(&value.bytes));
-            }
-        };
-        if added.len() > self.values.len() {
-            return self.values.iter_mut().for_each(|(key, value)| take(key, value));
+        for key in &added {
+            let entry = self.values.set_flags(key, ON_DISK | WRITTEN);
+            entry.filter(|entry| entry.flags & WRITTEN == 0).inspect(|entry| write(key, Some(entry.value)));
         }
-        added.iter().for_each(|key| self.values.get_mut(key).into_iter().for_each(|value| take(key, value)));
     }
 
-    /// Returns the keys and the runs of a table whose keys begin with `prefix`. See [`CopiedRuns::linked`].
+    /// Ends the copy. Returns its keys, of which the disk has those with [`ON_DISK`].
+    pub fn into_keys(mut self) -> PackedMap {
+        let removed = self.unwritten.into_iter().flat_map(|(_, removed)| removed);
+        removed.for_each(|key| self.values.insert(&key, &[], |_| ON_DISK));
+        self.values
+    }
+
+    /// Returns the keys and the runs of a table whose keys begin with `prefix`. See [`CopiedRuns::link`].
     pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
-        self.runs.linked(&key_in(table, prefix)).into_iter().map(|(key, run)| (&key[1..], run))
+        self.values(table, prefix).filter_map(|(key, run)| Some((key, self.runs.link(run)?)))
+    }
+
+    /// Returns the keys of the accepted runs in order, each with its [cost](CopiedRuns::cost).
+    pub fn costs_of_runs(&self) -> impl Iterator<Item = (Key, usize)> {
+        let of_table = |table: u8| self.values.from(&[table]).take_while(move |run| run.key[0] == table);
+        RUN_TABLES
+            .into_iter()
+            .flat_map(of_table)
+            .filter_map(|run| Some((run.key.into(), self.runs.cost(run.key, run.value)?)))
+    }
+
+    /// Declines the blocks of a run.
+    pub fn decline(&mut self, key: &[u8]) {
+        self.values.get(key).inspect(|run| self.runs.decline(key, run));
+    }
+
+    /// Returns the number of a client's session, and its claim.
+    fn session_of(&self, client: &str) -> Option<(u64, Stamp)> {
+        self.clients.get(client.as_bytes()).map(read_client)
     }
 
     /// Returns the client, the group or the sink whose backlog has this name in the keys of runs.
@@ -153,23 +173,23 @@ impl Copy {
 
     fn note_session(&mut self, number: u64, value: Option<&[u8]>) {
         if let Some(former) = self.read::<SessionHead>(SESSIONS, &number.to_be_bytes())
-            && self.clients.get(&*former.client).is_some_and(|(other, _)| *other == number)
+            && self.session_of(&former.client).is_some_and(|(other, _)| other == number)
         {
-            self.clients.remove(&*former.client);
+            self.clients.remove(former.client.as_bytes());
         }
         match value.and_then(|value| postcard::from_bytes::<SessionHead>(value).ok()) {
             // If a client has two sessions, the older one is about to end.
-            Some(head) if self.clients.get(&*head.client).is_some_and(|(other, _)| *other > number) => {}
-            Some(head) => drop(self.clients.insert(head.client.into(), (number, Stamp(head.claim)))),
+            Some(head) if self.session_of(&head.client).is_some_and(|(other, _)| other > number) => {}
+            Some(head) => self.clients.insert(head.client.as_bytes(), &write(&(number, head.claim)), |_| 0),
             None => {
-                self.changed.remove(&number);
+                self.changed.remove(&number.to_be_bytes());
                 self.last_removal = self.batch.unwrap_or(u64::MAX);
             }
         }
     }
 
     fn value(&self, table: Table, key: &[u8]) -> Option<&[u8]> {
-        self.values.get(&key_in(table, key)).map(|value| &*value.bytes)
+        self.values.get(&key_in(table, key))
     }
 
     fn read<T: DeserializeOwned>(&self, table: Table, key: &[u8]) -> Option<T> {
@@ -179,16 +199,14 @@ impl Copy {
     /// Returns the keys and values of a table whose keys begin with `prefix`.
     pub fn values(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
         let prefix = key_in(table, prefix);
-        let from = self.values.range(prefix.clone()..);
-        from.take_while(move |(key, _)| key.starts_with(&prefix))
-            .map(|(key, value)| (&key[1..], &*value.bytes))
+        let from = self.values.from(&prefix);
+        from.take_while(move |entry| entry.key.starts_with(&prefix))
+            .map(|entry| (&entry.key[1..], entry.value))
     }
 
     /// Returns all keys and values after this key, each with the index of its table.
     pub fn after(&self, key: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
-        self.values
-            .range::<[u8], _>((Bound::Excluded(key), Bound::Unbounded))
-            .map(|(key, value)| (&**key, &*value.bytes))
+        self.values.from(&Key::joined(key, &[0])).map(|entry| (entry.key, entry.value))
     }
 
     pub fn has(&self, table: Table) -> bool {
@@ -197,12 +215,12 @@ impl Copy {
 
     /// Returns the clients whose sessions it has.
     pub fn clients(&self) -> impl Iterator<Item = &str> {
-        self.clients.keys().map(|client| &**client)
+        self.clients.from(&[]).map(|entry| std::str::from_utf8(entry.key).expect("it was a text"))
     }
 
     /// Returns the claim of a client's session, and that of the client's last connection.
     pub fn claims(&self, client: &str) -> Option<(Stamp, Stamp)> {
-        let (number, claim) = *self.clients.get(client)?;
+        let (number, claim) = self.session_of(client)?;
         let progress =
             self.value(PROGRESS, &number.to_be_bytes()).and_then(read_both::<MessageProgress, Version>);
         let version = progress.map(|(_, version)| version).filter(Version::is_known);
@@ -212,7 +230,15 @@ impl Copy {
     /// Leaves out the sessions that have not changed after this batch, unless any has left since. Returns whether it did.
     pub fn skip_unchanged(&mut self, batch: u64) -> bool {
         let skips = self.last_removal <= batch;
-        self.clients.retain(|_, (number, _)| !skips || self.changed.get(number).is_none_or(|it| *it > batch));
+        if skips {
+            for client in std::mem::take(&mut self.clients).from(&[]) {
+                let changed =
+                    self.changed.get(&read_client(client.value).0.to_be_bytes()).and_then(read_number);
+                if changed.is_none_or(|changed| changed > batch) {
+                    self.clients.insert(client.key, client.value, |_| 0);
+                }
+            }
+        }
         skips
     }
 
@@ -229,7 +255,7 @@ impl Copy {
 
     /// Returns the keys of a client's session.
     pub fn keys_of(&self, client: &str) -> Vec<Key> {
-        let Some(key) = self.clients.get(client).map(|(number, _)| number.to_be_bytes()) else {
+        let Some(key) = self.session_of(client).map(|(number, _)| number.to_be_bytes()) else {
             return Vec::new();
         };
         let keys = |table| self.values(table, &key).map(move |(key, _)| key_in(table, key));
@@ -255,7 +281,7 @@ impl Copy {
         live: &[u64],
         clocks: Clocks,
     ) -> Option<SessionImage> {
-        let key = self.clients.get(client)?.0.to_be_bytes();
+        let key = self.session_of(client)?.0.to_be_bytes();
         let messages = self.values(QUEUED, &key).filter_map(|(key, value)| {
             let ((_, in_session), (message, how, origin)) = (read_queued_key(key)?, read_queued(value)?);
             let message =
@@ -283,4 +309,10 @@ impl Copy {
         self.values(table, &[])
             .filter_map(|(key, value)| Some((read_number(key)?, postcard::from_bytes(value).ok()?)))
     }
+}
+
+fn read_client(value: &[u8]) -> (u64, Stamp) {
+    postcard::from_bytes(value)
+        .map(|(number, claim)| (number, Stamp(claim)))
+        .expect("the copy has encoded it")
 }

@@ -13,7 +13,7 @@ use rumormq_gossip::ReplicaId;
 use super::super::entries::write;
 use super::super::wills::WILLS;
 use super::BLOCKS;
-use super::copy::{Copy, key_in};
+use super::copy::{Copy, ON_DISK, key_in};
 use super::{Change, KEPT, PUBLISHED, append, place_of};
 use crate::backlog::{BlockRef, Blocks};
 use crate::broker::persistence::entries::read_number;
@@ -21,10 +21,12 @@ use crate::cluster::copies::{Copied, CopyHead, CopyId, CopyStage, KeptCopy};
 use crate::cluster::host::MalformedSession;
 use crate::cluster::origin_of;
 use crate::store::Key;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{Changes, PackedMap, StateFile, StoreError, Table};
 
 /// The bytes of copies that are passed on with one batch.
-const PASS_BYTES: usize = 4 << 20;
+const PASS_BYTES: usize = 1 << 20;
+/// The keys of dropped copies that one batch removes from the disk.
+const REMOVALS_MAX: usize = 2000;
 /// The most keepers through which a copy has come. Each of them was away when the next one passed it on.
 const DEPTH_MAX: usize = 8;
 
@@ -40,6 +42,8 @@ pub struct Kept {
     passed: BTreeMap<CopyId, Option<Box<[u8]>>>,
     /// The changes for the disk, if there is one, without those that each copy notes itself.
     for_disk: Option<Changes>,
+    /// The keys that the disk still has of copies whose heads are removed.
+    dropped: BTreeMap<CopyId, PackedMap>,
     /// The changes for the keeper, encoded.
     for_keeper: Vec<u8>,
 }
@@ -68,6 +72,9 @@ impl CopiedStates {
                 Some((id, key)) if let Some(copy) = kept.copies.get_mut(&id) => {
                     copy.set(key.into(), Some(value), false)
                 }
+                Some((id, key @ [_, ..])) => {
+                    kept.dropped.entry(id).or_default().insert(key, &[], |_| ON_DISK)
+                }
                 _ => *unreadable += 1,
             }
         })?;
@@ -93,6 +100,9 @@ impl CopiedStates {
         let is_filling = kept.passed.values().any(Option::is_some);
         if fills && is_filling {
             kept.fill();
+        }
+        if let Some(id) = kept.dropped.keys().next().copied() {
+            kept.remove_dropped(id, REMOVALS_MAX);
         }
         let mut for_disk = kept.for_disk.as_mut().map(std::mem::take).unwrap_or_default();
         kept.copies.iter_mut().for_each(|(id, copy)| take_unwritten(*id, copy, &mut for_disk));
@@ -231,7 +241,24 @@ impl Kept {
         }
     }
 
+    /// Removes about `max` keys of a dropped copy from the disk.
+    fn remove_dropped(&mut self, id: CopyId, mut max: usize) {
+        let Some((keys, changes)) = self.dropped.get_mut(&id).zip(self.for_disk.as_mut()) else { return };
+        while max > 0 && !keys.is_empty() {
+            max = max.saturating_sub(keys.remove_first(|entry| {
+                if entry.flags & ON_DISK != 0 {
+                    changes.remove(KEPT, &Key::joined(&id.to_be_bytes(), entry.key));
+                }
+            }));
+        }
+        if keys.is_empty() {
+            self.dropped.remove(&id);
+        }
+    }
+
     fn set_head(&mut self, id: CopyId, head: CopyHead) {
+        // A start would take the keys of an earlier copy with this number for those of this one.
+        self.remove_dropped(id, usize::MAX);
         self.for_disk.iter_mut().for_each(|changes| changes.put(KEPT, &id.to_be_bytes(), write(&head)));
         let copy = self
             .copies
@@ -336,12 +363,11 @@ impl Kept {
     /// Drops a copy, and those that have come with it.
     pub fn forget(&mut self, id: CopyId) {
         self.pass_on(id, false);
-        let Some(mut copy) = self.copies.remove(&id) else { return };
+        let Some(copy) = self.copies.remove(&id) else { return };
         self.blocks.lend(copy.runs.blocks().map(BlockRef::name));
         if let Some(changes) = &mut self.for_disk {
-            take_unwritten(id, &mut copy, changes);
-            let keys = copy.after(&[]).map(|(key, _)| key).chain([&[][..]]);
-            keys.for_each(|key| changes.remove(KEPT, &Key::joined(&id.to_be_bytes(), key)));
+            changes.remove(KEPT, &id.to_be_bytes());
+            self.dropped.insert(id, copy.into_keys());
         }
         self.children(id).into_iter().for_each(|child| self.forget(child));
     }

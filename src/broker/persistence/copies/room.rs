@@ -41,8 +41,8 @@ impl Storage {
         let mut kept = self.copies.lock();
         let mut backlogs: BTreeMap<_, VecDeque<(Key, usize)>> = BTreeMap::new();
         for id in copies.iter().map(|copy| copy.id) {
-            for (key, cost) in kept.get(id).into_iter().flat_map(|copy| copy.runs.costs()) {
-                backlogs.entry((id, Key::from(backlog_of(key)))).or_default().push_back((key.clone(), cost));
+            for (key, cost) in kept.get(id).into_iter().flat_map(|copy| copy.costs_of_runs()) {
+                backlogs.entry((id, Key::from(backlog_of(&key)))).or_default().push_back((key, cost));
             }
         }
         let sized =
@@ -55,7 +55,7 @@ impl Storage {
             if copy.runs.declined().next().is_none() {
                 tracing::warn!(node = %copy.head.of, "there is no room for a copy of this node's largest backlogs, which `rumormq status` names: raise backlog_disk or backlog_memory");
             }
-            copy.runs.decline(&key);
+            copy.decline(&key);
             freed += cost;
             largest.push((size - cost, name, runs));
         }
