@@ -53,6 +53,8 @@ pub struct Sets {
     /// The replicated sets, and everything that must change together with them. While this is locked, a peer's lock or
     /// a shard of the router may be taken, but never a client's lock.
     replication: Mutex<Replication>,
+    /// The incarnation of the sets, for tasks that must not wait for a large merge.
+    me: Mutex<ReplicaId>,
     /// Wakes the task for periodic work when work is due earlier than planned.
     due_earlier: Notify,
     /// Whether routes are known to be missing.
@@ -70,6 +72,7 @@ impl Sets {
     pub(super) fn new(context: Arc<ClusterContext>) -> Sets {
         Sets {
             replication: Mutex::new(Replication::new(&context.config, clock::now())),
+            me: Mutex::new(context.config.replica.clone()),
             due_earlier: Notify::new(),
             lacks_routes: AtomicBool::new(false),
             restarted: Notify::new(),
@@ -88,7 +91,7 @@ impl Sets {
 
     /// Returns the current incarnation of this node.
     pub fn me(&self) -> ReplicaId {
-        self.node().me().clone()
+        self.me.lock().clone()
     }
 
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in

@@ -477,6 +477,9 @@ impl Cluster {
         let mut replication = self.sets.replication.lock();
         let result = change(&mut replication);
         let effects = replication.drain(&self.context, &self.handovers, now);
+        if effects.restarted.is_some() {
+            *self.sets.me.lock() = replication.node.me().clone();
+        }
         if replication.is_due_earlier() {
             self.sets.due_earlier.notify_one();
         }
