@@ -75,11 +75,15 @@ impl Leave {
     /// Prints the progress until the node leaves or no longer answers.
     fn await_drained(&self, node: &str, begun: DrainView) -> Result<(), Failure> {
         let mut last = begun;
-        let mut last_line = String::new();
+        let (mut last_line, mut first_moving) = (String::new(), None);
         loop {
             let line = progress(&last);
             if !self.client.json && line != last_line {
-                tell(&format!("{node}: {line}"));
+                let left = (last.stage == DrainStage::Moving)
+                    .then(|| seconds_left(first_moving.get_or_insert_with(|| last.clone()), &last));
+                let left =
+                    left.flatten().map(|seconds| format!("; about {seconds:.0} s left")).unwrap_or_default();
+                tell(&format!("{node}: {line}{left}"));
                 last_line = line;
             }
             if last.stage == DrainStage::Leaving {
@@ -128,5 +132,32 @@ fn progress(drain: &DrainView) -> String {
         DrainStage::Leaving => {
             format!("drained in {:.1} s, {} sessions moved", drain.seconds, drain.sessions_moved)
         }
+    }
+}
+
+/// Returns the time that the rest of a drain takes at its pace since `first`, once that is known.
+fn seconds_left(first: &DrainView, last: &DrainView) -> Option<f64> {
+    let (left, seconds) = (last.clients + last.sessions, last.seconds - first.seconds);
+    let done = (first.clients + first.sessions).saturating_sub(left);
+    (done > 0 && seconds >= 2.0).then(|| (seconds * left as f64 / done as f64).ceil())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_time_left_follows_from_the_pace_so_far() {
+        let at = |seconds, sessions| DrainView {
+            stage: DrainStage::Moving,
+            clients: 0,
+            sessions,
+            clients_sent_away: 0,
+            sessions_moved: 0,
+            seconds,
+        };
+        let left =
+            [at(6.0, 900), at(15.0, 1000), at(15.0, 750)].map(|last| seconds_left(&at(5.0, 1000), &last));
+        assert_eq!(left, [None, None, Some(30.0)]);
     }
 }
