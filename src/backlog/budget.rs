@@ -96,6 +96,11 @@ impl Budget {
         (self.memory / 4).min(LOOSE_MAX)
     }
 
+    /// Returns the part of [`Budget::loose_max`] that sleeping sessions may have.
+    pub fn sleeping_max(&self) -> usize {
+        self.loose_max() / 16
+    }
+
     pub(super) fn unwritten_max(&self) -> usize {
         (self.memory / 4).min(UNWRITTEN_MAX)
     }

@@ -57,7 +57,7 @@ pub struct Backlog<T> {
     /// Messages of loaded runs with lower numbers are gone.
     floor: u64,
     revision: u64,
-    charge: Option<Charge>,
+    pub(super) charge: Option<Charge>,
 }
 
 #[derive(Debug)]
@@ -75,7 +75,26 @@ enum SlotState {
 
 /// The bytes of loose entries that the node's budget knows of.
 #[derive(Debug)]
-struct Charge(Arc<Blocks>, usize);
+pub(super) struct Charge(Arc<Blocks>, usize);
+
+impl Charge {
+    pub fn new(blocks: &Arc<Blocks>) -> Charge {
+        Charge(blocks.clone(), 0)
+    }
+
+    pub fn bytes(&self) -> usize {
+        self.1
+    }
+
+    #[inline]
+    pub fn set(&mut self, bytes: usize) {
+        if self.1 != bytes {
+            // The sum wraps around if the backlog has shrunk.
+            self.0.loose.fetch_add(bytes.wrapping_sub(self.1), Ordering::Relaxed);
+            self.1 = bytes;
+        }
+    }
+}
 
 impl Drop for Charge {
     fn drop(&mut self) {
@@ -497,11 +516,27 @@ impl<T: Entry> Backlog<T> {
     /// Tells the node's budget how much memory the loose entries take.
     #[inline]
     pub fn charge(&mut self, blocks: &Arc<Blocks>) {
-        let Charge(blocks, charged) = self.charge.get_or_insert_with(|| Charge(blocks.clone(), 0));
-        if *charged != self.loose_bytes {
-            // The sum wraps around if the backlog has shrunk.
-            blocks.loose.fetch_add(self.loose_bytes.wrapping_sub(*charged), Ordering::Relaxed);
-            *charged = self.loose_bytes;
+        self.charge.get_or_insert_with(|| Charge::new(blocks)).set(self.loose_bytes);
+    }
+
+    /// Returns whether no run is loaded or requested.
+    pub(super) fn is_unloaded(&self) -> bool {
+        self.slots.iter().all(|slot| slot.state == SlotState::Unloaded)
+    }
+
+    /// Makes one run of the last two if these have less than `run_bytes`, and no message is in memory.
+    pub fn join_last_runs(&mut self, run_bytes: usize) {
+        let Some(at) = self.slots.len().checked_sub(2) else { return };
+        let last = || self.slots.range(at..).map(|slot| &slot.run);
+        if self.loose.is_empty()
+            && self.is_unloaded()
+            && last().map(Run::bytes).sum::<usize>() < run_bytes
+            && last().all(|run| !run.is_doubtful())
+            && let [joined] = &*Run::of(last().flat_map(Run::stubs))
+        {
+            self.remove_slot(at + 1);
+            self.remove_slot(at);
+            self.insert_run(joined.clone());
         }
     }
 

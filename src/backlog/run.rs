@@ -112,6 +112,11 @@ impl Run {
             .then(|| Run { head: self.head.clone(), links: self.head.blocks.iter().map(link).collect() })
     }
 
+    /// Returns the run with the next of these references, which it has had before.
+    pub(super) fn with_links(self, links: &mut impl Iterator<Item = BlockRef>) -> Run {
+        Run { links: links.take(self.head.blocks.len()).collect(), head: self.head }
+    }
+
     /// Returns the run without references to its blocks.
     pub fn unlinked(&self) -> Run {
         Run { head: self.head.clone(), links: Arc::new([]) }

@@ -23,8 +23,8 @@ pub struct RunChanges {
 
 impl SavedRuns {
     /// Describes runs that were read from the disk.
-    pub fn of(runs: &[Run]) -> SavedRuns {
-        SavedRuns { runs: runs.iter().map(|run| (run.first(), run.clone())).collect(), revision: None }
+    pub fn of<'a>(runs: impl IntoIterator<Item = &'a Run>) -> SavedRuns {
+        SavedRuns { runs: runs.into_iter().map(|run| (run.first(), run.clone())).collect(), revision: None }
     }
 
     /// Returns the stored runs.

@@ -1,7 +1,9 @@
 //! Seals loose entries: their bodies go into a block, and a run takes their place.
 
 use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
 
+use super::packed::LOOSE_MAX;
 use super::run::Times;
 use super::{Backlog, BlockRef, Blocks, Entry, Run, Stub};
 use crate::machine::clock::Clocks;
@@ -10,6 +12,77 @@ use crate::message::{BLOCK_MESSAGES_MAX, Message, PortableMessage};
 /// A run refers to the block of another backlog if it has at least this part of it. Otherwise a few old messages would
 /// hold many blocks.
 const SHARED_PART: usize = 4;
+
+/// The bytes after which a [`SharedBlock`] is full. One message may keep all of it on the disk.
+const SHARED_BYTES: usize = 16 << 10;
+
+/// Collects the bodies of several short backlogs. If these are sealed next, their runs refer to this block.
+pub struct SharedBlock<'a> {
+    blocks: &'a Blocks,
+    messages: Vec<Arc<Message>>,
+    bytes: usize,
+}
+
+impl<'a> SharedBlock<'a> {
+    /// Begins a block.
+    pub fn new(blocks: &'a Blocks) -> SharedBlock<'a> {
+        SharedBlock { blocks, messages: Vec::new(), bytes: 0 }
+    }
+
+    /// Adds the bodies of a backlog's entries, unless these are worth a block of their own.
+    pub fn add<T: Entry>(&mut self, entries: &[T]) {
+        let messages = || entries.iter().filter_map(T::sealable);
+        if messages().map(|it| body_bytes(it)).sum::<usize>() * SHARED_PART >= shared_bytes(self.blocks) {
+            return;
+        }
+        for message in messages() {
+            let block = message.in_block.get().and_then(|(name, _)| self.blocks.find(name, true));
+            let is_written = block.is_some_and(|block| is_small(&block, self.blocks));
+            if !is_written && !self.messages.iter().any(|other| Arc::ptr_eq(other, message)) {
+                self.bytes += body_bytes(message);
+                self.messages.push(message.clone());
+            }
+        }
+    }
+
+    /// Returns whether it takes no further backlog.
+    pub fn is_full(&self) -> bool {
+        self.bytes >= shared_bytes(self.blocks)
+    }
+
+    /// Creates the block. Keep the reference until the backlogs are sealed.
+    pub fn finish(self, clocks: Clocks) -> Option<BlockRef> {
+        let bodies: Vec<_> =
+            self.messages.iter().map(|it| Some(PortableMessage::of(it, clocks.now))).collect();
+        let block = create_block(&bodies, self.blocks, true, clocks)?;
+        self.messages.iter().zip(0..).for_each(|(message, index)| message.in_block.set(block.name(), index));
+        Some(block)
+    }
+}
+
+fn shared_bytes(blocks: &Blocks) -> usize {
+    SHARED_BYTES.min(blocks.budget().run_bytes() / 2)
+}
+
+/// Returns whether a short backlog may refer to a block for a single message.
+fn is_small(block: &BlockRef, blocks: &Blocks) -> bool {
+    block.size() <= 2 * shared_bytes(blocks)
+}
+
+/// Returns about the bytes that a message takes in a block, with its name and its flags.
+fn body_bytes(message: &Message) -> usize {
+    message.size() - size_of::<Message>() + 24
+}
+
+fn create_block(
+    bodies: &[Option<PortableMessage>],
+    blocks: &Blocks,
+    is_shared: bool,
+    clocks: Clocks,
+) -> Option<BlockRef> {
+    let encode = || postcard::to_stdvec(&(clocks.wall_ms, bodies)).expect("bodies can be encoded");
+    (!bodies.is_empty()).then(|| blocks.create(encode().into_boxed_slice().into(), is_shared))
+}
 
 impl<T: Entry> Backlog<T> {
     /// Returns whether there are entries for a whole run beyond `window` bytes.
@@ -62,11 +135,13 @@ fn stubs_of<T: Entry>(entries: &[T], blocks: &Blocks, is_shared: bool, clocks: C
     let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.sealable()?)));
     let mut used: BTreeMap<u64, usize> = BTreeMap::new();
     for (_, message) in messages() {
-        let size = message.size() - size_of::<Message>();
+        let size = body_bytes(message);
         message.in_block.get().into_iter().for_each(|(name, _)| *used.entry(name).or_default() += size);
     }
     let is_worth_it = |(name, bytes): (u64, usize)| {
-        Some((name, blocks.find(name, is_shared).filter(|block| bytes * SHARED_PART >= block.size())?))
+        let block = blocks.find(name, is_shared)?;
+        let is_short = entries.len() <= LOOSE_MAX && is_small(&block, blocks);
+        (is_short || bytes * SHARED_PART >= block.size()).then_some((name, block))
     };
     let known: BTreeMap<u64, BlockRef> = used.into_iter().filter_map(is_worth_it).collect();
     let (mut bodies, mut taken) = (Vec::new(), HashSet::new());
@@ -80,10 +155,7 @@ fn stubs_of<T: Entry>(entries: &[T], blocks: &Blocks, is_shared: bool, clocks: C
         })
     };
     let places: Vec<_> = messages().map(place).collect();
-    // Writing to memory what serde can express does not fail.
-    let encode =
-        || postcard::to_stdvec(&(clocks.wall_ms, &bodies)).expect("bodies can be encoded").into_boxed_slice();
-    let new = (!bodies.is_empty()).then(|| blocks.create(encode().into(), is_shared));
+    let new = create_block(&bodies, blocks, is_shared, clocks);
     let stub = |((entry, message), (block, index)): ((&T, &Message), (Option<&BlockRef>, u32))| {
         let block = block.or(new.as_ref())?.clone();
         message.in_block.set(block.name(), index);

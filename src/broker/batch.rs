@@ -149,12 +149,7 @@ impl Batch {
         is_new: bool,
     ) {
         let Some(StoredCopy { gate, .. }) = state.copy_for(is_shared) else { return };
-        let waiter = self.waiter.filter(|kind| match kind {
-            WaiterKind::Publisher => gate.is_on(),
-            WaiterKind::Origin => gate.disk_works(),
-        });
-        if let Some(kind) = waiter {
-            let turn = self.turn.get_or_insert_with(|| RunningTurn::new(kind, gate.clone(), self.now));
+        if let Some(turn) = self.wait_at(gate) {
             let may_wait =
                 is_new && qos == QoS::AtLeastOnce && matches!(delivered, Delivered::Sent | Delivered::Queued);
             if may_wait && state.await_acknowledgement(&turn.shared) {
@@ -164,9 +159,6 @@ impl Batch {
                 state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
             }
         } else {
-            if self.unsaved.is_none() && gate.is_on() {
-                self.unsaved = Some(gate.clone());
-            }
             state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
         }
         match (delivered, qos) {
@@ -178,6 +170,27 @@ impl Batch {
             }
             (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) => {}
         }
+    }
+
+    /// Like [`Batch::note_delivered`], for a session that sleeps.
+    pub fn note_queued(&mut self, gate: &Arc<DurabilityGate>) {
+        if let Some(turn) = self.wait_at(gate) {
+            turn.needs_batch = true;
+        }
+    }
+
+    /// Returns the turn of the publisher or origin that waits for a delivery. Without one, output waits at the gate.
+    #[inline(always)]
+    fn wait_at(&mut self, gate: &Arc<DurabilityGate>) -> Option<&mut RunningTurn> {
+        let waiter = self.waiter.filter(|kind| match kind {
+            WaiterKind::Publisher => gate.is_on(),
+            WaiterKind::Origin => gate.disk_works(),
+        });
+        if waiter.is_none() && self.unsaved.is_none() && gate.is_on() {
+            self.unsaved = Some(gate.clone());
+        }
+        let kind = waiter?;
+        Some(self.turn.get_or_insert_with(|| RunningTurn::new(kind, gate.clone(), self.now)))
     }
 
     /// Returns the deliveries to stored sessions, if there are any and their waiter is not known yet.

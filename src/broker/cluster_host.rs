@@ -174,6 +174,12 @@ impl SessionHost for ClusterHost {
         self.0.upgrade().ok_or(MalformedSession)?.merge(id, state)
     }
 
+    fn sessions_with_notes(&self) -> Vec<Box<str>> {
+        let Some(broker) = self.0.upgrade() else { return Vec::new() };
+        let clients = broker.sessions.registry.awake().filter(|it| it.lock().session.expects_stale_session());
+        clients.map(|client| client.id().into()).collect()
+    }
+
     fn expects_no_stale_session(&self, id: &str) {
         if let Some(broker) = self.0.upgrade() {
             broker.sessions.expects_no_stale_session(id);

@@ -114,7 +114,7 @@ impl Broker {
     /// Creates a broker with features beyond the specification.
     pub fn with_extras(limits: Limits, mut extras: Extras) -> Broker {
         let context = Arc::new(BrokerContext::new(limits));
-        let router = Arc::new(Router::new());
+        let (router, sessions) = (Arc::new(Router::new()), Sessions::new(context.clone()));
         let rewrite = Arc::new(Rewrite::new(std::mem::take(&mut extras.rewrite)));
         Broker {
             permissions: Permissions::new(context.clone(), Access::new(AccessConfig::default())),
@@ -130,8 +130,8 @@ impl Broker {
             imports: persistence::Imports::default(),
             routing: Routing::new(context.clone(), router.clone(), rewrite, extras),
             router,
-            sessions: Sessions::new(context.clone()),
-            storage: Storage::new(context.clone()),
+            storage: Storage::new(context.clone(), &sessions.registry),
+            sessions,
             context,
         }
     }

@@ -2,6 +2,7 @@
 
 mod instructions;
 mod operator;
+mod sleepers;
 mod unsaved;
 
 use std::sync::Arc;

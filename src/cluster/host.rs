@@ -120,6 +120,9 @@ pub trait SessionHost {
     /// further subscriptions, these are added first.
     fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession>;
 
+    /// Returns the clients whose sessions are awake, and keep notes for a merge.
+    fn sessions_with_notes(&self) -> Vec<Box<str>>;
+
     /// Notes that no other node has a stale session of the client. Nothing will be merged any more.
     fn expects_no_stale_session(&self, id: &str);
 

@@ -1,10 +1,12 @@
 //! The backlogs of a node, as the HTTP API shows them.
 
 use std::cmp::Reverse;
+use std::sync::Arc;
 
 use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ReceiverKind};
 use crate::backlog::BacklogSize;
 use crate::broker::Broker;
+use crate::broker::client::Client;
 use crate::cluster::Cluster;
 use crate::machine::clock::Clocks;
 use crate::sink::Sinks;
@@ -36,7 +38,7 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
             cluster.streams.backlog(&peer, clocks.now),
         );
     }
-    for client in (limit > 0).then(|| broker.sessions.clients()).into_iter().flatten() {
+    for client in (limit > 0).then(|| with_largest_queues(broker, limit)).into_iter().flatten() {
         let state = client.lock();
         add(
             ReceiverKind::Client,
@@ -70,6 +72,18 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
         last_loss_ms: (unseen.messages > 0).then_some(unseen.last_ms),
         backlogs,
     }
+}
+
+/// Returns the `limit` clients for which the most bytes wait. It wakes no session.
+fn with_largest_queues(broker: &Broker, limit: usize) -> impl Iterator<Item = Arc<Client>> {
+    let bytes = |client: &Client| match client.lock_as_it_is() {
+        Ok(state) => state.session.backlog().bytes(),
+        Err(mut guard) => guard.sleeper().backlog().map_or(0, |backlog| backlog.bytes()),
+    };
+    let mut all: Vec<_> =
+        broker.sessions.clients().map(|it| (bytes(&it), it)).filter(|it| it.0 > 0).collect();
+    all.sort_by_key(|(bytes, _)| Reverse(*bytes));
+    all.into_iter().take(limit).map(|(_, client)| client)
 }
 
 fn keep_largest(backlogs: &mut Vec<BacklogView>, limit: usize) {

@@ -26,7 +26,7 @@ pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscr
         }
     };
     for client in broker.sessions.clients() {
-        let (lag, late) = (client.lag(now), late.remove(client.id()));
+        let (lag, late) = (if client.is_asleep() { None } else { client.lag(now) }, late.remove(client.id()));
         if lag.as_ref().is_none_or(|lag| lag.waiting < threshold) && late.is_none() {
             continue;
         }

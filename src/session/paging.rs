@@ -48,6 +48,11 @@ impl Session {
         queue.note_removed(&sealed);
     }
 
+    /// See [`Backlog::join_last_runs`].
+    pub fn join_last_runs(&mut self, blocks: &Blocks) {
+        self.queue.allocate().backlog.join_last_runs(blocks.budget().run_bytes());
+    }
+
     /// Tells the node's budget how much memory the queue takes.
     #[inline]
     pub fn charge(&mut self, blocks: &Arc<Blocks>) {

@@ -41,13 +41,18 @@ impl Deref for Queue {
 
 impl FromIterator<QueuedMessage> for Queue {
     fn from_iter<I: IntoIterator<Item = QueuedMessage>>(messages: I) -> Queue {
-        let mut queue = Queue { notes_removed: true, ..Queue::default() };
+        let mut queue = Queue::stored(Backlog::new());
         messages.into_iter().for_each(|message| queue.push(message));
         queue
     }
 }
 
 impl Queue {
+    /// Creates the queue of a session whose stored copy has these messages.
+    pub fn stored(backlog: Backlog<QueuedMessage>) -> Queue {
+        Queue { backlog, notes_removed: true, ..Queue::default() }
+    }
+
     /// Appends a message.
     pub fn push(&mut self, message: QueuedMessage) {
         self.backlog.push(message);

@@ -101,6 +101,24 @@ impl SavedMessages {
         }
     }
 
+    /// Returns whether the stored messages are those of this queue.
+    pub(super) fn describes(&self, queue: &Queue) -> bool {
+        self.replaced.is_empty()
+            && self.singles.iter().copied().eq(queue.iter().map(|queued| queued.saved))
+            && self.runs().eq(queue.runs())
+    }
+
+    /// Returns the part that does not follow from a queue which it [describes](SavedMessages::describes).
+    pub(super) fn into_progress(self) -> (Option<MessageProgress>, u64) {
+        (self.progress, self.last)
+    }
+
+    /// Reverses [`SavedMessages::into_progress`].
+    pub(super) fn of_queue((progress, last): (Option<MessageProgress>, u64), queue: &Queue) -> SavedMessages {
+        let singles = queue.iter().map(|queued| queued.saved).collect();
+        SavedMessages { progress, last, singles, replaced: Vec::new(), runs: SavedRuns::of(queue.runs()) }
+    }
+
     /// Returns the progress that was last written.
     pub fn progress(&self) -> Option<&MessageProgress> {
         self.progress.as_ref()

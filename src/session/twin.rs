@@ -130,6 +130,15 @@ impl Session {
         }
     }
 
+    /// Returns whether its notes, if it has any, follow from its messages.
+    pub(super) fn notes_only_its_queue(&self) -> bool {
+        self.elsewhere.as_deref().is_none_or(|Elsewhere { positions, seen, unreleased }| {
+            positions.is_empty()
+                && unreleased.is_empty()
+                && seen.as_ref().is_none_or(|seen| *seen.names() == self.publishes())
+        })
+    }
+
     pub(super) fn tidy_elsewhere(&mut self) {
         self.elsewhere.take_if(|it| it.seen.is_none() && it.positions.is_empty() && it.unreleased.is_empty());
     }

@@ -95,6 +95,16 @@ const _: () = assert!(LEAP - LEAP_SPREAD >= crate::custody::id_reserve::RESERVED
 const IDS: u32 = u16::MAX as u32;
 
 impl Window {
+    /// Returns all that an empty window knows of packet identifiers.
+    pub fn ids(&self) -> [u16; 3] {
+        [self.next_id().get(), self.leap, self.leapt_to]
+    }
+
+    /// Returns the empty window with these [identifiers](Window::ids).
+    pub fn with_ids([first, leap, leapt_to]: [u16; 3]) -> Window {
+        Window { first, leap, leapt_to, ..Window::default() }
+    }
+
     /// Returns the number of messages that are not completely acknowledged.
     pub fn len(&self) -> usize {
         self.in_flight

@@ -22,7 +22,7 @@ fn subscriber(script: &mut Script, node: HostId, id: &'static str, filter: &'sta
 }
 
 /// Leaves a session without a client.
-fn sleeper(script: &mut Script, node: HostId, id: &'static str, filter: &'static str) {
+pub fn sleeper(script: &mut Script, node: HostId, id: &'static str, filter: &'static str) {
     let client = subscriber(script, node, id, filter);
     script.nodes.world.kill(client.host);
     script.nodes.world.run(100);

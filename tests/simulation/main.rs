@@ -25,6 +25,7 @@ mod custody;
 mod device;
 mod endings;
 mod features;
+mod fleet;
 mod history;
 mod isolation;
 mod journal;

@@ -28,7 +28,7 @@ impl Broker {
         if revoked.is_empty() {
             return 0;
         }
-        let clients = self.sessions.registry.clients();
+        let clients = self.sessions.registry.awake();
         clients
             .filter(|client| client.lock().attachment.as_ref().is_some_and(|it| it.end_if_revoked(&revoked)))
             .count()
@@ -196,7 +196,7 @@ impl Broker {
         let end = |client: &Arc<Client>| self.permissions.end_if_banned(client.id(), &client.lock());
         match ids.collect::<Option<Vec<_>>>() {
             Some(ids) => ids.into_iter().filter_map(|id| self.sessions.registry.find(id)).filter(end).count(),
-            None => self.sessions.registry.clients().filter(end).count(),
+            None => self.sessions.registry.awake().filter(end).count(),
         }
     }
 }

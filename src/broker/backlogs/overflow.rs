@@ -6,12 +6,14 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, Publishes, Receiver, Usage};
+use super::short_queues::seal_sleepers;
+use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, PackedBacklog, Publishes, Receiver, Usage};
 use crate::broker::Broker;
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::shared::{GroupEntry, WaitingShares};
 use crate::machine::clock::{self, Clocks};
+use crate::message::QueuedMessage;
 use crate::topic::SubscriptionFilter;
 
 /// The hundredths of a budget at which the log warns.
@@ -53,11 +55,15 @@ impl Broker {
     pub(in crate::broker) fn review_backlogs(&self, now: Instant) {
         let (blocks, mut due) = (&self.context.blocks, self.budget_watch.0.lock());
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
-        if blocks.usage().loose > budget.loose_max() && is_due(due.sealing) {
+        let sleepers = &self.storage.sleepers;
+        seal_sleepers(sleepers, &self.context, || {
+            budget.excess(Usage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0
+        });
+        let has_too_many = || blocks.loose_bytes() > budget.loose_max() + sleepers.counts().loose_bytes;
+        if has_too_many() && is_due(due.sealing) {
             self.seal_short_queues();
             // The search may take a tenth of all time, and less if it does not help.
-            let pause =
-                if blocks.usage().loose > budget.loose_max() { RELEASED_WITHIN } else { Duration::ZERO };
+            let pause = if has_too_many() { RELEASED_WITHIN } else { Duration::ZERO };
             due.sealing = Some(now + pause + 10 * clock::since(now));
         }
         if is_due(due.purge) && (blocks.has_any() || blocks.loose_bytes() > 0) {
@@ -116,8 +122,15 @@ impl Broker {
     fn purge_backlogs(&self) {
         let (blocks, clocks) = (&self.context.blocks, Clocks::read());
         let steps = blocks.clock.steps();
-        for (_, client) in self.backlogs(|state| usize::from(state.session.backlog().may_need_purge(clocks)))
-        {
+        let mut clients = self.backlogs(|state| usize::from(state.session.backlog().may_need_purge(clocks)));
+        let (sleepers, lost) = (&self.storage.sleepers, blocks.lost());
+        if sleepers.take_expired(clocks.wall_ms) || !lost.is_empty() {
+            clients.extend(self.sleeping_backlogs(|backlog| {
+                sleepers.note_expiry(backlog);
+                usize::from(backlog.needs_purge(clocks.wall_ms, &lost))
+            }));
+        }
+        for (_, client) in clients {
             let mut state = client.lock();
             let lost = state.session.remove_lost(blocks);
             if lost.count() > 0 {
@@ -152,9 +165,8 @@ impl Broker {
     fn relieve(&self, mut bytes: usize, usage: Usage) {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster.get());
         let queued = || {
-            let of_clients =
-                self.backlogs(|state| state.session.backlog().bytes()).into_iter().map(|it| it.0);
-            of_clients.sum::<usize>() + self.with_groups(|it| it.bytes())
+            let of_clients = self.queued_bytes(false).into_iter().chain(self.queued_bytes(true));
+            of_clients.map(|it| it.0).sum::<usize>() + self.with_groups(|it| it.bytes())
         };
         let before = queued();
         self.purge_backlogs();
@@ -167,9 +179,7 @@ impl Broker {
         let answers = |node: &_| cluster.is_some_and(|cluster| cluster.context.answers(node));
         bytes = bytes.saturating_sub(self.storage.decline_blocks(of_blocks, answers));
         for is_connected in [false, true] {
-            let clients = self.backlogs(|it| {
-                if it.attachment.is_some() == is_connected { it.session.backlog().bytes() } else { 0 }
-            });
+            let clients = self.queued_bytes(is_connected);
             let mut groups = self.group_backlogs(Backlog::bytes);
             groups.retain(|(_, share)| self.shares.has_connected(share) == is_connected);
             let sizes = clients.iter().map(|it| it.0).chain(groups.iter().map(|it| it.0));
@@ -234,13 +244,27 @@ impl Broker {
         })
     }
 
-    /// Returns the clients for which `size` is not zero, each with that size.
+    /// Returns the clients that are awake and for which `size` is not zero, each with that size.
     fn backlogs(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
-        let sized = self.sessions.registry.clients().filter_map(|client| {
-            let size = size(&client.lock());
-            (size > 0).then_some((size, client))
-        });
-        sized.collect()
+        sized(self.sessions.registry.awake(), |client| client.lock_as_it_is().map_or(0, |state| size(&state)))
+    }
+
+    /// Like [`Broker::backlogs`], for the sessions that sleep.
+    fn sleeping_backlogs(
+        &self,
+        size: impl Fn(&PackedBacklog<QueuedMessage>) -> usize,
+    ) -> Vec<(usize, Arc<Client>)> {
+        let of_sleeper = |client: &Client| client.lock_as_it_is().err()?.sleeper().backlog().map(&size);
+        sized(self.sessions.registry.clients(), |client| of_sleeper(client).unwrap_or(0))
+    }
+
+    /// Returns the connected or the absent clients for which messages wait, each with their bytes.
+    fn queued_bytes(&self, is_connected: bool) -> Vec<(usize, Arc<Client>)> {
+        sized(self.sessions.registry.clients(), |client| match client.lock_as_it_is() {
+            Ok(state) if state.attachment.is_some() == is_connected => state.session.backlog().bytes(),
+            Err(mut guard) if !is_connected => guard.sleeper().backlog().map_or(0, PackedBacklog::bytes),
+            _ => 0,
+        })
     }
 
     /// Announces the losses since the last call. Returns whether there were any.
@@ -270,4 +294,11 @@ impl Broker {
         let news = News { subject: EventSubject::Node, node: None, text };
         self.context.cluster.get().inspect(|cluster| cluster.context.events.note(news));
     }
+}
+
+fn sized(
+    clients: impl Iterator<Item = Arc<Client>>,
+    size: impl Fn(&Client) -> usize,
+) -> Vec<(usize, Arc<Client>)> {
+    clients.map(|client| (size(&client), client)).filter(|(size, _)| *size > 0).collect()
 }

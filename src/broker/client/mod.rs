@@ -2,6 +2,9 @@
 
 mod attachment;
 mod gated_output;
+mod guard;
+mod sleeper;
+mod sleepers;
 mod stored_copy;
 mod unsaved_turn;
 mod writing;
@@ -14,6 +17,9 @@ use rumormq_gossip::Stamp;
 pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
 pub use gated_output::DurabilityGate;
 use gated_output::GatedOutput;
+pub use guard::{ClientGuard, SleeperGuard};
+pub use sleeper::Sleeper;
+pub use sleepers::{SleeperCounts, Sleepers};
 pub use stored_copy::{StoredCopy, StoredParts};
 pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};
 use writing::Former;
@@ -38,7 +44,10 @@ pub struct Client {
     /// Orders changes to the client's subscriptions, which are kept in three places: its record, the trie and the
     /// interest of this node. Taken before any other lock.
     subscriptions: Mutex<()>,
-    state: Mutex<ClientState>,
+    is_asleep: AtomicBool,
+    /// Whether it is in the list of [`Sleepers::pop_unsealed`].
+    is_listed: AtomicBool,
+    state: Mutex<guard::Form>,
 }
 
 /// The data that a client's lock guards. The lock is held for the length of a few memory copies, never during a system
@@ -83,39 +92,21 @@ pub struct ClientState {
     pub(super) stored_copy: Option<Box<StoredCopy>>,
     /// The output while part of it waits for the disk.
     pub(super) gated: Option<Box<GatedOutput>>,
+    woken: Option<Box<sleeper::Woken>>,
 }
 
 impl Client {
     /// Creates a client without a connection.
     pub fn new(id: &str, session: Session, record: SessionRecord) -> Client {
-        let state = ClientState {
-            session,
-            record: Box::new(record),
-            attachment: None,
-            epoch: 0,
-            flushing: false,
-            former: None,
-            blocked: false,
-            within_frame: false,
-            touched: false,
-            postponed: false,
-            last_source: OutputSource::NONE,
-            owes_retained: false,
-            pending_subscribes: 0,
-            throttled: false,
-            written: 0,
-            read_at: ReadAt::default(),
-            tap: None,
-            stored_copy: None,
-            gated: None,
-        };
         Client {
             id: id.into(),
             claim: AtomicU64::new(0),
             claiming: AtomicU32::new(0),
             traced: AtomicBool::new(false),
             subscriptions: Mutex::default(),
-            state: Mutex::new(state),
+            is_asleep: AtomicBool::new(false),
+            is_listed: AtomicBool::new(false),
+            state: Mutex::new(guard::Form::Awake(Box::new(ClientState::new(session, record)))),
         }
     }
 
@@ -161,9 +152,9 @@ impl Client {
         self.claiming.fetch_sub(1, Ordering::AcqRel);
     }
 
-    /// Locks the client. Code that runs under the lock must not lock a second client.
-    pub fn lock(&self) -> MutexGuard<'_, ClientState> {
-        self.state.lock()
+    /// Returns whether the session [sleeps](Sleeper), without the lock.
+    pub fn is_asleep(&self) -> bool {
+        self.is_asleep.load(Ordering::Relaxed)
     }
 
     /// Returns a lock to hold while subscriptions are added or removed, until all places where they are kept agree.
@@ -173,11 +164,38 @@ impl Client {
 
     /// Allows reading from the connection again. Wakes its task if it waits for that.
     pub fn unthrottle(&self) {
-        self.state.lock().unthrottle();
+        if let Ok(mut state) = self.lock_as_it_is() {
+            state.unthrottle();
+        }
     }
 }
 
 impl ClientState {
+    fn new(session: Session, record: SessionRecord) -> ClientState {
+        ClientState {
+            session,
+            record: Box::new(record),
+            attachment: None,
+            epoch: 0,
+            flushing: false,
+            former: None,
+            blocked: false,
+            within_frame: false,
+            touched: false,
+            postponed: false,
+            last_source: OutputSource::NONE,
+            owes_retained: false,
+            pending_subscribes: 0,
+            throttled: false,
+            written: 0,
+            read_at: ReadAt::default(),
+            tap: None,
+            stored_copy: None,
+            gated: None,
+            woken: None,
+        }
+    }
+
     /// Sets the next connection. The write state of the previous one is reset. Returns the epoch of the new connection.
     pub fn attach(&mut self, attachment: Attachment) -> u64 {
         self.epoch += 1;

@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use smallvec::SmallVec;
 
+use super::Sleepers;
 use super::{Client, ClientState, DurabilityGate, UnsavedTurn};
 use crate::custody::id_reserve::{IdReserve, IdSupply};
 use crate::session::saved::SavedMessages;
@@ -20,6 +21,7 @@ pub struct StoredCopy {
     /// The broker's list of changed sessions.
     pub changed: Weak<Mutex<Vec<Arc<Client>>>>,
     pub gate: Arc<DurabilityGate>,
+    pub sleepers: Arc<Sleepers>,
     /// Whether the session is in `changed`.
     pub is_noted: bool,
     /// Whether the next save has to have the new messages. Otherwise their publishers still wait, and nothing else has

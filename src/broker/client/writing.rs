@@ -4,9 +4,7 @@ use std::io::{self, IoSlice};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use parking_lot::MutexGuard;
-
-use super::{Attachment, Client, ClientState, Close, Signal};
+use super::{Attachment, Client, ClientGuard, ClientState, Close, Signal};
 use crate::session::Sent;
 use crate::session::outbox::{MAX_SLICES, Outbox};
 
@@ -58,7 +56,7 @@ impl Client {
     /// Returns `None` if the caller has to flush again when other tasks that are ready have run. That is so if the last
     /// output came from a source other than this one: then more may follow, and one system call writes all of it.
     pub fn flush(&self, now: Instant, timed: bool, source: OutputSource) -> Option<Written> {
-        let mut state = self.state.lock();
+        let mut state = self.lock();
         let postponed = state.postpones(source);
         if !postponed {
             flush(&mut state, now);
@@ -71,7 +69,9 @@ impl Client {
 
     /// Like [`Client::flush`], for callers that cannot count the output. The next writer counts it.
     pub fn flush_uncounted(&self, now: Instant) {
-        flush(&mut self.state.lock(), now);
+        if let Ok(mut state) = self.lock_as_it_is() {
+            flush(&mut state, now);
+        }
     }
 
     /// Writes, with the transport of the connection's task, what other tasks could not write. If the transport does not
@@ -82,7 +82,7 @@ impl Client {
         write: &mut dyn FnMut(&[IoSlice<'_>]) -> io::Result<usize>,
         now: Instant,
     ) -> Option<Written> {
-        let mut state = self.state.lock();
+        let mut state = self.lock();
         if state.epoch != epoch {
             return None;
         }
@@ -183,7 +183,7 @@ impl ClientState {
 }
 
 /// Writes as much as the socket accepts. Wakes the connection's task to write the rest.
-fn flush(state: &mut MutexGuard<'_, ClientState>, now: Instant) {
+fn flush(state: &mut ClientGuard<'_>, now: Instant) {
     state.touched = false;
     state.postponed = false;
     if state.flushing || state.blocked || state.output().is_empty() {
@@ -203,7 +203,7 @@ fn flush(state: &mut MutexGuard<'_, ClientState>, now: Instant) {
 /// Takes the outbox and writes it with the lock released. Repeats that if other tasks have appended more. Sets
 /// `blocked` if the writer would block.
 fn write_with(
-    state: &mut MutexGuard<'_, ClientState>,
+    state: &mut ClientGuard<'_>,
     write: &mut dyn FnMut(&[IoSlice<'_>]) -> io::Result<usize>,
     now: Instant,
 ) {
@@ -223,7 +223,7 @@ fn write_with(
             state.trace_written(&taken);
         }
         let length = taken.len();
-        let result = MutexGuard::unlocked(state, || write_out(&mut taken, write));
+        let result = state.unlocked(|| write_out(&mut taken, write));
         state.written += (length - taken.len()) as u64;
         if state.epoch != epoch {
             state.release_former(epoch, taken.is_empty());

@@ -95,7 +95,7 @@ impl Intake {
 
     /// Returns the state of the client.
     pub fn whereabouts(&self, client: &Client) -> Whereabouts {
-        let state = client.lock();
+        let Ok(state) = client.lock_as_it_is() else { return Whereabouts::Away };
         match (state.record.ended, state.record.shipped, &state.attachment) {
             (true, true, _) => Whereabouts::Moved,
             (true, false, _) => Whereabouts::Over,
@@ -126,6 +126,6 @@ impl Sessions {
     /// node itself are left out, because they stay.
     pub fn residents(&self) -> Vec<Arc<Client>> {
         let clients = self.registry.clients();
-        clients.filter(|client| !client.lock().record.identity.is_node()).collect()
+        clients.filter(|client| client.is_asleep() || !client.lock().record.identity.is_node()).collect()
     }
 }

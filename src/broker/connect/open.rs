@@ -4,15 +4,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use parking_lot::MutexGuard;
-
 use super::refused::Refused;
 use crate::access::Identity;
 use crate::access::actions::Actions;
 use crate::backlog::EndReason;
 use crate::broker::auth::Proof;
 use crate::broker::batch::Batch;
-use crate::broker::client::{Attachment, Client, ClientState};
+use crate::broker::client::{Attachment, Client, ClientGuard, ClientState};
 use crate::broker::sessions::{ConnectionRecord, PendingWill, SessionRecord};
 use crate::broker::{Broker, Limits, Sessions, observe};
 use crate::cluster::handover::Wanted;
@@ -234,7 +232,7 @@ impl Broker {
     fn attach(
         &self,
         client: &Arc<Client>,
-        mut state: MutexGuard<'_, ClientState>,
+        mut state: ClientGuard<'_>,
         opening: Opening<'_>,
         batch: &mut Batch,
     ) -> u64 {
@@ -307,8 +305,10 @@ impl Broker {
             cluster.offer_to_owner(client.id(), claimed.stamp);
             // A node that cannot be reached may have another session of this client. It may not have been noticed yet
             // that the node is gone.
-            let expects_stale_session =
-                !connect.clean_start && cluster.handovers.note_possible_stale_session(client.id(), batch.now);
+            let expects_stale_session = !connect.clean_start;
+            if expects_stale_session {
+                cluster.handovers.note_possible_stale_session(client.id(), batch.now);
+            }
             let may_lack_claims = !connect.clean_start && cluster.awaits_first_peer();
             let mut state = client.lock();
             let ClientState { record, session, .. } = &mut *state;
@@ -379,7 +379,7 @@ impl Broker {
     fn end_connection(
         &self,
         client: &Arc<Client>,
-        mut state: MutexGuard<'_, ClientState>,
+        mut state: ClientGuard<'_>,
         ending: Ending,
         batch: &mut Batch,
     ) -> bool {

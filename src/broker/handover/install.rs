@@ -135,15 +135,19 @@ impl Broker {
         }
         session.spread_ids(getrandom::u64().unwrap_or_default());
         // Not all nodes may have been asked yet. Another node may have a stale session, or a copy of this one.
-        let may_have_twin =
-            cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
+        cluster.inspect(|it| match is_restored {
+            true => it.handovers.note_possible_stale_sessions(now),
+            false => it.handovers.note_possible_stale_session(client.id(), now),
+        });
         let mut state = client.lock();
         *state.record.lineage.ancestry.allocate() = ancestry;
-        if may_have_twin {
+        if cluster.is_some() {
             state.record.lineage.begin_notes(&mut session);
         }
         let held = std::mem::replace(&mut state.session, session);
         state.session.absorb(held, head.claim);
+        let ends = head.ends_ms.map_or(now + state.record.expiry, |at| clocks.to_any_instant(at));
+        self.sessions.set_expiry_timer_at(client, &mut state, ends);
         match source {
             ImageSource::Disk(number, saved) => {
                 state.session.doubt_unreleased();
@@ -154,9 +158,8 @@ impl Broker {
         }
         // The session has had a connection, although not on this node or since its start. So it counts as present.
         state.detach();
-        let ends = head.ends_ms.map_or(now + state.record.expiry, |at| clocks.to_any_instant(at));
-        self.sessions.set_expiry_timer_at(client, &mut state, ends);
-        if !is_restored {
+        // The disk has all of a session whose client was away.
+        if !is_restored || head.ends_ms.is_none() {
             self.storage.keep_stored(client, &mut state);
         }
         let earliest = if is_restored { now + RESTORED_WILL_WAITS } else { now };

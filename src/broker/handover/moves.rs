@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use rumormq_gossip::{ReplicaId, Stamp};
 
 use super::reading::with_session_here;
 use super::{ImageSource, PortableRecord, SessionImage};
 use crate::backlog::{BlockRef, EndReason, Exit, LossReason, Publishes, Receiver, Run};
 use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState};
+use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::publish::{Occasion, deliver_copy};
 use crate::broker::sessions::TimerKey;
 use crate::broker::{Broker, Sessions};
@@ -154,7 +154,7 @@ impl Broker {
     pub(super) fn deliver_moved(
         &self,
         client: &Arc<Client>,
-        state: MutexGuard<'_, ClientState>,
+        state: ClientGuard<'_>,
         queued: &QueuedMessage,
         source: MessageSource,
         batch: &mut Batch,
@@ -192,10 +192,11 @@ impl Sessions {
     /// Lets all stored sessions note what they get, because their copy may be continued without them.
     pub fn expect_stale_sessions(&self) {
         let Some(cluster) = self.context.cluster.get() else { return };
-        let now = clock::now();
-        for client in self.registry.clients() {
+        // A sleeping session begins its notes when it wakes.
+        cluster.handovers.note_possible_stale_sessions(clock::now());
+        for client in self.registry.awake() {
             let mut state = client.lock();
-            if state.is_stored() && cluster.handovers.note_possible_stale_session(client.id(), now) {
+            if state.is_stored() {
                 let ClientState { record, session, .. } = &mut *state;
                 record.lineage.begin_notes(session);
             }

@@ -162,7 +162,7 @@ impl Broker {
         batch: &mut Batch,
     ) -> Result<(), MalformedSession> {
         let (now, cluster) = (batch.now, self.context.cluster.get());
-        let may_note = cluster.is_some_and(|it| it.handovers.note_possible_stale_session(client.id(), now));
+        cluster.inspect(|it| it.handovers.note_possible_stale_session(client.id(), now));
         if cluster.is_some_and(|cluster| cluster.was_forgotten_lately()) {
             other.ancestry.fresh = None;
         }
@@ -191,7 +191,7 @@ impl Broker {
         }
         let ClientState { record: own, session, .. } = &mut *state;
         own.lineage.advance(session);
-        if may_note {
+        if cluster.is_some() {
             own.lineage.begin_notes(session);
         }
         let version = own.lineage.ancestry.version.clone();

@@ -32,7 +32,7 @@ pub struct Census {
 }
 
 impl Broker {
-    /// Returns the current numbers. It locks every session for a moment, so call it where that delays nothing.
+    /// Returns the current numbers. It locks each session that is awake, so call it where that delays nothing.
     pub fn census(&self) -> Census {
         let cluster = self.context.cluster.get().filter(|cluster| !cluster.has_declined_blocks());
         let copy = cluster.and_then(|cluster| cluster.copy_of(&cluster.sets.me()));
@@ -46,16 +46,16 @@ impl Broker {
             session_copies: 1 + usize::from(copy.is_some()),
             ..Census::default()
         };
-        for client in self.sessions.registry.clients() {
+        let sleeping = self.storage.sleepers.counts();
+        (census.subscriptions, census.queued) = (sleeping.subscriptions, sleeping.queued);
+        for client in self.sessions.registry.awake() {
             let state = client.lock();
-            match state.attachment {
-                Some(_) => census.connected += 1,
-                None => census.disconnected += 1,
-            }
+            census.connected += usize::from(state.attachment.is_some());
             census.subscriptions += state.record.subscriptions.len();
             census.inflight += state.session.inflight();
             census.queued += state.session.queued();
         }
+        census.disconnected = self.sessions.registry.len().saturating_sub(census.connected);
         census
     }
 }

@@ -19,6 +19,8 @@ pub struct FullSync {
     has_forwards: bool,
     /// Whether the node also gets the copies that are passed on.
     passes_on: bool,
+    /// Whether the disk gets all of it again, too.
+    rewrites: bool,
 }
 
 impl FullSync {
@@ -30,6 +32,15 @@ impl FullSync {
     /// Returns whether sessions are left.
     pub(super) fn has_sessions(&self) -> bool {
         !self.left.is_empty()
+    }
+
+    /// Lets the disk get the sessions again that it has already.
+    pub fn with_disk(self) -> FullSync {
+        FullSync { rewrites: true, ..self }
+    }
+
+    pub(super) fn rewrites(&self) -> bool {
+        self.rewrites
     }
 
     pub(super) fn passes_on(&self) -> bool {
@@ -63,7 +74,7 @@ impl Broker {
         self.storage.unsaved.batches.begin_resend();
         // A session that a client opens from now on is noted by itself.
         let left: Vec<_> = self.sessions.registry.clients().collect();
-        for client in &left {
+        for client in left.iter().filter(|client| !client.is_asleep()) {
             self.storage.tie_to_copy(client, &mut client.lock());
         }
         if scope == CopyScope::Sessions {
@@ -75,6 +86,6 @@ impl Broker {
                 cluster.shared.begin_resend();
             }
         }
-        FullSync { left, has_forwards: scope == CopyScope::Sessions, passes_on: true }
+        FullSync { left, has_forwards: scope == CopyScope::Sessions, passes_on: true, rewrites: false }
     }
 }

@@ -41,6 +41,7 @@ use super::client::WaiterKind;
 use super::publish::Subscriber;
 use crate::broker::Broker;
 use crate::cluster::SavedStreams;
+use crate::cluster::copies::CopyScope;
 use crate::cluster::forward::StreamKey;
 use crate::cluster::host::WhenStored;
 use crate::custody::StreamPosition;
@@ -114,7 +115,7 @@ pub struct Saving {
     pub waiting: Waiting,
     /// The value for [`Storage::handle_stored`], once the batch is stored.
     pub stored: Stored,
-    /// The changes of the copies that are passed on to the keeper, encoded.
+    /// The changes that only the keeper gets, encoded: the copies that are passed on, and sessions that the disk has already.
     pub passed_on: Vec<u8>,
     /// Whether the keeper lacked a part of these copies before this batch.
     pub is_passing: bool,
@@ -238,7 +239,7 @@ impl Broker {
         self.storage.sweep_tombstones(clocks.now);
         self.context.blocks.take_removed(changes);
         // All that has left a copy by now is a part of this node's own state.
-        let (kept, passed_on, is_passing) = self.storage.copies.take_unsaved(full_sync.passes_on());
+        let (kept, mut passed_on, is_passing) = self.storage.copies.take_unsaved(full_sync.passes_on());
         let atomic = self.storage.unsaved.atomic.write();
         self.storage.take_retained(changes, clocks.now);
         self.storage.unsaved.take_access(changes);
@@ -261,8 +262,11 @@ impl Broker {
             cluster.shared.store_copies(&streams.copies);
             self.storage.take_shares(cluster, changes, clocks);
         }
-        let (positions, turns) = self.take_unsaved_sessions(number, full_sync, changes, clocks, atomic);
-        if !changes.is_empty() {
+        let mut sleepers = Changes::default();
+        let (positions, turns) =
+            self.take_unsaved_sessions(number, full_sync, (changes, &mut sleepers), clocks, atomic);
+        passed_on.extend(write_changes(&sleepers, CopyScope::Sessions));
+        if !changes.is_empty() || !sleepers.is_empty() {
             self.storage.unsaved.positions.take(&positions, changes);
         }
         if let Some(cluster) =

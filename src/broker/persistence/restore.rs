@@ -18,10 +18,10 @@ use crate::broker::handover::{ImageSource, SessionHead, SessionImage};
 use crate::broker::sessions::{Ancestry, ForkNotes};
 use crate::cluster::host::MalformedSession;
 use crate::message::{Message, QueuedMessage};
-use crate::session::image::{MessageImage, MessageProgress};
+use crate::session::image::MessageImage;
 use crate::session::saved::SavedMessages;
-use crate::session::version::Version;
-use crate::store::{StateFile, StoreError, Table};
+
+use crate::store::{PackedMap, StateFile, StoreError, Table};
 
 /// The number of restored entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -116,48 +116,50 @@ impl Broker {
             }
             Some(())
         })?;
-        let mut runs: HashMap<u64, Vec<Run>> = HashMap::new();
-        for_each_raw(state, RUNS, unreadable, |key, value| {
-            runs.entry(read_queued_key(key)?.0).or_default().push(self.storage.read_run(value)?);
-            Some(())
-        })?;
+
         let last_start = self.storage.unsaved.batches.restore(state, unreadable)?;
         self.storage.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
         self.storage.restore_shares(state, &messages, unreadable, clocks)?;
         drop(messages);
-        let mut progress: HashMap<u64, (MessageProgress, Version, bool)> = HashMap::new();
-        for_each_raw(state, PROGRESS, unreadable, |number, saved| {
-            progress.insert(read_number(number)?, read_progress(saved)?);
-            Some(())
-        })?;
-        let mut sessions = Vec::new();
-        for_each_raw(state, SESSIONS, unreadable, |number, saved| {
-            sessions.push((read_number(number)?, read_both::<SessionHead, ForkNotes>(saved)?));
-            Some(())
-        })?;
+        // One session at a time is decoded, and most fall asleep at once.
+        let (heads, progress, runs) =
+            (packed(state, SESSIONS)?, packed(state, PROGRESS)?, packed(state, RUNS)?);
+        let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| read_number(head.key)).collect();
         let last_will = self.sessions.restore_wills(state, unreadable)?;
-        unsaved.skip_to(sessions.last().map_or(0, |(number, _)| *number).max(last_will), last);
+        unsaved.skip_to(sessions.last().copied().unwrap_or(0).max(last_will), last);
+        let is_damaged = !state.damage().is_empty();
         // The newest session comes first. If two sessions belong to one client, the older one was about to end.
-        for (number, (head, notes)) in sessions.into_iter().rev() {
+        for number in sessions.into_iter().rev() {
+            let key = number.to_be_bytes();
+            let Some((head, notes)) = heads.get(&key).and_then(read_both::<SessionHead, ForkNotes>) else {
+                restored.unreadable += 1;
+                continue;
+            };
+            let own = runs.from(&key).take_while(|run| run.key.starts_with(&key));
+            let runs: Vec<Option<Run>> = own.map(|run| self.storage.read_run(run.value)).collect();
+            restored.unreadable += runs.iter().filter(|run| run.is_none()).count();
             let messages = queued.remove(&number).unwrap_or_default();
-            let progress =
-                progress.remove(&number).filter(|_| !self.sessions.registry.contains(&head.client));
+            let progress = progress
+                .get(&key)
+                .and_then(read_progress)
+                .filter(|_| !self.sessions.registry.contains(&head.client));
             let shares = shares
                 .remove(&number)
                 .map(|messages| RestoredShare { client: head.client.clone(), messages });
             self.storage.unsaved.restored_shares.lock().extend(shares);
             let reserves_ids = matches!(progress, Some((.., true)));
             let image = progress.map(|(progress, version, _)| {
-                let version = if state.damage().is_empty() { version } else { version.damaged() };
+                let version = if is_damaged { version.damaged() } else { version };
                 let ancestry = Ancestry { version, notes, ..Ancestry::default() };
                 SessionImage {
                     head,
                     body: MessageImage::new(progress, messages)
-                        .with_runs(runs.remove(&number).unwrap_or_default()),
+                        .with_runs(runs.into_iter().flatten().collect()),
                     ancestry,
                 }
             });
-            match image.map(|image| self.restore_session(number, image, reserves_ids, clocks.now)) {
+            match image.map(|image| self.restore_session(number, image, reserves_ids, is_damaged, clocks.now))
+            {
                 Some(Ok(())) => restored.sessions += 1,
                 _ => restored.unreadable += 1,
             }
@@ -170,23 +172,37 @@ impl Broker {
         number: u64,
         image: SessionImage,
         reserves_ids: bool,
+        is_damaged: bool,
         now: Instant,
     ) -> Result<(), MalformedSession> {
         let SessionHead { claim, discard_below, .. } = image.head;
         let connected = Stamp(image.rank().connected);
+        let is_changed = reserves_ids || is_damaged || !image.ancestry.version.is_known();
+        let may_be_behind = image.body.progress.positions.is_some();
         let (client, source) =
             (image.head.client.clone(), ImageSource::Disk(number, Box::new(SavedMessages::of(&image.body))));
         self.create_from_image(image, Stamp(claim), source)?;
-        if let Some(client) = self.sessions.registry.find(&client).filter(|_| reserves_ids) {
-            client.lock().session.avoid_ids();
+        if let Some(client) = self.sessions.registry.find(&client).filter(|_| is_changed || may_be_behind) {
+            let mut state = client.lock();
+            if reserves_ids {
+                state.session.avoid_ids();
+            }
+            state.note_record_unsaved();
         }
         if let Some(cluster) = self.context.cluster.get() {
             cluster.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
-            // The session may be behind.
-            cluster.readers.watch(&client);
+            if may_be_behind {
+                cluster.readers.watch(&client);
+            }
         }
         Ok(())
     }
+}
+
+fn packed(state: &StateFile, table: Table) -> Result<PackedMap, StoreError> {
+    let mut entries = PackedMap::default();
+    state.for_each(table, |key, value| entries.insert(key, value, |_| 0))?;
+    Ok(entries)
 }
 
 fn borrow((key, value, stamp): &SavedEntry) -> (&[u8], &[u8], Stamp) {

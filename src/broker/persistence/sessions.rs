@@ -16,7 +16,7 @@ use super::entries::{read_both, write};
 use super::shares::{Job, take_jobs};
 use super::wills::{SavedWill, put_will};
 use super::{Clocks, FullSync, SavedMessage};
-use crate::broker::client::{Client, ClientState, DurabilityGate, StoredCopy, StoredParts, UnsavedTurn};
+use crate::broker::client::{Client, ClientState, Sleepers, StoredCopy, StoredParts, UnsavedTurn};
 use crate::broker::handover::SessionHead;
 use crate::broker::sessions::ForkNotes;
 use crate::broker::{Broker, BrokerContext, Storage};
@@ -45,7 +45,7 @@ pub(super) const MESSAGES: Table = Table("messages");
 /// Sessions whose copy on disk is not up to date.
 #[derive(Default)]
 pub(in crate::broker) struct UnsavedSessions {
-    changed: Arc<Mutex<Vec<Arc<Client>>>>,
+    pub(super) changed: Arc<Mutex<Vec<Arc<Client>>>>,
     /// Messages on disk that no session has any more.
     unneeded: Unneeded,
     /// Wills on disk that are published or no longer needed.
@@ -78,26 +78,14 @@ impl UnsavedSessions {
     pub(super) fn tie(
         &self,
         client: &Arc<Client>,
-        gate: &Arc<DurabilityGate>,
+        sleepers: &Arc<Sleepers>,
         known: Option<(u64, SavedMessages)>,
     ) -> Box<StoredCopy> {
         let (number, messages) = match known {
             Some(known) => known,
             None => (self.sessions.fetch_add(1, Ordering::Relaxed) + 1, SavedMessages::default()),
         };
-        Box::new(StoredCopy {
-            number,
-            client: Arc::downgrade(client),
-            changed: Arc::downgrade(&self.changed),
-            gate: gate.clone(),
-            is_noted: false,
-            needs_messages: false,
-            is_record_changed: false,
-            messages,
-            copied: self.series.load(Ordering::Relaxed),
-            parts: StoredParts::All,
-            ahead: None,
-        })
+        Box::new(sleepers.tie(Arc::downgrade(client), number, messages, self.series.load(Ordering::Relaxed)))
     }
 
     /// Notes that a new keeper has none of the sessions and messages.
@@ -171,7 +159,7 @@ impl Storage {
         number: u64,
         saved: SavedMessages,
     ) {
-        state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.gate, Some((number, saved))));
+        state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.sleepers, Some((number, saved))));
     }
 
     /// Like [`Storage::keep_stored`], for a session that has not changed.
@@ -187,7 +175,7 @@ impl Storage {
             && state.stored_copy.is_none()
             && (!is_will_only || state.record.will.is_some())
         {
-            let copy = self.unsaved.sessions.tie(client, &self.gate, None);
+            let copy = self.unsaved.sessions.tie(client, &self.sleepers, None);
             let parts = if is_will_only { StoredParts::Will } else { StoredParts::All };
             state.stored_copy = Some(Box::new(StoredCopy { parts, ..*copy }));
         }
@@ -197,7 +185,7 @@ impl Storage {
     #[inline]
     pub(in crate::broker) fn tie_member(&self, client: &Arc<Client>, state: &mut ClientState) {
         if self.unsaved.is_on() && state.copy_for(true).is_none() {
-            let tie = || self.unsaved.sessions.tie(client, &self.gate, None);
+            let tie = || self.unsaved.sessions.tie(client, &self.sleepers, None);
             state.stored_copy.get_or_insert_with(tie).parts = StoredParts::Jobs;
         }
     }
@@ -205,12 +193,13 @@ impl Storage {
 
 impl Broker {
     /// Collects the changes of sessions. Returns how far the sessions are in the streams of other nodes, and the turns
-    /// whose deliveries are in the batch. `atomic` is released when these are known.
+    /// whose deliveries are in the batch. `atomic` is released when these are known. Sleepers that only a new keeper lacks
+    /// go into `for_keeper`.
     pub(super) fn take_unsaved_sessions(
         &self,
         batch: u64,
         full_sync: &mut FullSync,
-        changes: &mut Changes,
+        (changes, for_keeper): (&mut Changes, &mut Changes),
         clocks: Clocks,
         atomic: RwLockWriteGuard<'_, ()>,
     ) -> (Positions, Vec<Arc<UnsavedTurn>>) {
@@ -247,7 +236,15 @@ impl Broker {
         };
         drop(atomic);
         for ((session, change), client) in changed {
-            self.write_session(&client, session, change, changes, clocks);
+            let is_on_disk =
+                matches!(change, SessionChange::Changed { is_on_disk: true, .. }) && !full_sync.rewrites();
+            self.write_session(
+                &client,
+                session,
+                change,
+                if is_on_disk { for_keeper } else { changes },
+                clocks,
+            );
         }
         let mut with_messages = unsaved.positions.lock();
         if let Some(turns) = turns {
@@ -283,7 +280,7 @@ impl Broker {
                 messages.runs().for_each(|run| changes.remove(RUNS, &queued_key(session, run.first())));
                 return;
             }
-            SessionChange::Changed { difference, record, version, reserves_ids } => {
+            SessionChange::Changed { difference, record, version, reserves_ids, .. } => {
                 (difference, record, version, reserves_ids)
             }
         };
@@ -319,6 +316,8 @@ enum SessionChange {
         version: Version,
         /// Whether the session has to skip the next packet identifiers if it is restored.
         reserves_ids: bool,
+        /// Whether nothing has changed since the session fell asleep.
+        is_on_disk: bool,
     },
 }
 
@@ -376,6 +375,7 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
     let ancestry = record.lineage.ancestry.allocate();
     ancestry.version.rank.changes +=
         u64::from(ancestry.is_served && (copy.is_record_changed || difference.progress.is_some()));
+    let is_on_disk = client.is_asleep() && !needs_messages && !begins_line && difference.progress.is_none();
     if is_complete {
         let whole = messages.saved(&copy.messages);
         (difference.progress, difference.added, difference.runs.added) =
@@ -395,7 +395,7 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
         Box::new((head, state.record.lineage.ancestry.notes.clone()))
     });
     state.stored_copy = Some(copy);
-    Some((session, SessionChange::Changed { difference, record, version, reserves_ids }))
+    Some((session, SessionChange::Changed { difference, record, version, reserves_ids, is_on_disk }))
 }
 
 /// Like [`compare`], for a session of which only parts are stored.

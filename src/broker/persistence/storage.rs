@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use super::{CopiedStates, Unsaved};
 use crate::broker::client::DurabilityGate;
+use crate::broker::client::Sleepers;
 use crate::broker::context::BrokerContext;
+use crate::broker::sessions::Registry;
 
 /// The changes for the disk and for other nodes, and the copies of other nodes' sessions.
 pub struct Storage {
@@ -13,15 +15,19 @@ pub struct Storage {
     pub(crate) unsaved: Unsaved,
     /// Clients whose output waits until a change is stored.
     pub gate: Arc<DurabilityGate>,
+    /// The stored sessions that sleep.
+    pub sleepers: Arc<Sleepers>,
     /// Sessions of other nodes.
     pub(super) copies: CopiedStates,
 }
 
 impl Storage {
-    pub(crate) fn new(context: Arc<BrokerContext>) -> Storage {
+    pub(in crate::broker) fn new(context: Arc<BrokerContext>, registry: &Arc<Registry>) -> Storage {
+        let (unsaved, gate) = (Unsaved::default(), Arc::<DurabilityGate>::default());
         Storage {
-            unsaved: Unsaved::default(),
-            gate: Arc::default(),
+            sleepers: Arc::new(Sleepers::new(&context, registry, &unsaved.sessions.changed, gate.clone())),
+            unsaved,
+            gate,
             copies: CopiedStates::new(context.blocks.clone()),
             context,
         }

@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use rumormq_gossip::Stamp;
 
+use super::subscriber::deliver_to_sleeper;
 use super::subscriber::{Occasion, Subscriber, deliver_copy};
 use crate::backlog::trace_name;
 use crate::broker::batch::Batch;
@@ -141,15 +142,20 @@ impl Broker {
         }
         for local in &matches.locals {
             let client = &local.subscriber.0;
-            let _ = deliver_copy(
-                &self.permissions,
-                client,
-                client.lock(),
-                local,
-                Occasion::Live,
-                &mut frames,
-                batch,
-            );
+            match client.lock_as_it_is() {
+                Ok(state) => {
+                    _ = deliver_copy(
+                        &self.permissions,
+                        client,
+                        state,
+                        local,
+                        Occasion::Live,
+                        &mut frames,
+                        batch,
+                    )
+                }
+                Err(sleeper) => deliver_to_sleeper(&self.permissions, sleeper, local, &mut frames, batch),
+            }
         }
         frames.take_message()
     }

@@ -5,12 +5,10 @@ use std::num::NonZeroU32;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use parking_lot::MutexGuard;
-
 use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::BrokerContext;
 use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState};
+use crate::broker::client::{Client, ClientGuard, ClientState, SleeperGuard};
 use crate::broker::{Permissions, observe};
 use crate::codec::packet::QoS;
 use crate::message::{DeliveryToken, QueuedMessage};
@@ -79,7 +77,7 @@ impl Subscription for Local<Subscriber> {
 pub(crate) fn deliver_copy(
     permissions: &Permissions,
     client: &Arc<Client>,
-    mut guard: MutexGuard<'_, ClientState>,
+    mut guard: ClientGuard<'_>,
     subscription: &impl Subscription,
     occasion: Occasion<'_>,
     frames: &mut Frames<'_>,
@@ -154,6 +152,32 @@ pub(crate) fn deliver_copy(
         batch.touched.push(client.clone());
     }
     Ok(delivered)
+}
+
+/// Like [`deliver_copy`], for a message that is being published. It wakes the session only if the queue cannot decide.
+#[inline(never)]
+pub(super) fn deliver_to_sleeper(
+    permissions: &Permissions,
+    mut guard: SleeperGuard<'_>,
+    local: &Local<Subscriber>,
+    frames: &mut Frames<'_>,
+    batch: &mut Batch,
+) {
+    let (client, application) = (&local.subscriber.0, frames.application());
+    let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
+    let delivery = Delivery { qos, retain, identifiers: &local.identifiers, token: None };
+    match (local.restricted, qos) {
+        (false, QoS::AtMostOnce) if !permissions.context().rules.listen_to(RuleEvent::DeliveryDropped) => {
+            batch.count_delivered(Delivered::Dropped(DropReason::Offline), qos);
+        }
+        (false, QoS::AtLeastOnce | QoS::ExactlyOnce)
+            if let Some(gate) = guard.sleeper().push(client, frames, delivery) =>
+        {
+            batch.note_queued(gate);
+            batch.count_delivered(Delivered::Queued, qos);
+        }
+        _ => _ = deliver_copy(permissions, client, guard.wake(), local, Occasion::Live, frames, batch),
+    }
 }
 
 /// Looks after the queue of a client that has not got a message at once.

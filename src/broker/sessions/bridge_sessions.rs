@@ -17,7 +17,7 @@ use crate::topic::Topic;
 impl Broker {
     /// Returns the client identifiers of all bridges that have a session on any node.
     pub fn bridge_sessions(&self) -> BTreeSet<String> {
-        let here = self.sessions.clients().filter(|client| client.id().starts_with(BRIDGE_CLIENTS));
+        let here = self.sessions.registry.awake().filter(|client| client.id().starts_with(BRIDGE_CLIENTS));
         let claimed = self.context.cluster.get().map(|cluster| cluster.sets.claimed_sessions(BRIDGE_CLIENTS));
         here.map(|client| client.id().to_owned()).chain(claimed.into_iter().flatten()).collect()
     }

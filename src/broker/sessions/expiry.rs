@@ -3,13 +3,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use parking_lot::MutexGuard;
 use rumormq_gossip::Stamp;
 
 use super::timers::{Due, TimerKey};
 use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState, Close};
+use crate::broker::client::{Client, ClientGuard, ClientState, Close};
 use crate::broker::retained::OwedRetained;
 use crate::broker::{Broker, Sessions};
 use crate::observation::trace::{Happening, TraceEvent};
@@ -68,7 +67,7 @@ impl Broker {
 
     /// Ends a session whose time is over. Another holding of its client's last connection goes by its own clock: that
     /// connection may still be open beyond a cut.
-    fn expire_session(&self, client: &Arc<Client>, state: MutexGuard<'_, ClientState>, batch: &mut Batch) {
+    fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
         // The client has not chosen the operator's limit.
         if state.record.expiry >= self.context.limits().max_session_expiry {
             let (exit, receiver) = (Exit::Loss(LossReason::Abandoned), Receiver::Client(client.id()));
@@ -99,12 +98,7 @@ impl Broker {
 
     /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is
     /// published now [MQTT-3.1.2-8]. After this, no connection can open on the session.
-    pub(crate) fn end_session(
-        &self,
-        client: &Arc<Client>,
-        state: MutexGuard<'_, ClientState>,
-        batch: &mut Batch,
-    ) {
+    pub(crate) fn end_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
         self.end_holding(client, state, None, batch);
     }
 
@@ -112,7 +106,7 @@ impl Broker {
     fn end_holding(
         &self,
         client: &Arc<Client>,
-        mut state: MutexGuard<'_, ClientState>,
+        mut state: ClientGuard<'_>,
         spares: Option<Stamp>,
         batch: &mut Batch,
     ) {

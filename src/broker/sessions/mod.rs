@@ -6,6 +6,7 @@
 mod bridge_sessions;
 mod expiry;
 mod lineage;
+mod packed_record;
 mod record;
 mod registry;
 mod summary;
@@ -22,9 +23,10 @@ use super::persistence::OrphanedWills;
 #[cfg(test)]
 pub(super) use expiry::DEPARTING;
 pub(super) use lineage::{Ancestry, ForkNotes, Fresh, Lineage};
+pub(super) use packed_record::PackedRecord;
 pub use record::ConnectionRecord;
 pub(super) use record::{PendingWill, SessionRecord, granted};
-use registry::Registry;
+pub(super) use registry::Registry;
 pub use summary::{ClientSummary, Kick};
 use timers::Timers;
 pub(super) use timers::{Due, TimerKey};
@@ -32,7 +34,7 @@ pub(super) use timers::{Due, TimerKey};
 /// All sessions of this node.
 pub struct Sessions {
     pub(super) context: Arc<BrokerContext>,
-    pub(super) registry: Registry,
+    pub(super) registry: Arc<Registry>,
     /// The timers of sessions without a connection. This lock is taken under a client's lock, never the other way
     /// round.
     timers: Mutex<Timers<Weak<Client>>>,
@@ -44,7 +46,7 @@ impl Sessions {
     pub(super) fn new(context: Arc<BrokerContext>) -> Sessions {
         Sessions {
             context,
-            registry: Registry::default(),
+            registry: Arc::default(),
             timers: Mutex::default(),
             orphaned_wills: OrphanedWills::default(),
         }
@@ -57,7 +59,7 @@ impl Sessions {
 
     /// Closes all connections, because the node stops.
     pub fn close_all(&self, why: Close) {
-        for client in self.registry.clients() {
+        for client in self.registry.awake() {
             if let Some(attachment) = &client.lock().attachment {
                 attachment.signal.close(why);
             }

@@ -17,7 +17,7 @@ use crate::broker::client::Client;
 pub struct Registry {
     /// By hash of the identifier. Each lock is held for one access, or while the few references of a shard are copied.
     /// No other lock is taken while it is held.
-    shards: [Mutex<HashSet<Key>>; SHARDS],
+    shards: [Mutex<Shard>; SHARDS],
     hasher: RandomState,
     /// The number of clients in all shards. It changes under the lock of the changed shard.
     len: AtomicUsize,
@@ -29,6 +29,33 @@ pub struct Registry {
 
 /// With this number, a task that looks at all sessions never blocks others for long.
 const SHARDS: usize = 64;
+
+#[derive(Debug, Default)]
+struct Shard {
+    all: HashSet<Key>,
+    /// Those of the clients whose sessions do not sleep.
+    awake: HashSet<Key>,
+}
+
+impl Shard {
+    /// Inserts a client, and returns the one that had its identifier.
+    fn replace(&mut self, client: &Arc<Client>) -> Option<Key> {
+        self.set_awake(client, !client.is_asleep());
+        self.all.replace(Key(client.clone()))
+    }
+
+    fn has(&self, client: &Arc<Client>) -> bool {
+        self.all.get(client.id()).is_some_and(|Key(current)| Arc::ptr_eq(current, client))
+    }
+
+    fn set_awake(&mut self, client: &Arc<Client>, is_awake: bool) {
+        if is_awake {
+            self.awake.replace(Key(client.clone()));
+        } else if self.awake.remove(client.id()) && self.awake.capacity() > 64 + 8 * self.awake.len() {
+            self.awake.shrink_to_fit();
+        }
+    }
+}
 
 /// A client that is its own key, so that its identifier is stored only once.
 #[derive(Debug)]
@@ -84,7 +111,7 @@ impl Registry {
         make: impl FnOnce() -> Client,
     ) -> Result<Arc<Client>, RegistryFull> {
         let mut clients = self.shard(id).lock();
-        if let Some(Key(client)) = clients.get(id) {
+        if let Some(Key(client)) = clients.all.get(id) {
             return Ok(client.clone());
         }
         // It is counted before it is inserted, so that two clients cannot take the last place.
@@ -94,13 +121,13 @@ impl Registry {
         }
         self.note_id(id);
         let client = Arc::new(make());
-        clients.insert(Key(client.clone()));
+        clients.replace(&client);
         Ok(client)
     }
 
     /// Returns the client with this identifier, if there is one.
     pub fn find(&self, id: &str) -> Option<Arc<Client>> {
-        self.shard(id).lock().get(id).map(|Key(client)| client.clone())
+        self.shard(id).lock().all.get(id).map(|Key(client)| client.clone())
     }
 
     /// Inserts a client. If another one has its identifier, `may_go` decides whether that is replaced, and it is
@@ -111,11 +138,11 @@ impl Registry {
         may_go: impl FnOnce(&Client) -> bool,
     ) -> Result<Option<Arc<Client>>, IdInUse> {
         let mut clients = self.shard(client.id()).lock();
-        if clients.get(client.id()).is_some_and(|Key(former)| !may_go(former)) {
+        if clients.all.get(client.id()).is_some_and(|Key(former)| !may_go(former)) {
             return Err(IdInUse);
         }
         self.note_id(client.id());
-        let former = clients.replace(Key(client));
+        let former = clients.replace(&client);
         if former.is_none() {
             self.count_one();
         }
@@ -136,14 +163,15 @@ impl Registry {
 
     /// Returns whether there is a client with this identifier.
     pub fn contains(&self, id: &str) -> bool {
-        self.shard(id).lock().contains(id)
+        self.shard(id).lock().all.contains(id)
     }
 
     /// Removes exactly this client. A newer one with the same identifier stays.
     pub fn remove(&self, client: &Arc<Client>) {
         let mut clients = self.shard(client.id()).lock();
-        if clients.get(client.id()).is_some_and(|Key(current)| Arc::ptr_eq(current, client)) {
-            clients.remove(client.id());
+        if clients.has(client) {
+            clients.all.remove(client.id());
+            clients.set_awake(client, false);
             self.len.fetch_sub(1, Ordering::Relaxed);
         }
     }
@@ -170,13 +198,27 @@ impl Registry {
     /// Returns all clients, in no order. Clients that are added or removed meanwhile may be missing. The references are
     /// copied in small parts.
     pub fn clients(&self) -> impl Iterator<Item = Arc<Client>> {
-        let copy = |shard: &Mutex<HashSet<Key>>| -> Vec<Arc<Client>> {
-            shard.lock().iter().map(|Key(client)| client.clone()).collect()
-        };
-        self.shards.iter().flat_map(copy)
+        self.shards.iter().flat_map(|shard| copy(&shard.lock().all))
     }
 
-    fn shard(&self, id: &str) -> &Mutex<HashSet<Key>> {
+    /// Like [`Registry::clients`], without those whose sessions sleep.
+    pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
+        self.shards.iter().flat_map(|shard| copy(&shard.lock().awake))
+    }
+
+    /// Notes that a client's session has fallen asleep or has woken.
+    pub fn note_sleep(&self, client: &Arc<Client>) {
+        let mut clients = self.shard(client.id()).lock();
+        if clients.has(client) {
+            clients.set_awake(client, !client.is_asleep());
+        }
+    }
+
+    fn shard(&self, id: &str) -> &Mutex<Shard> {
         &self.shards[self.hasher.hash_one(id) as usize % SHARDS]
     }
+}
+
+fn copy(clients: &HashSet<Key>) -> Vec<Arc<Client>> {
+    clients.iter().map(|Key(client)| client.clone()).collect()
 }

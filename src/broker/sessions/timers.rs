@@ -6,7 +6,7 @@ use std::time::Instant;
 
 /// Identifies a timer, so that it can be cancelled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct TimerKey(Instant, u64);
+pub struct TimerKey(pub(super) Instant, pub(super) u64);
 
 /// The kind of a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,12 +3,11 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use parking_lot::MutexGuard;
 use rumormq_gossip::ReplicaId;
 
 use super::held_shares::HeldShares;
 use crate::broker::BrokerContext;
-use crate::broker::client::{Client, ClientState};
+use crate::broker::client::{Client, ClientGuard};
 use crate::broker::publish::Subscriber;
 use crate::cluster::shared::{KeptShare, SharedMessage};
 use crate::cluster::wall_clock_ms;
@@ -74,7 +73,7 @@ impl ShareGroups {
 
     /// Takes the shared messages out of a session that ends, so that others can get them. `state` is its client's
     /// locked state.
-    pub(crate) fn take_shared(&self, state: &mut MutexGuard<'_, ClientState>) -> Vec<QueuedMessage> {
+    pub(crate) fn take_shared(&self, state: &mut ClientGuard<'_>) -> Vec<QueuedMessage> {
         let shares = state.session.shares();
         let taken = if shares.is_empty() { Vec::new() } else { state.session.take_shared(&shares) };
         state.session.consume_in_delivery();

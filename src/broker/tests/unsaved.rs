@@ -21,7 +21,7 @@ fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
 }
 
 /// Collects a batch, and returns it with the number of messages that it adds.
-fn collect(broker: &Broker) -> (Saving, usize) {
+pub fn collect(broker: &Broker) -> (Saving, usize) {
     let mut changes = Changes::default();
     let saving = broker.take_unsaved(&mut FullSync::default(), &mut changes);
     (
@@ -30,7 +30,7 @@ fn collect(broker: &Broker) -> (Saving, usize) {
     )
 }
 
-fn release(broker: &Broker, saving: Saving) {
+pub fn release(broker: &Broker, saving: Saving) {
     broker.storage.gate.note_safe(saving.number);
     broker.storage.release_waiting(saving.waiting);
 }

@@ -18,9 +18,11 @@ use crate::cluster::{Cluster, ClusterContext, Handovers};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 
-/// The maximum number of sessions that are remembered. For others, a stale session is merged without notes of the
-/// publishes that the newer one had.
+/// The most sessions that are remembered by name. Beyond that, a stale session is expected for every client.
 const MAX: usize = 100_000;
+/// The most of these whose notes end in one round.
+const ENDS_A_ROUND: usize = 4000;
+
 /// Every node has to be reachable for this time. Within it, a link that has just broken is noticed.
 const PATIENCE: Duration = Duration::from_secs(5);
 /// The time after its return in which a node that was forgotten merges the sessions that others had taken.
@@ -34,49 +36,65 @@ pub(super) struct StaleSessions(Mutex<Table>);
 struct Table {
     /// Clients, until some time after their session arrived or was resumed.
     clients: ExpiringMap<Box<str>, ()>,
+    /// Like an entry in `clients`, for all of them.
+    all_until: Option<Instant>,
     /// Since when every node has been reachable.
     together: Option<Instant>,
 }
 
 impl Default for Table {
     fn default() -> Table {
-        Table { clients: ExpiringMap::new(MAX, WhenFull::Refuse), together: None }
+        Table { clients: ExpiringMap::new(MAX, WhenFull::Refuse), all_until: None, together: None }
     }
 }
 
 impl StaleSessions {
-    fn insert(&self, client: &str, now: Instant) -> bool {
-        self.0.lock().clients.insert(client.into(), (), now + PATIENCE, now)
+    fn insert(&self, client: &str, now: Instant) {
+        let mut table = self.0.lock();
+        if !table.clients.insert(client.into(), (), now + PATIENCE, now) {
+            table.all_until = Some(now + PATIENCE);
+        }
     }
 
     fn contains(&self, client: &str) -> bool {
-        self.0.lock().clients.peek(client).is_some()
+        let table = self.0.lock();
+        table.all_until.is_some() || table.clients.peek(client).is_some()
     }
 
-    /// Removes and returns the clients for which no stale session is expected any more.
-    fn take_finished(&self, reaches_all: bool, now: Instant) -> Vec<Box<str>> {
+    /// Removes and returns the clients for which no stale session is expected any more. Also returns whether that has
+    /// become true of all that are not remembered by name.
+    fn take_finished(&self, reaches_all: bool, now: Instant) -> (Vec<Box<str>>, bool) {
         let mut table = self.0.lock();
-        if !reaches_all {
-            table.together = None;
-            return Vec::new();
+        table.together = reaches_all.then(|| table.together.unwrap_or(now));
+        if table.together.is_none_or(|since| now < since + PATIENCE) {
+            return (Vec::new(), false);
         }
-        if now < *table.together.get_or_insert(now) + PATIENCE {
-            return Vec::new();
-        }
-        std::iter::from_fn(|| table.clients.pop_expired(now)).collect()
+        let named = std::iter::from_fn(|| table.clients.pop_expired(now)).take(ENDS_A_ROUND).collect();
+        (named, table.all_until.take_if(|until| *until <= now).is_some())
     }
 }
 
 impl Handovers {
-    /// Notes that a stale session of the client may turn up. Returns `false` if there are too many such sessions. Then
-    /// an older one is merged as it is.
-    pub fn note_possible_stale_session(&self, client: &str, now: Instant) -> bool {
-        self.stale_sessions.insert(client, now)
+    /// Notes that a stale session of the client may turn up.
+    pub fn note_possible_stale_session(&self, client: &str, now: Instant) {
+        self.stale_sessions.insert(client, now);
+    }
+
+    /// Notes that a stale session of any client may turn up.
+    pub fn note_possible_stale_sessions(&self, now: Instant) {
+        self.stale_sessions.0.lock().all_until = Some(now + PATIENCE);
+    }
+
+    /// Returns whether a stale session of any client may turn up.
+    pub fn expects_any_stale_session(&self) -> bool {
+        self.stale_sessions.0.lock().all_until.is_some()
     }
 
     /// Returns whether a stale session of the client may turn up.
     pub fn expects_stale_session(&self, client: &str) -> bool {
         self.stale_sessions.contains(client)
+            || self.merging.contains(client)
+            || self.confirming.contains(client)
     }
 }
 
@@ -156,7 +174,11 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
 pub(super) fn tick(cluster: &Cluster, now: Instant) {
     let is_returning = cluster.streams.are_held() && cluster.context.has_links();
     let is_calm = cluster.context.reaches_all() && !is_returning;
-    for client in cluster.handovers.stale_sessions.take_finished(is_calm, now) {
+    let (mut clients, have_all_ended) = cluster.handovers.stale_sessions.take_finished(is_calm, now);
+    if have_all_ended {
+        clients.extend(cluster.context.host.sessions_with_notes());
+    }
+    for client in clients {
         let Handovers { merging, confirming, .. } = &cluster.handovers;
         match merging.contains(&client) || confirming.contains(&client) || cluster.readers.contains(&client) {
             true => {
@@ -175,14 +197,24 @@ mod tests {
     fn an_older_session_is_expected_until_all_nodes_are_reachable_for_a_while() {
         let (copies, began) = (StaleSessions::default(), Instant::now());
         let after = |secs| began + Duration::from_secs(secs);
-        assert!(copies.insert("x", after(0)));
-        assert!(copies.take_finished(true, after(0)).is_empty());
-        assert!(copies.take_finished(false, after(4)).is_empty());
-        assert!(copies.take_finished(true, after(6)).is_empty());
-        assert!(copies.take_finished(true, after(10)).is_empty());
-        assert!(copies.insert("y", after(10)));
-        assert_eq!(copies.take_finished(true, after(11)), ["x".into()]);
-        assert!(copies.take_finished(true, after(14)).is_empty());
-        assert_eq!(copies.take_finished(true, after(15)), ["y".into()]);
+        copies.insert("x", after(0));
+        assert!(copies.take_finished(true, after(0)).0.is_empty());
+        assert!(copies.take_finished(false, after(4)).0.is_empty());
+        assert!(copies.take_finished(true, after(6)).0.is_empty());
+        assert!(copies.take_finished(true, after(10)).0.is_empty());
+        copies.insert("y", after(10));
+        assert_eq!(copies.take_finished(true, after(11)).0, ["x".into()]);
+        assert!(copies.take_finished(true, after(14)).0.is_empty());
+        assert_eq!(copies.take_finished(true, after(15)).0, ["y".into()]);
+    }
+
+    #[test]
+    fn a_full_table_expects_a_stale_session_of_every_client() {
+        let (table, now) = (StaleSessions::default(), Instant::now());
+        (0..MAX).for_each(|number| table.insert(&number.to_string(), now));
+        assert!(!table.contains("further"));
+        table.insert("further", now);
+        assert!(!table.take_finished(true, now).1 && table.contains("further"));
+        assert!(table.take_finished(true, now + PATIENCE).1 && !table.contains("further"));
     }
 }

@@ -180,7 +180,8 @@ impl Driver {
     fn write_all(&mut self) {
         self.end_copying();
         self.cluster.copies.begin_copy_anew();
-        let mut rest = self.disk.as_ref().map(|_| self.broker.begin_full_sync(CopyScope::Sessions));
+        let mut rest =
+            self.disk.as_ref().map(|_| self.broker.begin_full_sync(CopyScope::Sessions).with_disk());
         while let Some(full_sync) = &mut rest {
             let mut changes = Changes::default();
             let saving = self.broker.take_unsaved(full_sync, &mut changes);

@@ -1,0 +1,110 @@
+//! A short backlog in little memory, for a receiver that is away.
+
+use std::sync::Arc;
+
+use super::entries::Charge;
+use super::{Backlog, BlockRef, Blocks, Entry, Run};
+use crate::machine::clock::Clocks;
+
+/// The most loose entries and runs of a packed backlog. Packing takes time for each.
+pub(super) const LOOSE_MAX: usize = 64;
+const RUNS_MAX: usize = 32;
+
+/// A backlog whose runs are encoded. It can only be appended to.
+#[derive(Debug)]
+pub struct PackedBacklog<T> {
+    loose: Vec<T>,
+    runs: Box<[u8]>,
+    /// The blocks of all runs, in their order.
+    links: Box<[BlockRef]>,
+    len: usize,
+    bytes: usize,
+    expires_ms: u64,
+    charge: Charge,
+}
+
+impl<T: Entry> Backlog<T> {
+    /// Returns whether the backlog is short, and none of its runs is loaded or requested.
+    pub fn may_pack(&self) -> bool {
+        self.loose.len() <= LOOSE_MAX && self.runs().nth(RUNS_MAX).is_none() && self.is_unloaded()
+    }
+}
+
+impl<T: Entry> PackedBacklog<T> {
+    /// Packs a backlog for which [`Backlog::may_pack`] holds.
+    pub fn new(mut backlog: Backlog<T>, blocks: &Arc<Blocks>) -> PackedBacklog<T> {
+        assert!(backlog.may_pack(), "a backlog in use is packed");
+        let encode = |bytes, run| postcard::to_extend(run, bytes).expect("a run can be encoded");
+        let mut packed = PackedBacklog {
+            loose: Vec::with_capacity(backlog.loose.len()),
+            runs: backlog.runs().fold(Vec::with_capacity(256), encode).as_slice().into(),
+            links: backlog.runs().flat_map(Run::blocks).cloned().collect(),
+            len: backlog.len() - backlog.loose.len(),
+            bytes: backlog.bytes() - backlog.loose_bytes,
+            expires_ms: backlog.runs().filter_map(|run| run.times().expired_ms).min().unwrap_or(u64::MAX),
+            charge: Charge::new(blocks),
+        };
+        backlog.loose.drain(..).for_each(|entry| packed.push(entry));
+        packed
+    }
+
+    /// Returns the backlog, and apart from it the entries that have no number yet.
+    pub fn unpack(mut self) -> (Backlog<T>, Vec<T>) {
+        let (mut backlog, mut links, mut rest) = (Backlog::new(), self.links.into_iter(), &*self.runs);
+        while !rest.is_empty() {
+            let run: Run;
+            (run, rest) = postcard::take_from_bytes(rest).expect("a packed run can be decoded");
+            backlog.insert_run(run.with_links(&mut links));
+        }
+        let new = self.loose.split_off(self.loose.partition_point(|entry| entry.number() < u64::MAX));
+        self.loose.into_iter().for_each(|entry| backlog.push(entry));
+        backlog.charge = Some(self.charge);
+        (backlog, new)
+    }
+
+    /// Returns whether a further entry leaves the backlog short, with less than `run_bytes` in memory.
+    pub fn has_room(&self, entry: &T, run_bytes: usize) -> bool {
+        self.loose.len() < LOOSE_MAX && self.loose_bytes() + entry.size() < run_bytes
+    }
+
+    /// Appends an entry.
+    pub fn push(&mut self, entry: T) {
+        if let Some(at) = entry.sealable().and_then(|message| message.expires_at) {
+            self.expires_ms = self.expires_ms.min(Clocks::read().to_wall_ms(at));
+        }
+        (self.len, self.bytes) = (self.len + 1, self.bytes + entry.size());
+        self.charge.set(self.loose_bytes() + entry.size());
+        self.loose.reserve_exact(1);
+        self.loose.push(entry);
+    }
+
+    /// Returns the entries that are in memory.
+    pub fn loose(&self) -> &[T] {
+        &self.loose
+    }
+
+    /// See [`Backlog::loose_bytes`].
+    pub fn loose_bytes(&self) -> usize {
+        self.charge.bytes()
+    }
+
+    /// Returns the number of messages.
+    pub fn count(&self) -> usize {
+        self.len
+    }
+
+    /// See [`Backlog::bytes`].
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// Returns when the first loose entry or run expires, in milliseconds since 1970.
+    pub fn expires_ms(&self) -> u64 {
+        self.expires_ms
+    }
+
+    /// Returns whether it has messages that have expired, or whose blocks are among the `lost` ones, which are sorted.
+    pub fn needs_purge(&self, wall_ms: u64, lost: &[u64]) -> bool {
+        self.expires_ms <= wall_ms || self.links.iter().any(|block| lost.binary_search(&block.name()).is_ok())
+    }
+}

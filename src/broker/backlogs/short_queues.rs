@@ -1,0 +1,42 @@
+//! Moves the messages of sleeping sessions out of memory. Short queues share a block, because each block takes memory.
+
+use std::sync::Arc;
+
+use crate::backlog::SharedBlock;
+use crate::broker::BrokerContext;
+use crate::broker::client::{Client, Sleepers};
+use crate::machine::clock::Clocks;
+
+/// The most queues that one tick seals, unless the memory is short.
+const QUEUES_A_TICK: usize = 4000;
+
+/// Seals the queues of the sleepers that have had loose messages for longest, as far as all of them have too many.
+pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: impl Fn() -> bool) {
+    let (budget, mut sealed) = (context.blocks.budget(), 0);
+    while sleepers.counts().loose_bytes > budget.sleeping_max() && (sealed < QUEUES_A_TICK || is_short()) {
+        let (mut block, mut clients) = (SharedBlock::new(&context.blocks), Vec::<Arc<Client>>::new());
+        while !block.is_full()
+            && clients.len() < QUEUES_A_TICK
+            && let Some(client) = sleepers.pop_unsealed()
+        {
+            let mut guard = client.lock_as_it_is().err();
+            if let Some(backlog) = guard.as_mut().and_then(|guard| guard.sleeper().backlog()) {
+                block.add(backlog.loose());
+                clients.push(client.clone());
+            }
+        }
+        if clients.is_empty() {
+            return;
+        }
+        let _kept_meanwhile = block.finish(Clocks::read());
+        for client in &clients {
+            if let Err(sleeper) = client.lock_as_it_is() {
+                let mut state = sleeper.wake();
+                state.seal(0, context);
+                state.session.join_last_runs(&context.blocks);
+                state.tend_backlog(client, context);
+            }
+        }
+        sealed += clients.len();
+    }
+}

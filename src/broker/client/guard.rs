@@ -1,0 +1,121 @@
+//! The lock of a client. Taking it wakes a sleeping session, and releasing it lets a session fall asleep that may.
+
+use std::ops::{Deref, DerefMut};
+
+use parking_lot::MutexGuard;
+
+use super::sleeper::Sleeper;
+use super::{Client, ClientState};
+
+/// The two forms of a client's state.
+pub(super) enum Form {
+    Awake(Box<ClientState>),
+    Asleep(Box<Sleeper>),
+    /// The holder of the lock is turning one into the other.
+    Changing,
+}
+
+/// A locked client whose session is awake.
+pub struct ClientGuard<'a>(MutexGuard<'a, Form>);
+
+/// A locked client whose session sleeps.
+pub struct SleeperGuard<'a>(MutexGuard<'a, Form>);
+
+impl Client {
+    /// Locks the client, and wakes its session. Code that runs under the lock must not lock a second client.
+    #[inline(always)]
+    pub fn lock(&self) -> ClientGuard<'_> {
+        match self.lock_as_it_is() {
+            Ok(state) => state,
+            Err(sleeper) => sleeper.wake(),
+        }
+    }
+
+    /// Like [`Client::lock`], but wakes no session.
+    ///
+    /// # Errors
+    /// The session sleeps.
+    #[inline(always)]
+    pub fn lock_as_it_is(&self) -> Result<ClientGuard<'_>, SleeperGuard<'_>> {
+        let form = self.state.lock();
+        if matches!(*form, Form::Awake(_)) { Ok(ClientGuard(form)) } else { Err(SleeperGuard(form)) }
+    }
+}
+
+impl Form {
+    #[cold]
+    fn wake(&mut self) {
+        *self = match std::mem::replace(self, Form::Changing) {
+            Form::Asleep(sleeper) => Form::Awake(sleeper.wake()),
+            awake => awake,
+        };
+    }
+
+    #[inline(never)]
+    fn sleep_if_idle(&mut self) {
+        *self = match std::mem::replace(self, Form::Changing) {
+            Form::Awake(state) => {
+                Sleeper::try_from(state).map_or_else(Form::Awake, |it| Form::Asleep(Box::new(it)))
+            }
+            asleep => asleep,
+        };
+    }
+}
+
+impl ClientGuard<'_> {
+    /// Releases the lock for the time of `work`.
+    pub(super) fn unlocked<T>(&mut self, work: impl FnOnce() -> T) -> T {
+        let result = MutexGuard::unlocked(&mut self.0, work);
+        if !matches!(*self.0, Form::Awake(_)) {
+            self.0.wake();
+        }
+        result
+    }
+}
+
+impl Drop for ClientGuard<'_> {
+    #[inline(always)]
+    fn drop(&mut self) {
+        if let Form::Awake(state) = &*self.0
+            && matches!(
+                **state,
+                ClientState { attachment: None, stored_copy: Some(_), .. }
+                    | ClientState { woken: Some(_), .. }
+            )
+        {
+            self.0.sleep_if_idle();
+        }
+    }
+}
+
+impl Deref for ClientGuard<'_> {
+    type Target = ClientState;
+
+    #[inline(always)]
+    fn deref(&self) -> &ClientState {
+        let Form::Awake(state) = &*self.0 else { unreachable!("a locked session has fallen asleep") };
+        state
+    }
+}
+
+impl DerefMut for ClientGuard<'_> {
+    #[inline(always)]
+    fn deref_mut(&mut self) -> &mut ClientState {
+        let Form::Awake(state) = &mut *self.0 else { unreachable!("a locked session has fallen asleep") };
+        state
+    }
+}
+
+impl<'a> SleeperGuard<'a> {
+    /// Wakes the session.
+    pub fn wake(mut self) -> ClientGuard<'a> {
+        self.0.wake();
+        ClientGuard(self.0)
+    }
+
+    /// Returns the sleeping session.
+    pub fn sleeper(&mut self) -> &mut Sleeper {
+        let Form::Asleep(sleeper) = &mut *self.0 else { unreachable!("a locked session has woken") };
+        sleeper
+    }
+}

@@ -1,0 +1,123 @@
+//! A session without a connection and without an open exchange, in little memory.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::frames::Frames;
+use super::image::MessageProgress;
+use super::queue::Queue;
+use super::saved::SavedMessages;
+use super::window::Window;
+use super::{Delivery, Sent, Session, SessionLimits};
+use crate::backlog::{Backlog, Blocks, PackedBacklog};
+use crate::message::QueuedMessage;
+
+/// The queue of a packed session. It takes messages without the rest of the session.
+#[derive(Debug)]
+pub struct PackedQueue {
+    limits: Arc<SessionLimits>,
+    backlog: Option<Box<PackedBacklog<QueuedMessage>>>,
+}
+
+/// The rest of a packed session, and of its stored copy.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct PackedProgress {
+    ids: [u16; 3],
+    numbered: u64,
+    saved: (Option<MessageProgress>, u64),
+    /// Whether the session [notes its publishes](Session::note_publishes).
+    pub has_notes: bool,
+}
+
+impl Session {
+    /// Returns whether [`Session::pack`] would lose nothing: the session is only a short queue, which is stored.
+    pub fn may_pack(&self, saved: &SavedMessages) -> bool {
+        let Session {
+            negotiated: None,
+            aliases: None,
+            expired: 0,
+            is_transient: false,
+            acks,
+            unreleased,
+            in_doubt,
+            window,
+            queue,
+            sent,
+            // The next connection sets these.
+            outbox: _,
+            resend: _,
+            mountpoint: _,
+            has_sent_exactly_once: _,
+            // These are packed.
+            elsewhere: _,
+            numbered: _,
+            limits: _,
+        } = self
+        else {
+            return false;
+        };
+        acks.is_empty()
+            && unreleased.is_empty()
+            && in_doubt.is_empty()
+            && window.len() == 0
+            && *sent == Sent::default()
+            && queue.may_pack()
+            && queue.iter().all(|queued| queued.token.is_none())
+            && saved.describes(queue)
+            && self.notes_only_its_queue()
+    }
+
+    /// Packs a session for which [`Session::may_pack`] holds.
+    pub fn pack(mut self, saved: SavedMessages, blocks: &Arc<Blocks>) -> (PackedProgress, PackedQueue) {
+        let progress = PackedProgress {
+            ids: self.window.ids(),
+            numbered: self.numbered,
+            saved: saved.into_progress(),
+            has_notes: self.expects_stale_session(),
+        };
+        let backlog = Some(self.queue.take().backlog).filter(|backlog| !backlog.is_empty());
+        let backlog = backlog.map(|backlog| Box::new(PackedBacklog::new(backlog, blocks)));
+        (progress, PackedQueue { limits: self.limits, backlog })
+    }
+
+    /// Returns the session with the messages that its queue has taken meanwhile, and the state of its stored copy.
+    pub fn unpack(progress: PackedProgress, queue: PackedQueue) -> (Session, SavedMessages) {
+        let PackedProgress { ids, numbered, saved, has_notes } = progress;
+        let mut session = Session { window: Window::with_ids(ids), numbered, ..Session::new(queue.limits) };
+        let new = queue.backlog.map(|packed| {
+            let (backlog, new) = packed.unpack();
+            *session.queue.allocate() = Queue::stored(backlog);
+            new
+        });
+        let saved = SavedMessages::of_queue(saved, &session.queue);
+        if has_notes {
+            session.note_publishes();
+        }
+        new.into_iter().flatten().for_each(|queued| session.push_unless_had(queued));
+        (session, saved)
+    }
+}
+
+impl PackedQueue {
+    /// Returns the messages, if there are any.
+    pub fn backlog(&self) -> Option<&PackedBacklog<QueuedMessage>> {
+        self.backlog.as_deref()
+    }
+
+    /// Queues a QoS 1 or 2 message of no shared subscription. Returns `false` if the whole session has to decide on it,
+    /// because the queue is long or full.
+    pub fn push(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>, blocks: &Arc<Blocks>) -> bool {
+        let qos = frames.application().qos.min(delivery.qos);
+        let queued = QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);
+        let backlog =
+            self.backlog.get_or_insert_with(|| Box::new(PackedBacklog::new(Backlog::new(), blocks)));
+        let fits = backlog.has_room(&queued, blocks.budget().run_bytes())
+            && backlog.count() < self.limits.max_queued_messages
+            && backlog.bytes() + queued.size() <= self.limits.max_queued_bytes;
+        if fits {
+            backlog.push(queued);
+        }
+        fits
+    }
+}

@@ -1,0 +1,39 @@
+//! Sleeping devices whose short queues share blocks. The budget is small, so that a few devices are enough for that.
+
+use crate::isolation::isolated;
+use crate::kills::{kill, sleeper};
+use crate::rules::lasting;
+use crate::script::{SOON, Script};
+
+#[test]
+fn sleepers_get_their_commands_once_and_in_order_after_a_kill_a_lost_disk_and_a_drain() {
+    isolated(|seed| {
+        let mut script = Script::new(seed, 3, |config| config.backlog_memory = 1 << 20);
+        let ids: Vec<&str> = (0..60).map(|number| &*format!("d{number}").leak()).collect();
+        ids.iter().zip((1..=3).cycle()).for_each(|(id, node)| sleeper(&mut script, node, id, id));
+        let command = |id: &str, number: usize| format!("{id} {number:0>80}");
+        let send = |script: &mut Script, numbers: std::ops::Range<usize>| {
+            let publisher = script.client(1, "p");
+            numbers.for_each(|number| {
+                ids.iter().for_each(|id| script.publish(&publisher, id, &command(id, number), false))
+            });
+        };
+        send(&mut script, 0..4);
+        kill(&mut script, &[1, 2, 3]);
+        send(&mut script, 4..6);
+        script.nodes.world.power_off(2);
+        script.nodes.world.disk(2).restore(Default::default());
+        script.start(2);
+        send(&mut script, 6..8);
+        assert!(script.nodes.leave(3, true));
+        script.awaits("it is drained", 12 * SOON, |script| !script.nodes.world.is_running(3));
+
+        let queued =
+            [1, 2].map(|node| script.nodes.metric(node, "queued_messages").expect("the node answers"));
+        assert_eq!(queued[0] + queued[1], 480.0);
+        for id in ids.iter().copied() {
+            let device = script.connect(2, lasting(id));
+            assert_eq!(script.payloads(&device), Vec::from_iter((0..8).map(|number| command(id, number))));
+        }
+    });
+}
