@@ -41,7 +41,10 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             next_round = wakeups::next(now, cluster.round());
             cluster.review_sites(now);
             cluster.handle_round(now);
-            copies::tick(&cluster, now);
+            if copies::tick(&cluster, now) {
+                // Other tasks get a turn, and the takeover goes on.
+                next_round = clock::now() + ROUND / 20;
+            }
             forward::review_sieves(&cluster, now);
             forward::tick(&cluster, now);
             cluster.review_heirs(now);

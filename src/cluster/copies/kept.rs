@@ -30,6 +30,8 @@ pub(super) struct Watches {
     /// The last time in which it has assumed that it is itself cut off, with the time until keepers have reported.
     cut_off: Option<Range<Instant>>,
     last_tick: Option<Instant>,
+    /// Whether a takeover has used up its time in this tick.
+    pub is_cut_short: bool,
 }
 
 /// This node's observations of a copy's node.
@@ -51,8 +53,8 @@ pub(super) struct Watch {
     pub is_wanted: bool,
 }
 
-/// Handles the copies on this node. Called periodically.
-pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
+/// Handles the copies on this node. Called periodically. Returns whether a takeover has run out of time.
+pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
     let copies = cluster.context.host.copies();
     cluster.announce_declined(&copies);
     let is_any_away = copies.iter().any(|copy| !cluster.context.answers(&copy.head.of));
@@ -84,6 +86,7 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) {
         let time = now.saturating_duration_since(last_tick.unwrap_or(now));
         cluster.context.counters.single_copy_seconds.inc_by(time.as_secs_f64());
     }
+    std::mem::take(&mut cluster.copies.watches.lock().is_cut_short)
 }
 
 impl Copies {

@@ -89,6 +89,7 @@ impl Cluster {
         let (host, began) = (&self.context.host, clock::now());
         for client in host.copied_clients(copy.id, TAKE_MAX) {
             if clock::since(began) > TAKE_TIME {
+                self.copies.watches.lock().is_cut_short = true;
                 return;
             }
             let Some(copied) = host.copied(&client).into_iter().find(|it| it.copy == copy.id) else {
