@@ -71,7 +71,9 @@ impl Cluster {
             |name| is_restored && (self.context.site().copies_across || !self.context.is_far(name));
         let members = self.member_names(now);
         // Gossip may not have told of the keeper yet.
-        let named = rounds.keepers().filter(|it| *it != self.context.name_of_node());
+        let named = rounds
+            .keepers()
+            .filter(|it| *it != self.context.name_of_node() && !self.transport.has_forgotten(it));
         let is_away =
             |name: &&NodeName| !self.sets.has_left(name) && reachable.iter().all(|it| it.name != **name);
         let away = members.iter().chain(named).filter(is_away);

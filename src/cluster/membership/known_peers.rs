@@ -5,7 +5,7 @@
 //! both sides of a split have forgotten each other, they can still find each other by this list, even if no seed
 //! connects them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
@@ -19,6 +19,8 @@ const MAX_PEERS: usize = crate::cluster::sites::MEMBERS_MAX;
 #[derive(Debug)]
 pub struct KnownPeers {
     peers: BTreeMap<NodeName, Known>,
+    /// The members that were removed, and not met since. A peer that has not heard of that may still name them.
+    removed: BTreeSet<NodeName>,
     /// How long a member stays after it was last met.
     keep_for: Duration,
 }
@@ -38,12 +40,13 @@ impl KnownPeers {
         let known = |peer: KnownPeer| {
             (peer.name, Known { address: peer.address, last_seen_ms: peer.last_seen_ms, met: now })
         };
-        KnownPeers { peers: former.into_iter().map(known).collect(), keep_for }
+        KnownPeers { peers: former.into_iter().map(known).collect(), removed: BTreeSet::new(), keep_for }
     }
 
     /// Notes that a member is present. Returns `true` if it is new or has another address than before.
     pub fn note(&mut self, name: &NodeName, address: &str, now: Instant, now_ms: u64) -> bool {
         let known = Known { address: address.to_owned(), last_seen_ms: now_ms, met: now };
+        self.removed.remove(name);
         let before = self.peers.insert(name.clone(), known);
         if self.peers.len() > MAX_PEERS {
             let oldest = self.peers.iter().min_by_key(|(_, known)| (known.met, known.last_seen_ms));
@@ -68,7 +71,16 @@ impl KnownPeers {
 
     /// Removes a member that has left for good. Returns `true` if it was known.
     pub fn remove(&mut self, name: &NodeName) -> bool {
+        if self.removed.len() == MAX_PEERS {
+            self.removed.pop_first();
+        }
+        self.removed.insert(name.clone());
         self.peers.remove(name).is_some()
+    }
+
+    /// Returns whether a member was removed, and has not been met since.
+    pub fn is_removed(&self, name: &NodeName) -> bool {
+        self.removed.contains(name)
     }
 
     /// Removes members that were not met for too long. Returns `true` if there were any.

@@ -123,6 +123,7 @@ impl Cluster {
         name != self.context.name_of_node()
             && !self.sets.knows_routes_of(name, now)
             && !self.sets.has_left(name)
+            && !self.transport.has_forgotten(name)
     }
 
     /// Gives these members a route for all topics, unless their routes are known.

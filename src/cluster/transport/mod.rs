@@ -149,6 +149,11 @@ impl ClusterTransport {
         }
     }
 
+    /// Returns whether a member has left or is forgotten, also if the replicated sets have never had it.
+    pub(super) fn has_forgotten(&self, name: &NodeName) -> bool {
+        self.known_peers.lock().is_removed(name)
+    }
+
     /// Notes members that are away, unless this node has met them. Its next start has to wait for them, too.
     pub(super) fn note_absent(&self, absent: &[&ReplicaId], now: Instant) {
         let addresses = self.context.members.look_up(absent.iter().copied());
