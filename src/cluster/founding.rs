@@ -28,6 +28,12 @@ impl ClusterAge {
         self.founding.lock().founded()
     }
 
+    /// Returns whether the node is joining, and the age of a member that it reaches has still to arrive.
+    pub(super) fn awaits_announcement(&self, context: &ClusterContext) -> bool {
+        self.founded().is_none()
+            && context.reachable().iter().any(|it| age_of(context, it) == MemberAge::Unheard)
+    }
+
     /// Notes that clients are let in from now on.
     pub(super) fn begin_serving(&self, context: &ClusterContext, transport: &ClusterTransport) {
         self.serves.store(true, Ordering::Relaxed);

@@ -31,6 +31,9 @@ impl Cluster {
                 "clients are let in before all sessions have a copy again: check that session_copies is 2 on all nodes before you stop another one"
             );
         }
+        // A node that is killed before it knows its cluster's age would take the next one that it meets for its own.
+        let deadline = clock::now() + self.context.config.takeover_timeout;
+        wakeups::wait_while(deadline, || self.age.awaits_announcement(&self.context)).await;
         let now = clock::now();
         self.route_to_unknown(&self.unknown_members(now), now);
         let settlement = self.copies.settlement.lock();
