@@ -275,3 +275,18 @@ fn a_node_that_starts_empty_awaits_the_keeper_that_has_stopped_before_it() {
         assert_eq!(lost(script, "session"), 0);
     });
 }
+
+#[test]
+fn a_lone_node_of_a_site_that_loses_its_disk_in_an_outage_is_announced() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 2, |_| {});
+        leave_session(script, 1, "c", "a");
+        script.separate(&[1], &[2], true);
+        publish(script, 2, "a", 0..10);
+        script.nodes.world.power_off(2);
+        script.nodes.world.disk(2).restore(Contents::new());
+        script.separate(&[1], &[2], false);
+        script.start(2);
+        script.awaits("the loss is announced", 6 * SOON, |script| lost(script, "session") == 1);
+    });
+}

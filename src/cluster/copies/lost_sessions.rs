@@ -19,6 +19,18 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
     lost.retain(|it| it < start && Some(it) > found.stored.as_ref() && !found.taken.contains(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     announce(context, sets, &lost);
+    // No publisher waits for a line, so such a start may have had messages for this site, and no session.
+    let has_lost_all = !found.is_restored && found.taken.is_empty() && !lost.is_empty();
+    if context.is_far(&start.name)
+        && has_lost_all
+        && lost.iter().all(|it| sets.lasting_sessions_of(it).is_empty())
+    {
+        context.blocks().note_exit(
+            Exit::Loss(LossReason::Session),
+            Receiver::Node(start.name.as_str()),
+            || Publishes::unnamed(1),
+        );
+    }
 }
 
 /// Announces the lasting sessions that these starts of a node have claimed, unless another node has claimed them since. No

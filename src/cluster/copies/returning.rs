@@ -198,6 +198,7 @@ fn settle(cluster: &Cluster, reachable: &[ReplicaId]) {
 fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId]) {
     let (me, Cluster { context, sets, copies, .. }) = (cluster.sets.me(), cluster);
     let found = Accounted {
+        is_restored: copies.is_restored.load(Ordering::Relaxed),
         stored: cluster.disk_state().batches.into_iter().map(|(start, _)| start).max(),
         taken: if copies.have_sessions() { copies.taken_starts.lock().clone() } else { BTreeSet::new() },
     };

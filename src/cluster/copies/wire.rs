@@ -85,6 +85,8 @@ pub enum CustodyMessage {
 /// The earlier starts of a node whose sessions it has found again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Accounted {
+    /// Whether it has found a state on its disk. A start that has stored nothing is not named there.
+    pub is_restored: bool,
     /// The last start that its disk has. The earlier ones count, too.
     pub stored: Option<ReplicaId>,
     /// The starts whose copies a keeper has taken over.
