@@ -10,6 +10,7 @@ use super::Broker;
 use super::batch::Batch;
 use super::client::{Client, Handled};
 use super::publish::LinkInbound;
+use crate::cluster::forward::meet_group;
 use crate::cluster::host::{
     Arriving, ClientAwareness, Confirm, Departing, ForwardHost, Host, HybridTime, Inbound, MalformedSession,
     Merged, Purpose, Receipt, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
@@ -41,6 +42,7 @@ impl RouteHost for ClusterHost {
     fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
         if let Some(broker) = self.0.upgrade() {
             broker.shares.set_peer_members(share, members);
+            broker.context.cluster.get().inspect(|cluster| meet_group(cluster, share));
             broker.storage.note_group(share);
         }
     }

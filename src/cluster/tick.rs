@@ -46,6 +46,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
                 next_round = clock::now() + ROUND / 20;
             }
             forward::review_sieves(&cluster, now);
+            forward::review_newcomers(&cluster, now);
             forward::tick(&cluster, now);
             cluster.review_heirs(now);
             cluster.meet_present_origins();

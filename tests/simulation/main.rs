@@ -33,6 +33,7 @@ mod kills;
 mod laws;
 mod layout;
 mod mqtt;
+mod newcomers;
 mod nodes;
 mod operator;
 #[allow(dead_code, reason = "other tests use the rest")]

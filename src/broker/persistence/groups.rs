@@ -36,7 +36,7 @@ impl Storage {
             groups.insert(postcard::from_bytes::<SubscriptionFilter>(key).ok()?);
             Some(())
         })?;
-        self.context.cluster.get().inspect(|cluster| cluster.sets.note_former_groups(groups.iter().cloned()));
+        self.context.cluster.get().inspect(|cluster| cluster.sets.restore_groups(&groups));
         self.unsaved.groups.changed.lock().extend(groups.iter().cloned());
         *self.unsaved.groups.saved.lock() = groups;
         Ok(())

@@ -110,6 +110,9 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         let (mut round, reachable) = ask(&cluster, &mut rounds, began).await;
         ready.take_if(|it| it.is_closed());
         round.is_quiet &= ready.is_none() || !cluster.has_moves();
+        let has_routes = |of: &ReplicaId| {
+            !cluster.sets.is_unknown(&of.name) || cluster.sets.knows_routes_of(&of.name, clock::now())
+        };
         let mut is_released = false;
         for step in rounds.handle_round(round, clock::now()) {
             match step {
@@ -121,6 +124,8 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
                     };
                     ready.take_if(|_| !reachable.iter().any(lacks_earlier)).map(|ready| ready.send(()));
                 }
+                // The routes that are on their way may tell of groups that need the own stream.
+                ReturnStep::Release(_) if !reachable.iter().all(has_routes) => {}
                 ReturnStep::Release(needs) => {
                     cluster.streams.inbound().release(&needs);
                     if !needs.contains(&cluster.streams.number()) {

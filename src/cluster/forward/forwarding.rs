@@ -28,7 +28,7 @@ impl Streams {
     /// whether a receipt waits for that.
     pub fn forward(
         &self,
-        destinations: Destinations,
+        mut destinations: Destinations,
         publication: Publication,
         message: Arc<Message>,
         receipt: impl Fn() -> Option<Receipt>,
@@ -36,10 +36,23 @@ impl Streams {
     ) -> bool {
         let mut safe = Vec::new();
         let mut waits_for_storage = false;
-        for (peer, shares) in destinations {
+        let is_own =
+            |(peer, _): &(Arc<Peer>, _)| !peer.is_reached() && peer.name() == self.context.name_of_node();
+        let awaited = destinations.len();
+        let newcomers =
+            destinations.iter().any(is_own).then(|| self.context.peers.newcomers.add_to(&mut destinations));
+        for (at, (peer, shares)) in destinations.into_iter().enumerate() {
             waits_for_storage |= !peer.is_reached() || !peer.is_awaited();
-            peer.forward(publication, message.clone(), shares, receipt(), now, &mut safe);
+            peer.forward(
+                publication,
+                message.clone(),
+                shares,
+                if at < awaited { receipt() } else { None },
+                now,
+                &mut safe,
+            );
         }
+        drop(newcomers);
         confirm_all(safe, now);
         if self.context.peers.budget().is_over() {
             self.relieve_buffers(now);

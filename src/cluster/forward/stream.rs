@@ -14,7 +14,7 @@ use super::limits::ForwardLimits;
 use super::log::{Forward, ForwardLog, Forwards, SavedForward};
 use super::send_window::SendWindow;
 use super::wire::{Publication, Shares, StreamPosition};
-use crate::backlog::{BacklogSize, Entry, Item, Publishes};
+use crate::backlog::{BacklogSize, Entry, Item, Publishes, interleave};
 use crate::cluster::host::Receipt;
 use crate::message::Message;
 
@@ -148,6 +148,24 @@ impl ForwardStream {
         (forward.shares, forward.receipt) = (shares, receipt);
         self.log.backlog.push(forward);
         self.charge.set(self.waiting().1);
+    }
+
+    /// Appends the forwards of another stream. No publisher waits for them.
+    pub fn append(&mut self, Forwards { loose, runs }: Forwards) {
+        let loose = loose.into_iter().map(|(sequence, forward)| Forward::new(sequence, forward));
+        let mut items = interleave(loose, runs).peekable();
+        while let Some(item) = items.next() {
+            match item {
+                Item::Loose(it) => self.push(it.publication, it.message, None, None, it.since),
+                Item::Stub(stub) => {
+                    let mut stubs = stub.with_following(&mut items);
+                    (self.last + 1..).zip(&mut stubs).for_each(|(number, stub)| stub.number = number);
+                    self.last += stubs.len() as u64;
+                    self.log.backlog.push_stubs(stubs);
+                }
+            }
+        }
+        self.recount();
     }
 
     /// Notes that the destination of the last forward cannot be reached, so that its publisher does not wait for it.

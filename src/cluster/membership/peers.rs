@@ -11,7 +11,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use super::peer::{Link, Peer};
 use crate::cluster::ClusterConfig;
 use crate::cluster::forward::Destinations;
-use crate::cluster::forward::{ForwardBudget, ForwardLimits};
+use crate::cluster::forward::{ForwardBudget, ForwardLimits, Newcomers};
 use crate::cluster::sites::{DEFAULT_SITE, SiteName, WaitFor};
 use crate::router::{PeerIndex, PeerSet};
 use std::sync::atomic::AtomicBool;
@@ -29,6 +29,8 @@ pub struct Peers {
     wait_for: WaitFor,
     /// The highest number in the streams to peers that were removed. Such a peer may return, and remember it.
     last_forward: AtomicU64,
+    /// It is locked after `names`.
+    pub(in crate::cluster) newcomers: Newcomers,
 }
 
 #[derive(Debug, Default)]
@@ -49,6 +51,9 @@ impl Peers {
             has_sites: AtomicBool::new(&**config.site.name() != DEFAULT_SITE),
             wait_for: config.site.wait_for,
             last_forward: AtomicU64::new(0),
+            newcomers: Newcomers::new(
+                config.known.iter().map(|it| &it.name).chain([&config.replica.name]).cloned(),
+            ),
         };
         config.known.iter().for_each(|known| peers.note_site(&known.name, config.site.other(known).as_ref()));
         peers.note_site(&config.replica.name, None);
@@ -118,7 +123,11 @@ impl Peers {
             let peer = Peer::new(name.clone(), self.limits, self.budget.clone(), self.wait_for);
             self.sites.read().get(name).inspect(|site| peer.set_far(site.is_some()));
             peer.stream().continue_after(self.last_forward.load(Ordering::Relaxed));
-            Arc::new(peer)
+            let peer = Arc::new(peer);
+            if peer.is_near() || !self.has_sites() {
+                self.newcomers.handle_peer(&peer);
+            }
+            peer
         };
         names.entry(name.clone()).or_insert_with(new).clone()
     }

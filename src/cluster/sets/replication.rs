@@ -418,7 +418,10 @@ impl Cluster {
             for filter in new {
                 match filter.share {
                     None => replication.interest.add(&mut replication.node, &filter.filter, lasts, now),
-                    Some(_) => replication.refresh_group(filter, &*self.context.host, now),
+                    Some(_) => {
+                        self.context.peers.newcomers.note_groups([filter]);
+                        replication.refresh_group(filter, &*self.context.host, now);
+                    }
                 }
             }
             let routes =

@@ -8,8 +8,10 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::interest::ROUTES;
+use crate::cluster::forward::review_newcomers;
 use crate::cluster::shared::identity_of;
 use crate::cluster::{Cluster, Sets, wall_clock_ms};
+use crate::machine::clock;
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::store::KnownPeer;
 use crate::topic::{SubscriptionFilter, TopicFilter};
@@ -28,7 +30,7 @@ pub(super) struct Unknown {
 
 impl Sets {
     /// Returns whether the routes of a node are here.
-    fn knows_routes_of(&self, name: &NodeName, now: Instant) -> bool {
+    pub(in crate::cluster) fn knows_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         let members = self.node().members(now);
         members.iter().filter(|member| member.replica.name == *name).any(|member| {
             let is_linked = self.context.has_way_to(&member.replica);
@@ -53,6 +55,12 @@ impl Sets {
     /// Returns the shared subscriptions that may have members on nodes whose routes are not known.
     pub(crate) fn former_groups(&self) -> Vec<SubscriptionFilter> {
         self.unknown.lock().groups.iter().cloned().collect()
+    }
+
+    /// Like [`Sets::note_former_groups`], for the groups that this node has stored.
+    pub fn restore_groups(&self, groups: &BTreeSet<SubscriptionFilter>) {
+        self.context.peers.newcomers.note_groups(groups);
+        self.note_former_groups(groups.iter().cloned());
     }
 
     /// Notes that these shared subscriptions had members on other nodes. Their messages wait for the unknown ones.
@@ -119,6 +127,11 @@ impl Cluster {
         members
     }
 
+    /// Returns whether the routes of a member of this site are not known.
+    fn lacks_routes_of_site(&self, now: Instant) -> bool {
+        self.unknown_members(now).iter().any(|member| !self.context.is_far(&member.name))
+    }
+
     fn lacks_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         name != self.context.name_of_node()
             && !self.sets.knows_routes_of(name, now)
@@ -139,12 +152,17 @@ impl Cluster {
 
     /// Keeps this node's publishes for the sessions of its earlier starts. They read them when they turn up.
     pub(crate) fn route_to_earlier_starts(&self) {
-        self.open_own_stream();
+        let own = self.open_own_stream();
+        if self.lacks_routes_of_site(clock::now()) {
+            self.context.peers.newcomers.begin(&own);
+        }
         self.sets.route_all_to(self.context.name_of_node());
     }
 
     /// Keeps no further publishes for the sessions of this node's earlier starts.
     pub(crate) fn unroute_earlier_starts(&self) {
+        review_newcomers(self, clock::now());
+        self.context.peers.newcomers.end();
         self.sets.unroute_all_to(self.context.name_of_node());
     }
 
