@@ -50,12 +50,15 @@ impl Cluster {
         now: Instant,
     ) -> Option<PendingSession> {
         let discard = wanted.discard;
+
+        // A node that stops still hands its sessions over.
+        let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it, now));
+        let is_alone = !self.context.peers.all().iter().any(|peer| peer.is_reachable() || answers(peer));
+        // In this order, a node that fails just now is either asked, or its copy is used.
         if !discard {
             self.revive(id);
         }
-        // A node that stops still hands its sessions over.
-        let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it, now));
-        if !self.context.peers.all().iter().any(|peer| peer.is_reachable() || answers(peer)) {
+        if is_alone {
             return None;
         }
         let is_elsewhere =
@@ -70,7 +73,17 @@ impl Cluster {
             return None;
         }
         let claim = || self.write_claim(id, wanted, true, now);
-        let finished = self.begin_arrival(id, Some(waiter), discard, None, claim, now);
+        // The copy of a new session may be here before its claim.
+        let copies = (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.copied(id));
+        let holder = copies.into_iter().flatten().find_map(|copied| copied.nodes.into_iter().next());
+        let finished = self.begin_arrival(
+            id,
+            Some(waiter),
+            discard,
+            holder.filter(|it| *it != self.sets.me()),
+            claim,
+            now,
+        );
         Some(PendingSession { cluster: self.clone(), id: id.into(), waiter, finished })
     }
 }
