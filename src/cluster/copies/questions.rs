@@ -118,7 +118,11 @@ impl Cluster {
         let (about, is_meant): (_, &dyn Fn(&ReplicaId) -> bool) = match question {
             CustodyQuestion::Stops => {
                 // The sessions of this node's last start may still need the sender's streams.
-                held.is_busy = self.copies.settlement() == Settlement::Asking && *asker != self.sets.me();
+                // Without a further member it cannot settle, so only its reads and moves count then.
+                let may_need =
+                    || !self.context.reachable().is_empty() || !self.readers.is_empty() || self.has_moves();
+                held.is_busy =
+                    self.copies.settlement() == Settlement::Asking && *asker != self.sets.me() && may_need();
                 return held;
             }
             CustodyQuestion::Blocks(names) => {

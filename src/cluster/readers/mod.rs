@@ -85,6 +85,11 @@ impl Readers {
         self.wake.notify_one();
     }
 
+    /// Returns whether no session here has positions.
+    pub(super) fn is_empty(&self) -> bool {
+        self.table.lock().clients.is_empty()
+    }
+
     /// Returns whether a session here may have positions.
     pub(super) fn contains(&self, client: &str) -> bool {
         self.table.lock().clients.contains(client)
