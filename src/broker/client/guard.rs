@@ -25,10 +25,11 @@ impl Client {
     /// Locks the client, and wakes its session. Code that runs under the lock must not lock a second client.
     #[inline(always)]
     pub fn lock(&self) -> ClientGuard<'_> {
-        match self.lock_as_it_is() {
-            Ok(state) => state,
-            Err(sleeper) => sleeper.wake(),
+        let mut form = self.state.lock();
+        if !matches!(*form, Form::Awake(_)) {
+            form.wake();
         }
+        ClientGuard(form)
     }
 
     /// Like [`Client::lock`], but wakes no session.

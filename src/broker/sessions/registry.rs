@@ -219,6 +219,6 @@ impl Registry {
     }
 }
 
-fn copy(clients: &HashSet<Key>) -> Vec<Arc<Client>> {
-    clients.iter().map(|Key(client)| client.clone()).collect()
+fn copy<'a>(clients: impl IntoIterator<Item = &'a Key>) -> Vec<Arc<Client>> {
+    clients.into_iter().map(|Key(client)| client.clone()).collect()
 }

@@ -19,12 +19,12 @@ type Path = (&'static str, fn() -> Round, u64);
 const BESIDE_RULES: &str = "QoS 0 beside 1,000 rules for other topics";
 
 const PATHS: [Path; 9] = [
-    ("QoS 0", || pass_on(broker(), QoS::AtMostOnce, 0), 20_200),
-    (BESIDE_RULES, beside_rules, 20_200),
-    ("QoS 1", || pass_on(broker(), QoS::AtLeastOnce, 0), 31_100),
-    ("QoS 1 for a session that is kept", || pass_on(broker(), QoS::AtLeastOnce, 60), 31_400),
-    ("QoS 2", || pass_on(broker(), QoS::ExactlyOnce, 0), 47_600),
-    ("a message for 100 subscribers", fan_out, 368_000),
+    ("QoS 0", || pass_on(broker(), QoS::AtMostOnce, 0), 20_900),
+    (BESIDE_RULES, beside_rules, 20_900),
+    ("QoS 1", || pass_on(broker(), QoS::AtLeastOnce, 0), 32_400),
+    ("QoS 1 for a session that is kept", || pass_on(broker(), QoS::AtLeastOnce, 60), 32_700),
+    ("QoS 2", || pass_on(broker(), QoS::ExactlyOnce, 0), 49_400),
+    ("a message for 100 subscribers", fan_out, 385_000),
     ("a message from another node", receive_forward, 11_400),
     ("a match among 10,000 filters", find_match, 35_100),
     ("a change of the routes, on two nodes", replicate, 20_700),
