@@ -111,7 +111,7 @@ impl Session {
             progress,
             messages,
             runs: self.queue.runs().cloned().collect(),
-            seen: self.seen().cloned(),
+            seen: self.seen().map(|seen| seen.names()),
         }
     }
 

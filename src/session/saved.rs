@@ -225,10 +225,11 @@ impl Session {
         self.window.published_mut().chain(waiting).filter(move |it| it.saved > last && it.token.is_some())
     }
 
-    /// Returns whether new messages leave no trace in the session's other state, so that a save may leave them out.
+    /// Returns whether new messages leave no trace in the session's other stored state, so that a save may leave them out.
+    /// The names that it notes for a merge are not stored.
     #[inline]
     pub fn may_save_without_new(&self) -> bool {
-        self.elsewhere.is_none()
+        self.elsewhere.as_ref().is_none_or(|elsewhere| elsewhere.has_only_names())
     }
 
     /// Returns whether a message has no number yet.

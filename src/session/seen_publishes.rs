@@ -1,5 +1,6 @@
 //! Notes of the publishes that a session has had, to recognize them if they arrive again.
 
+use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::backlog::PublishSet;
@@ -14,16 +15,30 @@ static ALL: AtomicU64 = AtomicU64::new(0);
 #[derive(Debug, Default)]
 pub struct SeenPublishes {
     names: PublishSet,
+    /// The newest names, which follow each other and are not in `names` yet: their origin and their numbers.
+    newest: (u64, Range<u64>),
     added: u64,
 }
 
 impl SeenPublishes {
     /// Adds a name.
     pub fn insert(&mut self, name: PublishId) {
-        if ALL.load(Ordering::Relaxed) < ALL_MAX && self.names.insert(name) {
-            ALL.fetch_add(1, Ordering::Relaxed);
-            self.added += 1;
+        let end = name.number.saturating_add(1);
+        if (self.newest.0, self.newest.1.end) == (name.origin, name.number) {
+            self.newest.1.end = end;
+            return;
         }
+        let (origin, numbers) = std::mem::replace(&mut self.newest, (name.origin, name.number..end));
+        if !numbers.is_empty() && ALL.load(Ordering::Relaxed) < ALL_MAX {
+            self.names.insert_range(origin, numbers.start..=numbers.end - 1);
+            ALL.fetch_add(numbers.end - numbers.start, Ordering::Relaxed);
+            self.added += numbers.end - numbers.start;
+        }
+    }
+
+    /// Returns whether it has a name.
+    pub fn contains(&self, name: PublishId) -> bool {
+        self.newest.0 == name.origin && self.newest.1.contains(&name.number) || self.names.contains(name)
     }
 
     /// Adds names.
@@ -32,8 +47,12 @@ impl SeenPublishes {
     }
 
     /// Returns the names.
-    pub fn names(&self) -> &PublishSet {
-        &self.names
+    pub fn names(&self) -> PublishSet {
+        let (mut names, (origin, numbers)) = (self.names.clone(), &self.newest);
+        if !numbers.is_empty() {
+            names.insert_range(*origin, numbers.start..=numbers.end - 1);
+        }
+        names
     }
 }
 

@@ -24,6 +24,12 @@ pub(super) struct Elsewhere {
     unreleased: BTreeSet<PacketId>,
 }
 
+impl Elsewhere {
+    pub fn has_only_names(&self) -> bool {
+        self.positions.is_empty() && self.unreleased.is_empty()
+    }
+}
+
 impl Session {
     /// Notes the names of the publishes that the session has and gets from now on. If there is no room for all, the
     /// first ones are noted.
@@ -60,8 +66,8 @@ impl Session {
     }
 
     /// Returns the noted names if a stale session may turn up.
-    pub(super) fn seen(&self) -> Option<&PublishSet> {
-        self.elsewhere.as_ref()?.seen.as_ref().map(SeenPublishes::names)
+    pub(super) fn seen(&self) -> Option<&SeenPublishes> {
+        self.elsewhere.as_ref()?.seen.as_ref()
     }
 
     /// Notes names that came with the session.
@@ -132,14 +138,10 @@ impl Session {
 
     /// Returns whether its notes, if it has any, follow from its messages.
     pub(super) fn notes_only_its_queue(&self) -> bool {
-        self.elsewhere.as_deref().is_none_or(|Elsewhere { positions, seen, unreleased }| {
-            positions.is_empty()
-                && unreleased.is_empty()
-                && seen.as_ref().is_none_or(|seen| *seen.names() == self.publishes())
-        })
+        self.may_save_without_new() && self.seen().is_none_or(|seen| seen.names() == self.publishes())
     }
 
     pub(super) fn tidy_elsewhere(&mut self) {
-        self.elsewhere.take_if(|it| it.seen.is_none() && it.positions.is_empty() && it.unreleased.is_empty());
+        self.elsewhere.take_if(|it| it.seen.is_none() && it.has_only_names());
     }
 }

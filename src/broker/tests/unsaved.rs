@@ -55,6 +55,15 @@ fn a_message_that_is_acknowledged_in_time_is_never_encoded() {
 }
 
 #[test]
+fn notes_for_a_merge_do_not_make_a_message_wait_for_the_disk() {
+    let (broker, mut subscriber, mut publisher) = stand();
+    subscriber.client.lock().session.note_publishes();
+    handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+    handle(&broker, &mut subscriber, puback(1));
+    assert_eq!((written(&publisher.client), collect(&broker).1), (vec!["PUBACK"], 0));
+}
+
+#[test]
 fn a_message_that_is_not_acknowledged_in_time_is_saved_before_its_puback() {
     let (broker, subscriber, mut publisher) = stand();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));

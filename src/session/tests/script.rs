@@ -155,7 +155,7 @@ impl Script {
             "note" => self.session.note_publishes(),
             "noted" => {
                 let noted: Vec<PublishId> =
-                    self.session.seen().into_iter().flat_map(|noted| noted.iter()).collect();
+                    self.session.image().seen.iter().flat_map(|noted| noted.iter()).collect();
                 self.print_numbers(noted);
             }
             "delivered" => self.print_numbers(self.session.image().delivered().iter()),
