@@ -59,6 +59,10 @@ pub async fn run(cluster: Arc<Cluster>) {
             due.extend(driver.look_at(client));
             consume_budget().await;
         }
+        // A part ends with its last origin, so it must have all of which this node has heard.
+        if !answers.is_empty() {
+            cluster.meet_present_origins();
+        }
         for (origin, token, reply) in answers {
             driver.handle_answer(origin, token, reply).await;
             due.insert(origin);
