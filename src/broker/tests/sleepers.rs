@@ -63,7 +63,7 @@ fn a_publish_for_sleepers_wakes_none_and_is_written_once_before_its_puback() {
 
     let device = return_as(&broker, "0");
     save(&broker);
-    assert_eq!((written(&device.client), counts(&broker)), (vec!["CONNACK", "PUBLISH"], [2, 6, 2]));
+    assert_eq!((written(&device.client), counts(&broker)), (vec!["CONNACK present", "PUBLISH"], [2, 6, 2]));
 }
 
 #[test]
