@@ -52,3 +52,18 @@ fn a_third_node_tells_of_the_newcomers() {
 fn the_node_is_killed_before_it_meets_the_newcomers() {
     newcomers_miss_nothing(|script| kill(script, &[3]));
 }
+
+#[test]
+fn no_later_start_waits_for_a_member_that_has_left_while_the_node_was_down() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        stop(script, 1);
+        assert!(script.nodes.leave(3, true));
+        script.awaits("the node leaves", 10 * SOON, |script| !script.nodes.world.is_running(3));
+        script.nodes.remove(3);
+        script.start(1);
+        script.nodes.world.run(SOON);
+        kill(script, &[1, 2]);
+        script.await_converged(2 * SOON);
+    });
+}

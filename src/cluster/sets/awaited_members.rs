@@ -147,8 +147,12 @@ impl Cluster {
         awaited.iter().for_each(|name| self.transport.note_awaited(name, now));
     }
 
-    /// Removes the peers of nodes that have left. A last link may have brought one back. Called periodically.
+    /// Removes the nodes that have left from the peers, and from the members that the next start waits for. One may have
+    /// left before this start, or a last link may have brought it back. Called periodically.
     pub(in crate::cluster) fn remove_left_peers(&self, now: Instant) {
+        for name in self.transport.recent_members(now).iter().filter(|name| self.sets.has_left(name)) {
+            self.transport.forget_member(name);
+        }
         let peers = &self.context.peers;
         let is_left = |peer: &&Arc<Peer>| {
             !peer.is_reached()
