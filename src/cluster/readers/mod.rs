@@ -39,8 +39,8 @@ const KNOWN_MAX: usize = 10_000;
 pub enum ReadMessage {
     /// Asks for the next entries.
     Read(u64, Read),
-    /// The answer.
-    Reply(u64, Reply<PortableMessage>),
+    /// The answer. A last one also has the origins of its site that the sender reaches.
+    Reply(u64, Reply<PortableMessage>, Vec<u64>),
     /// Asks whether the receiver still works on a read.
     Probe(u64),
     /// Says that it does not.

@@ -7,7 +7,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use super::ReadMessage;
 use crate::cluster::copies::wire::CustodyMessage;
 use crate::cluster::forward::{self, Scan};
-use crate::cluster::{Cluster, protocol_5};
+use crate::cluster::{Cluster, ClusterContext, origin_of, protocol_5};
 use crate::custody::{Read, ReadStream, Reply};
 use crate::machine::clock;
 use crate::message::PortableMessage;
@@ -23,14 +23,21 @@ impl Cluster {
                 let (cluster, asker) = (self.clone(), from.clone());
                 self.work_on(from, token, async move {
                     if let Some(reply) = answer(&cluster, &asker, read).await {
-                        cluster.tell_reader(&asker, ReadMessage::Reply(token, reply));
+                        let origins = if reply.is_end { near_origins(&cluster.context) } else { Vec::new() };
+                        cluster.tell_reader(&asker, ReadMessage::Reply(token, reply, origins));
                     }
                 });
             }
             ReadMessage::Probe(token)
                 if self.readers.table.lock().working.contains(&(from.clone(), token)) => {}
             ReadMessage::Probe(token) => self.tell_reader(from, ReadMessage::Lost(token)),
-            ReadMessage::Reply(token, reply) => self.readers.handle_answer(token, Some(reply)),
+            // A part ends with its last origin. A reply that has overtaken the news of another one is asked for again.
+            ReadMessage::Reply(token, reply, origins) => {
+                let present = self.sets.present_replicas();
+                if origins.iter().all(|it| present.contains_key(it) || self.readers.knows(*it)) {
+                    self.readers.handle_answer(token, Some(reply));
+                }
+            }
             ReadMessage::Lost(token) => self.readers.handle_answer(token, None),
         }
     }
@@ -65,6 +72,10 @@ impl Cluster {
         let worker = if protocol_5::is_spoken_by(&self.context, source) { &self.sets.me() } else { source };
         self.tell_reader(worker, ReadMessage::Probe(token));
     }
+}
+
+fn near_origins(context: &ClusterContext) -> Vec<u64> {
+    context.reachable().iter().filter(|it| !context.is_far(&it.name)).map(origin_of).collect()
 }
 
 /// Returns the reply to a read, or `None` if the routes of the asking node do not arrive.
