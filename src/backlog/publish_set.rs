@@ -21,9 +21,9 @@ impl PublishSet {
         self.0.entry(publish.origin).or_default().insert(publish.number)
     }
 
-    /// Adds the publishes of an origin with these numbers.
-    pub fn insert_range(&mut self, origin: u64, numbers: RangeInclusive<u64>) {
-        self.0.entry(origin).or_default().insert_range(numbers);
+    /// Adds names of one origin. Returns how many are new.
+    pub fn insert_range(&mut self, origin: u64, numbers: RangeInclusive<u64>) -> u64 {
+        self.0.entry(origin).or_default().insert_range(numbers)
     }
 
     /// Adds all names of another set.

@@ -41,7 +41,7 @@ impl Publishes {
     /// Adds the messages of a run that have these numbers in their backlog.
     pub fn add_run(&mut self, run: &Run, numbers: &RangeInclusive<u64>) {
         if numbers.contains(&run.first()) && numbers.contains(&run.last()) {
-            run.publishes().for_each(|(_, origin, numbers)| self.names.insert_range(origin, numbers));
+            run.publishes().for_each(|(_, origin, numbers)| _ = self.names.insert_range(origin, numbers));
             self.count += run.count() as u64;
         } else {
             self.extend(run.stubs().iter().filter(|it| numbers.contains(&it.number)).map(|it| it.publish));

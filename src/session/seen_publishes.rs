@@ -30,9 +30,9 @@ impl SeenPublishes {
         }
         let (origin, numbers) = std::mem::replace(&mut self.newest, (name.origin, name.number..end));
         if !numbers.is_empty() && ALL.load(Ordering::Relaxed) < ALL_MAX {
-            self.names.insert_range(origin, numbers.start..=numbers.end - 1);
-            ALL.fetch_add(numbers.end - numbers.start, Ordering::Relaxed);
-            self.added += numbers.end - numbers.start;
+            let new = self.names.insert_range(origin, numbers.start..=numbers.end - 1);
+            ALL.fetch_add(new, Ordering::Relaxed);
+            self.added += new;
         }
     }
 

@@ -92,7 +92,7 @@ impl Session {
         let plain = self.kept().filter(|queued| queued.token.is_none());
         let mut publishes: PublishSet = plain.filter_map(|queued| queued.message.publish).collect();
         let sealed = self.queue.unloaded_from(0).flat_map(Run::publishes);
-        sealed.for_each(|(_, origin, numbers)| publishes.insert_range(origin, numbers));
+        sealed.for_each(|(_, origin, numbers)| _ = publishes.insert_range(origin, numbers));
         publishes
     }
 

@@ -125,6 +125,8 @@ impl Broker {
         let (heads, progress, runs) =
             (packed(state, SESSIONS)?, packed(state, PROGRESS)?, packed(state, RUNS)?);
         let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| read_number(head.key)).collect();
+        *unreadable += heads.from(&[]).count() - sessions.len();
+        *unreadable += runs.from(&[]).filter(|run| read_queued_key(run.key).is_none()).count();
         let last_will = self.sessions.restore_wills(state, unreadable)?;
         unsaved.skip_to(sessions.last().copied().unwrap_or(0).max(last_will), last);
         let is_damaged = !state.damage().is_empty();
