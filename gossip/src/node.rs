@@ -330,6 +330,8 @@ impl Node {
     /// Tells the linked peers that this node leaves for good. They drop its lanes at once and tell the others. Anything
     /// that this node writes afterwards is lost, so call this last.
     pub fn announce_left(&mut self) {
+        // The news may come back. A new lane would be a member that never leaves.
+        self.restart_asked = true;
         let digest = Arc::new(Digest { left: vec![self.me.clone()], ..Digest::default() });
         for peer in self.links.keys().chain(self.lines.keys()) {
             self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest.clone()))));
