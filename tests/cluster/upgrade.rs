@@ -12,6 +12,7 @@ use rumormq::admin::view::MemberState;
 use serde_json::Value;
 
 use crate::clients::{connect, message, time_of_puback};
+use crate::leave::{http, rumormq};
 use crate::mixed_versions::released;
 use crate::processes::netns::{Namespace, Network};
 use crate::processes::{Launch, Process, awaits};
@@ -74,7 +75,7 @@ fn start_target(host: &Namespace) -> Receiver<String> {
 }
 
 fn is_upgrading(node: &Process) -> bool {
-    node.call("GET", "/api/v1/overview", "").1["findings"].to_string().contains("An upgrade is under way")
+    node.beside(|| rumormq(&["status", "--http", &http(node)])).1.contains("An upgrade is under way")
 }
 
 /// Upgrades a node as the manual says, while a client publishes on another one. Returns the names of its messages.

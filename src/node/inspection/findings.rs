@@ -64,7 +64,7 @@ pub(super) fn of(
         let advice = "Finish it soon. Until then, stop only one node at a time, and use no new settings.";
         found.add(
             false,
-            "members",
+            "config",
             format!("An upgrade is under way. Still on the release before: {old}."),
             advice,
         );
