@@ -1,4 +1,4 @@
-//! After an outage of all nodes, the first to start is one that had been down before, and has missed a member and a group.
+//! After an outage of all nodes, those that start first have missed something: a member, a group, a leave or a lost disk.
 
 use crate::isolation::isolated;
 use crate::kills::kill;
@@ -65,5 +65,49 @@ fn no_later_start_waits_for_a_member_that_has_left_while_the_node_was_down() {
         script.nodes.world.run(SOON);
         kill(script, &[1, 2]);
         script.await_converged(2 * SOON);
+    });
+}
+
+/// After a restart of all nodes, none knows the routes of the lost start, and the next one has none yet.
+#[test]
+fn the_empty_routes_of_a_node_that_has_lost_its_disk_do_not_count() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "c", "a");
+        let keeper = script.keeper_of(1);
+        let origin = 5 - keeper;
+        (1..=3).for_each(|node| script.nodes.world.kill(node));
+        script.nodes.world.disk(1).restore(Default::default());
+        script.start(keeper);
+        script.start(origin);
+        script.separate(&[keeper], &[1, origin], true);
+        script.nodes.world.run(SOON);
+        script.start(1);
+        script.nodes.world.run(SOON);
+        publish(script, origin, "a", 0..20);
+        script.separate(&[keeper], &[1, origin], false);
+        script.await_converged(6 * SOON);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..20, 2 * SOON);
+    });
+}
+
+#[test]
+fn a_keeper_that_starts_together_with_its_emptied_node_keeps_publishes_for_the_copy() {
+    isolated(|seed| {
+        for offset in (0..100).step_by(20) {
+            let script = &mut Script::new(seed, 2, |_| {});
+            leave_session(script, 1, "c", "a");
+            (1..=2).for_each(|node| script.nodes.world.kill(node));
+            script.nodes.world.disk(1).restore(Default::default());
+            script.nodes.start(2);
+            script.nodes.world.run(1000 + offset);
+            script.nodes.start(1);
+            script.awaits("the keeper is ready", 2000, |script| script.nodes.is_ready(2));
+            publish(script, 2, "a", 0..20);
+            script.awaits("the node is ready", SOON, |script| script.nodes.is_ready(1));
+            let client = script.connect(1, lasting("c"));
+            gets(script, &client, 0..20, 2 * SOON);
+        }
     });
 }

@@ -59,6 +59,8 @@ pub struct Member {
     pub heir_of: Vec<ReplicaId>,
     /// When its cluster was founded, unless it is still joining.
     pub founded: Option<u64>,
+    /// Whether it has accounted for the sessions of its earlier starts, if its announcements have arrived.
+    pub has_settled: Option<bool>,
     /// Its zone.
     pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
@@ -155,6 +157,7 @@ impl Members {
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),
             founded: text(FOUNDED).and_then(|time| time.parse().ok()),
+            has_settled: has_settled(observation),
             zone: text(ZONE),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };
@@ -243,6 +246,10 @@ fn status(observation: &chitchat::Observation) -> Status {
     }
 }
 
+fn has_settled(chitchat::Observation { keys, .. }: &chitchat::Observation) -> Option<bool> {
+    keys.contains_key(PROCESS).then(|| keys.get(RETURNING).is_none_or(String::is_empty))
+}
+
 async fn observe(cluster: &Cluster, observations: &mut Observations) {
     while let Some(observation) = observations.recv().await {
         let replica = &observation.replica;
@@ -273,9 +280,7 @@ impl Cluster {
             let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
         });
-        let keys = &observation.keys;
-        let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
-        let settled = has_settled.then(|| observation.replica.clone());
+        let settled = (has_settled(&observation) == Some(true)).then(|| observation.replica.clone());
         let observation = Observation {
             alive: observation.liveness == Liveness::Alive,
             status: status(&observation),

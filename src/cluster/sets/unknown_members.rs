@@ -29,13 +29,25 @@ pub(super) struct Unknown {
 }
 
 impl Sets {
-    /// Returns whether the routes of a node are here.
+    /// Returns whether the routes of any start of a node are here.
     pub(in crate::cluster) fn knows_routes_of(&self, name: &NodeName, now: Instant) -> bool {
+        self.starts_with_routes(name, now).next().is_some()
+    }
+
+    /// Like [`Sets::knows_routes_of`], for a start that has settled. Until then, further sessions may be in a copy.
+    fn knows_all_routes_of(&self, name: &NodeName, now: Instant) -> bool {
+        self.starts_with_routes(name, now).any(|start| {
+            let has_settled = self.context.members.published_by(&start).has_settled;
+            has_settled.unwrap_or_else(|| !self.context.has_way_to(&start))
+        })
+    }
+
+    fn starts_with_routes(&self, name: &NodeName, now: Instant) -> impl Iterator<Item = ReplicaId> {
         let members = self.node().members(now);
-        members.iter().filter(|member| member.replica.name == *name).any(|member| {
+        members.into_iter().filter(move |member| member.replica.name == *name).filter_map(|member| {
             let is_linked = self.context.has_way_to(&member.replica);
-            let routes = member.lanes.iter().find(|lane| lane.set == ROUTES);
-            routes.is_some_and(|lane| lane.lag_ops() == 0 && (is_linked || lane.applied.seq > 0))
+            let lane = member.lanes.iter().find(|lane| lane.set == ROUTES)?;
+            (lane.lag_ops() == 0 && (is_linked || lane.applied.seq > 0)).then_some(member.replica)
         })
     }
 
@@ -134,7 +146,7 @@ impl Cluster {
 
     fn lacks_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         name != self.context.name_of_node()
-            && !self.sets.knows_routes_of(name, now)
+            && !self.sets.knows_all_routes_of(name, now)
             && !self.sets.has_left(name)
             && !self.transport.has_forgotten(name)
     }
@@ -175,7 +187,7 @@ impl Cluster {
         for name in unknown.keys().filter(|name| *name != self.context.name_of_node()) {
             let has_left = self.sets.has_left(name);
             let is_gone = has_left || !self.transport.recent_members(now).contains(name);
-            if !is_gone && (!self.sets.knows_routes_of(name, now) || self.sets.has_returning()) {
+            if !is_gone && (!self.sets.knows_all_routes_of(name, now) || self.sets.has_returning()) {
                 continue;
             }
             self.sets.unroute_all_to(name);
