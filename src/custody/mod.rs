@@ -29,6 +29,7 @@ pub mod open_turns;
 mod positions;
 mod read;
 mod reader;
+mod reader_sessions;
 mod returning;
 pub mod saver;
 mod successors;

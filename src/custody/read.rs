@@ -62,19 +62,21 @@ pub struct ReadEntry<M> {
 }
 
 impl Read {
-    /// Adds what a session wants. Returns `false` if the read has no room for it.
-    pub fn add(&mut self, mut wanted: Vec<ReadStream>) -> bool {
-        let bytes = |streams: &[ReadStream]| {
-            streams.iter().flat_map(|it| &it.filters).map(|it| it.as_str().len()).sum::<usize>()
-        };
-        if bytes(&wanted) > FILTER_BYTES {
+    /// Adds what a session wants. `used` counts the bytes of the read's filters. Returns `false` if there is no room.
+    pub fn add(&mut self, mut wanted: Vec<ReadStream>, used: &mut usize) -> bool {
+        let bytes = |filter: &TopicFilter| filter.as_str().len();
+        if wanted.iter().flat_map(|it| &it.filters).map(bytes).sum::<usize>() > FILTER_BYTES {
             wanted.iter_mut().for_each(|it| it.filters = it.filters.iter().map(widened).collect());
         }
-        if !self.covers(&wanted) && bytes(&self.streams) > FILTER_BYTES {
+        if *used > FILTER_BYTES && !self.covers(&wanted) {
             return false;
         }
         for stream in wanted {
-            match self.streams.iter_mut().find(|own| own.to == stream.to) {
+            let own = self.streams.iter_mut().find(|own| own.to == stream.to);
+            let is_new =
+                |filter: &&TopicFilter| own.as_ref().is_none_or(|own| !own.filters.contains(*filter));
+            *used += stream.filters.iter().filter(is_new).map(bytes).sum::<usize>();
+            match own {
                 Some(own) => own.add(stream.position, stream.filters),
                 None => self.streams.push(stream),
             }
@@ -135,8 +137,8 @@ mod tests {
     #[test]
     fn one_read_serves_many_sessions_until_it_is_full() {
         let of = |session: u64| wants(1000 - session % 7, [format!("devices/{session:06}/#")]);
-        let mut read = Read::default();
-        let added = (0..10_000).take_while(|session| read.add(of(*session))).count() as u64;
+        let (mut read, mut used) = (Read::default(), 0);
+        let added = (0..10_000).take_while(|session| read.add(of(*session), &mut used)).count() as u64;
         assert!((4000..4200).contains(&added), "{added}");
         assert!((0..added).all(|session| read.covers(&of(session))) && !read.covers(&of(added)));
         assert!(!read.covers(&wants(993, ["devices/000000/#".into()])), "it begins later");
@@ -146,7 +148,7 @@ mod tests {
     fn a_session_with_very_many_filters_reads_whole_streams() {
         let wanted = wants(0, (0..100_000).map(|it| format!("t/{it}")).chain(["$a/b".into()]));
         let mut read = Read::default();
-        assert!(read.add(wanted.clone()) && read.covers(&wanted));
+        assert!(read.add(wanted.clone(), &mut 0) && read.covers(&wanted));
         assert_eq!(read.streams, wants(0, ["#".into(), "$a/#".into()]));
     }
 }

@@ -9,12 +9,12 @@
 //! | `Asked` | [`Action::Probe`] after a silence | `Due` after a reply or a lost request; `Idle` after the last reply |
 //! | `Due` | [`Action::Ask`] for the sessions of the pass | `Asked` |
 
-use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
 
 use super::Read;
+use super::reader_sessions::{Member, ReaderSessions};
 
 /// The bytes of the first step and of the smallest, and those of the largest.
 const STEP_BYTES: (u32, u32) = (32 << 10, 4 << 20);
@@ -27,7 +27,7 @@ const PASS_MAX: usize = 10_000;
 #[derive(Debug, Default)]
 pub struct Reader {
     sources: Sources,
-    sessions: BTreeMap<Box<str>, Member>,
+    sessions: ReaderSessions,
     state: State,
     /// How often the size of a step was doubled.
     doublings: u32,
@@ -98,14 +98,6 @@ enum State {
     },
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Member {
-    /// The session has to read from the source with this index, and then from the later ones.
-    Behind(usize),
-    /// It has read all. Its node has still to receive the stream up to this position, with publishes that it has had.
-    Ahead(u64),
-}
-
 impl Sources {
     fn reachable(&self) -> &[ReplicaId] {
         match self {
@@ -121,7 +113,7 @@ impl Reader {
 
     /// Notes that a client's session has a new position in this origin.
     pub fn handle_behind(&mut self, client: &str) {
-        self.sessions.insert(client.into(), Member::Behind(0));
+        self.sessions.insert(client, Member::Behind(0));
     }
 
     /// Notes that a client's session has ended, has moved on, or has no position.
@@ -133,7 +125,8 @@ impl Reader {
     pub fn handle_sources(&mut self, sources: Sources) {
         if sources != self.sources {
             (self.sources, self.state, self.doublings) = (sources, State::Idle, 0);
-            self.sessions.values_mut().for_each(|member| *member = Member::Behind(0));
+            let further = self.sessions.take(Member::Behind(1)..=*Member::ALL.end());
+            further.iter().flatten().for_each(|client| self.handle_behind(client));
         }
     }
 
@@ -183,16 +176,17 @@ impl Reader {
         }
         let (is_heir, mut going_on) = (matches!(self.sources, Sources::Heirs(..)), Vec::new());
         for (client, progress) in step.clients.into_iter().zip(progress) {
-            let Some(member) = self.sessions.get_mut(&client).filter(|it| **it == Member::Behind(source))
-            else {
+            if self.sessions.get(&client) != Some(Member::Behind(source)) {
                 continue;
-            };
+            }
             match (progress, end) {
-                (Progress::CaughtUp, _) => {
-                    *member = Member::Ahead(end.expect("a session catches up only at the end"))
-                }
+                (Progress::CaughtUp, _) => self
+                    .sessions
+                    .insert(&client, Member::Ahead(end.expect("a session catches up only at the end"))),
                 (Progress::Advanced, None) => going_on.push(client),
-                (Progress::Advanced, Some(_)) if is_heir => *member = Member::Behind(source + 1),
+                (Progress::Advanced, Some(_)) if is_heir => {
+                    self.sessions.insert(&client, Member::Behind(source + 1))
+                }
                 (Progress::Advanced | Progress::Interrupted, _) => {}
             }
         }
@@ -214,17 +208,15 @@ impl Reader {
     ) -> Option<Action> {
         match self.sources {
             Sources::Away => return None,
-            Sources::Gone => return self.take(|_| true).map(Action::GiveUp),
+            Sources::Gone => return self.sessions.take(Member::ALL).map(Action::GiveUp),
             _ => {}
         }
-        if let Some(clients) = self.take(|member| matches!(member, Member::Ahead(last) if last <= received)) {
+        if let Some(clients) = self.sessions.take(Member::Ahead(0)..=Member::Ahead(received)) {
             return Some(Action::Rejoin(clients));
         }
         if let (State::Idle, true) = (&self.state, may_ask) {
             let source = self.next_source()?;
-            let waiting = self.sessions.iter().filter(|(_, member)| **member == Member::Behind(source));
-            self.state =
-                State::Due(source, waiting.take(PASS_MAX).map(|(client, _)| client.clone()).collect());
+            self.state = State::Due(source, self.waiting_for(source).take(PASS_MAX).collect());
         }
         let (sources, bytes) = (self.sources.reachable(), self.step_bytes());
         match &mut self.state {
@@ -269,14 +261,11 @@ impl Reader {
     }
 
     fn next_source(&self) -> Option<usize> {
-        let is_wanted =
-            |source: &usize| self.sessions.values().any(|member| *member == Member::Behind(*source));
-        (0..self.sources.reachable().len()).find(is_wanted)
+        (0..self.sources.reachable().len()).find(|source| self.waiting_for(*source).next().is_some())
     }
 
-    fn take(&mut self, goes: impl Fn(Member) -> bool) -> Option<Vec<Box<str>>> {
-        let taken = self.sessions.extract_if(.., |_, member| goes(*member));
-        Some(taken.map(|(client, _)| client).collect()).filter(|clients: &Vec<_>| !clients.is_empty())
+    fn waiting_for(&self, source: usize) -> impl Iterator<Item = Box<str>> {
+        self.sessions.within(Member::Behind(source)..=Member::Behind(source))
     }
 }
 

@@ -239,13 +239,13 @@ fn ask(
 ) -> Option<Step> {
     let own = OwnStream { node: cluster.context.name_of_node().as_str(), sequence: received };
     let is_old = protocol_5::is_spoken_by(&cluster.context, source);
-    let mut is_full = false;
+    let (mut is_full, mut used) = (false, 0);
     clients.retain(|client| {
         let wanted = (!is_full).then(|| cluster.context.host.wants(client, read.origin, own)).flatten();
         let Some(wanted) = wanted.filter(|it| !is_old || protocol_5::may_share(&read, it, own.node)) else {
             return false;
         };
-        is_full = !read.add(wanted);
+        is_full = !read.add(wanted, &mut used);
         !is_full
     });
     if clients.is_empty() {

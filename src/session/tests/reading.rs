@@ -88,7 +88,8 @@ impl World {
                 let (own, mut read) =
                     (OwnStream { node, sequence: received }, Read { origin: ORIGIN, ..Read::default() });
                 assert!(read.add(
-                    self.session.positions().map(|it| it.wants(ORIGIN, own, filters())).unwrap_or_default()
+                    self.session.positions().map(|it| it.wants(ORIGIN, own, filters())).unwrap_or_default(),
+                    &mut 0
                 ));
                 self.streams[self.owner].2 = true;
                 let mut found = BTreeMap::<u64, Vec<(usize, u64)>>::new();
