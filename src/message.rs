@@ -141,6 +141,33 @@ pub struct PortableMessage {
     publish: Option<PublishId>,
 }
 
+/// An encoded [`PortableMessage`] whose topic and payload are not copied yet.
+#[derive(Deserialize)]
+pub(crate) struct PortableMessageRef<'a>(
+    &'a str,
+    &'a [u8],
+    QoS,
+    bool,
+    Option<Box<MessageProperties>>,
+    Option<u64>,
+    Option<PublishId>,
+);
+
+impl PortableMessageRef<'_> {
+    pub fn into_owned(self) -> PortableMessage {
+        let PortableMessageRef(topic, payload, qos, retain, properties, remaining_ms, publish) = self;
+        PortableMessage {
+            topic: topic.into(),
+            payload: payload.to_vec(),
+            qos,
+            retain,
+            properties,
+            remaining_ms,
+            publish,
+        }
+    }
+}
+
 impl PortableMessage {
     /// Converts a message at `now`.
     pub fn of(message: &Message, now: Instant) -> PortableMessage {

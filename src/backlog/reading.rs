@@ -11,7 +11,7 @@ use super::blocks::Place;
 use super::{Blocks, Entry, Publishes, Run, Stub};
 use crate::machine::clock::Clocks;
 use crate::machine::spawn_blocking;
-use crate::message::PortableMessage;
+use crate::message::PortableMessageRef;
 use crate::store::StoreError;
 
 /// The time after which a block is read again that the system has refused to read.
@@ -124,14 +124,14 @@ impl LoadedRun {
     /// Returns the entries, and the messages that cannot be read.
     pub fn entries<T: Entry>(&self, clocks: Clocks) -> (Vec<T>, Publishes) {
         let clocks = Clocks { wall_ms: clocks.wall_ms.saturating_sub(self.skipped_ms), ..clocks };
-        let decode = |bytes: &Option<Bytes>| postcard::from_bytes(bytes.as_ref()?).ok();
-        let mut blocks: Vec<Option<(u64, Vec<Option<PortableMessage>>)>> =
-            self.blocks.iter().map(decode).collect();
+        // Most messages of a shared block are those of other runs.
+        let mut blocks: Vec<Option<(u64, Vec<Option<PortableMessageRef<'_>>>)>> =
+            self.blocks.iter().map(|bytes| postcard::from_bytes(bytes.as_ref()?).ok()).collect();
         let mut entry = |stub: &Stub| {
             let at = self.run.blocks().iter().position(|block| block.name() == stub.block.name())?;
             let (sealed_ms, messages) = blocks.get_mut(at)?.as_mut()?;
             let age = Duration::from_millis(clocks.wall_ms.saturating_sub(*sealed_ms));
-            let portable = messages.get_mut(stub.index as usize)?.take()?;
+            let portable = messages.get_mut(stub.index as usize)?.take()?.into_owned();
             let mut message = portable.aged(age).into_message(clocks.now)?;
             message.in_block.set(stub.block.name(), stub.index);
             message.taken_at = Some(clocks.to_past_instant(stub.times.oldest_ms));
