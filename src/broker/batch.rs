@@ -221,6 +221,7 @@ impl Batch {
     }
 
     /// Like [`Batch::touch`], for callers that have the client's locked `state`.
+    #[inline(always)]
     pub fn touch_locked(&mut self, client: &Arc<Client>, state: &mut ClientState) {
         self.withhold(client, state);
         let expired = state.session.take_expired();

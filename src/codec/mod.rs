@@ -77,7 +77,7 @@ pub fn decode(frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, Deco
 /// # Errors
 /// The caller's fault, except for [`EncodeError::TooLarge`]: that results from the receiver's limit, and
 /// [MQTT-3.1.2-25] says what to do then. After an error `out` is unchanged.
-#[inline]
+#[inline(always)]
 pub fn encode(
     packet: &Packet<'_>,
     version: ProtocolVersion,

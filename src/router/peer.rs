@@ -27,6 +27,7 @@ pub struct PeerSet(SmallVec<[PeerIndex; 16]>);
 
 impl PeerSet {
     /// Returns whether the set is empty.
+    #[inline(always)]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -60,6 +60,7 @@ impl Stamps {
         stamp
     }
 
+    #[inline(always)]
     pub(super) fn is_current(&self, stamp: &CacheStamp) -> bool {
         self.sum(stamp) == stamp.sum
     }

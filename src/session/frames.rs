@@ -127,6 +127,7 @@ impl<'a> Frames<'a> {
     }
 
     /// Returns the identifier of the publish, if it has one.
+    #[inline(always)]
     pub fn publish(&self) -> Option<PublishId> {
         self.message.as_ref().map_or(self.publish, |message| message.publish)
     }

@@ -264,6 +264,7 @@ impl Session {
 
     /// Acknowledges a publish that was routed. The acknowledgement is sent after `pending` confirmations, and after the
     /// acknowledgements of earlier publishes.
+    #[inline(always)]
     pub fn acknowledge(&mut self, owed: Owed, pending: u32) -> Option<Slot> {
         self.free_if_refused(owed);
         if pending == 0 && self.acks.is_empty() {

@@ -76,9 +76,11 @@ impl Session {
     }
 
     /// Notes that the session has had a publish, or that No Local has withheld it.
-    #[inline]
+    #[inline(always)]
     pub fn note(&mut self, publish: Option<PublishId>) {
-        if let Some((seen, publish)) = self.elsewhere.as_mut().and_then(|it| it.seen.as_mut()).zip(publish) {
+        if let (Some(seen), Some(publish)) =
+            (self.elsewhere.as_mut().and_then(|it| it.seen.as_mut()), publish)
+        {
             seen.insert(publish);
         }
     }

@@ -112,6 +112,7 @@ impl Window {
 
     /// Returns whether another message may be sent, with at most `maximum` unacknowledged messages [MQTT-4.9.0-2] that
     /// take less than `max_bytes`. A single message may always be sent, whatever its size.
+    #[inline(always)]
     pub fn has_room(&self, maximum: usize, max_bytes: usize) -> bool {
         self.in_flight < maximum
             && self.ring.len() < RING_MAX
@@ -172,6 +173,7 @@ impl Window {
     }
 
     /// Returns the entry of `id`, unless it is unknown or complete.
+    #[inline(always)]
     pub fn get(&self, id: PacketId) -> Option<&InFlight> {
         self.ring.get(self.place(id)).filter(|entry| !matches!(entry, InFlight::Done))
     }

@@ -45,16 +45,16 @@ impl Broker {
         let is_matched = !matches.is_empty();
         let reason = if is_matched { ReasonCode::Success } else { ReasonCode::NoMatchingSubscribers };
         // The message gets its identity before it is delivered: its subscribers may move, and a loss names it.
-        let mut publication = None;
+        let (mut publication, mut publish) = (None, None);
         if application.qos != QoS::AtMostOnce
             && let Some(cluster) = self.context.cluster.get()
             && !(peers.is_empty() && matches.locals.is_empty() && matches.groups.is_empty())
         {
-            publication = Some(cluster.streams.next_publication(retained));
+            let numbered = cluster.streams.next_publication(retained);
+            let name = cluster.streams.publish_id(numbered);
+            trace_name(name, application.topic.as_str(), application.payload);
+            (publication, publish) = (Some(numbered), Some(name));
         }
-        let publish = publication
-            .and_then(|publication| Some(self.context.cluster.get()?.streams.publish_id(publication)));
-        publish.inspect(|publish| trace_name(*publish, application.topic.as_str(), application.payload));
         // A twin of the publisher's session gets the message like any other, and must not pass it on [MQTT-3.8.3-3].
         if let Some(from) = from.filter(|_| matches.is_withheld && !peers.is_empty()) {
             from.lock().session.note(publish);
@@ -231,6 +231,7 @@ impl Publisher<'_> {
         }
     }
 
+    #[inline(always)]
     fn acknowledge(
         &self,
         state: &mut ClientState,
@@ -250,7 +251,7 @@ impl Publisher<'_> {
             true => state.session.acknowledge(owed, pending),
             false => state.session.acknowledge_former(owed, pending),
         };
-        if let Some((turn, slot)) = turn.zip(slot) {
+        if let (Some(turn), Some(slot)) = (turn, slot) {
             turn.set_waiter(Waiter::Publisher(self.client.clone(), slot));
         }
         slot

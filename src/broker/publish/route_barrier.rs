@@ -36,6 +36,7 @@ impl RouteBarrier {
     }
 
     /// Returns whether a packet has to wait until the missing routes have arrived.
+    #[inline(always)]
     pub fn must_wait(&self, packet: &Packet<'_>) -> bool {
         matches!(packet, Packet::Publish(Publish { qos: QoS::AtLeastOnce | QoS::ExactlyOnce, .. }))
             && self.lacks_routes()

@@ -188,7 +188,7 @@ impl Broker {
     }
 
     /// Returns whether any publishes may have to be refused.
-    #[inline]
+    #[inline(always)]
     fn may_refuse(&self) -> bool {
         self.storage.lacks_disk()
             || self.context.blocks.is_full()
