@@ -98,6 +98,11 @@ enum State {
     },
 }
 
+impl Action {
+    /// The most clients of an [`Action::Rejoin`] or an [`Action::GiveUp`]. The next batch has all their sessions.
+    pub const ENDS_MAX: usize = 1000;
+}
+
 impl Sources {
     fn reachable(&self) -> &[ReplicaId] {
         match self {
@@ -125,7 +130,7 @@ impl Reader {
     pub fn handle_sources(&mut self, sources: Sources) {
         if sources != self.sources {
             (self.sources, self.state, self.doublings) = (sources, State::Idle, 0);
-            let further = self.sessions.take(Member::Behind(1)..=*Member::ALL.end());
+            let further = self.sessions.take(Member::Behind(1)..=*Member::ALL.end(), usize::MAX);
             further.iter().flatten().for_each(|client| self.handle_behind(client));
         }
     }
@@ -208,10 +213,12 @@ impl Reader {
     ) -> Option<Action> {
         match self.sources {
             Sources::Away => return None,
-            Sources::Gone => return self.sessions.take(Member::ALL).map(Action::GiveUp),
+            Sources::Gone => return self.sessions.take(Member::ALL, Action::ENDS_MAX).map(Action::GiveUp),
             _ => {}
         }
-        if let Some(clients) = self.sessions.take(Member::Ahead(0)..=Member::Ahead(received)) {
+        if let Some(clients) =
+            self.sessions.take(Member::Ahead(0)..=Member::Ahead(received), Action::ENDS_MAX)
+        {
             return Some(Action::Rejoin(clients));
         }
         if let (State::Idle, true) = (&self.state, may_ask) {

@@ -53,9 +53,9 @@ impl ReaderSessions {
         from.take_while(move |(member, _)| range.contains(member)).map(|(_, client)| Box::from(&**client))
     }
 
-    /// Removes and returns these clients, if there are any.
-    pub fn take(&mut self, range: RangeInclusive<Member>) -> Option<Vec<Box<str>>> {
-        let clients: Vec<_> = self.within(range).collect();
+    /// Removes and returns up to `max` of these clients, if there are any.
+    pub fn take(&mut self, range: RangeInclusive<Member>, max: usize) -> Option<Vec<Box<str>>> {
+        let clients: Vec<_> = self.within(range).take(max).collect();
         clients.iter().for_each(|client| self.remove(client));
         (!clients.is_empty()).then_some(clients)
     }

@@ -217,6 +217,7 @@ impl Driver {
                 Some(Action::Rejoin(clients)) => (clients, false),
                 Some(Action::GiveUp(clients)) => (clients, true),
             };
+            let is_enough = clients.len() == Action::ENDS_MAX;
             for client in clients {
                 cluster.tell_not_needed(&client, cluster.context.host.rejoin(&client, number, gives_up));
                 match cluster.context.host.origins(&client) {
@@ -224,6 +225,9 @@ impl Driver {
                     Some((origins, _)) if !origins.contains(&number) => {}
                     _ => drop(self.departing.insert(client)),
                 }
+            }
+            if is_enough {
+                return; // The next review goes on.
             }
         }
     }
