@@ -17,6 +17,7 @@ const STEP: usize = 128;
 pub struct PackedMap {
     /// No page is empty. Its keys are at least the one that it has here, and below that of the next page.
     pages: BTreeMap<Key, Vec<u8>>,
+    len: usize,
 }
 
 /// An entry. In a page it is the flags, the two lengths, the key and the value.
@@ -36,18 +37,22 @@ impl PackedMap {
         self.pages.is_empty()
     }
 
+    /// Returns the number of entries.
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
     /// Returns the value of a key.
     pub fn get(&self, key: &[u8]) -> Option<&[u8]> {
-        let (_, page) = self.pages.range::<[u8], _>((Unbounded, Included(key))).next_back()?;
+        let (_, page) = self.pages.range(..=Key::from(key)).next_back()?;
         Some(find(page, key).1?.value)
     }
 
     /// Returns the entries from this key on, in order.
     pub fn from(&self, key: &[u8]) -> impl Iterator<Item = PackedEntry<'_>> + use<'_> {
-        let first = self.pages.range::<[u8], _>((Unbounded, Included(key))).next_back();
+        let first = self.pages.range(..=Key::from(key)).next_back();
         let mut skipped = first.map_or(0, |(_, page)| find(page, key).0.start);
-        let pages =
-            self.pages.range::<[u8], _>((first.map_or(Unbounded, |(it, _)| Included(&**it)), Unbounded));
+        let pages = self.pages.range::<Key, _>((first.map_or(Unbounded, |(it, _)| Included(it)), Unbounded));
         pages
             .flat_map(move |(_, page)| entries(&page[std::mem::take(&mut skipped)..]))
             .map(|(_, entry)| entry)
@@ -60,13 +65,14 @@ impl PackedMap {
             None => self.pages.entry(Key::from(&[][..])).or_default(),
         };
         let (place, former) = find(page, key);
-        let mut head = [0; 21];
+        let (mut head, is_new) = ([0; 21], former.is_none());
         let lengths = (flags(former.map(|entry| entry.flags)), key.len(), value.len());
         let head = postcard::to_slice(&lengths, &mut head).expect("three numbers fit");
         replace(page, place, &[head, key, value]);
         let mut further = Vec::new();
         split(page, &mut further);
         self.pages.extend(further);
+        self.len += usize::from(is_new);
     }
 
     /// Replaces the flags of a key. Returns its entry with the former ones.
@@ -88,18 +94,20 @@ impl PackedMap {
         } else {
             replace(page, place, &[]);
         }
+        self.len -= 1;
         Some(flags)
     }
 
     /// Removes the first few entries, and calls `visit` with each. Returns their number.
     pub fn remove_first(&mut self, mut visit: impl FnMut(PackedEntry<'_>)) -> usize {
-        self.pages
-            .pop_first()
-            .map_or(0, |(_, page)| entries(&page).inspect(|(_, entry)| visit(*entry)).count())
+        let Some((_, page)) = self.pages.pop_first() else { return 0 };
+        let removed = entries(&page).inspect(|(_, entry)| visit(*entry)).count();
+        self.len -= removed;
+        removed
     }
 
     fn page_mut(&mut self, key: &[u8]) -> Option<(&Key, &mut Vec<u8>)> {
-        self.pages.range_mut::<[u8], _>((Unbounded, Included(key))).next_back()
+        self.pages.range_mut(..=Key::from(key)).next_back()
     }
 }
 
@@ -122,11 +130,25 @@ fn entries(page: &[u8]) -> impl Iterator<Item = (Range<usize>, PackedEntry<'_>)>
 
 /// Returns the entry of a key with its place, or the empty place where it belongs.
 fn find<'a>(page: &'a [u8], key: &[u8]) -> (Range<usize>, Option<PackedEntry<'a>>) {
-    match entries(page).find(|(_, entry)| entry.key >= key) {
+    match entries(page).find(|(_, entry)| !is_below(entry.key, key)) {
         Some((place, entry)) if entry.key == key => (place, Some(entry)),
         Some((next, _)) => (next.start..next.start, None),
         None => (page.len()..page.len(), None),
     }
+}
+
+/// Returns `one < other`. For short keys, that is faster than a call of `memcmp`.
+#[inline(always)]
+fn is_below(mut one: &[u8], mut other: &[u8]) -> bool {
+    while let (Some((word, rest)), Some((other_word, other_rest))) =
+        (one.split_first_chunk(), other.split_first_chunk())
+    {
+        if word != other_word {
+            return u64::from_be_bytes(*word) < u64::from_be_bytes(*other_word);
+        }
+        (one, other) = (rest, other_rest);
+    }
+    one.iter().lt(other)
 }
 
 fn replace(page: &mut Vec<u8>, place: Range<usize>, parts: &[&[u8]]) {
@@ -199,7 +221,7 @@ mod tests {
                 });
                 assert!(map.from(&key).take(20).eq(expected.take(20)));
             }
-            assert_eq!(map.from(&[]).count(), model.len());
+            assert_eq!([map.from(&[]).count(), map.len()], [model.len(); 2]);
         }
     }
 
