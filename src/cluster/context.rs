@@ -135,6 +135,13 @@ impl ClusterContext {
         peers.iter().filter_map(|peer| peer.destination().filter(|it| peer.is_reachable_as(it))).collect()
     }
 
+    /// Returns whether a member of this site can be reached, and gossip has not brought its announcements yet.
+    pub(super) fn lacks_announcements(&self) -> bool {
+        self.reachable()
+            .iter()
+            .any(|it| !self.is_far(&it.name) && self.members.published_by(it).has_sessions.is_none())
+    }
+
     /// Returns the protocol version that this node and a peer have in common. For a peer that is reached through a third
     /// node, this is known once the peer's announcements have arrived.
     pub(super) fn protocol_of(&self, replica: &ReplicaId) -> Option<u16> {

@@ -23,7 +23,9 @@ impl Cluster {
     /// Starts the tasks that communicate with other nodes.
     pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
         self.streams.keep_order(&self.sets.me(), clock::now());
-        self.review_heirs(clock::now());
+        self.review_heirs();
+        let had = self.streams.inbound().received().into_keys();
+        self.sets.note_uncertain(had.filter(|it| it.name != *self.context.name_of_node()));
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
         self.readers.note_known(self.streams.inbound().received().into_keys().chain(earlier));
         self.start_transport(endpoint).await?;

@@ -48,7 +48,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             forward::review_sieves(&cluster, now);
             forward::review_newcomers(&cluster, now);
             forward::tick(&cluster, now);
-            cluster.review_heirs(now);
+            cluster.review_heirs();
             cluster.meet_present_origins();
             handover::tick(&cluster, now);
         }

@@ -115,6 +115,11 @@ impl Return {
         self.keepers.iter_mut().for_each(BTreeSet::clear);
     }
 
+    /// Returns whether any node has known an earlier start.
+    pub fn has_earlier_start(&self) -> bool {
+        self.keepers.is_some()
+    }
+
     /// Returns the keepers that were named.
     pub fn keepers(&self) -> impl Iterator<Item = &NodeName> {
         self.keepers.iter().flatten()

@@ -1,8 +1,9 @@
-//! After an outage of all nodes, those that start first have missed something: a member, a group, a leave or a lost disk.
+//! Nodes that start after an outage have missed something: a member, a group, a leave or a lost disk.
 
 use crate::isolation::isolated;
 use crate::kills::kill;
 use crate::laws::{gets, leave_session, lost, publish, stop};
+use crate::layout::Layout;
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
 
@@ -109,5 +110,39 @@ fn a_keeper_that_starts_together_with_its_emptied_node_keeps_publishes_for_the_c
             let client = script.connect(1, lasting("c"));
             gets(script, &client, 0..20, 2 * SOON);
         }
+    });
+}
+
+#[test]
+fn a_keeper_that_has_just_started_hands_a_copy_over_with_the_origins_that_have_ended() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "c", "a");
+        let keeper = script.keeper_of(1);
+        let origin = 5 - keeper;
+        script.nodes.world.power_off(1);
+        kill(script, &[origin]);
+        publish(script, origin, "a", 0..20);
+        script.nodes.world.run(1000);
+        script.nodes.world.kill(keeper);
+        kill(script, &[origin]);
+        script.start(keeper);
+        let client = script.connect(origin, lasting("c"));
+        gets(script, &client, 0..20, 2 * SOON);
+    });
+}
+
+#[test]
+fn a_client_that_misses_a_connack_still_learns_that_its_session_is_lost() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 2, Some(Layout::TWO), |_| {});
+        leave_session(script, 2, "c", "a");
+        script.nodes.world.power_off(2);
+        script.nodes.world.disk(2).restore(Default::default());
+        script.nodes.world.run(6 * SOON);
+        script.start(2);
+        let given_up = script.connect(2, lasting("c"));
+        script.nodes.world.kill(given_up.host);
+        assert!(!script.connect(2, lasting("c")).had_session);
     });
 }

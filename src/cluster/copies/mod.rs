@@ -28,8 +28,9 @@ mod takeover;
 pub mod wire;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
@@ -77,6 +78,8 @@ pub struct Copies {
     is_outdated: AtomicBool,
     /// The earlier starts of this node whose copies were taken over.
     taken_starts: Mutex<BTreeSet<ReplicaId>>,
+    /// When the node has found that neither its disk nor a copy has its earlier starts.
+    lost_at: OnceLock<Instant>,
     settlement: Mutex<Settlement>,
     /// The lock of the replicated sets is taken under this one.
     awaited: Mutex<awaited_keepers::AwaitedKeepers>,
@@ -100,6 +103,7 @@ impl Copies {
             is_returning: AtomicBool::new(false),
             is_outdated: AtomicBool::new(false),
             taken_starts: Mutex::default(),
+            lost_at: OnceLock::new(),
             settlement: Mutex::new(Settlement::Alone),
             awaited: Mutex::default(),
             is_stopping: AtomicBool::new(false),
@@ -123,6 +127,12 @@ impl Copies {
     /// copies of it. It publishes no will and no delayed message meanwhile.
     pub fn is_returning(&self) -> bool {
         self.is_returning.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether the node has just started without the sessions that it had. Their clients may have given up CONNECTs
+    /// that it reads only now.
+    pub fn has_just_lost_sessions(&self, now: Instant) -> bool {
+        self.lost_at.get().is_some_and(|at| now < *at + self.context.config.join_grace)
     }
 
     /// Notes that the node stops or leaves.

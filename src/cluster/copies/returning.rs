@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 use super::lost_sessions;
 use super::questions::{Answers, pause};
 use super::wire::{Accounted, CustodyMessage, CustodyQuestion, DiskState};
-use crate::cluster::membership::RETURNING;
+use crate::cluster::membership::{RESUMED, RETURNING};
 use crate::cluster::{Cluster, origin_of, wakeups};
 use crate::custody::{Return, ReturnStep, Round, Settlement};
 use crate::machine::clock;
@@ -34,6 +34,9 @@ impl Cluster {
         // A node that is killed before it knows its cluster's age would take the next one that it meets for its own.
         let deadline = clock::now() + self.context.config.takeover_timeout;
         wakeups::wait_while(deadline, || self.age.awaits_announcement(&self.context)).await;
+        // A peer gets all messages until it has announced that it has its sessions.
+        let is_restart = !self.context.config.known.is_empty();
+        wakeups::wait_while(deadline, || is_restart && self.context.lacks_announcements()).await;
         let now = clock::now();
         self.route_to_unknown(&self.unknown_members(now), now);
         let settlement = self.copies.settlement.lock();
@@ -117,7 +120,7 @@ async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
         for step in rounds.handle_round(round, clock::now()) {
             match step {
                 ReturnStep::Resume => resume(&cluster, is_outdated),
-                ReturnStep::Settle => settle(&cluster, &reachable),
+                ReturnStep::Settle => settle(&cluster, &reachable, rounds.has_earlier_start()),
                 ReturnStep::Admit => {
                     let lacks_earlier = |to: &ReplicaId| {
                         cluster.streams.is_paused(&to.name) && cluster.context.is_awaited(&to.name)
@@ -179,6 +182,10 @@ async fn ask(cluster: &Cluster, rounds: &mut Return, began: Instant) -> (Round, 
 }
 
 fn resume(cluster: &Cluster, is_outdated: bool) {
+    if cluster.copies.is_restored.load(Ordering::Relaxed) && cluster.copies.settlement() == Settlement::Asking
+    {
+        cluster.transport.announce(RETURNING, RESUMED.to_owned());
+    }
     if is_outdated {
         cluster.copies.is_outdated.store(false, Ordering::Relaxed);
         cluster.context.host.end_restored_sessions();
@@ -189,10 +196,10 @@ fn resume(cluster: &Cluster, is_outdated: bool) {
     }
 }
 
-fn settle(cluster: &Cluster, reachable: &[ReplicaId]) {
+fn settle(cluster: &Cluster, reachable: &[ReplicaId], has_earlier_start: bool) {
     *cluster.copies.settlement.lock() = Settlement::Done;
     tracing::debug!("the earlier starts of this node are settled");
-    announce_lost_sessions(cluster, reachable);
+    announce_lost_sessions(cluster, reachable, has_earlier_start);
     cluster.end_wait_for_keepers(clock::now());
     cluster.streams.inbound().note_settled(&cluster.sets.me(), reachable.iter().map(origin_of).collect());
     cluster.context.tell_all(&CustodyMessage::Settled);
@@ -200,13 +207,16 @@ fn settle(cluster: &Cluster, reachable: &[ReplicaId]) {
 }
 
 /// Has a peer announce the sessions that no disk and no keeper has brought back, because lines carry no claims back to their site.
-fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId]) {
+fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId], has_earlier_start: bool) {
     let (me, Cluster { context, sets, copies, .. }) = (cluster.sets.me(), cluster);
     let found = Accounted {
         is_restored: copies.is_restored.load(Ordering::Relaxed),
         stored: cluster.disk_state().batches.into_iter().map(|(start, _)| start).max(),
         taken: if copies.have_sessions() { copies.taken_starts.lock().clone() } else { BTreeSet::new() },
     };
+    if has_earlier_start && !found.is_restored && found.taken.is_empty() {
+        copies.lost_at.get_or_init(clock::now);
+    }
     match reachable.iter().filter(|it| context.protocol_of(it) >= Some(6)).min_by_key(|it| it.incarnation) {
         Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found)),
         None => lost_sessions::announce_before(context, sets, &me, &found),

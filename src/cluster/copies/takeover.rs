@@ -86,6 +86,9 @@ impl Cluster {
 
     /// Takes over the sessions of a copy, a few at a time, and then the rest of it.
     pub(super) fn take_over(&self, copy: &KeptCopy, now: Instant) {
+        if self.awaits_announcements(now) {
+            return;
+        }
         let (host, began) = (&self.context.host, clock::now());
         for client in host.copied_clients(copy.id, TAKE_MAX) {
             if clock::since(began) > TAKE_TIME {
@@ -117,7 +120,7 @@ impl Cluster {
         if host.copied_clients(copy.id, 1).is_empty() {
             tracing::debug!(of = %copy.head.of, "the copy is taken over");
             host.take_rest(copy.id);
-            self.review_heirs(now);
+            self.review_heirs();
         }
     }
 

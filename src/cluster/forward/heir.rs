@@ -276,7 +276,10 @@ impl Cluster {
 
     fn take_from_heir(self: &Arc<Self>, heir: &ReplicaId, origin: ReplicaId, forwards: Vec<HeirForward>) {
         let Some(answer) = self.handovers.enter_answer() else { return };
-        self.meet_origins([origin_of(&origin)]);
+        if !self.readers.knows(origin_of(&origin)) {
+            self.sets.note_uncertain([origin.clone()]);
+            self.meet_origins([origin_of(&origin)]);
+        }
         let (received, now) = (self.streams.inbound.stream(&origin), clock::now());
         let mut inbound = self.context.host.open_inbound(Arc::new(Inherited(origin.clone())));
         inbound.begin(now);

@@ -35,7 +35,12 @@ pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Rec
     // Peers drop what is relayed to them from a node that they have not met yet, and the next try takes seconds.
     let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
     let lacks_link = || cluster.copies.is_returning() && cluster.context.peers.all().iter().any(is_relayed);
-    wait_while(clock::now() + LINKS_WITHIN, lacks_link).await;
+    wait_while(clock::now() + LINKS_WITHIN, || lacks_link() || cluster.awaits_announcements(clock::now()))
+        .await;
+    // The session has to leave with all origins.
+    if cluster.sets.has_met_lately(clock::now()) {
+        cluster.review_heirs();
+    }
     wait_while(clock::now() + JUDGED_WITHIN, || cluster.may_be_obsolete(&id)).await;
     cluster.revive(&id);
     let mut driver = Driver {

@@ -22,6 +22,8 @@ pub const FULL: &str = "full";
 pub const PROTOCOL: &str = "protocol";
 /// The key that has a value while the node needs the routes and claims of its earlier starts.
 pub const RETURNING: &str = "returning";
+/// Its value once the node has its disk, and all keepers that it reaches have compared their copies with that.
+pub const RESUMED: &str = "resumed";
 /// The key with the names of keepers that are away and may have the only copy of an earlier start, separated by blanks.
 pub const AWAITED: &str = "awaited";
 /// The key with the names of the nodes for whose copies this one has declined blocks, separated by blanks.

@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 use super::STATUS;
 use super::announced::{
     AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL,
-    RETURNING, WILLS_KEEPER, ZONE, head_key, read_origins,
+    RESUMED, RETURNING, WILLS_KEEPER, ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -59,8 +59,8 @@ pub struct Member {
     pub heir_of: Vec<ReplicaId>,
     /// When its cluster was founded, unless it is still joining.
     pub founded: Option<u64>,
-    /// Whether it has accounted for the sessions of its earlier starts, if its announcements have arrived.
-    pub has_settled: Option<bool>,
+    /// Whether the sessions of its earlier starts have routes again, if its announcements have arrived.
+    pub has_sessions: Option<bool>,
     /// Its zone.
     pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
@@ -157,7 +157,8 @@ impl Members {
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),
             founded: text(FOUNDED).and_then(|time| time.parse().ok()),
-            has_settled: has_settled(observation),
+            has_sessions: text(PROCESS)
+                .map(|_| text(RETURNING).is_none_or(|it| it.is_empty() || it == RESUMED)),
             zone: text(ZONE),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };
@@ -246,10 +247,6 @@ fn status(observation: &chitchat::Observation) -> Status {
     }
 }
 
-fn has_settled(chitchat::Observation { keys, .. }: &chitchat::Observation) -> Option<bool> {
-    keys.contains_key(PROCESS).then(|| keys.get(RETURNING).is_none_or(String::is_empty))
-}
-
 async fn observe(cluster: &Cluster, observations: &mut Observations) {
     while let Some(observation) = observations.recv().await {
         let replica = &observation.replica;
@@ -280,7 +277,9 @@ impl Cluster {
             let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
         });
-        let settled = (has_settled(&observation) == Some(true)).then(|| observation.replica.clone());
+        let keys = &observation.keys;
+        let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
+        let settled = has_settled.then(|| observation.replica.clone());
         let observation = Observation {
             alive: observation.liveness == Liveness::Alive,
             status: status(&observation),

@@ -86,7 +86,7 @@ impl Readers {
     }
 
     /// Returns whether no session here has positions.
-    pub(super) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.table.lock().clients.is_empty()
     }
 
@@ -144,8 +144,8 @@ impl Cluster {
         self.readers.table.lock().known.extend(new);
     }
 
-    /// Returns the starts of other nodes of which a session's former owner had not heard: for each name, those after the last
-    /// one that it has named.
+    /// Returns the origins of which a session's former owner had not heard: the starts of another node after the last one that
+    /// it has named, and those with an heir that it has not named.
     pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
         let mut starts: BTreeSet<_> =
             self.streams.inbound().all().into_iter().map(|(start, _)| start).collect();
@@ -156,7 +156,9 @@ impl Cluster {
             start.name != *self.context.name_of_node()
                 && last.get(&start.name).is_none_or(|last| last < start)
         };
-        starts.iter().filter(is_unheard).map(origin_of).collect()
+        let mut unheard = &self.sets.origins_with_heirs() - named;
+        unheard.extend(starts.iter().filter(is_unheard).map(origin_of));
+        unheard.into_iter().collect()
     }
 
     /// Like [`Cluster::meet_origins`], for all that are present. Called periodically.

@@ -49,8 +49,6 @@ pub(super) struct EndedOrigins {
     epoch: u64,
     /// Each origin with one of its heirs.
     heirs: Vec<(ReplicaId, ReplicaId)>,
-    /// The origins from before this node's start of which nothing is known since.
-    unheard: Vec<ReplicaId>,
 }
 
 impl EndedOrigins {
@@ -63,7 +61,6 @@ impl EndedOrigins {
             certain: HashSet::new(),
             epoch: 0,
             heirs: Vec::new(),
-            unheard: Vec::new(),
         }
     }
 
@@ -94,12 +91,23 @@ impl Sets {
         let mut present: HashMap<u64, ReplicaId> = {
             let ended = self.ended.lock();
             let inherited = ended.heirs.iter().map(|(origin, _)| origin);
-            ended.uncertain.iter().chain(inherited).chain(&ended.unheard).map(numbered).collect()
+            ended.uncertain.iter().chain(inherited).map(numbered).collect()
         };
         let node = self.node();
         present.extend(node.replicas().map(numbered));
         present.remove(&origin_of(node.me()));
         present
+    }
+
+    /// Notes origins of which the disk or an heir has told. They are present until all members have answered, because gossip may
+    /// bring their heirs later, and a session that moves meanwhile reads only origins that are present.
+    pub(crate) fn note_uncertain(&self, origins: impl IntoIterator<Item = ReplicaId>) {
+        self.ended.lock().uncertain.extend(origins);
+    }
+
+    /// Returns the origins of which an heir is known.
+    pub(crate) fn origins_with_heirs(&self) -> BTreeSet<u64> {
+        self.ended.lock().heirs.iter().map(|(origin, _)| origin_of(origin)).collect()
     }
 
     /// Notes origins that a session or a pin waits for. The members are asked for the heirs of those that have ended.
@@ -198,6 +206,11 @@ impl Cluster {
         Presence { replicas, heirs, ended, members, is_complete }
     }
 
+    /// Returns whether a member that this node has just met may be the heir of origins that are not present yet.
+    pub(crate) fn awaits_announcements(&self, now: Instant) -> bool {
+        self.sets.has_met_lately(now) && self.context.lacks_announcements()
+    }
+
     /// Returns the origins whose heirs this node has to ask for.
     pub(crate) fn doubts(&self) -> Doubts {
         let members: HashSet<u64> = self.sets.node().replicas().map(origin_of).collect();
@@ -228,29 +241,15 @@ impl Cluster {
         self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
     }
 
-    /// Returns the origins whose streams this node has had before its start, and whose nodes it has not heard of since.
-    fn unheard_origins(&self, now: Instant) -> Vec<ReplicaId> {
-        let mut origins: Vec<_> = self.streams.inbound().received().into_keys().collect();
-        let node = self.sets.node();
-        let members: HashSet<&NodeName> = node.replicas().chain([node.me()]).map(|it| &it.name).collect();
-        origins.retain(|origin| !members.contains(&origin.name) && !node.has_left(origin));
-        drop(node);
-        let recent = if origins.is_empty() { BTreeSet::new() } else { self.transport.recent_members(now) };
-        origins.retain(|origin| recent.contains(&origin.name));
-        origins
-    }
-
     /// Notes which nodes have inherited streams. Called periodically.
-    pub(crate) fn review_heirs(&self, now: Instant) {
+    pub(crate) fn review_heirs(&self) {
         let mut heirs = self.context.members.heirs();
         if !heirs.is_empty() {
             let node = self.sets.node();
             heirs.retain(|(_, heir)| node.is_member(heir));
         }
         heirs.extend(self.streams.inherited_origins().into_iter().map(|origin| (origin, self.sets.me())));
-        let unheard = self.unheard_origins(now);
         let mut ended = self.sets.ended.lock();
-        ended.unheard = unheard;
         // An heir that ends has heirs itself.
         for (origin, heir) in std::mem::replace(&mut ended.heirs, heirs) {
             if ended.uncertain.contains(&heir) {

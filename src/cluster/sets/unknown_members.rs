@@ -34,11 +34,11 @@ impl Sets {
         self.starts_with_routes(name, now).next().is_some()
     }
 
-    /// Like [`Sets::knows_routes_of`], for a start that has settled. Until then, further sessions may be in a copy.
+    /// Like [`Sets::knows_routes_of`], for a start that has its sessions. Until then, they may be only in a copy.
     fn knows_all_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         self.starts_with_routes(name, now).any(|start| {
-            let has_settled = self.context.members.published_by(&start).has_settled;
-            has_settled.unwrap_or_else(|| !self.context.has_way_to(&start))
+            let has_sessions = self.context.members.published_by(&start).has_sessions;
+            has_sessions.unwrap_or_else(|| !self.context.has_way_to(&start))
         })
     }
 
