@@ -83,6 +83,12 @@ impl<T: Entry> PackedBacklog<T> {
         &self.loose
     }
 
+    /// Returns the entries that have no number yet.
+    pub fn unnumbered_mut(&mut self) -> &mut [T] {
+        let first = self.loose.partition_point(|entry| entry.number() < u64::MAX);
+        &mut self.loose[first..]
+    }
+
     /// See [`Backlog::loose_bytes`].
     pub fn loose_bytes(&self) -> usize {
         self.charge.bytes()

@@ -99,7 +99,26 @@ impl Session {
     }
 }
 
+impl PackedProgress {
+    /// Returns the stored progress, and whether packet identifiers are still to be left out.
+    pub fn stored(&self) -> Option<(&MessageProgress, bool)> {
+        Some((self.saved.0.as_ref()?, Window::with_ids(self.ids).leaps()))
+    }
+}
+
 impl PackedQueue {
+    /// Numbers the new messages, and treats them as written. Returns `None` if the stored progress would leave them out.
+    pub fn save_new(&mut self, progress: &mut PackedProgress) -> Option<&[QueuedMessage]> {
+        progress.stored().filter(|(stored, _)| stored.queue_from <= progress.numbered + 1)?;
+        let new = self.backlog.as_mut()?.unnumbered_mut();
+        for queued in &mut *new {
+            progress.numbered += 1;
+            queued.saved = progress.numbered;
+        }
+        progress.saved.1 = progress.numbered;
+        Some(new)
+    }
+
     /// Returns the messages, if there are any.
     pub fn backlog(&self) -> Option<&PackedBacklog<QueuedMessage>> {
         self.backlog.as_deref()

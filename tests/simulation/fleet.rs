@@ -37,3 +37,28 @@ fn sleepers_get_their_commands_once_and_in_order_after_a_kill_a_lost_disk_and_a_
         }
     });
 }
+
+/// Each fault comes right after a PUBACK, while the publish is still in a bundle.
+#[test]
+fn a_publish_to_all_sleepers_outlives_a_kill_of_all_nodes_and_a_lost_disk() {
+    isolated(|seed| {
+        let mut script = Script::new(seed, 2, |_| {});
+        let ids: Vec<&str> = (0..10).map(|number| &*format!("d{number}").leak()).collect();
+        ids.iter().for_each(|id| sleeper(&mut script, 2, id, "all"));
+        for number in 0..4 {
+            script.nodes.world.run(3 * SOON + 13 * number);
+            let publisher = script.client(2, "p");
+            script.publish(&publisher, "all", &number.to_string(), false);
+            if number < 3 {
+                kill(&mut script, &[1, 2]);
+            }
+        }
+        script.nodes.world.power_off(2);
+        script.nodes.world.disk(2).restore(Default::default());
+        script.start(2);
+        for id in ids {
+            let device = script.connect(1, lasting(id));
+            assert_eq!(script.payloads(&device), ["0", "1", "2", "3"]);
+        }
+    });
+}

@@ -18,7 +18,7 @@ pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
 pub use gated_output::DurabilityGate;
 use gated_output::GatedOutput;
 pub use guard::{ClientGuard, SleeperGuard};
-pub use sleeper::Sleeper;
+pub use sleeper::{NewMessages, Sleeper};
 pub use sleepers::{SleeperCounts, Sleepers};
 pub use stored_copy::{StoredCopy, StoredParts};
 pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};

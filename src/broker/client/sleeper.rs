@@ -5,6 +5,7 @@
 use std::sync::{Arc, Weak};
 
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
 use super::sleepers::SleeperCounts;
 use super::{Client, ClientState, DurabilityGate, Sleepers, StoredCopy, StoredParts};
@@ -13,6 +14,8 @@ use crate::backlog::PackedBacklog;
 use crate::broker::sessions::PackedRecord;
 use crate::message::QueuedMessage;
 use crate::session::frames::Frames;
+use crate::session::image::MessageProgress;
+use crate::session::version::Version;
 use crate::session::{Delivery, PackedProgress, PackedQueue, Session};
 
 /// A sleeping session.
@@ -20,14 +23,23 @@ pub struct Sleeper {
     sleepers: Arc<Sleepers>,
     client: Weak<Client>,
     identity: Identity,
-    /// An encoded [`Head`].
+    /// A [`Head`] and a [`PackedRecord`], encoded.
     head: Box<[u8]>,
     queue: PackedQueue,
 }
 
+/// The messages that a sleeper has taken since the last batch.
+pub struct NewMessages {
+    /// The messages, each with its number.
+    pub messages: SmallVec<[QueuedMessage; 1]>,
+    /// The progress, the version, and whether packet identifiers are reserved, if the messages begin a line.
+    pub progress: Option<Box<(MessageProgress, Version, bool)>>,
+}
+
+/// The part of a session that a new message reads or changes.
 #[derive(Serialize, Deserialize)]
 struct Head {
-    record: PackedRecord,
+    version: Version,
     progress: PackedProgress,
     epoch: u64,
     number: u64,
@@ -68,13 +80,41 @@ impl Sleeper {
         Some(self.sleepers.gate())
     }
 
+    /// Returns the number of the stored session and its new messages, and treats these as written. `series` is the number of
+    /// the last copy of the node's state. Returns `None` if the session has to be woken for that.
+    pub fn save_new(&mut self, series: u64) -> Option<(u64, NewMessages)> {
+        let (mut head, record): (Head, _) =
+            postcard::take_from_bytes(&self.head).expect("a packed head can be decoded");
+        // A session with notes drops the messages that it has had.
+        let has_notes = || {
+            self.sleepers.have_all_notes()
+                || head.progress.has_notes
+                    && (!head.have_all_notes || self.sleepers.expects_stale_session(&self.client))
+        };
+        if !self.has_new() || head.copied != series || has_notes() {
+            return None;
+        }
+        let messages: SmallVec<[QueuedMessage; 1]> = self.queue.save_new(&mut head.progress)?.into();
+        let last = messages.last().expect("there is a new message").saved;
+        let begins_line = head.version.advance(last, || getrandom::u64().unwrap_or_default());
+        let progress = head.progress.stored().filter(|_| begins_line);
+        let progress = progress
+            .map(|(progress, reserves_ids)| Box::new((progress.clone(), head.version.clone(), reserves_ids)));
+        self.head = [&encode(&head), record].concat().into();
+        self.sleepers.note_asleep(&self.client, self.backlog());
+        Some((head.number, NewMessages { messages, progress }))
+    }
+
     pub(super) fn wake(self) -> Box<ClientState> {
         let (has_new, counts) = (self.has_new(), self.counts(0));
         let Sleeper { sleepers, client, identity, head, queue } = self;
-        let Head { record, mut progress, epoch, number, copied, have_all_notes } =
-            postcard::from_bytes(&head).expect("a packed head can be decoded");
+        let (Head { version, mut progress, epoch, number, copied, have_all_notes }, record): (
+            _,
+            PackedRecord,
+        ) = postcard::from_bytes(&head).expect("a packed head can be decoded");
         let (mut record, begins_notes) =
             (record.unpack(identity, sleepers.zero()), sleepers.have_all_notes());
+        record.lineage.ancestry.allocate().version = version;
         progress.has_notes |= begins_notes;
         let (mut session, messages) = Session::unpack(progress, queue);
         if begins_notes {
@@ -113,15 +153,16 @@ impl TryFrom<Box<ClientState>> for Sleeper {
             woken.inspect(|woken| woken.sleepers.note_awake(&woken.client, woken.counts));
             return Err(state);
         }
-        let ClientState { session, record, epoch, stored_copy, .. } = *state;
+        let ClientState { session, mut record, epoch, stored_copy, .. } = *state;
         let StoredCopy { number, client, sleepers, messages, copied, .. } =
             *stored_copy.expect("it is stored");
         let subscriptions = record.subscriptions.len();
+        let version = std::mem::take(&mut record.lineage.ancestry.allocate().version);
         let (record, identity) = record.pack(sleepers.zero());
         let (progress, queue) = session.pack(messages, sleepers.blocks());
         let head =
-            Head { record, progress, epoch, number, copied, have_all_notes: sleepers.have_all_notes() };
-        let head = postcard::to_extend(&head, Vec::with_capacity(256)).expect("a head can be encoded");
+            Head { version, progress, epoch, number, copied, have_all_notes: sleepers.have_all_notes() };
+        let head = encode(&(head, record));
         let sleeper = Sleeper { sleepers, client, identity, head: head.as_slice().into(), queue };
         sleeper
             .sleepers
@@ -169,4 +210,8 @@ impl ClientState {
             && record.may_pack()
             && session.may_pack(&copy.messages)
     }
+}
+
+fn encode(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(value, Vec::with_capacity(256)).expect("a head can be encoded")
 }

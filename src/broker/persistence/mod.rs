@@ -10,6 +10,7 @@
 
 mod backup;
 mod batches;
+mod bundles;
 mod copies;
 mod durability_gate;
 mod entries;

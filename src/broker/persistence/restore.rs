@@ -107,25 +107,32 @@ impl Broker {
         })?;
         let mut queued: HashMap<u64, Messages> = HashMap::new();
         let mut shares: HashMap<u64, Vec<(u64, u64)>> = HashMap::new();
-        for_each_raw(state, QUEUED, unreadable, |key, value| {
-            let ((session, number), (message, how, origin)) = (read_queued_key(key)?, read_queued(value)?);
+        let mut add = |(session, number), value: &[u8]| {
+            let (message, how, origin) = read_queued(value)?;
             origin.into_iter().for_each(|origin| shares.entry(session).or_default().push((number, origin)));
             if let Some(message) = messages.get(&message) {
                 let message = how.into_queued(number, message.clone())?;
                 queued.entry(session).or_default().insert(number, message);
             }
             Some(())
-        })?;
+        };
+        for_each_raw(state, QUEUED, unreadable, |key, value| add(read_queued_key(key)?, value))?;
+        let (mut bundles, mut progress) = (unsaved.bundles.lock(), packed(state, PROGRESS)?);
+        bundles.restore(state, unreadable)?;
+        for it in bundles.additions() {
+            *unreadable += usize::from(add((it.session, it.number), it.queued).is_none());
+            it.progress.inspect(|value| progress.insert(&it.session.to_be_bytes(), value, |_| 0));
+        }
+        drop(bundles);
 
         let last_start = self.storage.unsaved.batches.restore(state, unreadable)?;
         self.storage.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
         self.storage.restore_shares(state, &messages, unreadable, clocks)?;
         drop(messages);
         // One session at a time is decoded, and most fall asleep at once.
-        let (heads, progress, runs) =
-            (packed(state, SESSIONS)?, packed(state, PROGRESS)?, packed(state, RUNS)?);
+        let (heads, runs) = (packed(state, SESSIONS)?, packed(state, RUNS)?);
         let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| read_number(head.key)).collect();
-        *unreadable += heads.from(&[]).count() - sessions.len();
+        *unreadable += heads.len() - sessions.len();
         *unreadable += runs.from(&[]).filter(|run| read_queued_key(run.key).is_none()).count();
         let last_will = self.sessions.restore_wills(state, unreadable)?;
         unsaved.skip_to(sessions.last().copied().unwrap_or(0).max(last_will), last);

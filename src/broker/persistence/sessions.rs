@@ -12,15 +12,18 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use parking_lot::{Mutex, RwLockWriteGuard};
 use rumormq_gossip::ReplicaId;
 
+use super::bundles::{Addition, Bundles};
 use super::entries::{read_both, write};
 use super::shares::{Job, take_jobs};
 use super::wills::{SavedWill, put_will};
 use super::{Clocks, FullSync, SavedMessage};
-use crate::broker::client::{Client, ClientState, Sleepers, StoredCopy, StoredParts, UnsavedTurn};
+use crate::broker::client::{
+    Client, ClientState, NewMessages, Sleepers, StoredCopy, StoredParts, UnsavedTurn,
+};
 use crate::broker::handover::SessionHead;
 use crate::broker::sessions::ForkNotes;
 use crate::broker::{Broker, BrokerContext, Storage};
-use crate::cluster::origin_of;
+use crate::cluster::{origin_of, protocol_5};
 use crate::custody::StreamPosition;
 use crate::message::{Message, QueuedMessage, Unneeded};
 use crate::session::image::MessageProgress;
@@ -57,6 +60,7 @@ pub(in crate::broker) struct UnsavedSessions {
     series: AtomicU64,
     /// The positions of the last batch that had the new messages.
     positions: Mutex<Positions>,
+    pub(super) bundles: Mutex<Bundles>,
 }
 
 /// How far the sessions are in the streams of other nodes.
@@ -113,20 +117,26 @@ impl UnsavedSessions {
         &self.unneeded
     }
 
-    /// Writes how a session has a message, and the message itself if it has to be written.
-    fn add(
-        &self,
-        changes: &mut Changes,
-        session: u64,
-        (number, queued): (u64, &QueuedMessage),
-        clocks: Clocks,
-    ) {
+    /// Returns how a session has a message, as a value in [`QUEUED`]. Writes the message itself if it has to be written.
+    fn write_queued(&self, changes: &mut Changes, queued: &QueuedMessage, clocks: Clocks) -> Vec<u8> {
         let how = (self.put_message(changes, &queued.message, clocks), SavedQueued::of(queued));
-        let value = match queued.token.as_ref().and_then(|token| token.origin()) {
+        match queued.token.as_ref().and_then(|token| token.origin()) {
             None => write(&how),
             Some(origin) => write(&(how, Some(origin_of(origin)))),
-        };
-        changes.put(QUEUED, &queued_key(session, number), value);
+        }
+    }
+
+    fn add_to_bundle(&self, changes: &mut Changes, session: u64, new: NewMessages, clocks: Clocks) {
+        let mut progress = new.progress.map(|progress| write(&progress));
+        for message in &new.messages {
+            let (queued, progress) = (&self.write_queued(changes, message, clocks), progress.take());
+            self.bundles.lock().add(Addition {
+                session,
+                number: message.saved,
+                queued,
+                progress: progress.as_deref(),
+            });
+        }
     }
 
     /// Writes a message if the disk or the keeper does not have it yet. Returns its number there.
@@ -236,6 +246,9 @@ impl Broker {
         };
         drop(atomic);
         for ((session, change), client) in changed {
+            if !matches!(change, SessionChange::Asleep(_)) {
+                unsaved.bundles.lock().take_out(session, changes);
+            }
             let is_on_disk =
                 matches!(change, SessionChange::Changed { is_on_disk: true, .. }) && !full_sync.rewrites();
             self.write_session(
@@ -246,6 +259,10 @@ impl Broker {
                 clocks,
             );
         }
+        // The release before reads no bundle, neither as a keeper nor from the disk.
+        let may_stay =
+            || cluster.is_none_or(|it| !it.copies.is_stopping() && !protocol_5::may_be_spoken(&it.context));
+        unsaved.bundles.lock().finish_batch(changes, may_stay);
         let mut with_messages = unsaved.positions.lock();
         if let Some(turns) = turns {
             with_messages.clone_from(&positions);
@@ -268,6 +285,9 @@ impl Broker {
         clocks: Clocks,
     ) {
         let (Difference { progress, added, removed, runs }, record, version, reserves_ids) = match change {
+            SessionChange::Asleep(new) => {
+                return self.storage.unsaved.sessions.add_to_bundle(changes, session, new, clocks);
+            }
             SessionChange::Unstored { will, jobs } => {
                 will.into_iter().for_each(|will| put_will(session, will, changes));
                 return self.storage.put_jobs(jobs, changes, clocks);
@@ -294,7 +314,8 @@ impl Broker {
             changes.remove(QUEUED, &queued_key(session, number));
         }
         for (number, queued) in added {
-            self.storage.unsaved.sessions.add(changes, session, (number, &queued), clocks);
+            let value = self.storage.unsaved.sessions.write_queued(changes, &queued, clocks);
+            changes.put(QUEUED, &queued_key(session, number), value);
         }
         self.storage.put_runs(changes, (RUNS, &session.to_be_bytes()), runs);
         if let Some(progress) = progress {
@@ -305,6 +326,8 @@ impl Broker {
 
 /// The change of a session since it was last written.
 enum SessionChange {
+    /// The session has only taken messages in its sleep.
+    Asleep(NewMessages),
     /// The will of a session that is not stored, if it has changed, and its new messages of shared subscriptions.
     Unstored { will: Option<Option<SavedWill>>, jobs: Vec<Job> },
     /// The session has ended, or ends with its present connection.
@@ -326,7 +349,13 @@ enum SessionChange {
 /// change has all of it.
 fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Option<(u64, SessionChange)> {
     let Collecting { batch, series, has_messages, clocks } = how;
-    let mut state = client.lock();
+    let mut state = match client.lock_as_it_is() {
+        Ok(state) => state,
+        Err(mut guard) => match has_messages.then(|| guard.sleeper().save_new(series)).flatten() {
+            Some((session, new)) => return Some((session, SessionChange::Asleep(new))),
+            None => guard.wake(),
+        },
+    };
     if has_messages && state.is_awaited() && state.session.has_run_to_seal(&context.blocks) {
         // This batch has the messages anyway, so that the seal asks for no further one.
         state.stored_copy.as_mut()?.needs_messages = true;
@@ -440,7 +469,7 @@ pub(super) fn read_queued(value: &[u8]) -> Option<(u64, SavedQueued, Option<u64>
     read_both(value).map(|((message, how), origin)| (message, how, origin))
 }
 
-fn queued_key(session: u64, number: u64) -> [u8; 16] {
+pub(super) fn queued_key(session: u64, number: u64) -> [u8; 16] {
     let mut key = [0; 16];
     key[..8].copy_from_slice(&session.to_be_bytes());
     key[8..].copy_from_slice(&number.to_be_bytes());

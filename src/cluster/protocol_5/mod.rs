@@ -23,6 +23,16 @@ pub(super) fn is_spoken_by(context: &ClusterContext, peer: &ReplicaId) -> bool {
     peer.name != *context.name_of_node() && context.protocol_of(peer) == Some(5)
 }
 
+/// Returns whether this node has met a peer that is not known to speak a later protocol.
+pub fn may_be_spoken(context: &ClusterContext) -> bool {
+    context
+        .peers
+        .all()
+        .iter()
+        .filter_map(|peer| peer.destination())
+        .any(|it| context.protocol_of(&it) < Some(6))
+}
+
 /// Returns the members whose last start speaks no later protocol.
 pub fn members(cluster: &Cluster) -> BTreeSet<NodeName> {
     let starts: Vec<ReplicaId> = cluster.sets.node().replicas().cloned().collect();

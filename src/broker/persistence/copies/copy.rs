@@ -7,6 +7,7 @@ use rumormq_gossip::{ReplicaId, Stamp};
 use serde::de::DeserializeOwned;
 
 use super::super::batches::BATCHES;
+use super::super::bundles::{BUNDLES, additions, bundle_of};
 use super::super::entries::{read_both, read_number, write};
 use super::super::positions::POSITIONS;
 use super::super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
@@ -43,6 +44,8 @@ pub struct Copy {
     /// The number of the last batch, and of the last one that has changed each session.
     pub batch: Option<u64>,
     changed: PackedMap,
+    /// The number of the last batch that has changed each bundle.
+    changed_bundles: BTreeMap<u64, u64>,
     /// No session has left the copy after this batch.
     last_removal: u64,
 }
@@ -70,6 +73,7 @@ impl Copy {
             clients: PackedMap::default(),
             batch: None,
             changed: PackedMap::default(),
+            changed_bundles: BTreeMap::new(),
             last_removal: 0,
         }
     }
@@ -88,6 +92,11 @@ impl Copy {
                 self.last_removal = batch.unwrap_or(u64::MAX);
             }
             self.batch = batch;
+        } else if let Some(bundle) = session.filter(|_| place == const { place_of(BUNDLES) }) {
+            match value {
+                Some(_) => self.changed_bundles.insert(bundle, self.batch.unwrap_or(u64::MAX)),
+                None => self.changed_bundles.remove(&bundle),
+            };
         } else if let Some(session) =
             session.filter(|_| place <= const { place_of(QUEUED) } || place == const { place_of(RUNS) })
         {
@@ -232,9 +241,11 @@ impl Copy {
         let skips = self.last_removal <= batch;
         if skips {
             for client in std::mem::take(&mut self.clients).from(&[]) {
-                let changed =
-                    self.changed.get(&read_client(client.value).0.to_be_bytes()).and_then(read_number);
-                if changed.is_none_or(|changed| changed > batch) {
+                let (session, _) = read_client(client.value);
+                let changed = self.changed.get(&session.to_be_bytes()).and_then(read_number);
+                if changed.is_none_or(|changed| changed > batch)
+                    || self.changed_bundles.get(&bundle_of(session)) > Some(&batch)
+                {
                     self.clients.insert(client.key, client.value, |_| 0);
                 }
             }
@@ -281,18 +292,27 @@ impl Copy {
         live: &[u64],
         clocks: Clocks,
     ) -> Option<SessionImage> {
-        let key = self.session_of(client)?.0.to_be_bytes();
-        let messages = self.values(QUEUED, &key).filter_map(|(key, value)| {
-            let ((_, in_session), (message, how, origin)) = (read_queued_key(key)?, read_queued(value)?);
+        let (session, _) = self.session_of(client)?;
+        let (key, bundle) = (session.to_be_bytes(), self.value(BUNDLES, &bundle_of(session).to_be_bytes()));
+        let bundled = || bundle.into_iter().flat_map(additions).filter(|it| it.session == session);
+        if bundled().next().is_some() {
+            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "taken over");
+        }
+        let single =
+            self.values(QUEUED, &key).filter_map(|(key, value)| Some((read_queued_key(key)?.1, value)));
+        let queued: BTreeMap<u64, &[u8]> = single.chain(bundled().map(|it| (it.number, it.queued))).collect();
+        let messages = queued.iter().filter_map(|(&in_session, value)| {
+            let (message, how, origin) = read_queued(value)?;
             let message =
                 self.message(message, clocks).filter(|_| origin.is_none_or(|it| !live.contains(&it)))?;
             Some((in_session, how.into_queued(in_session, accept.accept_message(message))?))
         });
-        let (progress, mut version): (_, Version) = read_both(self.value(PROGRESS, &key)?)?;
+        let progress = bundled().filter_map(|it| it.progress).last().or(self.value(PROGRESS, &key));
+        let (progress, mut version): (_, Version) = read_both(progress?)?;
         // The session has had the messages that are left out.
-        let last = self.values(QUEUED, &key).filter_map(|(key, _)| read_queued_key(key)).last();
+        let last = queued.keys().next_back().copied();
         let runs: Vec<Run> = self.runs(RUNS, &key).map(|(_, run)| run).collect();
-        version.advance(last.map_or(0, |(_, number)| number).max(runs.last().map_or(0, Run::last)), || {
+        version.advance(last.unwrap_or(0).max(runs.last().map_or(0, Run::last)), || {
             getrandom::u64().unwrap_or_default()
         });
         let (head, notes) = read_both(self.value(SESSIONS, &key)?)?;

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::DELAYED;
 use super::batches::BATCHES;
+use super::bundles::BUNDLES;
 use super::entries::{write, write_after};
 use super::forwards::{BUFFERED, INHERITED};
 use super::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
@@ -40,7 +41,7 @@ const ONLY_WILLS: &[u8] = &[];
 
 /// The tables that are copied to another node. A change names its table by the index here, and link protocol 4 knows
 /// the first seven. Retained messages are not copied, because every node has them.
-const TABLES: [Table; 18] = [
+const TABLES: [Table; 19] = [
     SESSIONS,
     PROGRESS,
     QUEUED,
@@ -59,6 +60,7 @@ const TABLES: [Table; 18] = [
     INHERITED_RUNS,
     BLOCKS,
     SHARED_RUNS,
+    BUNDLES,
 ];
 
 /// A change as it is sent: the index of its table in [`TABLES`], the key, and the value. Without a value, the key is

@@ -1,0 +1,196 @@
+//! The new messages of many sleepers, in few entries.
+//!
+//! A publish to a whole fleet would give one batch an entry in [`QUEUED`] for each session, and all clients would wait
+//! for that batch. So sessions with neighbouring numbers share a *bundle* of these entries, and later batches unpack a few
+//! bundles each. A bundle counts as if it were unpacked. A session leaves its bundle before any other change of it is written.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::entries::{for_each_raw, read_number, write_after};
+use super::sessions::{PROGRESS, QUEUED, queued_key};
+use crate::store::{Changes, StateFile, StoreError, Table};
+
+/// The bundles by [number](bundle_of): their [`Addition`]s, one after the other.
+pub(super) const BUNDLES: Table = Table("bundles");
+/// The most sessions of a bundle. It is written again whenever one of them changes.
+const SESSIONS_MAX: u64 = 64;
+/// The bytes of bundles that one batch unpacks.
+const TURN_BYTES: usize = 12 << 10;
+
+/// A further message of a session.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(super) struct Addition<'a> {
+    pub session: u64,
+    /// The message's number in the session.
+    pub number: u64,
+    /// The value in [`QUEUED`].
+    #[serde(with = "serde_bytes")]
+    pub queued: &'a [u8],
+    /// The value in [`PROGRESS`], if the message changes it.
+    #[serde(with = "serde_bytes", borrow)]
+    pub progress: Option<&'a [u8]>,
+}
+
+/// The bundles of a node.
+#[derive(Debug, Default)]
+pub(super) struct Bundles {
+    stored: BTreeMap<u64, Vec<u8>>,
+    /// The additions of the batch that is being collected.
+    new: BTreeMap<u64, Vec<u8>>,
+}
+
+/// Returns the number of a session's bundle.
+pub(super) fn bundle_of(session: u64) -> u64 {
+    session / SESSIONS_MAX
+}
+
+/// Returns the additions of a bundle, oldest first.
+pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = Addition<'_>> {
+    std::iter::from_fn(move || {
+        let addition;
+        (addition, bundle) = postcard::take_from_bytes(bundle).ok()?;
+        Some(addition)
+    })
+}
+
+impl Bundles {
+    /// Reads the bundles that an earlier start has not unpacked.
+    pub fn restore(&mut self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
+        for_each_raw(state, BUNDLES, unreadable, |key, bundle| {
+            let readable = additions(bundle).fold(Vec::new(), |bytes, it| write_after(bytes, &it));
+            let is_whole = readable == bundle;
+            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "restored");
+            self.stored.insert(read_number(key)?, readable);
+            is_whole.then_some(())
+        })
+    }
+
+    /// Returns the additions of all stored bundles.
+    pub fn additions(&self) -> impl Iterator<Item = Addition<'_>> {
+        self.stored.values().flat_map(|bundle| additions(bundle))
+    }
+
+    /// Notes an addition for this batch.
+    pub fn add(&mut self, addition: Addition<'_>) {
+        let bundle = self.new.entry(bundle_of(addition.session)).or_default();
+        *bundle = write_after(std::mem::take(bundle), &addition);
+    }
+
+    /// Gives the additions of a session entries of their own. Call this before another change of it is written.
+    pub fn take_out(&mut self, session: u64, changes: &mut Changes) {
+        let number = bundle_of(session);
+        if self.stored.get_mut(&number).is_some_and(|bundle| take_out(bundle, session, changes)) {
+            self.new.entry(number).or_default();
+        }
+        if let Some(bundle) = self.new.get_mut(&number) {
+            take_out(bundle, session, changes);
+        }
+    }
+
+    /// Ends a batch: unpacks some older bundles, and writes the changed ones. Unless `may_stay` returns `true`, it unpacks all.
+    pub fn finish_batch(&mut self, changes: &mut Changes, may_stay: impl FnOnce() -> bool) {
+        if self.stored.is_empty() && self.new.is_empty() {
+            return;
+        }
+        let (may_stay, mut unpacked) = (may_stay(), 0);
+        while (unpacked < TURN_BYTES || !may_stay)
+            && let Some((number, bundle)) = self.stored.pop_first()
+        {
+            additions(&bundle).for_each(|it| it.put(changes));
+            changes.remove(BUNDLES, &number.to_be_bytes());
+            unpacked += bundle.len();
+        }
+        for (number, new) in std::mem::take(&mut self.new) {
+            if self.stored.contains_key(&number) || may_stay && additions(&new).nth(1).is_some() {
+                let bundle = self.stored.entry(number).or_default();
+                bundle.extend(new);
+                changes.put(BUNDLES, &number.to_be_bytes(), bundle.clone());
+            } else {
+                additions(&new).for_each(|it| it.put(changes));
+            }
+        }
+    }
+}
+
+impl Addition<'_> {
+    fn put(&self, changes: &mut Changes) {
+        changes.put(QUEUED, &queued_key(self.session, self.number), self.queued.to_vec());
+        self.progress
+            .inspect(|progress| changes.put(PROGRESS, &self.session.to_be_bytes(), progress.to_vec()));
+    }
+}
+
+/// Returns whether the bundle had any addition of the session.
+fn take_out(bundle: &mut Vec<u8>, session: u64, changes: &mut Changes) -> bool {
+    let taken = additions(bundle).filter(|it| it.session == session).inspect(|it| it.put(changes)).count();
+    if taken > 0 {
+        let others = additions(bundle).filter(|it| it.session != session);
+        *bundle = others.fold(Vec::with_capacity(bundle.len()), |bytes, it| write_after(bytes, &it));
+    }
+    taken > 0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns what a start finds after these changes.
+    fn unpacked(disk: &Changes) -> Vec<(Table, Vec<u8>, Vec<u8>)> {
+        let mut all = disk.clone();
+        let bundles = disk.iter().filter(|(table, ..)| *table == BUNDLES).filter_map(|(.., bundle)| bundle);
+        bundles.flat_map(additions).for_each(|it| it.put(&mut all));
+        let entries = all.iter().filter(|(table, ..)| *table != BUNDLES);
+        entries.filter_map(|(table, key, value)| Some((table, key.to_vec(), value?.to_vec()))).collect()
+    }
+
+    #[test]
+    fn each_batch_leaves_the_state_that_single_entries_would() {
+        for seed in 1..=3_u64 {
+            println!("seed {seed}");
+            let (mut bundles, mut disk, mut model) = <(Bundles, Changes, Changes)>::default();
+            let (mut state, mut numbers) = (seed, [0; 500]);
+            let mut random = |below: u64| {
+                state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+                (state >> 33) % below
+            };
+            for batch in 0..30 {
+                for _ in 0..[1, 20, 500][random(3) as usize] {
+                    let (session, value) = (random(500), [random(256) as u8; 100]);
+                    let number = &mut numbers[session as usize];
+                    if random(4) == 0 {
+                        bundles.take_out(session, &mut disk);
+                        for changes in [&mut disk, &mut model] {
+                            changes.remove(QUEUED, &queued_key(session, *number));
+                            changes.put(PROGRESS, &session.to_be_bytes(), value.to_vec());
+                        }
+                        continue;
+                    }
+                    *number += 1;
+                    let progress = (random(3) == 0).then_some(&value[..]);
+                    let addition = Addition { session, number: *number, queued: &value, progress };
+                    bundles.add(addition);
+                    addition.put(&mut model);
+                }
+                bundles.finish_batch(&mut disk, || batch < 29);
+                assert!(unpacked(&disk) == unpacked(&model), "batch {batch}");
+            }
+            assert!(disk.iter().all(|(table, _, value)| table != BUNDLES || value.is_none()));
+        }
+    }
+
+    #[test]
+    fn a_publish_to_all_gives_no_batch_many_entries() {
+        let mut bundles = Bundles::default();
+        (0..20_000).for_each(|session| {
+            bundles.add(Addition { session, number: 1, queued: &[0; 6], progress: None })
+        });
+        for _ in 0..30 {
+            let mut changes = Changes::default();
+            bundles.finish_batch(&mut changes, || true);
+            assert!(changes.iter().count() < 1500);
+        }
+        assert_eq!(bundles.additions().count(), 0);
+    }
+}
