@@ -46,7 +46,7 @@ pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
 pub use overview::{
-    DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample,
+    DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample, WorkView,
 };
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
 pub use sinks::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkRequest, SinkView, SinksView};

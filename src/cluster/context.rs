@@ -9,7 +9,7 @@ use super::config::ClusterConfig;
 use super::host::Host;
 use super::link::SPOKEN;
 use super::membership::{Members, Peers};
-use super::observe::{ClusterCounters, Events};
+use super::observe::{ClusterCounters, Events, LongWork};
 use super::shared::identity_of;
 use super::sites::{SiteConfig, SiteName, SiteRoutes};
 use super::{Peer, origin_of};
@@ -31,6 +31,8 @@ pub struct ClusterContext {
     pub counters: ClusterCounters,
     /// Events for operators.
     pub events: Events,
+    /// The progress of long work, for operators.
+    pub work: LongWork,
 }
 
 impl ClusterContext {
@@ -42,6 +44,7 @@ impl ClusterContext {
             identity: identity_of(config.replica.name.as_str()),
             counters: ClusterCounters::default(),
             events: Events::default(),
+            work: LongWork::default(),
             host,
             config,
         }

@@ -33,7 +33,7 @@ pub struct OverviewView {
 pub struct Finding {
     /// Whether messages are lost, or parts of the cluster do not work.
     pub critical: bool,
-    /// Its subject: `members`, `losses`, `backlogs`, `copies`, `sinks`, `bridges` or `config`.
+    /// Its subject: `members`, `losses`, `backlogs`, `copies`, `work`, `sinks`, `bridges` or `config`.
     pub subject: String,
     /// A sentence with the fact.
     pub text: String,
@@ -70,6 +70,9 @@ pub struct NodeReport {
     /// The eight largest backlogs of other nodes for whose copies it has no room.
     #[serde(default)]
     pub declined: Vec<DeclinedView>,
+    /// Its work on sessions that has lasted for two seconds.
+    #[serde(default)]
+    pub work: Vec<WorkView>,
     /// The other sites, with this node's own part of their numbers.
     pub sites: Vec<SiteView>,
     /// The used share of its fuller budget for backlogs, from 0 to 1.
@@ -103,6 +106,20 @@ pub struct DeclinedView {
     pub receiver: Option<String>,
     /// Their number.
     pub messages: u64,
+}
+
+/// The progress of long work.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct WorkView {
+    /// Its kind: `copy`, `takeover`, `spread` or `drain`.
+    pub kind: String,
+    /// The sessions that are done.
+    pub done: u64,
+    /// The sessions that are still to do.
+    pub left: u64,
+    /// The time for these at the pace so far; null while nothing is done.
+    pub seconds_left: Option<u64>,
 }
 
 /// A setting that differs within a site.

@@ -29,9 +29,9 @@ impl FullSync {
         self.left.is_empty() && !self.has_forwards
     }
 
-    /// Returns whether sessions are left.
-    pub(super) fn has_sessions(&self) -> bool {
-        !self.left.is_empty()
+    /// Returns the number of sessions that are left.
+    pub fn sessions(&self) -> usize {
+        self.left.len()
     }
 
     /// Lets the disk get the sessions again that it has already.

@@ -232,7 +232,7 @@ impl Broker {
     pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> Saving {
         let number = self.storage.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
         let awaited = std::mem::take(&mut *self.storage.unsaved.awaited.lock());
-        if !awaited.is_empty() || full_sync.has_sessions() {
+        if !awaited.is_empty() || full_sync.sessions() > 0 {
             self.storage.gate.want_messages();
         }
         let clients = self.storage.cover_gated(number);

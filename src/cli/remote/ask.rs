@@ -46,15 +46,15 @@ impl Status {
     }
 }
 
-/// Returns a row for each fault and difference in the configurations, each backlog without a copy, and each failing bridge.
-/// A node of release a0e3e2a has none.
+/// Returns a row for each fault and difference in the configurations, each backlog without a copy, long work, and each
+/// failing bridge. A node of release a0e3e2a has none.
 fn configuration_troubles(client: &ApiClient) -> impl Iterator<Item = Vec<String>> {
     let view: OverviewView =
         client.ask("/api/v1/overview", &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
     let findings = view
         .findings
         .into_iter()
-        .filter(|finding| ["config", "copies", "bridges"].contains(&&*finding.subject));
+        .filter(|finding| ["config", "copies", "work", "bridges"].contains(&&*finding.subject));
     findings.flat_map(|finding| {
         [vec![finding.subject.to_uppercase(), finding.text], vec![String::new(), finding.advice]]
     })

@@ -77,8 +77,8 @@ pub struct KeptCopy {
     pub batch: Option<u64>,
     /// Whether all of it is on its way to this node's own keeper.
     pub is_passed_on: bool,
-    /// Whether it has sessions.
-    pub has_sessions: bool,
+    /// The number of its sessions.
+    pub sessions: usize,
     /// Whether it has wills without sessions that are still to be published.
     pub has_wills: bool,
     /// Whether wills were published of which its node does not know.

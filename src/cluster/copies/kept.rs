@@ -9,6 +9,7 @@ use rumormq_gossip::ReplicaId;
 use super::wire::{CustodyMessage, DiskState};
 use super::{Copies, CopyId, CopyScope, CopyStage, KeptCopy, Outdated};
 use crate::cluster::Cluster;
+use crate::cluster::observe::Work;
 
 /// The keeper delivers the streams of a node that is away for this time.
 const STREAMS_AFTER: Duration = Duration::from_secs(2);
@@ -30,8 +31,6 @@ pub(super) struct Watches {
     /// The last time in which it has assumed that it is itself cut off, with the time until keepers have reported.
     cut_off: Option<Range<Instant>>,
     last_tick: Option<Instant>,
-    /// Whether a takeover has used up its time in this tick.
-    pub is_cut_short: bool,
 }
 
 /// This node's observations of a copy's node.
@@ -70,10 +69,15 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
         }
         (waits, watches.last_tick.replace(now))
     };
+    let (mut untaken, mut is_cut_short) = (0, false);
     for copy in &copies {
         // The silence of another site is no sign that its nodes are lost.
-        cluster.review_copy(copy, waits || cluster.context.is_far(&copy.head.of.name), now);
+        if cluster.review_copy(copy, waits || cluster.context.is_far(&copy.head.of.name), now) {
+            untaken += copy.sessions;
+            is_cut_short |= cluster.take_over(copy, now);
+        }
     }
+    cluster.context.work.note(Work::Takeover, untaken, now);
     cluster
         .copies
         .incoming
@@ -86,7 +90,7 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
         let time = now.saturating_duration_since(last_tick.unwrap_or(now));
         cluster.context.counters.single_copy_seconds.inc_by(time.as_secs_f64());
     }
-    std::mem::take(&mut cluster.copies.watches.lock().is_cut_short)
+    is_cut_short
 }
 
 impl Copies {
@@ -115,21 +119,24 @@ impl Cluster {
         !copy.head.is_arriving && copy.head.of != me && copy.nodes.iter().skip(1).all(is_away)
     }
 
-    /// Does what is due for a copy. With `waits`, this node assumes that it is itself cut off.
-    fn review_copy(&self, copy: &KeptCopy, waits: bool, now: Instant) {
+    /// Does what is due for a copy. With `waits`, this node assumes that it is itself cut off. Returns whether
+    /// the copy is to be taken over.
+    fn review_copy(&self, copy: &KeptCopy, waits: bool, now: Instant) -> bool {
         let (host, head) = (&self.context.host, &copy.head);
         let is_alone =
             !head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
         host.pass_on(copy.id, is_alone);
         if head.stage < CopyStage::Retired && self.is_replaced(copy) {
-            return host.retire_copy(copy.id);
+            host.retire_copy(copy.id);
+            return false;
         }
         if head.parent.is_none() && head.of == self.sets.me() {
-            return host.forget_copy(copy.id);
+            host.forget_copy(copy.id);
+            return false;
         }
         if !self.answers_for(copy) || self.copies.is_stopping() {
             self.copies.watches.lock().copies.remove(&copy.id);
-            return;
+            return false;
         }
         let present = match head.of.name == *self.context.name_of_node() {
             true => Some(self.sets.me()),
@@ -157,10 +164,9 @@ impl Cluster {
             self.change_watch(copy.id, |watch| watch.next_will = next);
         }
         if head.stage < CopyStage::Taken {
-            if watch.is_wanted || has_left || lost_for >= TAKE_AFTER && !is_undecided {
-                self.take_over(copy, now);
-            }
-        } else if !copy.has_wills {
+            return watch.is_wanted || has_left || lost_for >= TAKE_AFTER && !is_undecided;
+        }
+        if !copy.has_wills {
             // A node that the operator has had forgotten may only be cut off.
             let is_gone = has_left && !copy.has_published
                 || since(watch.away_since) >= self.context.config.gossip.forget_after;
@@ -168,6 +174,7 @@ impl Cluster {
                 host.forget_copy(copy.id);
             }
         }
+        false
     }
 
     /// Returns whether the copy's node has a complete copy with a higher number.

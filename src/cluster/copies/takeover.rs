@@ -84,16 +84,15 @@ impl Cluster {
         all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default())).collect()
     }
 
-    /// Takes over the sessions of a copy, a few at a time, and then the rest of it.
-    pub(super) fn take_over(&self, copy: &KeptCopy, now: Instant) {
+    /// Takes over the sessions of a copy, a few at a time, and then the rest of it. Returns whether its time has run out.
+    pub(super) fn take_over(&self, copy: &KeptCopy, now: Instant) -> bool {
         if self.awaits_announcements(now) {
-            return;
+            return false;
         }
         let (host, began) = (&self.context.host, clock::now());
         for client in host.copied_clients(copy.id, TAKE_MAX) {
             if clock::since(began) > TAKE_TIME {
-                self.copies.watches.lock().is_cut_short = true;
-                return;
+                return true;
             }
             let Some(copied) = host.copied(&client).into_iter().find(|it| it.copy == copy.id) else {
                 continue;
@@ -122,6 +121,7 @@ impl Cluster {
             host.take_rest(copy.id);
             self.review_heirs();
         }
+        false
     }
 
     /// Tells the present incarnation of a copy's node what was taken from the copy. Returns whether there is anything.

@@ -8,7 +8,7 @@ use rumormq_gossip::NodeName;
 
 use super::overview::Settings;
 use crate::admin::view::{
-    DeclinedView, Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView,
+    DeclinedView, Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView, WorkView,
 };
 use crate::broker::Revision;
 use crate::cluster::sites::SiteName;
@@ -53,6 +53,7 @@ pub(super) fn of(
     found.losses();
     found.backlogs();
     found.copies();
+    found.work();
     found.sinks_and_bridges();
     found.configuration(revisions);
     if let Some(secret) = secrets.first() {
@@ -299,6 +300,24 @@ impl<'a> Findings<'a> {
         }
     }
 
+    fn work(&mut self) {
+        for report in self.reports() {
+            for WorkView { kind, done, left, seconds_left } in &report.work {
+                let wait = "Wait for that before you stop a node.";
+                let (does, advice) = match kind.as_str() {
+                    "copy" => ("copies", wait),
+                    "takeover" => ("takes over", wait),
+                    _ => ("hands over", "Nothing is to be done while it gets on."),
+                };
+                let all = done.saturating_add(*left);
+                let (sessions, percent) = (counted(all, "session"), done.saturating_mul(100) / all.max(1));
+                let time = seconds_left.map(|it| format!(", about {it} s left")).unwrap_or_default();
+                let text = format!("{} {does} {sessions}: {percent} % done{time}.", report.stats.node);
+                self.add(false, "work", text, advice);
+            }
+        }
+    }
+
     fn sinks_and_bridges(&mut self) {
         let sinks: BTreeSet<&str> = self.reports().flat_map(|it| &it.sinks).map(|sink| &*sink.name).collect();
         for name in sinks {
@@ -431,6 +450,14 @@ mod tests {
             sentence(vec![dropping(), node("b", "s", dead, &[]), node("c", "ship", dead, &[])]),
             "Site ship and b cannot be reached: down, or beyond a cut."
         );
+    }
+
+    #[test]
+    fn long_work_is_named_with_its_progress() {
+        let mut busy = node("a", "s", MemberState::Alive, &[]);
+        let work = WorkView { kind: "takeover".to_owned(), done: 1000, left: 3000, seconds_left: Some(9) };
+        busy.report.as_mut().unwrap().work.push(work);
+        assert_eq!(sentence(vec![busy]), "a takes over 4,000 sessions: 25 % done, about 9 s left.");
     }
 
     #[test]

@@ -12,7 +12,7 @@ use tokio::sync::watch;
 
 use super::{Inspector, findings};
 use crate::admin::view::{
-    DeclinedView, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats,
+    DeclinedView, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats, WorkView,
 };
 use crate::cluster::protocol_5;
 use crate::machine::{clock, spawn_blocking};
@@ -129,6 +129,12 @@ impl Inspector {
         });
         let is_full = stats.connections >= broker.context.limits().max_connections as u64;
         let declined = broker.storage.declined_backlogs().into_iter().take(DECLINED_MAX);
+        let work = cluster.context.work.shown(clock::now()).into_iter().map(|(work, progress)| WorkView {
+            kind: work.label().to_owned(),
+            done: progress.done as u64,
+            left: progress.left as u64,
+            seconds_left: progress.seconds_left(clock::now()),
+        });
         NodeReport {
             stats,
             refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
@@ -141,6 +147,7 @@ impl Inspector {
                     messages: it.messages,
                 })
                 .collect(),
+            work: work.collect(),
             sites: sites::of_node(cluster).sites,
             budget_used: budget
                 .disk

@@ -10,6 +10,7 @@ use super::disk::{DiskWriter, Done};
 use super::{CHECK_EVERY, Request};
 use crate::broker::{Broker, FullSync, Saving, Stored, Waiting, write_blocks, write_changes};
 use crate::cluster::copies::{CopyAnswer, CopyScope, CopyTarget, Keeper};
+use crate::cluster::observe::Work;
 use crate::cluster::{Cluster, wakeups};
 use crate::custody::saver::{CopyWindow, DiskState, ForKeeper, KeeperState, Pending, Saver};
 use crate::machine::clock;
@@ -136,6 +137,8 @@ impl Driver {
         }
         if is_tick {
             self.tick_at = self.next_tick(now);
+            let uncopied = self.copy.as_ref().map_or(0, |(_, full_sync)| full_sync.sessions());
+            self.cluster.context.work.note(Work::Copy, uncopied, now);
             self.request_sync();
         }
         let copy_due = self.send_pieces(now);

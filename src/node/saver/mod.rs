@@ -19,6 +19,7 @@ use crate::backlog::{Budget, Exit, LossReason, Publishes, Receiver};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::copies::CopyScope;
+use crate::cluster::observe::Work;
 use crate::machine::clock;
 use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
 use disk::DiskWriter;
@@ -26,6 +27,8 @@ use driver::Driver;
 
 /// The time between two searches for a node that can have the copy.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
+/// The time after which a copy that gets no further counts as stuck.
+const STALL_MAX: Duration = Duration::from_secs(5);
 
 /// The data directory of a node.
 pub(super) struct Directory {
@@ -85,10 +88,15 @@ impl Saver {
         Ok(Saver { requests, task: tokio::spawn(Driver::new(disk, scope, broker, cluster).run(asked)) })
     }
 
-    /// Saves all changes, and waits until all that the node answers for is on another node, at most until `deadline`.
-    pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
+    /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits
+    /// only while the copy gets further than it has been.
+    pub(super) async fn flush(&self, cluster: &Cluster, mut deadline: Instant) {
+        let mut fewest = usize::MAX;
         loop {
             self.ask(Request::Flush).await;
+            if let Some(left) = cluster.context.work.left(Work::Copy).filter(|left| *left < fewest) {
+                (fewest, deadline) = (left, deadline.max(clock::now() + STALL_MAX));
+            }
             if cluster.is_whole() || clock::now() >= deadline {
                 return;
             }

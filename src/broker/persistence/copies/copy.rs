@@ -227,6 +227,11 @@ impl Copy {
         self.clients.from(&[]).map(|entry| std::str::from_utf8(entry.key).expect("it was a text"))
     }
 
+    /// Returns the number of its sessions.
+    pub fn sessions(&self) -> usize {
+        self.clients.len()
+    }
+
     /// Returns the claim of a client's session, and that of the client's last connection.
     pub fn claims(&self, client: &str) -> Option<(Stamp, Stamp)> {
         let (number, claim) = self.session_of(client)?;

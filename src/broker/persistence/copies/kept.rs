@@ -137,7 +137,7 @@ impl Kept {
             nodes: self.nodes(copy),
             batch: copy.batch,
             is_passed_on: self.passed.get(id).is_some_and(Option::is_none),
-            has_sessions: copy.clients().next().is_some(),
+            sessions: copy.sessions(),
             has_wills: copy.has(WILLS),
             has_published: copy.has(PUBLISHED),
             has_declined: copy.runs.declined().next().is_some(),

@@ -1,0 +1,95 @@
+//! The progress of work that takes time for each session.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+/// The time after which work is shown. Its pace is known by then.
+const SHOWN_AFTER: Duration = Duration::from_secs(2);
+
+/// A kind of work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Work {
+    /// A new keeper gets this node's sessions.
+    Copy,
+    /// This node continues the sessions of a copy.
+    Takeover,
+    /// Other nodes get their share of these sessions.
+    Spread,
+    /// Other nodes get all sessions.
+    Drain,
+}
+
+/// The work that is under way. No other lock is taken under this one.
+#[derive(Debug, Default)]
+pub struct LongWork(Mutex<BTreeMap<Work, WorkProgress>>);
+
+/// The progress of one kind of work.
+#[derive(Clone, Copy, Debug)]
+pub struct WorkProgress {
+    /// The sessions that are done.
+    pub done: usize,
+    /// The sessions that are still to do.
+    pub left: usize,
+    began: Instant,
+}
+
+impl LongWork {
+    /// Notes how many sessions are still to do. With none, the work is over.
+    pub fn note(&self, work: Work, left: usize, now: Instant) {
+        let mut all = self.0.lock();
+        if left == 0 {
+            all.remove(&work);
+            return;
+        }
+        let progress = all.entry(work).or_insert(WorkProgress { done: 0, left, began: now });
+        progress.done += std::mem::replace(&mut progress.left, left).saturating_sub(left);
+    }
+
+    /// Returns how many sessions are still to do, if the work is under way.
+    pub fn left(&self, work: Work) -> Option<usize> {
+        self.0.lock().get(&work).map(|progress| progress.left)
+    }
+
+    /// Returns the work that has lasted for a while.
+    pub fn shown(&self, now: Instant) -> Vec<(Work, WorkProgress)> {
+        self.0.lock().clone().into_iter().filter(|(_, it)| now >= it.began + SHOWN_AFTER).collect()
+    }
+}
+
+impl Work {
+    /// Returns its name in the HTTP API.
+    pub fn label(self) -> &'static str {
+        match self {
+            Work::Copy => "copy",
+            Work::Takeover => "takeover",
+            Work::Spread => "spread",
+            Work::Drain => "drain",
+        }
+    }
+}
+
+impl WorkProgress {
+    /// Returns the seconds that the rest takes at the pace so far, unless nothing is done yet.
+    pub fn seconds_left(&self, now: Instant) -> Option<u64> {
+        let seconds = now.saturating_duration_since(self.began).as_secs_f64();
+        (self.done > 0).then(|| (seconds * self.left as f64 / self.done as f64).ceil() as u64)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn work_is_shown_after_a_while_with_the_time_left() {
+        let (all, began) = (LongWork::default(), Instant::now());
+        let shown = [(0, 1000), (5, 1000), (10, 750), (20, 0)].map(|(seconds, left)| {
+            let now = began + Duration::from_secs(seconds);
+            all.note(Work::Copy, left, now);
+            all.shown(now).pop().map(|(_, it)| (it.done, it.seconds_left(now)))
+        });
+        assert_eq!(shown, [None, Some((0, None)), Some((250, Some(30))), None]);
+    }
+}
