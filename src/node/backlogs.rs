@@ -76,12 +76,8 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
 
 /// Returns the `limit` clients for which the most bytes wait. It wakes no session.
 fn with_largest_queues(broker: &Broker, limit: usize) -> impl Iterator<Item = Arc<Client>> {
-    let bytes = |client: &Client| match client.lock_as_it_is() {
-        Ok(state) => state.session.backlog().bytes(),
-        Err(mut guard) => guard.sleeper().backlog().map_or(0, |backlog| backlog.bytes()),
-    };
     let mut all: Vec<_> =
-        broker.sessions.clients().map(|it| (bytes(&it), it)).filter(|it| it.0 > 0).collect();
+        broker.sessions.clients().map(|it| (it.queued_bytes().0, it)).filter(|it| it.0 > 0).collect();
     all.sort_by_key(|(bytes, _)| Reverse(*bytes));
     all.into_iter().take(limit).map(|(_, client)| client)
 }

@@ -14,7 +14,14 @@ impl Broker {
         let steps = self.context.blocks.clock.steps();
         let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };
         let (blocks, exit, mut sessions) = (&self.context.blocks, Exit::Loss(LossReason::Downtime), 0);
+        let may_have_ended = self.sessions.has_due_timer(until.now);
         for client in self.sessions.registry.clients() {
+            if !may_have_ended
+                && let Err(mut guard) = client.lock_as_it_is()
+                && guard.sleeper().backlog().is_none_or(|it| it.expires_ms() > until_ms)
+            {
+                continue;
+            }
             let mut state = client.lock();
             let mut has_ended = state.record.timers.expiry.is_some_and(|timer| timer.at() <= until.now);
             // Other nodes may have messages for the session, whose loss this one could not announce.

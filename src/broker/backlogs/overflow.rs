@@ -36,6 +36,8 @@ pub(in crate::broker) struct BudgetWatch(Mutex<Due>);
 #[derive(Debug, Default)]
 struct Due {
     sealing: Option<Instant>,
+    /// The batch that has the sleepers which were sealed last.
+    sleepers: u64,
     relief: Option<Instant>,
     purge: Option<Instant>,
     announcement: Option<Instant>,
@@ -56,9 +58,12 @@ impl Broker {
         let (blocks, mut due) = (&self.context.blocks, self.budget_watch.0.lock());
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
         let sleepers = &self.storage.sleepers;
-        seal_sleepers(sleepers, &self.context, || {
-            budget.excess(Usage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0
-        });
+        let is_short = || budget.excess(Usage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0;
+        // Otherwise each batch would take longer than the one before, and publishers wait for batches.
+        let may_seal = self.storage.gate.safe() >= due.sleepers || is_short();
+        if may_seal && seal_sleepers(sleepers, &self.context, is_short) {
+            due.sleepers = self.storage.next_batch();
+        }
         let has_too_many = || blocks.loose_bytes() > budget.loose_max() + sleepers.counts().loose_bytes;
         if has_too_many() && is_due(due.sealing) {
             self.seal_short_queues();
@@ -260,11 +265,13 @@ impl Broker {
 
     /// Returns the connected or the absent clients for which messages wait, each with their bytes.
     fn queued_bytes(&self, is_connected: bool) -> Vec<(usize, Arc<Client>)> {
-        sized(self.sessions.registry.clients(), |client| match client.lock_as_it_is() {
-            Ok(state) if state.attachment.is_some() == is_connected => state.session.backlog().bytes(),
-            Err(mut guard) if !is_connected => guard.sleeper().backlog().map_or(0, PackedBacklog::bytes),
-            _ => 0,
-        })
+        let size = |client: &Client| {
+            Some(client.queued_bytes()).filter(|it| it.1 == is_connected).map_or(0, |it| it.0)
+        };
+        match is_connected {
+            true => sized(self.sessions.registry.awake(), size),
+            false => sized(self.sessions.registry.clients(), size),
+        }
     }
 
     /// Announces the losses since the last call. Returns whether there were any.

@@ -8,10 +8,11 @@ use crate::broker::client::{Client, Sleepers};
 use crate::machine::clock::Clocks;
 
 /// The most queues that one tick seals, unless the memory is short.
-const QUEUES_A_TICK: usize = 4000;
+const QUEUES_A_TICK: usize = 1000;
 
-/// Seals the queues of the sleepers that have had loose messages for longest, as far as all of them have too many.
-pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: impl Fn() -> bool) {
+/// Seals the queues of the sleepers that have had loose messages for longest, as far as all of them have too many. Returns
+/// whether there were any.
+pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: impl Fn() -> bool) -> bool {
     let (budget, mut sealed) = (context.blocks.budget(), 0);
     while sleepers.counts().loose_bytes > budget.sleeping_max() && (sealed < QUEUES_A_TICK || is_short()) {
         let (mut block, mut clients) = (SharedBlock::new(&context.blocks), Vec::<Arc<Client>>::new());
@@ -26,7 +27,7 @@ pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: imp
             }
         }
         if clients.is_empty() {
-            return;
+            break;
         }
         let _kept_meanwhile = block.finish(Clocks::read());
         for client in &clients {
@@ -39,4 +40,5 @@ pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: imp
         }
         sealed += clients.len();
     }
+    sealed > 0
 }

@@ -157,6 +157,14 @@ impl Client {
         self.is_asleep.load(Ordering::Relaxed)
     }
 
+    /// Returns the bytes of the messages that wait, and whether the client is connected. It wakes no session.
+    pub fn queued_bytes(&self) -> (usize, bool) {
+        match self.lock_as_it_is() {
+            Ok(state) => (state.session.backlog().bytes(), state.attachment.is_some()),
+            Err(mut guard) => (guard.sleeper().backlog().map_or(0, |backlog| backlog.bytes()), false),
+        }
+    }
+
     /// Returns a lock to hold while subscriptions are added or removed, until all places where they are kept agree.
     pub fn change_subscriptions(&self) -> MutexGuard<'_, ()> {
         self.subscriptions.lock()

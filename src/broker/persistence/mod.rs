@@ -300,6 +300,11 @@ impl Storage {
         self.unsaved.notes_wills()
     }
 
+    /// Returns the number of the batch that gets the changes so far.
+    pub(super) fn next_batch(&self) -> u64 {
+        self.unsaved.batch.load(Ordering::Relaxed) + 1
+    }
+
     /// Puts all changes until the guard is dropped into one batch.
     pub(super) fn begin_atomic_change(&self) -> Option<RwLockReadGuard<'_, ()>> {
         self.unsaved.is_on().then(|| self.unsaved.atomic.read())

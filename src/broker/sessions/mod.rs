@@ -13,6 +13,7 @@ mod summary;
 mod timers;
 
 use std::sync::{Arc, Weak};
+use std::time::Instant;
 
 use parking_lot::Mutex;
 use tokio::sync::futures::Notified;
@@ -55,6 +56,11 @@ impl Sessions {
     /// Waits until this node gets a session although it had none.
     pub fn first_session(&self) -> Notified<'_> {
         self.registry.first_client()
+    }
+
+    /// Returns whether the timer of any session is due at this time.
+    pub(super) fn has_due_timer(&self, at: Instant) -> bool {
+        self.timers.lock().has_due(at)
     }
 
     /// Closes all connections, because the node stops.

@@ -55,6 +55,11 @@ impl<C> Timers<C> {
         }
     }
 
+    /// Returns whether any timer is due at `now`.
+    pub fn has_due(&self, now: Instant) -> bool {
+        self.entries.first_key_value().is_some_and(|(first, _)| first.0 <= now)
+    }
+
     /// Takes the next timer that is due at `now`.
     pub fn pop(&mut self, now: Instant) -> Option<(TimerKey, Due, C)> {
         let entry = self.entries.first_entry()?;
