@@ -17,7 +17,7 @@ pub async fn sleep(period: Duration) {
 }
 
 /// Checks every few milliseconds whether `is_waiting` still holds, at most until `deadline`.
-pub(super) async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
+pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
     while is_waiting() && clock::now() < deadline {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }

@@ -23,6 +23,7 @@ mod saver;
 mod sinks;
 mod slow;
 mod sorted_pages;
+mod spread;
 mod stats;
 mod subscription;
 mod tls_files;
@@ -319,6 +320,7 @@ impl Node {
             tokio::spawn(serving),
             tokio::spawn(configuration.clone().follow()),
             tokio::spawn(inspector.record()),
+            tokio::spawn(spread::run(broker.clone(), cluster.clone())),
             tokio::spawn(paging::load_runs(broker.clone())),
             tokio::spawn(paging::serve_groups(broker.clone(), cluster.clone())),
             tokio::spawn({

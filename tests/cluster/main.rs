@@ -14,6 +14,7 @@ mod cookies;
 mod detection;
 mod drain;
 mod exclusive;
+mod fleet;
 mod goodbye;
 mod grid;
 mod identity;

@@ -41,6 +41,8 @@ pub struct Sessions {
     timers: Mutex<Timers<Weak<Client>>>,
     /// Wills of clients whose connections ended with their node.
     pub(super) orphaned_wills: OrphanedWills,
+    /// The sessions that have gone on from copies.
+    adopted: Mutex<Vec<Weak<Client>>>,
 }
 
 impl Sessions {
@@ -50,12 +52,23 @@ impl Sessions {
             registry: Arc::default(),
             timers: Mutex::default(),
             orphaned_wills: OrphanedWills::default(),
+            adopted: Mutex::default(),
         }
     }
 
     /// Waits until this node gets a session although it had none.
     pub fn first_session(&self) -> Notified<'_> {
         self.registry.first_client()
+    }
+
+    /// Notes that a session goes on from the copy of a lost node.
+    pub(super) fn note_adopted(&self, client: &Arc<Client>) {
+        self.adopted.lock().push(Arc::downgrade(client));
+    }
+
+    /// Returns the sessions that have gone on from copies since the last call.
+    pub fn take_adopted(&self) -> Vec<Weak<Client>> {
+        std::mem::take(&mut self.adopted.lock())
     }
 
     /// Returns whether the timer of any session is due at this time.

@@ -309,6 +309,15 @@ impl Sets {
         owned.filter(|(_, owner)| !live.contains(owner)).map(|(id, owner)| (id, owner.to_string())).collect()
     }
 
+    /// Returns about the number of a replica's sessions. It reads all its claims.
+    pub fn claims_of(&self, replica: &ReplicaId) -> usize {
+        self.node()
+            .elements_of(SESSIONS, replica)
+            .filter_map(Entry::read)
+            .filter(|it| it.value().is_some())
+            .count()
+    }
+
     /// Returns the clients whose lasting sessions a replica has claimed, whether these claims count or not.
     pub(in crate::cluster) fn lasting_sessions_of(&self, replica: &ReplicaId) -> Vec<String> {
         let node = self.node();

@@ -244,6 +244,7 @@ impl Broker {
         }
         if let Some(client) = self.sessions.registry.find(id) {
             client.lock().session.meet_origins(&unheard, false);
+            self.sessions.note_adopted(&client);
         }
         cluster.readers.watch(id);
         tracing::debug!(client = id, %of, "the session goes on from its copy");

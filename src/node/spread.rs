@@ -1,0 +1,102 @@
+//! Spreads the sessions that this node has taken over from a lost one, so that it does not keep the load of two.
+//!
+//! They are offered like those of a drain, but only once, and only while they sleep. Any other session is where its client
+//! has chosen to be, and stays.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use crate::broker::client::Client;
+use crate::broker::{Broker, Whereabouts};
+use crate::cluster::handover::DrainTarget;
+use crate::cluster::observe::Work;
+use crate::cluster::{Cluster, wakeups};
+use crate::machine::clock;
+
+/// The time between two checks whether a takeover has ended.
+const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// Fewer sessions than this are not worth their moves.
+const SURPLUS_MIN: usize = 1000;
+/// The sessions that are offered at a time.
+const OFFERS_MAX: usize = 256;
+/// The time after which the next offers follow, although a session has not moved yet.
+const MOVED_WITHIN: Duration = Duration::from_secs(1);
+
+/// Spreads the sessions of each takeover, until the node stops.
+pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
+    let mut adopted = Vec::new();
+    loop {
+        wakeups::sleep(CHECK_EVERY).await;
+        let new = broker.sessions.take_adopted();
+        let is_over = new.is_empty();
+        adopted.extend(new);
+        if !is_over || adopted.is_empty() || !is_calm(&broker, &cluster) {
+            continue;
+        }
+        let sessions = std::mem::take(&mut adopted).into_iter().filter_map(|it| it.upgrade());
+        let sessions: Vec<_> = sessions.filter(|it| it.is_asleep()).collect();
+        if sessions.len() >= SURPLUS_MIN {
+            let rest = spread(&broker, &cluster, sessions).await;
+            adopted = rest.iter().map(Arc::downgrade).collect();
+        }
+    }
+}
+
+/// Returns whether no more urgent work is under way, and the sessions have read what they lacked.
+fn is_calm(broker: &Broker, cluster: &Cluster) -> bool {
+    may_offer(broker, cluster)
+        && cluster.is_whole()
+        && !cluster.sets.has_returning()
+        && cluster.readers.is_empty()
+}
+
+fn may_offer(broker: &Broker, cluster: &Cluster) -> bool {
+    cluster.context.reaches_all() && !cluster.copies.is_stopping() && !broker.intake.sends_elsewhere()
+}
+
+/// Offers the other nodes of the site their shares. Returns the sessions that are left if that is interrupted.
+async fn spread(broker: &Broker, cluster: &Cluster, mut sessions: Vec<Arc<Client>>) -> Vec<Arc<Client>> {
+    let mut targets = cluster.handovers.drain_targets();
+    targets.retain(|it| !cluster.context.is_far(&it.replica.name));
+    let others: Vec<usize> = targets.iter().map(|it| cluster.sets.claims_of(&it.replica)).collect();
+    let shares = shares(cluster.sets.claims_of(&cluster.sets.me()), &others, sessions.len());
+    let plan = targets.iter().zip(shares).flat_map(|(target, share)| std::iter::repeat_n(target, share));
+    let mut plan: Vec<&DrainTarget> = plan.collect();
+    while !plan.is_empty() && may_offer(broker, cluster) {
+        cluster.context.work.note(Work::Spread, plan.len(), clock::now());
+        let mut offered = Vec::new();
+        for (target, client) in std::iter::from_fn(|| plan.pop().zip(sessions.pop())).take(OFFERS_MAX) {
+            if client.is_asleep() {
+                cluster.handovers.offer_session(target, client.id());
+                offered.push(client);
+            }
+        }
+        let is_here = |client: &Arc<Client>| broker.intake.whereabouts(client) == Whereabouts::Away;
+        wakeups::wait_while(clock::now() + MOVED_WITHIN, || offered.iter().any(is_here)).await;
+    }
+    cluster.context.work.note(Work::Spread, 0, clock::now());
+    if plan.is_empty() { Vec::new() } else { sessions }
+}
+
+/// Returns how many of the `movable` sessions each other node gets. No node crosses the mean.
+fn shares(own: usize, others: &[usize], movable: usize) -> Vec<usize> {
+    let mean = (own + others.iter().sum::<usize>()) / (others.len() + 1);
+    let surplus = Some(own.saturating_sub(mean).min(movable)).filter(|it| *it >= SURPLUS_MIN).unwrap_or(0);
+    let lacks = || others.iter().map(|other| mean.saturating_sub(*other) as u64);
+    let all = lacks().sum::<u64>().max(surplus as u64).max(1);
+    lacks().map(|lack| (lack * surplus as u64 / all) as usize).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_surplus_goes_to_the_nodes_below_the_mean() {
+        assert_eq!(shares(20_000, &[10_000, 0], 10_000), [0, 10_000]);
+        assert_eq!(shares(18_000, &[9000, 9000], 9000), [3000, 3000]);
+        assert_eq!(shares(90_000, &[0, 0], 2000), [1000, 1000]);
+        assert_eq!(shares(11_000, &[10_000], 5000), [0]);
+        assert_eq!(shares(5000, &[50_000, 0], 5000), [0, 0]);
+    }
+}
