@@ -279,7 +279,9 @@ impl Sets {
 impl Handovers {
     /// Postpones merging a stale session. Its holder offers it again.
     pub(super) fn put_off_merge(&self, id: &str, holder: &Holder) {
-        self.note_possible_stale_session(id, clock::now());
+        // A holder that misses the answer waits for its whole time first.
+        let now = clock::now();
+        self.stale_sessions.insert_due(id, now + 2 * self.timeout_with(Some(&holder.replica)), now);
         self.context.send_step(&holder.replica, id, holder.offer, OfferMessage::Declined);
     }
 }

@@ -50,9 +50,14 @@ impl Default for Table {
 
 impl StaleSessions {
     fn insert(&self, client: &str, now: Instant) {
+        self.insert_due(client, now, now);
+    }
+
+    /// Notes a client whose stale session may be offered as late as `due`.
+    pub(super) fn insert_due(&self, client: &str, due: Instant, now: Instant) {
         let mut table = self.0.lock();
-        if !table.clients.insert(client.into(), (), now + PATIENCE, now) {
-            table.all_until = Some(now + PATIENCE);
+        if !table.clients.insert(client.into(), (), due + PATIENCE, now) {
+            table.all_until = table.all_until.max(Some(due + PATIENCE));
         }
     }
 
