@@ -1,14 +1,15 @@
 //! Spreads the sessions that this node has taken over from a lost one, so that it does not keep the load of two.
 //!
-//! They are offered like those of a drain, but only once, and only while they sleep. Any other session is where its client
-//! has chosen to be, and stays.
+//! They are offered like those of a drain, but only while their clients are away. Any other session is where its client has
+//! chosen to be, and stays.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_gossip::NodeName;
+
 use crate::broker::client::Client;
 use crate::broker::{Broker, Whereabouts};
-use crate::cluster::handover::DrainTarget;
 use crate::cluster::observe::Work;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
@@ -18,9 +19,9 @@ const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// Fewer sessions than this are not worth their moves.
 const SURPLUS_MIN: usize = 1000;
 /// The sessions that are offered at a time.
-const OFFERS_MAX: usize = 256;
-/// The time after which the next offers follow, although a session has not moved yet.
-const MOVED_WITHIN: Duration = Duration::from_secs(1);
+const OFFERS_MAX: usize = 64;
+/// The time after which the next offers follow. A session that has not moved by then is offered again in the next pass.
+const MOVED_WITHIN: Duration = Duration::from_secs(10);
 
 /// Spreads the sessions of each takeover, until the node stops.
 pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
@@ -34,10 +35,9 @@ pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
             continue;
         }
         let sessions = std::mem::take(&mut adopted).into_iter().filter_map(|it| it.upgrade());
-        let sessions: Vec<_> = sessions.filter(|it| it.is_asleep()).collect();
+        let sessions: Vec<_> = sessions.filter(|it| is_away(&broker, it)).collect();
         if sessions.len() >= SURPLUS_MIN {
-            let rest = spread(&broker, &cluster, sessions).await;
-            adopted = rest.iter().map(Arc::downgrade).collect();
+            spread(&broker, &cluster, sessions).await;
         }
     }
 }
@@ -54,28 +54,50 @@ fn may_offer(broker: &Broker, cluster: &Cluster) -> bool {
     cluster.context.reaches_all() && !cluster.copies.is_stopping() && !broker.intake.sends_elsewhere()
 }
 
-/// Offers the other nodes of the site their shares. Returns the sessions that are left if that is interrupted.
-async fn spread(broker: &Broker, cluster: &Cluster, mut sessions: Vec<Arc<Client>>) -> Vec<Arc<Client>> {
+fn is_away(broker: &Broker, client: &Client) -> bool {
+    broker.intake.whereabouts(client) == Whereabouts::Away
+}
+
+/// Offers the other nodes of the site their shares, in passes, until one moves no session.
+async fn spread(broker: &Broker, cluster: &Cluster, sessions: Vec<Arc<Client>>) {
     let mut targets = cluster.handovers.drain_targets();
     targets.retain(|it| !cluster.context.is_far(&it.replica.name));
     let others: Vec<usize> = targets.iter().map(|it| cluster.sets.claims_of(&it.replica)).collect();
     let shares = shares(cluster.sets.claims_of(&cluster.sets.me()), &others, sessions.len());
-    let plan = targets.iter().zip(shares).flat_map(|(target, share)| std::iter::repeat_n(target, share));
-    let mut plan: Vec<&DrainTarget> = plan.collect();
-    while !plan.is_empty() && may_offer(broker, cluster) {
-        cluster.context.work.note(Work::Spread, plan.len(), clock::now());
-        let mut offered = Vec::new();
-        for (target, client) in std::iter::from_fn(|| plan.pop().zip(sessions.pop())).take(OFFERS_MAX) {
-            if client.is_asleep() {
-                cluster.handovers.offer_session(target, client.id());
-                offered.push(client);
-            }
+    let plan =
+        targets.iter().zip(shares).flat_map(|(to, share)| std::iter::repeat_n(&to.replica.name, share));
+    let (mut plan, mut before) = (Vec::from_iter(plan.zip(sessions)), usize::MAX);
+    while plan.len() < before {
+        before = plan.len();
+        let mut unmoved = Vec::new();
+        while !plan.is_empty() {
+            cluster.context.work.note(Work::Spread, plan.len() + unmoved.len(), clock::now());
+            unmoved
+                .extend(offer(broker, cluster, plan.split_off(plan.len().saturating_sub(OFFERS_MAX))).await);
         }
-        let is_here = |client: &Arc<Client>| broker.intake.whereabouts(client) == Whereabouts::Away;
-        wakeups::wait_while(clock::now() + MOVED_WITHIN, || offered.iter().any(is_here)).await;
+        plan = unmoved;
     }
     cluster.context.work.note(Work::Spread, 0, clock::now());
-    if plan.is_empty() { Vec::new() } else { sessions }
+}
+
+/// Offers each session to its node, unless that takes none any more. Returns those that were offered and are still here.
+async fn offer<'a>(
+    broker: &Broker,
+    cluster: &Cluster,
+    mut sessions: Vec<(&'a NodeName, Arc<Client>)>,
+) -> Vec<(&'a NodeName, Arc<Client>)> {
+    while !may_offer(broker, cluster) {
+        wakeups::sleep(CHECK_EVERY).await;
+    }
+    let targets = cluster.handovers.drain_targets();
+    sessions.retain(|(to, client)| {
+        let target = targets.iter().find(|it| it.replica.name == **to).filter(|_| is_away(broker, client));
+        target.inspect(|target| cluster.handovers.offer_session(target, client.id())).is_some()
+    });
+    wakeups::wait_while(clock::now() + MOVED_WITHIN, || sessions.iter().any(|it| is_away(broker, &it.1)))
+        .await;
+    sessions.retain(|(_, client)| is_away(broker, client));
+    sessions
 }
 
 /// Returns how many of the `movable` sessions each other node gets. No node crosses the mean.
