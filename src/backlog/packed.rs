@@ -56,7 +56,7 @@ impl<T: Entry> PackedBacklog<T> {
             (run, rest) = postcard::take_from_bytes(rest).expect("a packed run can be decoded");
             backlog.insert_run(run.with_links(&mut links));
         }
-        let new = self.loose.split_off(self.loose.partition_point(|entry| entry.number() < u64::MAX));
+        let new = self.loose.split_off(first_unnumbered(&self.loose));
         self.loose.into_iter().for_each(|entry| backlog.push(entry));
         backlog.charge = Some(self.charge);
         (backlog, new)
@@ -85,7 +85,7 @@ impl<T: Entry> PackedBacklog<T> {
 
     /// Returns the entries that have no number yet.
     pub fn unnumbered_mut(&mut self) -> &mut [T] {
-        let first = self.loose.partition_point(|entry| entry.number() < u64::MAX);
+        let first = first_unnumbered(&self.loose);
         &mut self.loose[first..]
     }
 
@@ -113,4 +113,8 @@ impl<T: Entry> PackedBacklog<T> {
     pub fn needs_purge(&self, wall_ms: u64, lost: &[u64]) -> bool {
         self.expires_ms <= wall_ms || self.links.iter().any(|block| lost.binary_search(&block.name()).is_ok())
     }
+}
+
+fn first_unnumbered(loose: &[impl Entry]) -> usize {
+    loose.partition_point(|entry| entry.number() < u64::MAX)
 }

@@ -24,10 +24,10 @@ impl Cluster {
     pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
         self.streams.keep_order(&self.sets.me(), clock::now());
         self.review_heirs();
-        let had = self.streams.inbound().received().into_keys();
-        self.sets.note_uncertain(had.filter(|it| it.name != *self.context.name_of_node()));
+        let had = self.streams.inbound().received();
+        self.sets.note_uncertain(had.keys().filter(|it| it.name != *self.context.name_of_node()).cloned());
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
-        self.readers.note_known(self.streams.inbound().received().into_keys().chain(earlier));
+        self.readers.note_known(had.into_keys().chain(earlier));
         self.start_transport(endpoint).await?;
         self.transport.spawn(tick::run(self.clone()));
         self.transport.spawn(handover::run(self.clone()));

@@ -137,7 +137,7 @@ fn find<'a>(page: &'a [u8], key: &[u8]) -> (Range<usize>, Option<PackedEntry<'a>
     }
 }
 
-/// Returns `one < other`. For short keys, that is faster than a call of `memcmp`.
+/// Returns `one < other`, without a call of `memcmp` for each entry of a page.
 #[inline(always)]
 fn is_below(mut one: &[u8], mut other: &[u8]) -> bool {
     while let (Some((word, rest)), Some((other_word, other_rest))) =

@@ -38,7 +38,7 @@ fn sleepers_get_their_commands_once_and_in_order_after_a_kill_a_lost_disk_and_a_
     });
 }
 
-/// Each fault comes right after a PUBACK, while the publish is still in a bundle.
+/// Each fault comes right after a PUBACK, at times that differ, so that some find the publish still in a bundle.
 #[test]
 fn a_publish_to_all_sleepers_outlives_a_kill_of_all_nodes_and_a_lost_disk() {
     isolated(|seed| {

@@ -83,6 +83,9 @@ impl Sleeper {
     /// Returns the number of the stored session and its new messages, and treats these as written. `series` is the number of
     /// the last copy of the node's state. Returns `None` if the session has to be woken for that.
     pub fn save_new(&mut self, series: u64) -> Option<(u64, NewMessages)> {
+        if !self.has_new() {
+            return None;
+        }
         let (mut head, record): (Head, _) =
             postcard::take_from_bytes(&self.head).expect("a packed head can be decoded");
         // A session with notes drops the messages that it has had.
@@ -91,7 +94,7 @@ impl Sleeper {
                 || head.progress.has_notes
                     && (!head.have_all_notes || self.sleepers.expects_stale_session(&self.client))
         };
-        if !self.has_new() || head.copied != series || has_notes() {
+        if head.copied != series || has_notes() {
             return None;
         }
         let messages: SmallVec<[QueuedMessage; 1]> = self.queue.save_new(&mut head.progress)?.into();

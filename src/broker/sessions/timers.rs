@@ -62,11 +62,10 @@ impl<C> Timers<C> {
 
     /// Takes the next timer that is due at `now`.
     pub fn pop(&mut self, now: Instant) -> Option<(TimerKey, Due, C)> {
-        let entry = self.entries.first_entry()?;
-        if entry.key().0 > now {
+        if !self.has_due(now) {
             return None;
         }
-        let (key, (due, client)) = entry.remove_entry();
+        let (key, (due, client)) = self.entries.pop_first()?;
         Some((key, due, client))
     }
 }

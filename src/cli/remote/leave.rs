@@ -10,6 +10,7 @@ use crate::admin::view::{EventsView, LeavingView};
 use crate::admin::{DrainStage, DrainView, LeaveRequest};
 use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::Failure;
+use crate::cluster::observe::seconds_for_rest;
 
 /// Arguments of `rumormq leave`.
 #[derive(Debug, Args)]
@@ -139,7 +140,7 @@ fn progress(drain: &DrainView) -> String {
 fn seconds_left(first: &DrainView, last: &DrainView) -> Option<f64> {
     let (left, seconds) = (last.clients + last.sessions, last.seconds - first.seconds);
     let done = (first.clients + first.sessions).saturating_sub(left);
-    (done > 0 && seconds >= 2.0).then(|| (seconds * left as f64 / done as f64).ceil())
+    seconds_for_rest(done, left, seconds).filter(|_| seconds >= 2.0)
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     announce(context, sets, &lost);
     // No publisher waits for a line, so such a start may have had messages for this site, and no session.
-    let has_lost_all = !found.is_restored && found.taken.is_empty() && !lost.is_empty();
+    let has_lost_all = found.is_empty() && !lost.is_empty();
     if context.is_far(&start.name)
         && has_lost_all
         && lost.iter().all(|it| sets.lasting_sessions_of(it).is_empty())

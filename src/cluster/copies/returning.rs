@@ -214,7 +214,7 @@ fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId], has_earlie
         stored: cluster.disk_state().batches.into_iter().map(|(start, _)| start).max(),
         taken: if copies.have_sessions() { copies.taken_starts.lock().clone() } else { BTreeSet::new() },
     };
-    if has_earlier_start && !found.is_restored && found.taken.is_empty() {
+    if has_earlier_start && found.is_empty() {
         copies.lost_at.get_or_init(clock::now);
     }
     match reachable.iter().filter(|it| context.protocol_of(it) >= Some(6)).min_by_key(|it| it.incarnation) {

@@ -163,6 +163,13 @@ pub struct TakenNotice {
     pub shares: Vec<std::ops::RangeInclusive<u64>>,
 }
 
+impl Accounted {
+    /// Returns whether neither the disk nor a copy has had any earlier start.
+    pub fn is_empty(&self) -> bool {
+        !self.is_restored && self.taken.is_empty()
+    }
+}
+
 impl CustodyMessage {
     /// Reads the body of a frame. Returns `None` if it is not a valid message about custody.
     pub fn read(body: &[u8]) -> Option<CustodyMessage> {

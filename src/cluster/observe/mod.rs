@@ -13,4 +13,4 @@ pub(super) use counters::{ClusterCounters, ForwardCounters};
 pub use events::{EventSubject, Newest, News, Occurrence};
 pub(super) use events::{Events, Move};
 pub(super) use health_watch::{CHECK_EVERY, HealthWatch};
-pub use long_work::{LongWork, Work, WorkProgress};
+pub use long_work::{LongWork, Work, WorkProgress, seconds_for_rest};

@@ -299,20 +299,22 @@ impl Copy {
     ) -> Option<SessionImage> {
         let (session, _) = self.session_of(client)?;
         let (key, bundle) = (session.to_be_bytes(), self.value(BUNDLES, &bundle_of(session).to_be_bytes()));
-        let bundled = || bundle.into_iter().flat_map(additions).filter(|it| it.session == session);
-        if bundled().next().is_some() {
+        let bundled: Vec<_> =
+            bundle.into_iter().flat_map(additions).filter(|it| it.session == session).collect();
+        if !bundled.is_empty() {
             tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "taken over");
         }
         let single =
             self.values(QUEUED, &key).filter_map(|(key, value)| Some((read_queued_key(key)?.1, value)));
-        let queued: BTreeMap<u64, &[u8]> = single.chain(bundled().map(|it| (it.number, it.queued))).collect();
+        let queued: BTreeMap<u64, &[u8]> =
+            single.chain(bundled.iter().map(|it| (it.number, it.queued))).collect();
         let messages = queued.iter().filter_map(|(&in_session, value)| {
             let (message, how, origin) = read_queued(value)?;
             let message =
                 self.message(message, clocks).filter(|_| origin.is_none_or(|it| !live.contains(&it)))?;
             Some((in_session, how.into_queued(in_session, accept.accept_message(message))?))
         });
-        let progress = bundled().filter_map(|it| it.progress).last().or(self.value(PROGRESS, &key));
+        let progress = bundled.iter().rev().find_map(|it| it.progress).or(self.value(PROGRESS, &key));
         let (progress, mut version): (_, Version) = read_both(progress?)?;
         // The session has had the messages that are left out.
         let last = queued.keys().next_back().copied();
