@@ -179,8 +179,14 @@ impl Process {
     /// Waits until the process ends.
     #[track_caller]
     pub fn wait(&mut self) -> ExitStatus {
+        self.wait_at_most(PATIENCE)
+    }
+
+    /// Like [`Process::wait`], with another limit.
+    #[track_caller]
+    pub fn wait_at_most(&mut self, limit: Duration) -> ExitStatus {
         let mut status = None;
-        awaits("the node ends", PATIENCE, || {
+        awaits("the node ends", limit, || {
             status = self.child.try_wait().expect("a child of this process");
             status.is_some()
         });

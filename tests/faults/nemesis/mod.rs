@@ -63,7 +63,8 @@ impl<'a> Nemesis<'a> {
             Fault::Stop { node } => {
                 let mut process = self.cluster.node(*node);
                 process.terminate();
-                let _ = process.wait();
+                // Beside other faults, it may wait 20 s for its keeper and 15 s for a node that has just started.
+                let _ = process.wait_at_most(Duration::from_secs(45));
                 self.cluster.back_up(*node);
             }
             Fault::RestoreBackup { node } => {
