@@ -141,7 +141,7 @@ impl Device {
     pub async fn live(mut self) {
         loop {
             let end = self.visit().await.unwrap_or(End::Lost);
-            self.record(|connection| connection.ended = Some((now(), end)));
+            self.record(|connection| _ = connection.ended.get_or_insert((now(), end)));
             let back = match self.habit {
                 _ if end == End::Lost => now(),
                 Habit::Sleeping => now() + self.between(20_000, 150_000),
@@ -196,9 +196,19 @@ impl Device {
         self.record(|connection| connection.opened = Some((now(), is_present)));
         self.resume(&mut connection, is_present).await?;
         let end = self.work(&mut connection).await?;
+        // A worker lags behind its socket, which the node may have closed long ago.
+        while self.habit == Habit::Worker
+            && let Ok(frame) = tokio::time::timeout(Duration::ZERO, connection.receive()).await
+        {
+            frame?;
+        }
         if end == End::Goodbye {
             let disconnect = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
             connection.send(Packet::Disconnect(disconnect)).await?;
+            if self.habit == Habit::Worker {
+                // Its group ends with this packet, and not with the socket.
+                self.record(|connection| connection.ended = Some((now(), end)));
+            }
             // A socket that is closed with unread bytes is reset, and the node might not read the DISCONNECT.
             let closed = async { while connection.receive().await.is_ok() {} };
             let _ = tokio::time::timeout(Duration::from_secs(1), closed).await;
