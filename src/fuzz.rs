@@ -71,7 +71,7 @@ fn link(mut data: &[u8]) {
         let _ = wire::read(body, Instant::now(), |_, _, _| ());
         let _ = ForwardAck::read(body);
         let _ = crate::cluster::relay::wire::read::<crate::cluster::relay::wire::RelayHead>(body);
-        let _ = from_bytes::<ForwardSkip>(body);
+        let _ = ForwardSkip::read(body);
         let _ = from_bytes::<HandoverMessage>(body);
         let _ = crate::cluster::copies::wire::CopyMessage::read(body);
         let _ = from_bytes::<Message>(body);

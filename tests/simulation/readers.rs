@@ -159,3 +159,26 @@ fn messages_of_local_topics_do_not_follow_a_session_to_another_site() {
         });
     });
 }
+
+/// The keeper takes its node for lost, and delivers that node's stream on a faster line.
+#[test]
+fn an_heir_that_overtakes_its_origin_costs_a_group_no_message() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        let (reader, worker) =
+            (script.connect(SHOP, lasting("reader")), script.connect(SHOP, lasting("worker")));
+        script.subscribe(&reader, "t");
+        script.subscribe(&worker, "$share/g/jobs");
+        script.nodes.world.run(SOON);
+        script.nodes.world.network().lines.values_mut().for_each(|line| *line = THIN);
+        let publisher = script.client(1, "p");
+        publish(script, &publisher, "t", 0..300);
+        publish(script, &publisher, "jobs", 0..3);
+        script.nodes.world.run(100);
+        publish(script, &publisher, "t", 300..310);
+        script.nodes.world.network().lines.insert((3, SHOP), Layout::TWO.line);
+        script.separate(&[1], &[3], true);
+        gets(script, &reader, &payloads(0..310), 60_000);
+        gets(script, &worker, &payloads(0..3), 60_000);
+    });
+}

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::inherited::StreamName;
 use super::wire::{Addressees, Publication};
-use super::{ForwardVerdict, Forwards, SavedForward, origin_of};
+use super::{Forwards, SavedForward, origin_of};
 use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver, Run};
 use crate::cluster::copies::wire::CustodyMessage;
 use crate::cluster::host::confirm_all;
@@ -286,8 +286,7 @@ impl Cluster {
         inbound.expect_late();
         for (sequence, Publication { number, retained }, message) in forwards {
             let mut received = received.lock();
-            received.skip(sequence.saturating_sub(1).min(u64::MAX / 2));
-            if received.admit(sequence, number) == ForwardVerdict::Next
+            if received.admit_from_heir(sequence, number)
                 && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
             {
                 let (publish, to) =
@@ -302,8 +301,9 @@ impl Cluster {
             while !held.may_send(inbound.crowd(), clock::now()) {
                 tokio::time::sleep(CHECK_EVERY).await;
             }
-            let ack = received.lock().acknowledgement(&cluster.streams.floors(), origin_of(&origin));
-            cluster.tell_heir(&heir, HeirMessage::Ack(origin, ack.sequence, ack.released));
+            let (accepted, released) =
+                received.lock().acknowledgement_for_heir(&cluster.streams.floors(), origin_of(&origin));
+            cluster.tell_heir(&heir, HeirMessage::Ack(origin, accepted, released));
             drop(answer);
         });
     }

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::origin_of;
-use super::wire::ForwardAck;
+use super::wire::{ForwardAck, ForwardSkip};
 use crate::custody::unsettled::Unsettled;
 use crate::custody::{Floors, StreamPosition};
 
@@ -35,6 +35,8 @@ pub struct HighWater {
     told: u64,
     /// The last forward that has gone back to the origin for a group, until an acknowledgement covers it.
     returned: Option<u64>,
+    /// The last forward from the origin itself, while an heir is ahead of it. Heirs have nothing for shared subscriptions.
+    overtaken: Option<u64>,
     /// The newest QoS 0 publish, and the way by which it arrived.
     newest: (u64, Way),
     /// The newest QoS 0 publish that arrived by any other way.
@@ -60,6 +62,8 @@ impl Way {
 pub enum ForwardVerdict {
     /// It is the next forward. Deliver it.
     Next,
+    /// An heir has brought it for the plain subscribers. Deliver it only to shared subscriptions.
+    Overtaken,
     /// It was delivered before.
     Duplicate,
     /// A forward before it is missing. The peer has broken the protocol.
@@ -67,27 +71,59 @@ pub enum ForwardVerdict {
 }
 
 impl HighWater {
-    /// Notes a forward, which carries the publish `number`. Returns what to do with it.
+    /// Notes a forward from the origin, which carries the publish `number`. Returns what to do with it.
     pub fn admit(&mut self, sequence: u64, number: u64) -> ForwardVerdict {
+        let last = self.sequence_for_origin();
         match sequence {
-            _ if sequence <= self.sequence => ForwardVerdict::Duplicate,
-            _ if sequence == self.sequence + 1 => {
-                self.sequence = sequence;
-                self.next_number = self.next_number.max(number.saturating_add(1));
+            _ if sequence <= last => ForwardVerdict::Duplicate,
+            _ if sequence > last + 1 => ForwardVerdict::Gap,
+            _ if self.overtaken.is_some() => {
+                self.skip(sequence);
+                ForwardVerdict::Overtaken
+            }
+            _ => {
+                self.advance(sequence, number);
                 ForwardVerdict::Next
             }
-            _ => ForwardVerdict::Gap,
         }
+    }
+
+    /// Like [`HighWater::admit`], for a forward from an heir, which may follow a gap. Returns whether it is new.
+    pub fn admit_from_heir(&mut self, sequence: u64, number: u64) -> bool {
+        let is_new = (self.sequence.saturating_add(1)..=u64::MAX / 2).contains(&sequence);
+        if is_new {
+            self.overtaken.get_or_insert(self.sequence);
+            self.advance(sequence, number);
+        }
+        is_new
+    }
+
+    fn advance(&mut self, sequence: u64, number: u64) {
+        self.sequence = sequence;
+        self.next_number = self.next_number.max(number.saturating_add(1));
+    }
+
+    /// Returns the position after which the origin has to go on.
+    pub fn sequence_for_origin(&self) -> u64 {
+        self.overtaken.unwrap_or(self.sequence)
     }
 
     /// Notes that no member of a group has taken the last forward. The origin has to store it before its publisher is answered.
     pub fn note_returned(&mut self) {
-        self.returned = Some(self.sequence);
+        self.returned = Some(self.sequence_for_origin());
     }
 
     /// Notes that no forward up to `to` will come.
     pub fn skip(&mut self, to: u64) {
         self.sequence = self.sequence.max(to);
+        self.overtaken = self.overtaken.map(|last| last.max(to)).filter(|last| *last < self.sequence);
+    }
+
+    /// Handles a skip of the origin. It does not count if a relay has dropped a forward before it.
+    pub fn handle_skip(&mut self, ForwardSkip { to, after }: ForwardSkip, is_relayed: bool) {
+        if !is_relayed || after <= self.sequence_for_origin() {
+            self.skip(to);
+        }
     }
 
     /// Returns the position of the last forward that was received.
@@ -129,9 +165,14 @@ impl HighWater {
         let pinned = floors.of(origin);
         self.told = self.released(pinned);
         let is_pinned = pinned.is_some() || floors.lacks_disk || self.returned.is_some();
-        let sequence = self.settled().sequence;
+        let sequence = self.settled().sequence.min(self.sequence_for_origin());
         self.returned.take_if(|returned| *returned <= sequence);
-        ForwardAck { sequence, released: self.told, is_pinned }
+        ForwardAck { sequence, released: self.told.min(self.sequence_for_origin()), is_pinned }
+    }
+
+    /// Like [`HighWater::acknowledgement`], for an heir. Returns the accepted position and the released one.
+    pub fn acknowledgement_for_heir(&self, floors: &Floors, origin: u64) -> (u64, u64) {
+        (self.settled().sequence, self.released(floors.of(origin)))
     }
 
     /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived by another way. Then this one would be out of
@@ -262,7 +303,7 @@ impl InboundStreams {
         self.streams
             .lock()
             .iter()
-            .map(|(origin, received)| (origin.clone(), received.lock().sequence))
+            .map(|(origin, received)| (origin.clone(), received.lock().sequence_for_origin()))
             .collect()
     }
 
@@ -308,6 +349,27 @@ mod tests {
         assert!(high_water.acknowledgement(&Floors::default(), 0).is_pinned);
         high_water.admit(3, 2);
         assert!(!high_water.acknowledgement(&Floors::default(), 0).is_pinned);
+    }
+
+    #[test]
+    fn the_origin_goes_on_where_an_heir_has_overtaken_it() {
+        let (mut high_water, floors) = (HighWater::default(), Floors::default());
+        high_water.admit(1, 0);
+        assert!(high_water.admit_from_heir(3, 2) && !high_water.admit_from_heir(3, 2));
+        assert_eq!(high_water.acknowledgement_for_heir(&floors, 0), (3, 3));
+        assert_eq!(high_water.acknowledgement(&floors, 0).sequence, 1);
+        use ForwardVerdict::*;
+        let verdicts = [4, 2, 2, 3, 4].map(|sequence| high_water.admit(sequence, sequence - 1));
+        assert_eq!(verdicts, [Gap, Overtaken, Duplicate, Overtaken, Next]);
+    }
+
+    #[test]
+    fn a_skip_does_not_hide_a_forward_that_a_relay_has_dropped() {
+        let (mut high_water, skip) = (HighWater::default(), ForwardSkip { to: 9, after: 1 });
+        high_water.handle_skip(skip, true);
+        assert_eq!(high_water.admit(1, 0), ForwardVerdict::Next);
+        high_water.handle_skip(skip, true);
+        assert_eq!(high_water.sequence(), 9);
     }
 
     #[test]

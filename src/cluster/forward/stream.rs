@@ -288,6 +288,11 @@ impl ForwardStream {
         self.pace.line
     }
 
+    /// Returns the last forward that was sent or skipped on the current way.
+    pub fn sent(&self) -> u64 {
+        self.sent
+    }
+
     /// Returns the number of forwards that were not sent on the current way, at most.
     pub fn unsent(&self) -> u64 {
         self.last.saturating_sub(self.sent.max(self.first - 1))

@@ -179,6 +179,7 @@ impl World {
                                 ForwardVerdict::Next => self.delivered.push(number),
                                 ForwardVerdict::Duplicate => {}
                                 ForwardVerdict::Gap => panic!("a gap before {sequence}"),
+                                ForwardVerdict::Overtaken => panic!("there is no heir"),
                             }
                         }
                     }

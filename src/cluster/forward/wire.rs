@@ -116,10 +116,20 @@ impl ForwardAck {
 
 /// Announces that forwards of the stream up to `to` will not come. The origin has dropped them, or was told that they
 /// arrived.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ForwardSkip {
     /// The last forward that will not come.
     pub to: u64,
+    /// The last one that was sent or skipped before. Link protocol 5 lacks this.
+    pub after: u64,
+}
+
+impl ForwardSkip {
+    /// Reads the frame's body.
+    pub fn read(body: &[u8]) -> postcard::Result<ForwardSkip> {
+        let (to, rest) = postcard::take_from_bytes(body)?;
+        Ok(ForwardSkip { to, after: if rest.is_empty() { 0 } else { postcard::from_bytes(rest)? } })
+    }
 }
 
 /// The error for a malformed forward from a peer.

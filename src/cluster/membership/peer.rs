@@ -488,10 +488,11 @@ impl Peer {
             && !is_closed
             && (horizon == u64::MAX || state.stream.peek().is_none_or(|next| next.0 <= horizon))
         {
+            let after = state.stream.sent();
             match state.stream.poll_send(now) {
                 None => break,
                 Some(Outgoing::Skip(to)) => {
-                    wire::append_small(queue, kind::FORWARD_SKIP, &wire::ForwardSkip { to });
+                    wire::append_small(queue, kind::FORWARD_SKIP, &wire::ForwardSkip { to, after });
                 }
                 Some(Outgoing::Forward(forwarding)) => {
                     let Forwarding { place, message, shares, again, late } = forwarding;

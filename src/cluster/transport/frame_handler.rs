@@ -9,7 +9,7 @@ use rumormq_gossip::ReplicaId;
 use super::deferred_acks::DeferredAcks;
 use crate::cluster::ClusterContext;
 use crate::cluster::copies::wire::{CopyMessage, CustodyMessage};
-use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
+use crate::cluster::forward::wire::{self, Addressees, ForwardAck, ForwardSkip};
 use crate::cluster::forward::{ForwardVerdict, Received, Way};
 use crate::cluster::host::{Inbound, Receipt};
 use crate::cluster::link::frame::Frame;
@@ -117,8 +117,9 @@ impl FrameHandler {
                 }
             }
             kind::FORWARD_SKIP => {
-                let skip: ForwardSkip = read_body(frame)?;
-                self.received.lock().skip(skip.to);
+                let skip =
+                    ForwardSkip::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
+                self.received.lock().handle_skip(skip, self.relayed);
                 self.turn.acknowledge = true;
             }
             kind::SHARE_REPORT => {
@@ -129,7 +130,7 @@ impl FrameHandler {
             kind::SHARE_REPORT_ACK => self.peer.handle_share_report_ack(read_body(frame)?, now),
             kind::ASK_POSITION => {
                 let AskPosition { token } = read_body(frame)?;
-                let received = self.received.lock().sequence();
+                let received = self.received.lock().sequence_for_origin();
                 // The last acknowledgement may be lost, too.
                 self.turn.acknowledge |= self.peer.is_far();
                 wire::append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
@@ -226,7 +227,14 @@ impl FrameHandler {
                     turn.acknowledge |= frame.late || received.unsettled.limit().is_none();
                     Ok(())
                 }
-                ForwardVerdict::Duplicate => {
+                ForwardVerdict::Overtaken if !addressees.shares.is_empty() => {
+                    inbound.deliver(publish, application, None, Addressees { plain: false, ..addressees });
+                    // The stored position is beyond this forward, so the origin goes on answering for it.
+                    received.note_returned();
+                    turn.acknowledge = true;
+                    Ok(())
+                }
+                ForwardVerdict::Duplicate | ForwardVerdict::Overtaken => {
                     turn.acknowledge = true;
                     turn.duplicate += 1;
                     Ok(())
