@@ -177,7 +177,9 @@ async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
 
 /// Tells the broker for which sessions no older one is expected any more.
 pub(super) fn tick(cluster: &Cluster, now: Instant) {
-    let is_returning = cluster.streams.are_held() && cluster.context.has_links();
+    // A node that starts offers its stale sessions before its earlier starts end.
+    let is_returning =
+        cluster.streams.are_held() && cluster.context.has_links() || cluster.sets.has_returning();
     let is_calm = cluster.context.reaches_all() && !is_returning;
     let (mut clients, have_all_ended) = cluster.handovers.stale_sessions.take_finished(is_calm, now);
     if have_all_ended {
