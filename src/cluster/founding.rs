@@ -1,7 +1,7 @@
 //! Tells the other nodes when this node's cluster was [founded](Founding), and announces the publishes that it has taken
 //! outside an older one.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::OnceLock;
 
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
@@ -15,12 +15,13 @@ use crate::custody::{Founding, MemberAge};
 #[derive(Debug)]
 pub struct ClusterAge {
     founding: Mutex<Founding>,
-    serves: AtomicBool,
+    /// Set when the node lets clients in. It says whether a keeper had an earlier start that the disk lacks.
+    serves: OnceLock<bool>,
 }
 
 impl ClusterAge {
     pub(super) fn new(stored: Option<u64>) -> ClusterAge {
-        ClusterAge { founding: Mutex::new(Founding::new(stored)), serves: AtomicBool::new(false) }
+        ClusterAge { founding: Mutex::new(Founding::new(stored)), serves: OnceLock::new() }
     }
 
     /// Returns when the cluster was founded, in milliseconds since 1970, unless the node is still joining.
@@ -34,9 +35,14 @@ impl ClusterAge {
             && context.reachable().iter().any(|it| age_of(context, it) == MemberAge::Unheard)
     }
 
-    /// Notes that clients are let in from now on.
-    pub(super) fn begin_serving(&self, context: &ClusterContext, transport: &ClusterTransport) {
-        self.serves.store(true, Ordering::Relaxed);
+    /// Notes that clients are let in from now on. With `was_emptied`, the publishes of earlier starts count as one.
+    pub(super) fn begin_serving(
+        &self,
+        was_emptied: bool,
+        context: &ClusterContext,
+        transport: &ClusterTransport,
+    ) {
+        self.serves.get_or_init(|| was_emptied);
         self.review(context, transport);
     }
 
@@ -44,10 +50,11 @@ impl ClusterAge {
     pub(super) fn review(&self, context: &ClusterContext, transport: &ClusterTransport) {
         let members = context.reachable();
         let ages: Vec<_> = members.iter().map(|member| age_of(context, member)).collect();
-        let start = self.serves.load(Ordering::Relaxed).then_some(context.config.replica.incarnation.0);
+        let start = self.serves.get().map(|_| context.config.replica.incarnation.0);
         let mut founding = self.founding.lock();
         let before = founding.founded();
-        let missed = founding.handle_members(&ages, start, context.host.received_publishes());
+        let publishes = context.host.received_publishes() + u64::from(self.serves.get() == Some(&true));
+        let missed = founding.handle_members(&ages, start, publishes);
         let founded = founding.founded();
         drop(founding);
         if let Some((count, member)) = missed {

@@ -290,3 +290,24 @@ fn a_lone_node_of_a_site_that_loses_its_disk_in_an_outage_is_announced() {
         script.awaits("the loss is announced", 6 * SOON, |script| lost(script, "session") == 1);
     });
 }
+
+#[test]
+fn a_node_that_is_emptied_again_outside_its_cluster_still_announces_what_it_had_taken() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let empty = |script: &mut Script, node| {
+            script.nodes.world.power_off(node);
+            script.nodes.world.disk(node).restore(Contents::new());
+        };
+        leave_session(script, 1, "office", "a");
+        script.separate(&[1], &[2, 3], true);
+        [2, 3].into_iter().for_each(|node| empty(script, node));
+        script.start(2);
+        script.start(3);
+        publish(script, 3, "a", 0..5);
+        empty(script, 3);
+        script.start(3);
+        script.separate(&[1], &[2, 3], false);
+        script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 1);
+    });
+}

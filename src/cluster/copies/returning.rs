@@ -44,7 +44,9 @@ impl Cluster {
             self.route_to_earlier_starts();
         }
         drop(settlement);
-        self.age.begin_serving(&self.context, &self.transport);
+        let was_emptied =
+            !self.copies.is_restored.load(Ordering::Relaxed) && !self.copies.taken_starts.lock().is_empty();
+        self.age.begin_serving(was_emptied, &self.context, &self.transport);
         self.copies.is_returning.store(false, Ordering::Relaxed);
     }
 
