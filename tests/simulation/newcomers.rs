@@ -146,3 +146,20 @@ fn a_client_that_misses_a_connack_still_learns_that_its_session_is_lost() {
         assert!(!script.connect(2, lasting("c")).had_session);
     });
 }
+
+#[test]
+fn a_node_that_joins_through_another_site_keeps_messages_for_the_absent_nodes_of_its_own() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 2, Some(Layout { seeds: 2, ..Layout::TWO }), |_| {});
+        leave_session(script, 1, "c", "a");
+        leave_session(script, 1, "worker", "$share/g/a");
+        stop(script, 1);
+        script.start(3);
+        publish(script, 3, "a", 0..20);
+        script.start(1);
+        for id in ["c", "worker"] {
+            let client = script.connect(1, lasting(id));
+            gets(script, &client, 0..20, 2 * SOON);
+        }
+    });
+}

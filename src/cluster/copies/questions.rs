@@ -168,6 +168,12 @@ impl Cluster {
                         );
                     }
                 }
+                // Lines carry no routes back to their site.
+                if self.context.is_far(&asker.name) {
+                    let absent = self.absent_members_near(&asker.name);
+                    held.groups.extend(absent.iter().flat_map(|it| self.sets.groups_of(&it.name)));
+                    held.unknown.extend(absent);
+                }
                 (&asker.name, &|of| of.name == asker.name && of != asker)
             }
             CustodyQuestion::Needs(name) => {

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
-use super::interest::ROUTES;
+use super::interest::{ROUTES, filter_of};
 use crate::cluster::forward::review_newcomers;
 use crate::cluster::shared::identity_of;
 use crate::cluster::{Cluster, Sets, wall_clock_ms};
@@ -67,6 +67,14 @@ impl Sets {
     /// Returns the shared subscriptions that may have members on nodes whose routes are not known.
     pub(crate) fn former_groups(&self) -> Vec<SubscriptionFilter> {
         self.unknown.lock().groups.iter().cloned().collect()
+    }
+
+    /// Returns the shared subscriptions that have members on a node. It reads all its routes.
+    pub(crate) fn groups_of(&self, name: &NodeName) -> Vec<SubscriptionFilter> {
+        let node = self.node();
+        let routes =
+            node.replicas().filter(|it| it.name == *name).flat_map(|it| node.elements_of(ROUTES, it));
+        routes.filter(|it| it.key().starts_with(b"$share/")).filter_map(|it| filter_of(it.key())).collect()
     }
 
     /// Like [`Sets::note_former_groups`], for the groups that this node has stored.
@@ -135,6 +143,18 @@ impl Cluster {
             (told.contains_key(name) || !are_known && was_member(name))
                 && recent.contains(name)
                 && self.lacks_routes_of(name, now)
+        });
+        members
+    }
+
+    /// Returns the other members of a node's site that cannot be reached.
+    pub(crate) fn absent_members_near(&self, node: &NodeName) -> Vec<KnownPeer> {
+        let (mut members, reachable) = (self.transport.known_peers(), self.context.reachable());
+        members.retain(|KnownPeer { name, .. }| {
+            name != node
+                && self.context.site_of(name) == self.context.site_of(node)
+                && reachable.iter().all(|it| it.name != *name)
+                && self.sets.node().replicas().any(|it| it.name == *name)
         });
         members
     }
