@@ -181,6 +181,8 @@ impl Copies {
     pub(super) fn handle_refused(&self, series: u64) {
         if self.own.lock().series == series {
             self.begin_copy_anew();
+            // A refusal is an answer, so this keeper may have the next copy.
+            self.own.lock().silent = None;
             self.handle_ack(series, REFUSED, false);
             self.context.host.want_batch();
         }

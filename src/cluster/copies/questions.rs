@@ -56,8 +56,8 @@ impl Cluster {
     /// Asks these nodes. Returns the answers of those that are not silent.
     async fn ask(&self, asked: &[ReplicaId], question: &CustodyQuestion) -> BTreeMap<ReplicaId, Held> {
         let (number, open) = (self.handovers.number(), &self.copies.questions.0);
-        let unlinked: Vec<_> =
-            asked.iter().filter(|to| self.context.peers.link_to(&to.name).is_none()).collect();
+        let link_to = |to: &ReplicaId| self.context.peers.link_to(&to.name).and(self.context.way_to(to));
+        let links: Vec<_> = asked.iter().map(link_to).collect();
         open.lock().insert(number, BTreeMap::new());
         asked.iter().for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
         let is_awaited = |to: &ReplicaId| {
@@ -70,8 +70,10 @@ impl Cluster {
             (clock::now() + ANSWER_MAX + 4 * round_trip, 2 * round_trip + PAUSE_MAX / 10);
         while asked.iter().any(is_awaited) && clock::now() < deadline {
             wait_while(deadline.min(clock::now() + again), || asked.iter().any(is_awaited)).await;
-            // A line or a relay loses questions and answers when it is replaced, or does not know a node yet.
-            let silent = unlinked.iter().filter(|to| is_awaited(to));
+            // Any way loses questions and answers when it is replaced. A line or a relay may not know a node yet.
+            let doubted =
+                asked.iter().zip(&links).filter(|(to, link)| link.is_none() || **link != link_to(to));
+            let silent = doubted.map(|(to, _)| to).filter(|to| is_awaited(to));
             silent.for_each(|to| self.context.tell(to, &CustodyMessage::Ask(number, question.clone())));
             again *= 2;
         }

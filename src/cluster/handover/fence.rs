@@ -9,6 +9,7 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
+use super::CHECK_EVERY;
 use super::wire::HandoverMessage;
 use crate::cluster::sets::LOCAL_RETAINED;
 use crate::cluster::sets::RETAINED;
@@ -147,15 +148,26 @@ impl Handovers {
         to: Option<(ReplicaId, u64)>,
     ) -> Option<Fenced> {
         let token = self.number();
-        let (asker, answer) = oneshot::channel();
+        let (asker, mut answer) = oneshot::channel();
         self.fences.lock().insert(token, asker);
         let _asked = Asked { handovers: self, token };
         let question = match to {
             Some((owner, routes)) => HandoverMessage::FenceAfter { token, owner, routes: vec![routes] },
             None => HandoverMessage::Fence { token },
         };
-        self.context.send(replica, &question);
-        answer.await.ok()
+        loop {
+            let way = self.context.way_to(replica);
+            self.context.send(replica, &question);
+            // A link or a relay that is replaced loses the question or its answer.
+            while self.context.way_to(replica) == way {
+                if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
+                    return answer.ok();
+                }
+            }
+            if !self.context.has_way_to(replica) {
+                return None;
+            }
+        }
     }
 
     pub(super) fn handle_fenced(&self, token: u64, fenced: Fenced) {
