@@ -172,6 +172,14 @@ impl SessionHost for ClusterHost {
         client.map_or(ClientAwareness::Known, |client| client.lock().awareness())
     }
 
+    fn has_begun_without(&self, id: &str, claim: Stamp) -> bool {
+        let client = self.0.upgrade().and_then(|broker| broker.sessions.client(id));
+        client.is_some_and(|client| {
+            let lineage = &client.lock().record.lineage;
+            lineage.began > Some(claim.0) && !lineage.ancestry.version.has_merged()
+        })
+    }
+
     fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession> {
         self.0.upgrade().ok_or(MalformedSession)?.merge(id, state)
     }

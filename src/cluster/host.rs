@@ -116,6 +116,9 @@ pub trait SessionHost {
     /// Returns whether the client knows of its session on this node.
     fn client_awareness(&self, id: &str) -> ClientAwareness;
 
+    /// Returns whether the session on this node has begun after this claim, and no other one was merged into it.
+    fn has_begun_without(&self, id: &str, claim: Stamp) -> bool;
+
     /// Adds the messages of a stale session that the client may not have to the session here. If the stale session has
     /// further subscriptions, these are added first.
     fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession>;

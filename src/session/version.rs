@@ -77,6 +77,11 @@ impl Version {
         self.rank.connected > 0
     }
 
+    /// Returns whether another holding was merged into this one.
+    pub fn has_merged(&self) -> bool {
+        !self.merged.is_empty()
+    }
+
     /// Returns the number of the last message.
     pub fn last(&self) -> u64 {
         self.lines.last().map_or(0, |line| line.number)

@@ -311,3 +311,25 @@ fn a_node_that_is_emptied_again_outside_its_cluster_still_announces_what_it_had_
         script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 1);
     });
 }
+
+#[test]
+fn a_lost_session_is_announced_although_its_client_has_begun_a_new_one() {
+    isolated(|seed| {
+        for is_forgotten in [false, true] {
+            let script = &mut two_sites(seed, 3, |_| {});
+            ["a", "b", "clean"].into_iter().for_each(|id| leave_session(script, 2, id, "t"));
+            script.nodes.world.power_off(2);
+            script.nodes.world.run(4 * SOON);
+            leave_session(script, 1, "a", "t");
+            leave_session(script, 3, "b", "t");
+            let _clean = script.client(1, "clean");
+            script.nodes.world.disk(2).restore(Contents::new());
+            match is_forgotten {
+                true => assert!(script.nodes.forget(2)),
+                false => script.start(2),
+            }
+            script.nodes.world.run(4 * SOON);
+            assert_eq!(lost(script, "session"), 2);
+        }
+    });
+}

@@ -1,12 +1,15 @@
 //! Announces the sessions that have ended with all their places. Only their claims still tell of them.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 
-use super::wire::Accounted;
+use super::wire::{Accounted, CustodyMessage};
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::{ClusterContext, Sets};
+
+/// The most claims in one message.
+const CLAIMS_MAX: usize = 100;
 
 /// Returns the starts of a node that are in the replicated sets.
 pub(super) fn starts_of(sets: &Sets, name: &NodeName) -> Vec<ReplicaId> {
@@ -19,6 +22,7 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
     lost.retain(|it| it < start && Some(it) > found.stored.as_ref() && !found.taken.contains(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     announce(context, sets, &lost);
+    tell_owners(context, sets, &lost);
     // No publisher waits for a line, so such a start may have had messages for this site, and no session.
     let has_lost_all = found.is_empty() && !lost.is_empty();
     if context.is_far(&start.name)
@@ -36,10 +40,43 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
 /// Announces the lasting sessions that these starts of a node have claimed, unless another node has claimed them since. No
 /// disk and no copy has these starts. Each session counts as one message, because no node knows how many it had.
 pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) {
-    for client in starts.iter().flat_map(|start| sets.lasting_sessions_of(start)).collect::<BTreeSet<_>>() {
-        if sets.session_node(&client).is_some_and(|owner| owner == starts[0].name) {
-            let exit = Exit::Loss(LossReason::Session);
-            context.blocks().note_exit(exit, Receiver::Client(&client), || Publishes::unnamed(1));
+    for client in claims_of(sets, starts).keys() {
+        if sets.session_node(client).is_some_and(|owner| owner == starts[0].name) {
+            announce_one(context, client);
         }
     }
+}
+
+/// Tells the nodes that have claimed such sessions since. Only they know whether they have got them.
+pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) {
+    let mut by_owner = BTreeMap::<ReplicaId, Vec<_>>::new();
+    for (client, lost) in claims_of(sets, starts) {
+        if let Some(claim) = sets.session_owner(&client)
+            && claim.owner.name != starts[0].name
+            && claim.value.discard_below <= lost
+        {
+            by_owner.entry(claim.owner).or_default().push((client, lost));
+        }
+    }
+    announce_replaced(context, &by_owner.remove(&sets.me()).unwrap_or_default());
+    for (owner, claims) in by_owner.iter().filter(|(owner, _)| context.protocol_of(owner) >= Some(6)) {
+        for part in claims.chunks(CLAIMS_MAX) {
+            context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));
+        }
+    }
+}
+
+/// Announces the sessions with these lost claims whose clients have had to begin new ones, which are here.
+pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Stamp)]) {
+    let replaced = claims.iter().filter(|(client, lost)| context.host.has_begun_without(client, *lost));
+    replaced.for_each(|(client, _)| announce_one(context, client));
+}
+
+fn claims_of(sets: &Sets, starts: &[ReplicaId]) -> BTreeMap<String, Stamp> {
+    starts.iter().flat_map(|start| sets.lasting_sessions_of(start)).collect()
+}
+
+fn announce_one(context: &ClusterContext, client: &str) {
+    let exit = Exit::Loss(LossReason::Session);
+    context.blocks().note_exit(exit, Receiver::Client(client), || Publishes::unnamed(1));
 }

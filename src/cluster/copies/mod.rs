@@ -193,6 +193,7 @@ impl Cluster {
             CustodyMessage::Accounted(found) => {
                 lost_sessions::announce_before(&self.context, &self.sets, from, &found)
             }
+            CustodyMessage::LostClaims(claims) => lost_sessions::announce_replaced(&self.context, &claims),
             CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }
     }

@@ -327,13 +327,14 @@ impl Cluster {
             had_copy |= self.have_taken_over(name).await;
             // The keeper may have fallen silent just now.
             if !self.awaits_member(name) {
+                let starts = lost_sessions::starts_of(&self.sets, name);
                 // A keeper that was away lacks the newest sessions. It has claimed all others by now.
                 if !(had_copy && self.copies.have_sessions()) || self.sets.node().converged() {
-                    lost_sessions::announce(
-                        &self.context,
-                        &self.sets,
-                        &lost_sessions::starts_of(&self.sets, name),
-                    );
+                    lost_sessions::announce(&self.context, &self.sets, &starts);
+                }
+                // Otherwise the keeper may still be offering sessions to their owners.
+                if !(had_copy && self.copies.have_sessions()) {
+                    lost_sessions::tell_owners(&self.context, &self.sets, &starts);
                 }
                 self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
                 return;

@@ -80,6 +80,8 @@ pub enum CustodyMessage {
     Routes(Option<u64>),
     /// The sender is about to settle. The receiver announces the lost sessions of its earlier starts.
     Accounted(Accounted),
+    /// These clients had sessions with these claims on a start that is lost. The receiver owns their present sessions.
+    LostClaims(Vec<(String, Stamp)>),
 }
 
 /// The earlier starts of a node whose sessions it has found again.

@@ -318,13 +318,13 @@ impl Sets {
             .count()
     }
 
-    /// Returns the clients whose lasting sessions a replica has claimed, whether these claims count or not.
-    pub(in crate::cluster) fn lasting_sessions_of(&self, replica: &ReplicaId) -> Vec<String> {
+    /// Returns the clients whose lasting sessions a replica has claimed, with these claims, which need not count.
+    pub(in crate::cluster) fn lasting_sessions_of(&self, replica: &ReplicaId) -> Vec<(String, Stamp)> {
         let node = self.node();
         let claims = node.elements_of(SESSIONS, replica).filter_map(Entry::read);
         let lasting =
             claims.filter(|it| it.value().is_some_and(|value| !ClaimValue::read(value).is_transient));
-        lasting.map(|claim| String::from_utf8_lossy(claim.key()).into_owned()).collect()
+        lasting.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()
     }
 
     /// Returns whether a session that is here has to be claimed again, because no claim counts. Other sites find a session
