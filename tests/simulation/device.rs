@@ -196,11 +196,13 @@ impl Device {
         self.record(|connection| connection.opened = Some((now(), is_present)));
         self.resume(&mut connection, is_present).await?;
         let end = self.work(&mut connection).await?;
-        // A worker lags behind its socket, which the node may have closed long ago.
-        while self.habit == Habit::Worker
-            && let Ok(frame) = tokio::time::timeout(Duration::ZERO, connection.receive()).await
-        {
-            frame?;
+        if self.habit == Habit::Worker {
+            // It lags behind its socket, so it has not noticed if its node has closed that or has restarted.
+            connection.send(Packet::PingReq).await?;
+            let answered = Instant::now() + Duration::from_millis(50);
+            while let Ok(frame) = tokio::time::timeout_at(answered, connection.receive()).await {
+                frame?;
+            }
         }
         if end == End::Goodbye {
             let disconnect = Disconnect { reason: ReasonCode::Success, properties: Properties::NONE };
