@@ -109,10 +109,17 @@ impl Broker {
             if !self.shares.takes_held(&group) {
                 return if group.connected.is_empty() { Found::Unreachable } else { Found::Some };
             }
+            let is_claimed = self
+                .context
+                .cluster
+                .get()
+                .is_some_and(|it| it.sets.is_owned_elsewhere(member.subscriber.id()));
             let mut state = member.subscriber.lock();
             found = Found::Some;
             // The member may have connected meanwhile, or its session may be moving to or from another node.
-            let is_here = state.epoch > 0 && state.record.is_here();
+            // A snapshot may still arrive after its move has timed out.
+            let is_here =
+                state.epoch > 0 && state.record.is_here() && !(is_claimed && state.record.was_shipped);
             if state.attachment.is_none() && is_here {
                 let taken = state.session.take_shared(&of);
                 state.note_unsaved();
