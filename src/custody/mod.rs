@@ -17,6 +17,7 @@
 //! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
 //! | [`Return`] | a node | when its earlier starts are accounted for |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
+//! | [`CopyEvidence`] | a node that is lost | whether its copy had all of its state |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
@@ -25,6 +26,7 @@
 mod floors;
 mod founding;
 pub mod id_reserve;
+mod last_copy;
 pub mod open_turns;
 mod positions;
 mod read;
@@ -37,6 +39,7 @@ pub mod unsettled;
 
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LONG_AGO, MemberAge};
+pub use last_copy::{CopyEnd, CopyEvidence};
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
 pub use read::{Read, ReadEntry, ReadStream, Reply};
 pub use reader::{Action, Progress, Reader, Sources, Step};

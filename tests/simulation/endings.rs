@@ -17,6 +17,9 @@ use crate::script::{SOON, Script};
 use crate::sites::two_sites;
 use crate::world::Contents;
 
+/// The count for the time in which a lost node has run without its keeper.
+const GAP: usize = 1;
+
 #[test]
 fn a_keeper_lets_no_session_expire_whose_client_is_connected_beyond_a_cut() {
     isolated(|seed| {
@@ -253,7 +256,7 @@ fn a_session_that_an_outdated_copy_lacks_is_announced_when_its_node_is_forgotten
         script.start(3);
         script.nodes.world.run(4 * SOON);
         assert!(script.nodes.forget(1));
-        script.awaits("it is announced", 12 * SOON, |script| lost(script, "session") == 1);
+        script.awaits("it is announced", 12 * SOON, |script| lost(script, "session") == 1 + GAP);
     });
 }
 
@@ -272,7 +275,8 @@ fn a_node_that_starts_empty_awaits_the_keeper_that_has_stopped_before_it() {
         script.start(3);
         let client = script.connect(1, lasting("c"));
         gets(script, &client, 0..10, 60_000);
-        assert_eq!(lost(script, "session"), 0);
+        script.nodes.world.run(SOON);
+        assert_eq!(lost(script, "session"), GAP);
     });
 }
 
@@ -331,5 +335,67 @@ fn a_lost_session_is_announced_although_its_client_has_begun_a_new_one() {
             script.nodes.world.run(4 * SOON);
             assert_eq!(lost(script, "session"), 2);
         }
+    });
+}
+
+#[test]
+fn the_gap_in_the_copy_of_a_keeper_that_was_down_is_announced() {
+    isolated(|seed| {
+        for (is_keeper_first, is_forgotten) in [(true, false), (true, true), (false, false)] {
+            let script = &mut Script::new(seed, 2, |_| {});
+            leave_session(script, 1, "c", "a");
+            if is_keeper_first {
+                script.nodes.world.kill(2);
+            }
+            publish(script, 1, "a", 0..10);
+            script.nodes.world.power_off(1);
+            script.nodes.world.disk(1).restore(Contents::new());
+            script.nodes.world.run(SOON);
+            kill(script, &[2]);
+            match is_forgotten {
+                true => assert!(script.nodes.forget(1)),
+                false => script.start(1),
+            }
+            script.nodes.world.run(2 * SOON);
+            assert_eq!(lost(script, "session"), if is_keeper_first { GAP } else { 0 });
+        }
+    });
+}
+
+#[test]
+fn another_site_tells_of_the_gap_in_the_copy_of_a_keeper_that_was_cut_off() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        leave_session(script, 1, "c", "a");
+        script.separate(&[3], &[1, 2], true);
+        publish(script, 2, "a", 0..10);
+        script.nodes.world.run(6 * SOON);
+        script.nodes.world.power_off(1);
+        script.nodes.world.disk(1).restore(Contents::new());
+        script.separate(&[3], &[1, 2], false);
+        script.nodes.world.run(6 * SOON);
+        script.start(1);
+        script.awaits("it is announced", 4 * SOON, |script| lost(script, "session") == GAP);
+    });
+}
+
+#[test]
+fn a_backlog_that_the_keeper_has_given_to_its_group_does_not_come_again_after_the_heal() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let keeper = script.keeper_of(1);
+        let home = 5 - keeper;
+        leave_session(script, home, "worker", "$share/g/a");
+        script.separate(&[1], &[home], true);
+        script.separate(&[keeper], &[home], true);
+        script.nodes.world.run(SOON);
+        publish(script, 1, "a", 0..100);
+        script.separate(&[1], &[keeper], true);
+        script.separate(&[keeper], &[home], false);
+        let worker = script.connect(home, lasting("worker"));
+        gets(script, &worker, 0..100, 90_000);
+        script.separate(&[1], &[home], false);
+        script.nodes.world.run(4 * SOON);
+        assert_eq!(worker.messages(), 0);
     });
 }

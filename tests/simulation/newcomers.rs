@@ -163,3 +163,21 @@ fn a_node_that_joins_through_another_site_keeps_messages_for_the_absent_nodes_of
         }
     });
 }
+
+#[test]
+fn a_keeper_keeps_the_routes_of_its_copy_although_the_emptied_node_has_settled_without_it() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        leave_session(script, 1, "c", "a");
+        script.separate(&[2], &[1, 3], true);
+        script.nodes.world.power_off(1);
+        script.nodes.world.disk(1).restore(Default::default());
+        script.start(1);
+        script.start(3);
+        script.nodes.world.run(SOON);
+        script.separate(&[2], &[1, 3], false);
+        (0..200).for_each(|number| publish(script, 2, "a", number..number + 1));
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..200, 2 * SOON);
+    });
+}

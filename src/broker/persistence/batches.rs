@@ -53,6 +53,11 @@ impl Batches {
         self.0.lock().resends = true;
     }
 
+    /// Returns whether the next batch needs a number even if it is empty. So a disk knows each start that has had a copy.
+    pub fn is_due(&self) -> bool {
+        self.0.lock().resends
+    }
+
     /// Gives a batch of the incarnation `me` its number.
     pub fn number(&self, me: &ReplicaId, changes: &mut Changes) {
         let mut numbers = self.0.lock();

@@ -270,9 +270,9 @@ impl Broker {
         if !changes.is_empty() || !sleepers.is_empty() {
             self.storage.unsaved.positions.take(&positions, changes);
         }
-        if let Some(cluster) =
-            self.context.cluster.get().filter(|_| copies::are_copied(changes) || !passed_on.is_empty())
-        {
+        if let Some(cluster) = self.context.cluster.get().filter(|_| {
+            copies::are_copied(changes) || !passed_on.is_empty() || self.storage.unsaved.batches.is_due()
+        }) {
             self.storage.unsaved.batches.number(&cluster.sets.me(), changes);
         }
         changes.append(kept);

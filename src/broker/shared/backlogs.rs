@@ -22,8 +22,8 @@ impl Broker {
     pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<Run> {
         // A sink takes its rows itself.
         share.share.as_ref()?;
-        // After a restart, the keeper may have taken the backlog over.
-        let cluster = self.context.cluster.get().filter(|_| !self.context.is_returning())?;
+        // The keeper may have taken the backlog over.
+        let cluster = self.context.cluster.get().filter(|cluster| !cluster.awaits_notice(now))?;
         let shared = &cluster.shared;
         let Some(group) = self.shares.group(share) else {
             // A member may have moved to a node whose routes cannot arrive.

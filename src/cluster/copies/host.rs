@@ -85,6 +85,8 @@ pub struct KeptCopy {
     pub has_published: bool,
     /// Whether this node has declined any of its blocks.
     pub has_declined: bool,
+    /// Whether its keeper has run for as long as it has heard its node.
+    pub has_followed: bool,
 }
 
 /// A session in a copy.
@@ -127,6 +129,9 @@ pub trait CopyHost {
 
     /// Changes the head of a copy.
     fn change_copy(&self, copy: CopyId, change: fn(&mut CopyHead));
+
+    /// Notes whether the node of a copy is silent. See [`KeptCopy::has_followed`].
+    fn note_silent(&self, copy: CopyId, is_silent: bool);
 
     /// Sets whether a copy is a part of the state that this node's own keeper gets.
     fn pass_on(&self, copy: CopyId, is_passed_on: bool);

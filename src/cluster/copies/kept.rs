@@ -1,6 +1,6 @@
 //! Decides what becomes of the copies on this node.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
@@ -30,6 +30,10 @@ pub(super) struct Watches {
     minority_since: Option<Instant>,
     /// The last time in which it has assumed that it is itself cut off, with the time until keepers have reported.
     cut_off: Option<Range<Instant>>,
+    /// The last time in which a member of this site could not be reached, with the time until keepers have reported.
+    apart: Option<Range<Instant>>,
+    /// The starts that have settled without knowing of a copy here.
+    settled_early: BTreeSet<ReplicaId>,
     last_tick: Option<Instant>,
 }
 
@@ -58,6 +62,13 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
     cluster.announce_declined(&copies);
     let is_any_away = copies.iter().any(|copy| !cluster.context.answers(&copy.head.of));
     let is_minority = (is_any_away || !cluster.context.reaches_all()) && cluster.is_minority(now);
+    let mut mates = cluster
+        .context
+        .peers
+        .all()
+        .into_iter()
+        .filter(|it| !it.is_far() && it.name() != cluster.context.name_of_node());
+    let is_apart = mates.any(|mate| !mate.is_reachable());
     let (waits, last_tick) = {
         let mut watches = cluster.copies.watches.lock();
         watches.copies.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
@@ -66,6 +77,10 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
             watches.minority_since.is_some_and(|since| now < since + cluster.context.config.minority_wait);
         if let Some(since) = watches.minority_since.filter(|_| waits) {
             watches.cut_off = Some(since..now + TOLD_WITHIN);
+        }
+        if is_apart {
+            let since = watches.apart.take().filter(|time| now < time.end).map_or(now, |time| time.start);
+            watches.apart = Some(since..now + TOLD_WITHIN);
         }
         (waits, watches.last_tick.replace(now))
     };
@@ -76,6 +91,10 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
             untaken += copy.sessions;
             is_cut_short |= cluster.take_over(copy, now);
         }
+    }
+    let settled = std::mem::take(&mut cluster.copies.watches.lock().settled_early);
+    for start in settled.iter().filter(|start| cluster.copies.admit_settled(start)) {
+        cluster.with_replication(now, |it| it.node.handle_settled(start, now));
     }
     cluster.context.work.note(Work::Takeover, untaken, now);
     cluster
@@ -94,6 +113,22 @@ pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
 }
 
 impl Copies {
+    /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now. The sessions in a copy
+    /// here need them until they are taken over.
+    pub(in crate::cluster) fn admit_settled(&self, start: &ReplicaId) -> bool {
+        let is_untaken = |KeptCopy { head, .. }: &KeptCopy| {
+            head.of.name == start.name
+                && head.of < *start
+                && head.parent.is_none()
+                && head.stage < CopyStage::Taken
+        };
+        let waits = self.context.host.copies().iter().any(is_untaken);
+        if waits {
+            self.watches.lock().settled_early.insert(start.clone());
+        }
+        !waits
+    }
+
     /// Returns whether a client that was last heard at this time has fallen silent together with most other nodes. Then
     /// this node has probably lost its network, and its keeper publishes the client's will.
     pub fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
@@ -102,6 +137,13 @@ impl Copies {
 }
 
 impl Cluster {
+    /// Returns whether a keeper may be about to say that it has taken over this node's state: after a start, or a long split.
+    pub fn awaits_notice(&self, now: Instant) -> bool {
+        let is_long = |time: &Range<Instant>| now < time.end && time.end >= time.start + TAKE_AFTER;
+        let was_apart = self.copies.watches.lock().apart.as_ref().is_some_and(is_long);
+        self.copies.is_returning() || was_apart && self.sets.has_met_lately(now)
+    }
+
     /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.
     pub fn is_minority(&self, now: Instant) -> bool {
         let mut others = self.sets.askable(self.transport.recent_members(now));
@@ -125,6 +167,10 @@ impl Cluster {
         let (host, head) = (&self.context.host, &copy.head);
         let is_alone =
             !head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
+        // A node that stops takes no further batch, and ends its links.
+        if !self.copies.is_stopping() {
+            host.note_silent(copy.id, is_alone);
+        }
         host.pass_on(copy.id, is_alone);
         if head.stage < CopyStage::Retired && self.is_replaced(copy) {
             host.retire_copy(copy.id);

@@ -10,6 +10,7 @@
 //! | it stays away | the keeper publishes its wills and takes over the rest, unless the keeper is in a minority | `kept`, `takeover` |
 //! | it starts again | it tells all nodes what its disk has. Keepers drop what that covers, and offer it the rest. Until then its old routes count, and origins keep their forwards | `returning`, `awaited_keepers` |
 //! | no disk and no copy has a start that ends | a peer of its next start, or the node that forgets it, announces its sessions as lost | `lost_sessions` |
+//! | only an outdated copy has it | its next start, or the node that forgets it, announces a loss | `gaps` |
 //! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
 //! | it stops or leaves | it waits until its copy and those that it keeps are in two places again, or are taken over | `questions` |
 //!
@@ -17,6 +18,7 @@
 
 mod awaited_keepers;
 mod blocks;
+mod gaps;
 mod host;
 mod kept;
 mod lost_sessions;
@@ -65,6 +67,7 @@ pub struct Copies {
     incoming: IncomingCopies,
     watches: Mutex<Watches>,
     questions: OpenQuestions,
+    gaps: gaps::Gaps,
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
@@ -96,6 +99,7 @@ impl Copies {
             incoming: IncomingCopies::default(),
             watches: Mutex::default(),
             questions: OpenQuestions::default(),
+            gaps: Default::default(),
             blocks: Default::default(),
             given_up: Mutex::new(ExpiringMap::new(GIVEN_UP_MAX, WhenFull::ReplaceEarliest)),
             process: getrandom::u64().unwrap_or_default(),
@@ -194,6 +198,7 @@ impl Cluster {
                 lost_sessions::announce_before(&self.context, &self.sets, from, &found)
             }
             CustodyMessage::LostClaims(claims) => lost_sessions::announce_replaced(&self.context, &claims),
+            CustodyMessage::Evidence(of, evidence) => self.copies.gaps.note(of, evidence),
             CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }
     }

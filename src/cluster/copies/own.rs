@@ -241,16 +241,23 @@ impl Cluster {
             !is_replaced && self.sets.node().member_state(keeper).is_some_and(|it| it != MemberState::Stopped)
         };
         if chosen.is_none() && may_resume && present.as_ref().is_some_and(may_return) {
+            self.withdraw_keeper();
             return Some(Keeper::Silent);
         }
         self.begin_copy(scope, chosen, present.is_some())
     }
 
-    fn begin_copy(&self, scope: CopyScope, keeper: Option<ReplicaId>, had_keeper: bool) -> Option<Keeper> {
-        self.copies.begin_copy_anew();
+    /// Announces that the keeper of the sessions does not have everything any more.
+    fn withdraw_keeper(&self) {
         if let Some(former) = self.transport.announced().remove(KEEPER).filter(|name| !name.is_empty()) {
             self.transport.announce(FORMER_KEEPER, former);
+            self.transport.announce(KEEPER, String::new());
         }
+    }
+
+    fn begin_copy(&self, scope: CopyScope, keeper: Option<ReplicaId>, had_keeper: bool) -> Option<Keeper> {
+        self.copies.begin_copy_anew();
+        self.withdraw_keeper();
         if had_keeper || keeper.is_some() {
             self.transport.announce(scope.key(), String::new());
         }

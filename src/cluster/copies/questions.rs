@@ -219,6 +219,9 @@ impl Cluster {
         }
         let earlier: Vec<ReplicaId> =
             self.sets.node().replicas().filter(|it| is_meant(it)).cloned().collect();
+        if self.copies.have_sessions() && !matches!(question, CustodyQuestion::Needs(_)) {
+            self.copies.gaps.tell(&self.context, asker, about, &earlier);
+        }
         for published in earlier.iter().map(|earlier| self.context.members.published_by(earlier)) {
             held.has_awaited |= !published.awaited.is_empty();
             let keeper = published.keeper.or(published.wills_keeper).or(published.former_keeper);
@@ -336,6 +339,7 @@ impl Cluster {
                 if !(had_copy && self.copies.have_sessions()) {
                     lost_sessions::tell_owners(&self.context, &self.sets, &starts);
                 }
+                self.copies.gaps.announce(&self.context, name, None);
                 self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
                 return;
             }

@@ -216,6 +216,7 @@ fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId], has_earlie
         stored: cluster.disk_state().batches.into_iter().map(|(start, _)| start).max(),
         taken: if copies.have_sessions() { copies.taken_starts.lock().clone() } else { BTreeSet::new() },
     };
+    copies.gaps.announce(context, &me.name, found.stored.as_ref().map(|start| start.incarnation));
     if has_earlier_start && found.is_empty() {
         copies.lost_at.get_or_init(clock::now);
     }

@@ -13,7 +13,7 @@ use super::host::{CopyId, PublishedWill};
 use crate::cluster::ClusterContext;
 use crate::cluster::forward::HeirMessage;
 use crate::cluster::readers::ReadMessage;
-use crate::custody::StreamPosition;
+use crate::custody::{CopyEvidence, StreamPosition};
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
 
@@ -82,6 +82,8 @@ pub enum CustodyMessage {
     Accounted(Accounted),
     /// These clients had sessions with these claims on a start that is lost. The receiver owns their present sessions.
     LostClaims(Vec<(String, Stamp)>),
+    /// Comes before an answer about this node, if the sender knows of a copy of it.
+    Evidence(NodeName, CopyEvidence),
 }
 
 /// The earlier starts of a node whose sessions it has found again.

@@ -279,7 +279,8 @@ impl Cluster {
         });
         let keys = &observation.keys;
         let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
-        let settled = has_settled.then(|| observation.replica.clone());
+        let settled =
+            has_settled.then(|| observation.replica.clone()).filter(|it| self.copies.admit_settled(it));
         let observation = Observation {
             alive: observation.liveness == Liveness::Alive,
             status: status(&observation),

@@ -3,7 +3,7 @@
 //! A copy that is passed on is a part of this node's state. So it is a part of the copy of this node, and becomes a
 //! copy of its own on the keeper, with that one as its parent.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -14,7 +14,7 @@ use super::super::entries::write;
 use super::super::wills::WILLS;
 use super::BLOCKS;
 use super::copy::{Copy, ON_DISK, key_in};
-use super::{Change, KEPT, PUBLISHED, append, place_of};
+use super::{BATCHES, Change, FOLLOWED, KEPT, PUBLISHED, append, place_of};
 use crate::backlog::{BlockRef, Blocks};
 use crate::broker::persistence::entries::read_number;
 use crate::cluster::copies::{Copied, CopyHead, CopyId, CopyStage, KeptCopy};
@@ -44,6 +44,8 @@ pub struct Kept {
     for_disk: Option<Changes>,
     /// The keys that the disk still has of copies whose heads are removed.
     dropped: BTreeMap<CopyId, PackedMap>,
+    /// The copies that their nodes have sent to this process.
+    following: BTreeSet<CopyId>,
     /// The changes for the keeper, encoded.
     for_keeper: Vec<u8>,
 }
@@ -139,6 +141,7 @@ impl Kept {
             is_passed_on: self.passed.get(id).is_some_and(Option::is_none),
             sessions: copy.sessions(),
             has_wills: copy.has(WILLS),
+            has_followed: self.following.contains(id) || self.is_marked(*id),
             has_published: copy.has(PUBLISHED),
             has_declined: copy.runs.declined().next().is_some(),
         };
@@ -187,6 +190,7 @@ impl Kept {
                 is_partial: false,
             };
             self.set_head(id, head);
+            self.following.insert(id);
         }
         if self.copies.get(&id).is_none_or(|copy| copy.head.stage != CopyStage::Intact) {
             return Ok(false);
@@ -199,6 +203,7 @@ impl Kept {
             changes.push(change);
             bytes = rest;
         }
+
         // The new blocks come first, so that their runs do not ask for them.
         let new = changes.extract_if(.., |change| change.0 == const { place_of(BLOCKS) });
         let new = new.filter_map(|Change(_, name, bytes)| {
@@ -289,6 +294,17 @@ impl Kept {
         self.change_head(id, |head| head.stage = head.stage.max(stage));
     }
 
+    /// Notes whether the node of a copy is silent. The next start of this node still knows it.
+    pub fn note_silent(&mut self, id: CopyId, is_silent: bool) {
+        if self.following.contains(&id) && self.is_marked(id) != is_silent {
+            self.set(id, key_in(BATCHES, FOLLOWED), is_silent.then_some(&[]));
+        }
+    }
+
+    fn is_marked(&self, id: CopyId) -> bool {
+        self.copies.get(&id).is_some_and(|copy| copy.values(BATCHES, FOLLOWED).next().is_some())
+    }
+
     /// Sets whether a copy is passed on.
     pub fn pass_on(&mut self, id: CopyId, is_passed: bool) {
         if is_passed && self.copies.contains_key(&id) && !self.passed.contains_key(&id) {
@@ -363,6 +379,7 @@ impl Kept {
     /// Drops a copy, and those that have come with it.
     pub fn forget(&mut self, id: CopyId) {
         self.pass_on(id, false);
+        self.following.remove(&id);
         let Some(copy) = self.copies.remove(&id) else { return };
         self.blocks.lend(copy.runs.blocks().map(BlockRef::name));
         if let Some(changes) = &mut self.for_disk {

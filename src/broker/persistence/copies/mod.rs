@@ -38,6 +38,8 @@ const PUBLISHED: Table = Table("published");
 const BLOCKS: Table = Table("blocks");
 /// The key in [`BATCHES`] that marks a copy with [`CopyScope::Wills`].
 const ONLY_WILLS: &[u8] = &[];
+/// The key in [`BATCHES`] that marks a copy whose keeper has seen its node fall silent.
+const FOLLOWED: &[u8] = &[0];
 
 /// The tables that are copied to another node. A change names its table by the index here, and link protocol 4 knows
 /// the first seven. Retained messages are not copied, because every node has them.

@@ -69,6 +69,10 @@ impl CopyHost for ClusterHost {
         self.with_copies(|kept| kept.change_head(copy, change));
     }
 
+    fn note_silent(&self, copy: CopyId, is_silent: bool) {
+        self.with_copies(|kept| kept.note_silent(copy, is_silent));
+    }
+
     fn pass_on(&self, copy: CopyId, is_passed_on: bool) {
         let has_news = self.with_copies(|kept| {
             kept.pass_on(copy, is_passed_on);

@@ -1,0 +1,55 @@
+//! Collects the [evidence](CopyEvidence) about the copies of a lost node, and announces a gap in them.
+
+use std::collections::BTreeMap;
+
+use parking_lot::Mutex;
+use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+
+use super::wire::CustodyMessage;
+use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::cluster::ClusterContext;
+use crate::custody::{CopyEnd, CopyEvidence};
+
+/// The highest evidence about each member that this node has asked about.
+#[derive(Default)]
+pub(super) struct Gaps(Mutex<BTreeMap<NodeName, CopyEvidence>>);
+
+impl Gaps {
+    /// Tells a node, which may be this one, what is known here of the copies of `about`. `starts` are its earlier starts.
+    pub fn tell(&self, context: &ClusterContext, asker: &ReplicaId, about: &NodeName, starts: &[ReplicaId]) {
+        let copies =
+            context.host.copies().into_iter().filter(|it| it.head.of.name == *about && it.head.of != *asker);
+        let kept = copies.map(|copy| CopyEvidence {
+            start: copy.head.of.incarnation,
+            series: copy.head.series,
+            end: if copy.has_followed { CopyEnd::NodeSilent } else { CopyEnd::KeeperEnded },
+        });
+        let announced = starts.iter().filter_map(|start| {
+            let published = context.members.published_by(start);
+            let series = published
+                .copied
+                .filter(|_| published.keeper.is_none() && published.former_keeper.is_some())?;
+            Some(CopyEvidence { start: start.incarnation, series, end: CopyEnd::NodeWentOn })
+        });
+        let Some(evidence) = kept.chain(announced).max() else { return };
+        if asker.name == *context.name_of_node() {
+            self.note(about.clone(), evidence);
+        } else if context.protocol_of(asker) >= Some(6) {
+            context.tell(asker, &CustodyMessage::Evidence(about.clone(), evidence));
+        }
+    }
+
+    pub fn note(&self, of: NodeName, evidence: CopyEvidence) {
+        self.0.lock().entry(of).and_modify(|it| *it = evidence.max(*it)).or_insert(evidence);
+    }
+
+    /// Announces a loss if a node has gone on without its last copy, and its disk ends before that start. It counts as one message.
+    pub fn announce(&self, context: &ClusterContext, of: &NodeName, stored: Option<Incarnation>) {
+        let evidence = self.0.lock().remove(of);
+        if evidence.is_some_and(|it| it.shows_gap(stored)) {
+            tracing::debug!(%of, ?evidence, "the last copy of a node is outdated");
+            let (exit, receiver) = (Exit::Loss(LossReason::Session), Receiver::Node(of.as_str()));
+            context.blocks().note_exit(exit, receiver, || Publishes::unnamed(1));
+        }
+    }
+}
