@@ -129,7 +129,12 @@ impl Driver<'_> {
             DepartureStep::Receive { offer, mut patience, patience_if_superseded } => {
                 // Another site drops the offer of a node that it has not heard of yet, so the first ones are repeated soon.
                 if offer.is_none() {
-                    patience = patience.min(cluster.handovers.timeout() + clock::since(self.began));
+                    let first =
+                        match cluster.copies.is_returning() && cluster.context.is_far(&self.owner.name) {
+                            true => OFFER_AGAIN + 2 * cluster.context.sites.round_trip_to(&self.owner),
+                            false => cluster.handovers.timeout(),
+                        };
+                    patience = patience.min(first + clock::since(self.began));
                 }
                 match self.receive(offer, patience, patience_if_superseded).await {
                     Some((offer, message)) => DepartureOutcome::Received(offer, message),
