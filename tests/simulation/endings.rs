@@ -79,7 +79,7 @@ fn a_session_that_is_lost_with_its_only_place_is_announced() {
                 script.nodes.world.disk(2).restore(Contents::new());
                 script.start(2);
             }
-            script.awaits("it is announced", 6 * SOON, |script| lost(script, "session") == 1);
+            script.awaits("it is announced", 6 * SOON, |script| lost(script, "session") == 1 + 10);
         }
     });
 }

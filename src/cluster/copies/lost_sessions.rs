@@ -6,6 +6,7 @@ use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 
 use super::wire::{Accounted, CustodyMessage};
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::cluster::forward::Streams;
 use crate::cluster::{ClusterContext, Sets};
 
 /// The most claims in one message.
@@ -39,11 +40,27 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
 
 /// Announces the lasting sessions that these starts of a node have claimed, unless another node has claimed them since. No
 /// disk and no copy has these starts. Each session counts as one message, because no node knows how many it had.
-pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) {
-    for client in claims_of(sets, starts).keys() {
-        if sets.session_node(client).is_some_and(|owner| owner == starts[0].name) {
-            announce_one(context, client);
-        }
+/// Returns whether there is any.
+pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) -> bool {
+    let mut lost = claims_of(sets, starts);
+    lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
+    lost.keys().for_each(|client| announce_one(context, client));
+    !lost.is_empty()
+}
+
+/// Has all nodes announce the messages that they have kept for a node whose sessions are lost.
+pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Streams, of: &NodeName) {
+    for origin in context.reachable().iter().filter(|it| context.protocol_of(it) >= Some(6)) {
+        context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
+    }
+    announce_kept(sets, streams, of, &sets.me());
+}
+
+/// Announces the messages for such a node, if a start of it other than `teller` has had a lasting session.
+pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &ReplicaId) {
+    if starts_of(sets, of).iter().any(|start| start != teller && !sets.lasting_sessions_of(start).is_empty())
+    {
+        streams.announce_kept_for(of);
     }
 }
 

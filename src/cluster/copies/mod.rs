@@ -199,6 +199,9 @@ impl Cluster {
             }
             CustodyMessage::LostClaims(claims) => lost_sessions::announce_replaced(&self.context, &claims),
             CustodyMessage::Evidence(of, evidence) => self.copies.gaps.note(of, evidence),
+            CustodyMessage::SessionsLost(of) => {
+                lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)
+            }
             CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }
     }

@@ -330,20 +330,28 @@ impl Cluster {
             had_copy |= self.have_taken_over(name).await;
             // The keeper may have fallen silent just now.
             if !self.awaits_member(name) {
-                let starts = lost_sessions::starts_of(&self.sets, name);
-                // A keeper that was away lacks the newest sessions. It has claimed all others by now.
-                if !(had_copy && self.copies.have_sessions()) || self.sets.node().converged() {
-                    lost_sessions::announce(&self.context, &self.sets, &starts);
-                }
-                // Otherwise the keeper may still be offering sessions to their owners.
-                if !(had_copy && self.copies.have_sessions()) {
-                    lost_sessions::tell_owners(&self.context, &self.sets, &starts);
-                }
-                self.copies.gaps.announce(&self.context, name, None);
+                self.announce_forgotten(name, had_copy && self.copies.have_sessions());
                 self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
                 return;
             }
         }
+    }
+
+    /// Announces what is lost with a member that is forgotten. `had_copy` says whether a keeper has just taken its sessions.
+    fn announce_forgotten(&self, name: &NodeName, had_copy: bool) {
+        let Cluster { context, sets, .. } = self;
+        let starts = lost_sessions::starts_of(sets, name);
+        // A keeper that was away lacks the newest sessions. It has claimed all others by now.
+        let is_known = !had_copy || sets.node().converged();
+        let is_any_lost = is_known && lost_sessions::announce(context, sets, &starts);
+        // Otherwise sessions from the copy may still be offered to their owners, and read what was kept.
+        if !had_copy {
+            lost_sessions::tell_owners(context, sets, &starts);
+            if is_any_lost {
+                lost_sessions::tell_origins(context, sets, &self.streams, name);
+            }
+        }
+        self.copies.gaps.announce(context, name, None);
     }
 
     /// Returns the members that were met lately or are in the replicated sets.

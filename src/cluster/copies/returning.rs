@@ -219,6 +219,7 @@ fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId], has_earlie
     copies.gaps.announce(context, &me.name, found.stored.as_ref().map(|start| start.incarnation));
     if has_earlier_start && found.is_empty() {
         copies.lost_at.get_or_init(clock::now);
+        lost_sessions::tell_origins(context, sets, &cluster.streams, &me.name);
     }
     match reachable.iter().filter(|it| context.protocol_of(it) >= Some(6)).min_by_key(|it| it.incarnation) {
         Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found)),

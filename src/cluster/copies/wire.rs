@@ -84,6 +84,8 @@ pub enum CustodyMessage {
     LostClaims(Vec<(String, Stamp)>),
     /// Comes before an answer about this node, if the sender knows of a copy of it.
     Evidence(NodeName, CopyEvidence),
+    /// No disk and no copy has the sessions of this node. The receiver announces what it has kept for them.
+    SessionsLost(NodeName),
 }
 
 /// The earlier starts of a node whose sessions it has found again.

@@ -124,6 +124,18 @@ impl Streams {
         streams.for_each(|(_, stream)| dropped.add(&stream.give_up(u64::MAX)));
     }
 
+    /// Announces the own and the inherited forwards that a node has not released, because its sessions are lost.
+    pub(crate) fn announce_kept_for(&self, to: &NodeName) {
+        let own = self.context.peers.find(to).map(|peer| peer.stream().stored().publishes(0..=u64::MAX));
+        let mut kept = own.unwrap_or_default();
+        for (_, stream) in self.inherited.lock().streams.iter().filter(|(name, _)| name.to == *to) {
+            kept.add(&stream.log.publishes(0..=u64::MAX));
+        }
+        self.context
+            .blocks()
+            .note_exit(Exit::Loss(LossReason::Session), Receiver::Node(to.as_str()), || kept);
+    }
+
     /// Returns the origins whose forwards this node has inherited.
     pub(crate) fn inherited_origins(&self) -> BTreeSet<ReplicaId> {
         let inherited = self.inherited.lock();
