@@ -64,8 +64,9 @@ pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, telle
     }
 }
 
-/// Tells the nodes that have claimed such sessions since. Only they know whether they have got them.
-pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) {
+/// Tells the nodes that have claimed such sessions since. Only they know whether they have got them. Returns whether
+/// this node has announced any.
+pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[ReplicaId]) -> bool {
     let mut by_owner = BTreeMap::<ReplicaId, Vec<_>>::new();
     for (client, lost) in claims_of(sets, starts) {
         if let Some(claim) = sets.session_owner(&client)
@@ -75,18 +76,21 @@ pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[Repli
             by_owner.entry(claim.owner).or_default().push((client, lost));
         }
     }
-    announce_replaced(context, &by_owner.remove(&sets.me()).unwrap_or_default());
+    let own = by_owner.remove(&sets.me()).unwrap_or_default();
     for (owner, claims) in by_owner.iter().filter(|(owner, _)| context.protocol_of(owner) >= Some(6)) {
         for part in claims.chunks(CLAIMS_MAX) {
             context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));
         }
     }
+    announce_replaced(context, &own)
 }
 
-/// Announces the sessions with these lost claims whose clients have had to begin new ones, which are here.
-pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Stamp)]) {
-    let replaced = claims.iter().filter(|(client, lost)| context.host.has_begun_without(client, *lost));
-    replaced.for_each(|(client, _)| announce_one(context, client));
+/// Like [`announce`], for the sessions with these lost claims whose clients have had to begin new ones, which are here.
+pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
+    let replaced: Vec<_> =
+        claims.iter().filter(|(client, lost)| context.host.has_begun_without(client, *lost)).collect();
+    replaced.iter().for_each(|(client, _)| announce_one(context, client));
+    !replaced.is_empty()
 }
 
 fn claims_of(sets: &Sets, starts: &[ReplicaId]) -> BTreeMap<String, Stamp> {

@@ -197,7 +197,9 @@ impl Cluster {
             CustodyMessage::Accounted(found) => {
                 lost_sessions::announce_before(&self.context, &self.sets, from, &found)
             }
-            CustodyMessage::LostClaims(claims) => lost_sessions::announce_replaced(&self.context, &claims),
+            CustodyMessage::LostClaims(claims) => {
+                _ = lost_sessions::announce_replaced(&self.context, &claims)
+            }
             CustodyMessage::Evidence(of, evidence) => self.copies.gaps.note(of, evidence),
             CustodyMessage::SessionsLost(of) => {
                 lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)

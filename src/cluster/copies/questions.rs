@@ -346,8 +346,8 @@ impl Cluster {
         let is_any_lost = is_known && lost_sessions::announce(context, sets, &starts);
         // Otherwise sessions from the copy may still be offered to their owners, and read what was kept.
         if !had_copy {
-            lost_sessions::tell_owners(context, sets, &starts);
-            if is_any_lost {
+            let is_any_replaced = lost_sessions::tell_owners(context, sets, &starts);
+            if is_any_lost || is_any_replaced {
                 lost_sessions::tell_origins(context, sets, &self.streams, name);
             }
         }
