@@ -181,3 +181,22 @@ fn a_keeper_keeps_the_routes_of_its_copy_although_the_emptied_node_has_settled_w
         gets(script, &client, 0..200, 2 * SOON);
     });
 }
+
+#[test]
+fn a_late_notice_of_a_takeover_drops_no_delayed_message_of_a_later_start() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |config| config.extras.max_delayed_messages = 100);
+        publish(script, 1, "$delayed/70/other", 0..10);
+        stop(script, 1);
+        script.nodes.world.run(75_000);
+        stop(script, 2);
+        script.start(1);
+        leave_session(script, 1, "c", "a");
+        kill(script, &[1]);
+        publish(script, 1, "$delayed/40/a", 0..1);
+        kill(script, &[1]);
+        script.start(2);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..1, 60_000);
+    });
+}

@@ -61,6 +61,7 @@ impl Broker {
             restored.delayed += 1;
             Some(())
         })?;
+        self.context.cluster.get().inspect(|it| self.delayed.begin_numbers(it.sets.me().incarnation.0));
         self.storage.unsaved.has_disk.store(true, Ordering::Relaxed);
         self.note_unsaved();
         self.storage.restore_positions(state, &mut restored.unreadable)?;

@@ -103,6 +103,13 @@ impl Delayed {
         waiting.messages.insert((due, number), Entry { message, publisher: Weak::new() });
     }
 
+    /// Lets the numbers of new messages begin with the node's start, in milliseconds since 1970. A keeper may name those of an
+    /// earlier start at any time.
+    pub fn begin_numbers(&self, started_ms: u64) {
+        let mut waiting = self.waiting.lock();
+        waiting.arrived = waiting.arrived.max(started_ms.min(1 << 42) << 20);
+    }
+
     /// Keeps a message until `due`.
     pub(super) fn push(
         &self,

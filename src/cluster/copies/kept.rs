@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::wire::{CustodyMessage, DiskState};
 use super::{Copies, CopyId, CopyScope, CopyStage, KeptCopy, Outdated};
@@ -50,8 +50,9 @@ pub(super) struct Watch {
     has_streams: bool,
     /// The time after [`WILLS_AFTER`] at which the next will is due.
     next_will: Duration,
-    /// Whether the node's next start has said what its disk has. If so, how much of that the copy outdates.
-    pub outdates: Option<Outdated>,
+    /// The latest start of the node that has said what its disk has, and how much of that the copy outdates. That holds
+    /// for no later start, whose disk also has what this one has acknowledged.
+    pub outdates: Option<(Incarnation, Outdated)>,
     /// Whether the copy is to be taken over now.
     pub is_wanted: bool,
 }
@@ -256,20 +257,21 @@ impl Cluster {
         if is_same && copy.head.stage > CopyStage::Intact && copy.head.parent.is_none() {
             self.context.tell(present, &CustodyMessage::Refused(copy.head.series));
         }
-        if is_same || watch.outdates.is_some() {
-            return self.tell_taken(present, copy, watch.outdates.unwrap_or(Outdated::Nothing));
+        let outdates = watch.outdates.filter(|(start, _)| *start == present.incarnation).map(|(_, it)| it);
+        if is_same || outdates.is_some() {
+            return self.tell_taken(present, copy, outdates.unwrap_or(Outdated::Nothing));
         }
         if present.name == *self.context.name_of_node() {
-            self.judge_copy(copy, &self.disk_state());
+            self.judge_copy(copy, present.incarnation, &self.disk_state());
         } else {
             self.context.tell(present, &CustodyMessage::AskReturned);
         }
         true
     }
 
-    /// Compares a copy with the state that the next start of its node has. Drops the copy if that has all of it.
-    pub(super) fn judge_copy(&self, copy: &KeptCopy, disk: &DiskState) {
-        if self.change_watch(copy.id, |watch| watch.outdates.is_some()) {
+    /// Compares a copy with the state that a later start of its node has. Drops the copy if that has all of it.
+    pub(super) fn judge_copy(&self, copy: &KeptCopy, start: Incarnation, disk: &DiskState) {
+        if self.change_watch(copy.id, |watch| watch.outdates.is_some_and(|(judged, _)| judged >= start)) {
             return;
         }
         let on_disk = disk.batches.iter().find(|(of, _)| *of == copy.head.of).map(|(_, batch)| *batch);
@@ -285,7 +287,7 @@ impl Cluster {
         let outdates =
             self.context.host.outdates(copy.id, disk.batches.iter().max()).unwrap_or(Outdated::Nothing);
         self.change_watch(copy.id, |watch| {
-            (watch.outdates, watch.is_wanted, watch.told_at) = (Some(outdates), !is_covered, None);
+            (watch.outdates, watch.is_wanted, watch.told_at) = (Some((start, outdates)), !is_covered, None);
         });
     }
 }

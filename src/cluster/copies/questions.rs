@@ -206,7 +206,7 @@ impl Cluster {
                 copy.head.stage < CopyStage::Taken && !(self.copies.is_stopping() && held.is_whole);
             match question {
                 CustodyQuestion::Returned(disk) => {
-                    self.judge_copy(copy, disk);
+                    self.judge_copy(copy, asker.incarnation, disk);
                     held.is_busy |= copy.has_published || copy.head.is_untold;
                 }
                 CustodyQuestion::Needs(_) => {}
