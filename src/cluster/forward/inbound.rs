@@ -164,7 +164,9 @@ impl HighWater {
     pub fn acknowledgement(&mut self, floors: &Floors, origin: u64) -> ForwardAck {
         let pinned = floors.of(origin);
         self.told = self.released(pinned);
-        let is_pinned = pinned.is_some() || floors.lacks_disk || self.returned.is_some();
+        // The session for a forward may still be in the copy of an earlier start.
+        let is_held = self.held.is_some() || self.is_new;
+        let is_pinned = pinned.is_some() || is_held || floors.lacks_disk || self.returned.is_some();
         let sequence = self.settled().sequence.min(self.sequence_for_origin());
         self.returned.take_if(|returned| *returned <= sequence);
         ForwardAck { sequence, released: self.told.min(self.sequence_for_origin()), is_pinned }
