@@ -71,7 +71,7 @@ impl CommonBridges {
     /// Ends the subscriptions of the sessions on this node whose bridges are not among `configs`.
     pub async fn retire_others(&self, configs: &[BridgeConfig]) {
         let (broker, node) = (&self.node.broker, &self.node.name);
-        for id in broker.bridge_sessions() {
+        for id in broker.bridge_sessions_here() {
             let name =
                 id.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));
             let Some(name) = name.filter(|name| configs.iter().all(|config| config.name != *name)) else {

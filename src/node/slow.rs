@@ -13,7 +13,7 @@ use crate::machine::clock;
 /// The time from which on a client is slow, if neither the request nor the setting has one.
 const THRESHOLD: Duration = Duration::from_secs(1);
 
-/// Returns a page of the slow subscribers of `node`. It reads each session briefly.
+/// Returns a page of the slow subscribers of `node`. It reads each session that is awake briefly.
 pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscribersPage {
     let (now, now_ms) = (clock::now(), wall_clock_ms());
     let asked = query.threshold_ms.map(Duration::from_millis);
@@ -25,7 +25,9 @@ pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscr
             first.insert(view.key(), view);
         }
     };
-    for client in broker.sessions.clients() {
+    let mut clients: Vec<_> = late.keys().filter_map(|id| broker.sessions.client(id)).collect();
+    clients.extend(broker.sessions.awake().filter(|client| !late.contains_key(client.id())));
+    for client in clients {
         let (lag, late) = (if client.is_asleep() { None } else { client.lag(now) }, late.remove(client.id()));
         if lag.as_ref().is_none_or(|lag| lag.waiting < threshold) && late.is_none() {
             continue;

@@ -15,11 +15,16 @@ use crate::session::frames::Frames;
 use crate::topic::Topic;
 
 impl Broker {
-    /// Returns the client identifiers of all bridges that have a session on any node.
+    /// Returns the client identifiers of all bridges that have a session on any node. It reads all claims.
     pub fn bridge_sessions(&self) -> BTreeSet<String> {
-        let here = self.sessions.registry.awake().filter(|client| client.id().starts_with(BRIDGE_CLIENTS));
         let claimed = self.context.cluster.get().map(|cluster| cluster.sets.claimed_sessions(BRIDGE_CLIENTS));
-        here.map(|client| client.id().to_owned()).chain(claimed.into_iter().flatten()).collect()
+        self.bridge_sessions_here().into_iter().chain(claimed.into_iter().flatten()).collect()
+    }
+
+    /// Returns those that have a session on this node. Such a session never sleeps.
+    pub fn bridge_sessions_here(&self) -> BTreeSet<String> {
+        let here = self.sessions.registry.awake().filter(|client| client.id().starts_with(BRIDGE_CLIENTS));
+        here.map(|client| client.id().to_owned()).collect()
     }
 
     /// Ends the subscriptions of a session that are not among `filters`. Returns the filters of the ended ones.

@@ -54,6 +54,11 @@ impl Sessions {
         self.registry.clients()
     }
 
+    /// Returns the clients whose sessions do not sleep, in no order.
+    pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
+        self.registry.awake()
+    }
+
     /// Returns the client with this identifier.
     pub fn find(&self, id: &str) -> Option<Arc<Client>> {
         self.registry.find(id)
