@@ -4,8 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::membership::FULL;
-use super::membership::Introduced;
+use super::membership::{FULL, Introduced, WORK_LEFT};
 use super::observe::{CHECK_EVERY, HealthWatch};
 use super::protocol_5;
 use super::{Cluster, copies, forward, handover, wakeups, wall_clock_ms};
@@ -27,6 +26,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
     let mut introduced = Introduced::default();
     let mut next_health_check = next_round;
     let mut health_watch = HealthWatch::default();
+    let mut work_left = [0; 2];
     loop {
         let now = clock::now();
         if cluster.sets.wait_for_work(next_round).await {
@@ -65,6 +65,10 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         if now >= next_note {
             next_note = wakeups::next(now, NOTE_EVERY);
             cluster.transport.note_present(now);
+            let before = std::mem::replace(&mut work_left, cluster.context.work.awaited());
+            for (key, left) in WORK_LEFT.iter().zip(work_left).filter(|_| before != work_left) {
+                cluster.transport.announce_within_site(key, left.to_string());
+            }
         }
     }
 }

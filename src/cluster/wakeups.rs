@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use crate::custody::Patience;
 use crate::machine::clock;
 
 /// Returns the next common time after `now` for a task that wakes once every `period`.
@@ -22,6 +23,25 @@ pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
+
+/// Waits for `event` until the work that is `left` has stood still for `stall`. Returns whether the event has come.
+pub async fn while_progressing<K: Ord, L: IntoIterator<Item = (K, u64)>>(
+    stall: Duration,
+    left: impl Fn() -> L,
+    event: impl Future,
+) -> bool {
+    let (mut patience, mut event) = (Patience::new(clock::now() + stall, stall), std::pin::pin!(event));
+    while tokio::time::timeout_at(patience.deadline().min(clock::now() + stall / 10).into(), &mut event)
+        .await
+        .is_err()
+    {
+        if !patience.lasts(left(), clock::now()) {
+            return false;
+        }
+    }
+    true
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -266,7 +266,7 @@ pub struct Config {
     pub full_mesh_up_to: usize,
     /// Longest time that a starting node waits for its first synchronisation with a peer before it accepts clients. If
     /// it is too short, clients connect to a node that knows no routes yet. If it is too long, the first node of a
-    /// cluster starts late, because its seeds do not answer.
+    /// cluster starts late, because its seeds do not answer. The time begins anew while a large fleet's routes or copies get on.
     pub join_grace: Duration,
     /// Longest time that a SUBACK waits until all live peers have the route. A shorter time answers sooner, but
     /// sometimes before the route is everywhere, which is counted. A longer one delays subscribers if a peer is stuck.

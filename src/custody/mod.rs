@@ -18,6 +18,7 @@
 //! | [`Return`] | a node | when its earlier starts are accounted for |
 //! | [`Founding`] | a node | whether it has served clients outside its cluster |
 //! | [`CopyEvidence`] | a node that is lost | whether its copy had all of its state |
+//! | [`Patience`] | a start or a stop | how long it waits for routes and copies |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
 //! | [`id_reserve`] | a session | which packet identifiers it may use without a save |
@@ -28,6 +29,7 @@ mod founding;
 pub mod id_reserve;
 mod last_copy;
 pub mod open_turns;
+mod patience;
 mod positions;
 mod read;
 mod reader;
@@ -40,6 +42,7 @@ pub mod unsettled;
 pub use floors::{Floors, Pin, PinId};
 pub use founding::{Founding, LONG_AGO, MemberAge};
 pub use last_copy::{CopyEnd, CopyEvidence};
+pub use patience::Patience;
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};
 pub use read::{Read, ReadEntry, ReadStream, Reply};
 pub use reader::{Action, Progress, Reader, Sources, Step};

@@ -331,7 +331,7 @@ impl Node {
         cluster.start(endpoint).await?;
         let identity_writer =
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
-        cluster.transport.ready().await?;
+        cluster.transport.ready(&cluster.sets).await?;
         configuration.catch_up().await;
         cluster.await_return().await;
         broker.permissions.apply_users();

@@ -4,8 +4,10 @@ use crate::isolation::isolated;
 use crate::kills::kill;
 use crate::laws::{gets, leave_session, lost, publish, stop};
 use crate::layout::Layout;
+use crate::random::Random;
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
+use crate::world::Line;
 
 /// The node takes messages alone, `meanwhile` happens, and the others start. Both newcomers get all messages, once.
 fn newcomers_miss_nothing(meanwhile: fn(&mut Script)) {
@@ -199,4 +201,50 @@ fn a_late_notice_of_a_takeover_drops_no_delayed_message_of_a_later_start() {
         let client = script.connect(1, lasting("c"));
         gets(script, &client, 0..1, 60_000);
     });
+}
+
+#[test]
+fn a_message_for_an_emptied_node_is_stored_although_that_node_takes_it_before_its_session_is_back() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "c", "a");
+        let keeper = script.keeper_of(1);
+        let origin = 5 - keeper;
+        script.nodes.world.power_off(1);
+        script.nodes.world.kill(keeper);
+        script.nodes.world.disk(1).restore(Default::default());
+        script.start(1);
+        publish(script, origin, "a", 0..3);
+        kill(script, &[origin]);
+        script.start(keeper);
+        script.nodes.world.run(SOON);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..3, 4 * SOON);
+    });
+}
+
+/// Starts a second node on a line that takes far longer than `join_grace` for the routes, and publishes there at once.
+fn joins_on_a_thin_line(seed: u64, layout: Option<Layout>, rate: u64) {
+    let (script, mut random) = (&mut Script::with_layout(seed, 1, layout, |_| {}), Random::of(seed, 1));
+    let client = script.subscriber(1, "c", "a");
+    for _ in 0..100 {
+        let filter: String = (0..20_000).map(|_| char::from(b'0' + random.below(64) as u8)).collect();
+        script.subscribe(&client, filter.leak());
+    }
+    script.nodes.world.network().lines.insert((1, 2), Line { rate, ..Line::LAN });
+    script.nodes.start(2);
+    script.awaits("the node is ready", 20 * SOON, |script| script.nodes.is_ready(2));
+    publish(script, 2, "a", 0..3);
+    gets(script, &client, 0..3, 40 * SOON);
+    assert_eq!(lost(script, ""), 0);
+}
+
+#[test]
+fn a_new_node_loses_nothing_while_the_routes_are_on_their_way() {
+    isolated(|seed| [60, 20].into_iter().for_each(|rate| joins_on_a_thin_line(seed, None, rate)));
+}
+
+#[test]
+fn a_new_site_loses_nothing_while_the_routes_are_on_their_way() {
+    isolated(|seed| joins_on_a_thin_line(seed, Some(Layout::TWO), 40));
 }

@@ -184,4 +184,9 @@ impl Node {
     pub fn applied(&self, set: SetId, replica: &ReplicaId) -> Option<Head> {
         Some(self.lane(set, replica)?.head())
     }
+
+    /// Returns the dot up to which the pieces of an unfinished transfer of a replica's lane have arrived, if there is one.
+    pub fn staged(&self, set: SetId, replica: &ReplicaId) -> Option<u64> {
+        self.lane(set, replica).filter(|lane| lane.is_staging()).map(|lane| lane.wanted_from().0.covered)
+    }
 }

@@ -11,16 +11,16 @@ use super::wire::{CustodyMessage, CustodyQuestion, Held};
 use super::{CopyStage, KeptCopy, lost_sessions};
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::{Cluster, origin_of};
-use crate::custody::{QUIET_ROUNDS, Settlement};
+use crate::custody::{Patience, QUIET_ROUNDS, Settlement};
 use crate::machine::clock;
 
 /// The longest time to wait for the answers to one question.
 const ANSWER_MAX: Duration = Duration::from_secs(2);
 /// The longest time between two questions. It begins with a hundredth of this, and grows.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
-/// The longest time for which a node that stops waits until the others have their copies whole again.
+/// The time without progress for which a node that stops waits until the others have their copies whole again.
 const WHOLE_MAX: Duration = Duration::from_secs(5);
-/// The longest time for which it waits until a node that has just started has all its sessions again.
+/// The time without progress for which it waits until a node that has just started has all its sessions again.
 const RETURN_MAX: Duration = Duration::from_secs(15);
 
 /// The answers that have arrived, by the number of their question.
@@ -282,10 +282,13 @@ impl Cluster {
     /// Waits until the other nodes have all that they answer for in two places without this node, which stops.
     pub async fn await_whole(&self) {
         let began = clock::now();
+        let mut waits = [RETURN_MAX, WHOLE_MAX].map(|time| Patience::new(began + time, time));
         loop {
-            let (held, waited) = (self.ask_all(&CustodyQuestion::Stops).await.held, clock::since(began));
-            let is_returning = held.is_busy && waited < RETURN_MAX && self.context.reaches_all();
-            if !is_returning && (held.is_whole || waited >= WHOLE_MAX) {
+            let held = self.ask_all(&CustodyQuestion::Stops).await.held;
+            let [awaits_return, awaits_copies] =
+                waits.each_mut().map(|it| it.lasts(self.context.work_left(), clock::now()));
+            let is_returning = held.is_busy && awaits_return && self.context.reaches_all();
+            if !is_returning && (held.is_whole || !awaits_copies) {
                 return;
             }
             pause(began).await;

@@ -21,12 +21,13 @@ const CHECK_EVERY: Duration = Duration::from_millis(500);
 
 impl Cluster {
     /// Waits until the sessions of this node's earlier starts are accounted for, and all copies are whole again, at most
-    /// for `join_grace`. After that, another node can be stopped. Call this when the node has the state of its peers.
+    /// for `join_grace` without progress. After that, another node can be stopped. Call this when the node has the state of its peers.
     pub async fn await_return(self: &Arc<Self>) {
         let (ready, is_ready) = oneshot::channel();
         let is_alone = self.context.reachable().is_empty();
         self.transport.spawn(run(self.clone(), ready));
-        if !is_alone && tokio::time::timeout(self.context.config.join_grace, is_ready).await.is_err() {
+        let grace = self.context.config.join_grace;
+        if !is_alone && !wakeups::while_progressing(grace, || self.context.work_left(), is_ready).await {
             tracing::warn!(
                 "clients are let in before all sessions have a copy again: check that session_copies is 2 on all nodes before you stop another one"
             );
@@ -39,6 +40,9 @@ impl Cluster {
         wakeups::wait_while(deadline, || is_restart && self.context.lacks_announcements()).await;
         let now = clock::now();
         self.route_to_unknown(&self.unknown_members(now), now);
+        let (mut members, awaited) = (self.transport.known_peers(), self.sets.with_routes_to_come(now));
+        members.retain(|member| awaited.contains(&member.name));
+        self.route_to_unknown(&members, now);
         let settlement = self.copies.settlement.lock();
         if *settlement != Settlement::Done && !self.context.peers.all().is_empty() {
             self.route_to_earlier_starts();

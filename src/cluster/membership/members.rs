@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 use super::STATUS;
 use super::announced::{
     AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL,
-    RESUMED, RETURNING, WILLS_KEEPER, ZONE, head_key, read_origins,
+    RESUMED, RETURNING, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -51,6 +51,8 @@ pub struct Member {
     pub declined: Vec<String>,
     /// The number of its last complete copy.
     pub copied: Option<u64>,
+    /// See [`WORK_LEFT`].
+    pub work_left: [u64; 2],
     /// Whether it is alive and says that it is [`FULL`].
     pub is_full: bool,
     /// The highest link protocol that it speaks, if it says so.
@@ -153,6 +155,7 @@ impl Members {
             awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
+            work_left: WORK_LEFT.map(|key| text(key).and_then(|left| left.parse().ok()).unwrap_or(0)),
             is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),

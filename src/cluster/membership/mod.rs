@@ -11,7 +11,7 @@ mod peers;
 
 pub(super) use announced::{
     AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL,
-    RESUMED, RETURNING, STATUS, WILLS_KEEPER, ZONE, head_key, write_origins,
+    RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, write_origins,
 };
 pub(super) use introductions::{Introduced, Introduction};
 pub(super) use known_peers::KnownPeers;

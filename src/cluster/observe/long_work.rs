@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
+
+use crate::cluster::ClusterContext;
 
 /// The time after which work is shown. Its pace is known by then.
 const SHOWN_AFTER: Duration = Duration::from_secs(2);
@@ -47,14 +50,26 @@ impl LongWork {
         progress.done += std::mem::replace(&mut progress.left, left).saturating_sub(left);
     }
 
-    /// Returns how many sessions are still to do, if the work is under way.
-    pub fn left(&self, work: Work) -> Option<usize> {
-        self.0.lock().get(&work).map(|progress| progress.left)
+    /// Returns the thousands of sessions that are still to copy, and to take over. Starts and stops wait for these.
+    pub fn awaited(&self) -> [u64; 2] {
+        [Work::Copy, Work::Takeover]
+            .map(|work| self.0.lock().get(&work).map_or(0, |it| it.left as u64 / 1000))
     }
 
     /// Returns the work that has lasted for a while.
     pub fn shown(&self, now: Instant) -> Vec<(Work, WorkProgress)> {
         self.0.lock().clone().into_iter().filter(|(_, it)| now >= it.began + SHOWN_AFTER).collect()
+    }
+}
+
+impl ClusterContext {
+    /// Returns the [awaited](LongWork::awaited) work of the site, for a [`Patience`](crate::custody::Patience).
+    pub fn work_left(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
+        let others =
+            self.reachable().into_iter().map(|it| (self.members.published_by(&it).work_left, it.name));
+        let all = others.chain([(self.work.awaited(), self.name_of_node().clone())]);
+        all.flat_map(|(left, node)| [0, 1].map(|kind| ((node.clone(), kind), left[kind])))
+            .filter(|(_, left)| *left > 0)
     }
 }
 

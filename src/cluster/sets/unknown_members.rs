@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
-use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, NodeName, ReplicaId, SetId};
 
-use super::interest::{ROUTES, filter_of};
+use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of};
 use crate::cluster::forward::review_newcomers;
 use crate::cluster::shared::identity_of;
 use crate::cluster::{Cluster, Sets, wall_clock_ms};
@@ -49,6 +49,25 @@ impl Sets {
             let lane = member.lanes.iter().find(|lane| lane.set == ROUTES)?;
             (lane.lag_ops() == 0 && (is_linked || lane.applied.seq > 0)).then_some(member.replica)
         })
+    }
+
+    /// Returns the members that have routes, of which none has arrived.
+    pub(in crate::cluster) fn with_routes_to_come(&self, now: Instant) -> BTreeSet<NodeName> {
+        let mut members = self.node().members(now);
+        members.retain(|it| {
+            it.lanes.iter().any(|lane| lane.set == ROUTES && lane.applied.seq == 0 && lane.lag_ops() > 0)
+        });
+        members.into_iter().map(|member| member.replica.name).collect()
+    }
+
+    /// Returns the lanes of routes and claims that arrive in pieces, each with a number that falls with each piece. A node that
+    /// remembers its cluster keeps the messages for other sites, and does not wait for their lanes.
+    pub(in crate::cluster) fn arriving_lanes(&self) -> Vec<((SetId, ReplicaId), u64)> {
+        let node = self.node();
+        let awaited = node.replicas().filter(|it| self.context.config.known.is_empty() || !node.is_far(it));
+        let lanes = awaited.flat_map(|it| [ROUTES, LOCAL_ROUTES, SESSIONS].map(|set| (set, it)));
+        let first = lanes.filter(|(set, it)| node.applied(*set, it).is_some_and(|head| head.seq == 0));
+        first.filter_map(|(set, it)| Some(((set, it.clone()), u64::MAX - node.staged(set, it)?))).collect()
     }
 
     /// Returns whether a node has a route for all topics in place of its own.

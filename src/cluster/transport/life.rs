@@ -16,7 +16,8 @@ use crate::cluster::link::{frame, kind};
 use crate::cluster::membership::STATUS;
 use crate::cluster::membership::{DRAINING, Observations};
 use crate::cluster::sites::DEFAULT_SITE;
-use crate::cluster::{Cluster, ClusterTransport};
+use crate::cluster::wakeups::while_progressing;
+use crate::cluster::{Cluster, ClusterTransport, Sets};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
 const SOON: Duration = Duration::from_secs(1);
@@ -203,17 +204,18 @@ impl ClusterTransport {
         }
     }
 
-    /// Waits until the node can serve clients: it has the state of its peers, or `join_grace` is over.
+    /// Waits until the node can serve clients: it has the state of its peers, or no routes and claims have come
+    /// for `join_grace`.
     ///
     /// # Errors
     /// Another node has this name.
-    pub async fn ready(&self) -> Result<(), NameTaken> {
+    pub async fn ready(&self, sets: &Sets) -> Result<(), NameTaken> {
         let mut ready = self.life.ready.subscribe();
         let joined = async {
             let _ = ready.wait_for(|ready| *ready).await;
         };
         tokio::select! {
-            _ = tokio::time::timeout(self.context.config.join_grace, joined) => {}
+            _ = while_progressing(self.context.config.join_grace, || sets.arriving_lanes(), joined) => {}
             never = self.tell_who_is_awaited() => match never {},
         }
         self.life.ready.send_replace(true);

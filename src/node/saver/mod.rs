@@ -19,7 +19,7 @@ use crate::backlog::{Budget, Exit, LossReason, Publishes, Receiver};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::copies::CopyScope;
-use crate::cluster::observe::Work;
+use crate::custody::Patience;
 use crate::machine::clock;
 use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
 use disk::DiskWriter;
@@ -89,15 +89,12 @@ impl Saver {
     }
 
     /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits
-    /// only while the copy gets further than it has been.
-    pub(super) async fn flush(&self, cluster: &Cluster, mut deadline: Instant) {
-        let mut fewest = usize::MAX;
+    /// only while copies get on.
+    pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
+        let mut patience = Patience::new(deadline, STALL_MAX);
         loop {
             self.ask(Request::Flush).await;
-            if let Some(left) = cluster.context.work.left(Work::Copy).filter(|left| *left < fewest) {
-                (fewest, deadline) = (left, deadline.max(clock::now() + STALL_MAX));
-            }
-            if cluster.is_whole() || clock::now() >= deadline {
+            if cluster.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
                 return;
             }
             tokio::time::sleep(CHECK_EVERY).await;
