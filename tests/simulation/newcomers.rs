@@ -248,3 +248,22 @@ fn a_new_node_loses_nothing_while_the_routes_are_on_their_way() {
 fn a_new_site_loses_nothing_while_the_routes_are_on_their_way() {
     isolated(|seed| joins_on_a_thin_line(seed, Some(Layout::TWO), 40));
 }
+
+#[test]
+fn a_clock_that_is_ahead_makes_no_new_node_a_witness_of_the_members() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        leave_session(script, 1, "c", "a");
+        stop(script, 2);
+        script.nodes.world.kill(1);
+        script.nodes.world.set_clock(2, 2 * 3600 * 1000);
+        script.nodes.start(3);
+        script.start(2);
+        script.nodes.world.run(SOON);
+        publish(script, 2, "a", 0..3);
+        publish(script, 3, "a", 3..6);
+        script.start(1);
+        let client = script.connect(1, lasting("c"));
+        script.awaits("the messages", 2 * SOON, |_| client.messages() == 6);
+    });
+}

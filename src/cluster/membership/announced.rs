@@ -13,6 +13,9 @@ pub const WILLS_KEEPER: &str = "wills_keeper";
 pub const FORMER_KEEPER: &str = "former_keeper";
 /// The key with the number of the last copy that a keeper has got completely. Older copies are not needed.
 pub const COPIED: &str = "copied";
+/// The key of a node that has run for `forget_after`, and so knows all members. The time of its start cannot tell that,
+/// because a clock may be wrong.
+pub const KNOWS_ALL: &str = "knows_all";
 /// The keys with the thousands of sessions that the node has still to copy, and to take over.
 pub const WORK_LEFT: [&str; 2] = ["uncopied", "untaken"];
 /// The key of a value that stays the same while the process runs, even if the node has to take another

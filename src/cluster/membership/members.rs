@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 
 use super::STATUS;
 use super::announced::{
-    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, PROCESS, PROTOCOL,
-    RESUMED, RETURNING, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins,
+    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
+    PROTOCOL, RESUMED, RETURNING, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -51,6 +51,8 @@ pub struct Member {
     pub declined: Vec<String>,
     /// The number of its last complete copy.
     pub copied: Option<u64>,
+    /// See [`KNOWS_ALL`].
+    pub knows_all: bool,
     /// See [`WORK_LEFT`].
     pub work_left: [u64; 2],
     /// Whether it is alive and says that it is [`FULL`].
@@ -156,6 +158,7 @@ impl Members {
             declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
             copied: text(COPIED).and_then(|number| number.parse().ok()).max(before.and_then(|it| it.copied)),
             work_left: WORK_LEFT.map(|key| text(key).and_then(|left| left.parse().ok()).unwrap_or(0)),
+            knows_all: text(KNOWS_ALL).is_some(),
             is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),
             protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),

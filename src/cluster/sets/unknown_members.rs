@@ -9,8 +9,9 @@ use rumormq_gossip::{Incarnation, NodeName, ReplicaId, SetId};
 
 use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of};
 use crate::cluster::forward::review_newcomers;
+use crate::cluster::membership::KNOWS_ALL;
 use crate::cluster::shared::identity_of;
-use crate::cluster::{Cluster, Sets, wall_clock_ms};
+use crate::cluster::{Cluster, Sets};
 use crate::machine::clock;
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::store::KnownPeer;
@@ -146,10 +147,8 @@ impl Cluster {
     pub(crate) fn unknown_members(&self, now: Instant) -> Vec<KnownPeer> {
         let (former, forget_after) = (&self.context.config.known, self.context.config.gossip.forget_after);
         let forget_after = forget_after.as_millis() as u64;
-        // A node that has run for that long knows all members that are not forgotten.
-        let peers = self.context.peers.all();
-        let mut starts = peers.iter().filter_map(|peer| peer.destination()).map(|it| it.incarnation.0);
-        let are_known = starts.any(|start_ms| start_ms.saturating_add(forget_after) < wall_clock_ms());
+        let are_known =
+            self.context.reachable().iter().any(|it| self.context.members.published_by(it).knows_all);
         let last_ms = former.iter().map(|known| known.last_seen_ms).max().unwrap_or_default();
         let was_member = |name: &NodeName| {
             former
@@ -220,6 +219,11 @@ impl Cluster {
     /// Removes the routes for members that are known by now, have left or are forgotten. Called periodically.
     pub(crate) fn review_unknown_members(&self, now: Instant) {
         let unknown = self.sets.unknown.lock().nodes.clone();
+        let has_run =
+            now.saturating_duration_since(self.sets.started) > self.context.config.gossip.forget_after;
+        if has_run && !self.transport.has_announced(KNOWS_ALL) {
+            self.transport.announce(KNOWS_ALL, "yes".to_owned());
+        }
         if !unknown.is_empty() && self.transport.recent_members(now).is_empty() && !self.context.has_links() {
             self.unroute_earlier_starts();
         }
