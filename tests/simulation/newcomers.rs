@@ -267,3 +267,28 @@ fn a_clock_that_is_ahead_makes_no_new_node_a_witness_of_the_members() {
         script.awaits("the messages", 2 * SOON, |_| client.messages() == 6);
     });
 }
+
+#[test]
+fn a_restarted_site_waits_for_the_heir_of_a_node_that_has_left_another_site() {
+    isolated(|seed| {
+        let script =
+            &mut Script::with_layout(seed, 6, Some(Layout { sites: 3, nat_from: 3, ..Layout::TWO }), |_| {});
+        leave_session(script, 6, "c", "a");
+        script.separate(&[3, 6], &[1, 2, 4, 5], true);
+        script.nodes.world.run(3 * SOON);
+        publish(script, 5, "a", 0..3);
+        leave_session(script, 3, "c", "a");
+        assert!(script.nodes.leave(5, false));
+        script.awaits("the node has left", 10 * SOON, |script| !script.nodes.world.is_running(5));
+        script.nodes.remove(5);
+        script.nodes.world.run(SOON);
+        stop(script, 2);
+        script.separate(&[3, 6], &[1, 2, 4, 5], false);
+        script.nodes.world.run(4 * SOON);
+        kill(script, &[1, 3, 4, 6]);
+        script.nodes.world.run(2 * SOON);
+        script.start(2);
+        let client = script.connect(3, lasting("c"));
+        gets(script, &client, 0..3, 8 * SOON);
+    });
+}

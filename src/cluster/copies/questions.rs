@@ -251,9 +251,13 @@ impl Cluster {
     /// Returns the members that may have inherited the streams of an origin that has ended: those of its site, unless its
     /// keeper may have been in another one. Returns `None` if one of them cannot be asked.
     pub(in crate::cluster) fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<ReplicaId>> {
-        let stays = origin.filter(|name| !self.context.site().copies_across && !self.sets.has_left(name));
-        let site = stays.map(|name| self.context.site_of(name));
         let mut names = self.member_names(clock::now());
+        // After a restart, this node knows neither the site of a former member nor that it has left.
+        let stays = origin.filter(|name| {
+            (names.contains(*name) || *name == self.context.name_of_node()) && !self.sets.has_left(name)
+        });
+        let site =
+            stays.filter(|_| !self.context.site().copies_across).map(|name| self.context.site_of(name));
         names.retain(|name| {
             name != self.context.name_of_node()
                 && !self.sets.has_left(name)
