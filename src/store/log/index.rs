@@ -38,15 +38,21 @@ impl Index {
             Some(slots) => slots,
             None => self.tables.entry(entry.table.into()).or_default(),
         };
-        if let Ok(slot) = slots.find_entry(hash(&digest), |slot| slot.0 == digest) {
-            self.live_bytes -= u64::from(slot.remove().0.1.len);
-        }
-        if entry.kind == Kind::Put && entry.value.is_some() {
-            let position = EntryPosition { segment, offset, len: entry.len };
-            slots.insert_unique(hash(&digest), (digest, position), |slot| hash(&slot.0));
-            self.live_bytes += u64::from(entry.len);
-        } else if slots.capacity() > 1024 + 8 * slots.len() {
-            slots.shrink_to(2 * slots.len(), |slot| hash(&slot.0));
+        let is_put = entry.kind == Kind::Put && entry.value.is_some();
+        let position = EntryPosition { segment, offset, len: if is_put { entry.len } else { 0 } };
+        let former = match slots.find_entry(hash(&digest), |slot| slot.0 == digest) {
+            // A removal leaves a mark in the table, and marks make it grow.
+            Ok(mut slot) if is_put => std::mem::replace(&mut slot.get_mut().1, position).len,
+            Ok(slot) => slot.remove().0.1.len,
+            Err(_) if is_put => {
+                slots.insert_unique(hash(&digest), (digest, position), |slot| hash(&slot.0));
+                0
+            }
+            Err(_) => 0,
+        };
+        self.live_bytes = self.live_bytes + u64::from(position.len) - u64::from(former);
+        if slots.num_buckets() > 1024 + 4 * slots.len() {
+            slots.shrink_to(slots.len() * 3 / 2, |slot| hash(&slot.0));
         }
     }
 
