@@ -166,14 +166,19 @@ impl Broker {
         self.install_will(client, &mut state, &head, earliest, clocks);
         client.set_claim(claim);
         state.tend_backlog(client, &self.context);
+        let is_restricted = state.record.subscriptions.values().any(|subscription| subscription.restricted);
         drop(state);
         let former = self.sessions.registry.replace_if(client.clone(), |former| is_older(former, claim));
-        match former.map_err(|_| MalformedSession)? {
-            Some(former) => self.merge_former(client, &former, has_notes, now),
+        let former = former.map_err(|_| MalformedSession)?;
+        match &former {
+            Some(former) => self.merge_former(client, former, has_notes, now),
             None if is_restored => self.routing.restore_exclusive(client, head.exclusive, claim, now),
             None => self.routing.adopt_exclusive(client, now),
         }
-        self.remove_unreadable_after_move(client, now);
+        // A restored session sleeps by now, and its lock would wake it.
+        if is_restricted || former.is_some() {
+            self.remove_unreadable_after_move(client, now);
+        }
         self.context.trace_arrived(client);
         Ok(())
     }

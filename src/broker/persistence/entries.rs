@@ -15,7 +15,7 @@ pub fn write(value: &impl Serialize) -> Vec<u8> {
 /// # Panics
 /// The value's type cannot be encoded. To go on without it would lose what was promised.
 pub fn write_after(bytes: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
-    postcard::to_extend(value, bytes).expect("a stored value can be encoded")
+    postcard::to_io(value, bytes).expect("a stored value can be encoded")
 }
 
 /// Calls `take` with each key and value of a table. Counts the values that cannot be decoded or that `take` does not
