@@ -34,7 +34,7 @@ impl<T: Entry> PackedBacklog<T> {
     /// Packs a backlog for which [`Backlog::may_pack`] holds.
     pub fn new(mut backlog: Backlog<T>, blocks: &Arc<Blocks>) -> PackedBacklog<T> {
         assert!(backlog.may_pack(), "a backlog in use is packed");
-        let encode = |bytes, run| postcard::to_extend(run, bytes).expect("a run can be encoded");
+        let encode = |bytes, run| postcard::to_io(run, bytes).expect("a run can be encoded");
         let mut packed = PackedBacklog {
             loose: Vec::with_capacity(backlog.loose.len()),
             runs: backlog.runs().fold(Vec::with_capacity(256), encode).as_slice().into(),
@@ -44,18 +44,14 @@ impl<T: Entry> PackedBacklog<T> {
             expires_ms: backlog.runs().filter_map(|run| run.times().expired_ms).min().unwrap_or(u64::MAX),
             charge: Charge::new(blocks),
         };
-        backlog.loose.drain(..).for_each(|entry| packed.push(entry));
+        backlog.loose.drain(..).for_each(|entry| packed.push(entry, 1));
         packed
     }
 
     /// Returns the backlog, and apart from it the entries that have no number yet.
     pub fn unpack(mut self) -> (Backlog<T>, Vec<T>) {
-        let (mut backlog, mut links, mut rest) = (Backlog::new(), self.links.into_iter(), &*self.runs);
-        while !rest.is_empty() {
-            let run: Run;
-            (run, rest) = postcard::take_from_bytes(rest).expect("a packed run can be decoded");
-            backlog.insert_run(run.with_links(&mut links));
-        }
+        let (mut backlog, mut links) = (Backlog::new(), self.links.into_iter());
+        decode(&self.runs).for_each(|run| backlog.insert_run(run.with_links(&mut links)));
         let new = self.loose.split_off(first_unnumbered(&self.loose));
         self.loose.into_iter().for_each(|entry| backlog.push(entry));
         backlog.charge = Some(self.charge);
@@ -67,13 +63,14 @@ impl<T: Entry> PackedBacklog<T> {
         self.loose.len() < LOOSE_MAX && self.loose_bytes() + entry.size() < run_bytes
     }
 
-    /// Appends an entry.
-    pub fn push(&mut self, entry: T) {
+    /// Appends an entry whose message has this many holders so far, and charges its share. At the full size for each, one
+    /// publish to a fleet would seem to exceed the budget, and all backlogs would be sealed at once.
+    pub fn push(&mut self, entry: T, holders: usize) {
         if let Some(at) = entry.sealable().and_then(|message| message.expires_at) {
             self.expires_ms = self.expires_ms.min(Clocks::read().to_wall_ms(at));
         }
         (self.len, self.bytes) = (self.len + 1, self.bytes + entry.size());
-        self.charge.set(self.loose_bytes() + entry.size());
+        self.charge.set(self.loose_bytes() + (entry.size() / holders + size_of::<T>()).min(entry.size()));
         self.loose.reserve_exact(1);
         self.loose.push(entry);
     }
@@ -81,6 +78,22 @@ impl<T: Entry> PackedBacklog<T> {
     /// Returns the entries that are in memory.
     pub fn loose(&self) -> &[T] {
         &self.loose
+    }
+
+    /// Returns whether an entry that has no number yet is of the same publish as an earlier one.
+    pub fn repeats_a_publish(&self) -> bool {
+        let names = || self.loose.iter().map(|entry| entry.sealable()?.publish);
+        let mut new = names()
+            .enumerate()
+            .skip(first_unnumbered(&self.loose))
+            .filter_map(|(at, name)| Some((at, name?)));
+        new.any(|(at, name)| {
+            let has_it = |run: Run| {
+                run.publishes()
+                    .any(|(_, origin, numbers)| origin == name.origin && numbers.contains(&name.number))
+            };
+            names().take(at).any(|earlier| earlier == Some(name)) || decode(&self.runs).any(has_it)
+        })
     }
 
     /// Returns the entries that have no number yet.
@@ -117,4 +130,14 @@ impl<T: Entry> PackedBacklog<T> {
 
 fn first_unnumbered(loose: &[impl Entry]) -> usize {
     loose.partition_point(|entry| entry.number() < u64::MAX)
+}
+
+fn decode(mut runs: &[u8]) -> impl Iterator<Item = Run> {
+    std::iter::from_fn(move || {
+        (!runs.is_empty()).then(|| {
+            let run;
+            (run, runs) = postcard::take_from_bytes(runs).expect("a packed run can be decoded");
+            run
+        })
+    })
 }

@@ -135,7 +135,8 @@ impl PackedQueue {
             && backlog.count() < self.limits.max_queued_messages
             && backlog.bytes() + queued.size() <= self.limits.max_queued_bytes;
         if fits {
-            backlog.push(queued);
+            // One reference is that of `frames`.
+            backlog.push(queued, Arc::strong_count(frames.message()) - 1);
         }
         fits
     }

@@ -94,7 +94,9 @@ impl Sleeper {
                 || head.progress.has_notes
                     && (!head.have_all_notes || self.sleepers.expects_stale_session(&self.client))
         };
-        if head.copied != series || has_notes() {
+        if head.copied != series
+            || has_notes() && self.backlog().is_some_and(PackedBacklog::repeats_a_publish)
+        {
             return None;
         }
         let messages: SmallVec<[QueuedMessage; 1]> = self.queue.save_new(&mut head.progress)?.into();
@@ -216,5 +218,5 @@ impl ClientState {
 }
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_extend(value, Vec::with_capacity(256)).expect("a head can be encoded")
+    postcard::to_io(value, Vec::with_capacity(256)).expect("a head can be encoded")
 }

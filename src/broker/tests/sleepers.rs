@@ -104,3 +104,14 @@ fn short_queues_share_blocks_and_keep_their_order() {
         assert!(commands.eq((0..3).map(|round| (client.id(), round))));
     }
 }
+
+#[test]
+fn one_large_publish_to_all_counts_for_the_budget_about_once() {
+    let (broker, clients, mut publisher) = fleet(1000);
+    let Packet::Publish(publish) = publish(QoS::AtLeastOnce) else { unreachable!() };
+    handle(&broker, &mut publisher, Packet::Publish(Publish { payload: &[0; 30_000], ..publish }));
+    save(&broker);
+    assert!((30_000..400_000).contains(&broker.context.blocks.loose_bytes()));
+    clients.iter().for_each(|client| assert!(broker.kick(client.id(), Kick::Session)));
+    assert_eq!(broker.storage.sleepers.counts(), Default::default());
+}
