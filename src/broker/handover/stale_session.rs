@@ -29,7 +29,7 @@ use crate::router::MatchOptions;
 use crate::session::MessageSource;
 use crate::session::Session;
 use crate::session::version::Rank;
-use crate::topic::SubscriptionFilter;
+use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// How long a holding from a copy is fresh. In this time, its origins still have the routes of the copy's node.
 const FRESH_FOR: Duration = Duration::from_secs(10);
@@ -86,7 +86,7 @@ impl Broker {
         let mut batch = Batch::new(clock::now());
         let has_version = image.ancestry.version.is_known();
         discount_unknown(&stale, &mut image.ancestry);
-        let (claim, now) = (image.head.claim, batch.now);
+        let (claim, now, filters) = (image.head.claim, batch.now, client.lock().record.unshared_filters());
         let routed_by = self.merge_subscriptions(
             client,
             (claim, stale.lineage.began),
@@ -97,7 +97,7 @@ impl Broker {
         // Messages without a version must come only once, and that is with the next offer.
         let merged = match routed_by.is_some() && !has_version {
             true => Ok(()),
-            false => self.merge_messages(client, image, routed_by.is_some(), &mut batch),
+            false => self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch),
         };
         if merged.is_ok() {
             self.routing.adopt_exclusive(client, now);
@@ -134,6 +134,7 @@ impl Broker {
             let began = record.lineage.began;
             drop(state);
             let fresh = ancestry.fresh.filter(|fresh| self.is_fresh(fresh, now));
+            let filters = client.lock().record.unshared_filters();
             // The subscriptions are added before they end there, so that no message is missed in between.
             let routed_by =
                 self.merge_subscriptions(client, (former.claim().0, began), &ancestry, subscriptions, now);
@@ -145,20 +146,20 @@ impl Broker {
             (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
             self.end_session(former, state, &mut batch);
             // If the session moves or ends just now, these messages are lost.
-            let _ = self.merge_messages(client, image, routed_by.is_some(), &mut batch);
+            let _ = self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch);
             batch.touch(client);
         }
         batch.flush();
         batch.report(&self.context.metrics);
     }
 
-    /// Merges all but the subscriptions. `had_more_filters` says whether the other holding had any that this one lacked.
+    /// Merges all but the subscriptions. If the other holding has added any, `former_filters` are those that this one had.
     /// Returns an error if the session moves or ends meanwhile.
     fn merge_messages(
         &self,
         client: &Arc<Client>,
         mut other: SessionImage,
-        had_more_filters: bool,
+        mut former_filters: Option<Vec<TopicFilter>>,
         batch: &mut Batch,
     ) -> Result<(), MalformedSession> {
         let (now, cluster) = (batch.now, self.context.cluster.get());
@@ -176,12 +177,13 @@ impl Broker {
         {
             fresh.last = 0;
         }
-        // Then the other holding has got nothing that the session has not had, or gets from the origins.
-        let mut descends = !had_more_filters && state.record.lineage.ancestry.includes(&other.ancestry);
+        // Then the other holding has got nothing that the session has not had, or gets from the origins, but for
+        // further filters.
+        let mut descends = state.record.lineage.ancestry.includes(&other.ancestry);
         if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {
             other = self.replace_holding(client, &mut state, other)?;
             let own = &state.record.lineage.ancestry;
-            descends = own.includes(&other.ancestry);
+            (descends, former_filters) = (own.includes(&other.ancestry), None);
             // Origins send a restarted node again what its disk lacks.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
         }
@@ -200,11 +202,25 @@ impl Broker {
             session.release_elsewhere(body.incomplete());
         }
         session.release_elsewhere(std::mem::take(&mut body.progress.unreleased_elsewhere));
-        session.inherit(body.progress.positions.take().filter(|_| !descends).unwrap_or_default(), true);
+        session.inherit(
+            body.progress
+                .positions
+                .take()
+                .filter(|_| !descends || former_filters.is_some())
+                .unwrap_or_default(),
+            true,
+        );
         session.forget_delivered(&version, &body, &ancestry.version);
         state.note_record_unsaved();
         drop(state);
-        let is_known = |number: u64, publish: Option<PublishId>| {
+        let was_subscribed = |topic: Option<&str>| {
+            former_filters.as_ref().is_none_or(|filters| {
+                topic
+                    .and_then(|it| Topic::new(it).ok())
+                    .is_some_and(|topic| filters.iter().any(|it| it.matches(topic)))
+            })
+        };
+        let is_known = |number: u64, publish: Option<PublishId>, topic: Option<&str>| {
             let is_sent_here = |publish: PublishId| {
                 let is_later = |fresh: Fresh| {
                     !(1..=fresh.last).contains(&number) && fresh.restored_on != Some(publish.origin)
@@ -213,17 +229,21 @@ impl Broker {
                 descends && (is_earlier || ancestry.fresh.is_some_and(is_later))
             };
             ancestry.version.dot(number).is_some_and(|dot| version.has_had(dot))
-                || publish.is_some_and(is_sent_here)
+                || publish.is_some_and(is_sent_here) && was_subscribed(topic)
         };
         body.runs.retain(|run| !version.has_had_all(&ancestry.version, run.first(), run.last()));
         let unknown = body.into_undelivered(now).filter_map(|(number, item)| match &item {
             Item::Loose(queued)
-                if is_known(number, queued.message.publish.filter(|_| queued.token.is_none())) =>
+                if is_known(
+                    number,
+                    queued.message.publish.filter(|_| queued.token.is_none()),
+                    Some(queued.message.topic()),
+                ) =>
             {
                 queued.consume();
                 None
             }
-            Item::Stub(stub) if is_known(number, stub.publish) => None,
+            Item::Stub(stub) if is_known(number, stub.publish, None) => None,
             _ => Some(item),
         });
         self.deliver_stale(client, unknown, batch)?;
