@@ -292,3 +292,29 @@ fn a_restarted_site_waits_for_the_heir_of_a_node_that_has_left_another_site() {
         gets(script, &client, 0..3, 8 * SOON);
     });
 }
+
+#[test]
+fn another_site_announces_that_a_whole_site_has_come_back_with_old_disks() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 3, Some(Layout::TWO), |_| {});
+        let disks = [1, 3].map(|node| (node, script.nodes.world.disk(node).snapshot()));
+        leave_session(script, 1, "c", "a");
+        for is_old in [false, true] {
+            script.separate(&[1, 3], &[2], true);
+            for (node, disk) in disks.clone() {
+                script.nodes.world.kill(node);
+                if is_old {
+                    script.nodes.world.disk(node).restore(disk);
+                }
+            }
+            script.nodes.start(1);
+            script.start(3);
+            publish(script, 2, "a", 0..3);
+            script.nodes.world.run(SOON);
+            script.separate(&[1, 3], &[2], false);
+            script.await_converged(8 * SOON);
+            script.nodes.world.run(2 * SOON);
+            assert_eq!(lost(script, "session"), if is_old { 1 + 3 } else { 0 });
+        }
+    });
+}

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::entries::{for_each, write};
 use crate::store::{Changes, StateFile, StoreError, Table};
@@ -22,6 +22,8 @@ struct Numbers {
     /// The last batch of each earlier start.
     restored: BTreeMap<ReplicaId, u64>,
     last: u64,
+    /// The start that has numbered the last batch.
+    start: Option<Incarnation>,
     /// Whether a new keeper or the disk has still to get `restored`.
     resends: bool,
 }
@@ -53,15 +55,16 @@ impl Batches {
         self.0.lock().resends = true;
     }
 
-    /// Returns whether the next batch needs a number even if it is empty. So a disk knows each start that has had a copy.
-    pub fn is_due(&self) -> bool {
-        self.0.lock().resends
+    /// Returns whether the next batch needs a number even if it is empty. A start that the disk does not know counts as lost.
+    pub fn is_due(&self, me: &ReplicaId) -> bool {
+        let numbers = self.0.lock();
+        numbers.resends || numbers.start != Some(me.incarnation)
     }
 
     /// Gives a batch of the incarnation `me` its number.
     pub fn number(&self, me: &ReplicaId, changes: &mut Changes) {
         let mut numbers = self.0.lock();
-        numbers.last += 1;
+        (numbers.last, numbers.start) = (numbers.last + 1, Some(me.incarnation));
         changes.put(BATCHES, &write(me), write(&numbers.last));
         while numbers.restored.len() > STARTS_MAX
             && let Some((oldest, _)) = numbers.restored.pop_first()

@@ -270,10 +270,10 @@ impl Broker {
         if !changes.is_empty() || !sleepers.is_empty() {
             self.storage.unsaved.positions.take(&positions, changes);
         }
-        if let Some(cluster) = self.context.cluster.get().filter(|_| {
-            copies::are_copied(changes) || !passed_on.is_empty() || self.storage.unsaved.batches.is_due()
+        if let Some(me) = self.context.cluster.get().map(|it| it.sets.me()).filter(|me| {
+            copies::are_copied(changes) || !passed_on.is_empty() || self.storage.unsaved.batches.is_due(me)
         }) {
-            self.storage.unsaved.batches.number(&cluster.sets.me(), changes);
+            self.storage.unsaved.batches.number(&me, changes);
         }
         changes.append(kept);
         self.take_groups(changes);

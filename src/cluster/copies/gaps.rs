@@ -5,14 +5,19 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
+use super::lost_sessions::announce_node;
 use super::wire::CustodyMessage;
-use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::ClusterContext;
 use crate::custody::{CopyEnd, CopyEvidence};
 
-/// The highest evidence about each member that this node has asked about.
+/// This node's knowledge of gaps in the states of members.
 #[derive(Default)]
-pub(super) struct Gaps(Mutex<BTreeMap<NodeName, CopyEvidence>>);
+pub(super) struct Gaps {
+    /// The highest evidence about each member that this node has asked about.
+    evidence: Mutex<BTreeMap<NodeName, CopyEvidence>>,
+    /// The last start of each member that is known to be lost.
+    lost: Mutex<BTreeMap<NodeName, Incarnation>>,
+}
 
 impl Gaps {
     /// Tells a node, which may be this one, what is known here of the copies of `about`. `starts` are its earlier starts.
@@ -39,17 +44,23 @@ impl Gaps {
         }
     }
 
+    /// Notes the lost starts of a member, in order. Returns whether the last one is new.
+    pub fn is_news(&self, lost: &[ReplicaId]) -> bool {
+        lost.last().is_some_and(|it| {
+            self.lost.lock().insert(it.name.clone(), it.incarnation) != Some(it.incarnation)
+        })
+    }
+
     pub fn note(&self, of: NodeName, evidence: CopyEvidence) {
-        self.0.lock().entry(of).and_modify(|it| *it = evidence.max(*it)).or_insert(evidence);
+        self.evidence.lock().entry(of).and_modify(|it| *it = evidence.max(*it)).or_insert(evidence);
     }
 
     /// Announces a loss if a node has gone on without its last copy, and its disk ends before that start. It counts as one message.
     pub fn announce(&self, context: &ClusterContext, of: &NodeName, stored: Option<Incarnation>) {
-        let evidence = self.0.lock().remove(of);
+        let evidence = self.evidence.lock().remove(of);
         if evidence.is_some_and(|it| it.shows_gap(stored)) {
             tracing::debug!(%of, ?evidence, "the last copy of a node is outdated");
-            let (exit, receiver) = (Exit::Loss(LossReason::Session), Receiver::Node(of.as_str()));
-            context.blocks().note_exit(exit, receiver, || Publishes::unnamed(1));
+            announce_node(context, of);
         }
     }
 }

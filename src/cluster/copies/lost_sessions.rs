@@ -30,12 +30,14 @@ pub(super) fn announce_before(context: &ClusterContext, sets: &Sets, start: &Rep
         && has_lost_all
         && lost.iter().all(|it| sets.lasting_sessions_of(it).is_empty())
     {
-        context.blocks().note_exit(
-            Exit::Loss(LossReason::Session),
-            Receiver::Node(start.name.as_str()),
-            || Publishes::unnamed(1),
-        );
+        announce_node(context, &start.name);
     }
+}
+
+/// Announces that a part of a node's state is lost. It counts as one message.
+pub(super) fn announce_node(context: &ClusterContext, name: &NodeName) {
+    let (exit, receiver) = (Exit::Loss(LossReason::Session), Receiver::Node(name.as_str()));
+    context.blocks().note_exit(exit, receiver, || Publishes::unnamed(1));
 }
 
 /// Announces the lasting sessions that these starts of a node have claimed, unless another node has claimed them since. No

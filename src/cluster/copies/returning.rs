@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 use tokio::sync::oneshot;
 
 use super::lost_sessions;
 use super::questions::{Answers, pause};
 use super::wire::{Accounted, CustodyMessage, CustodyQuestion, DiskState};
-use crate::cluster::membership::{RESUMED, RETURNING};
+use crate::cluster::membership::{LAST_FOUND, RESUMED, RETURNING};
 use crate::cluster::{Cluster, origin_of, wakeups};
 use crate::custody::{Return, ReturnStep, Round, Settlement};
 use crate::machine::clock;
@@ -73,6 +73,19 @@ impl Cluster {
     pub(super) fn tell_returned(&self, keeper: &ReplicaId) {
         if self.transport.is_ready() {
             self.context.tell(keeper, &CustodyMessage::Ask(0, CustodyQuestion::Returned(self.disk_state())));
+        }
+    }
+
+    /// Announces the starts of a member after the last one that it has `found`. It has settled out of this node's reach, and
+    /// does not know of them.
+    pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &ReplicaId) {
+        let mut lost = lost_sessions::starts_of(&self.sets, &settled.name);
+        lost.retain(|it| found < it.incarnation && it < settled);
+        if self.copies.gaps.is_news(&lost)
+            && lost.iter().any(|it| !self.sets.lasting_sessions_of(it).is_empty())
+        {
+            lost_sessions::announce_node(&self.context, &settled.name);
+            self.streams.announce_kept_for(&settled.name);
         }
     }
 
@@ -221,6 +234,10 @@ fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId], has_earlie
         taken: if copies.have_sessions() { copies.taken_starts.lock().clone() } else { BTreeSet::new() },
     };
     copies.gaps.announce(context, &me.name, found.stored.as_ref().map(|start| start.incarnation));
+    if let Some(stored) = found.stored.as_ref().filter(|_| !has_earlier_start) {
+        let last = found.taken.iter().fold(stored, Ord::max);
+        cluster.transport.announce(LAST_FOUND, last.incarnation.0.to_string());
+    }
     if has_earlier_start && found.is_empty() {
         copies.lost_at.get_or_init(clock::now);
         lost_sessions::tell_origins(context, sets, &cluster.streams, &me.name);

@@ -7,13 +7,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
-use rumormq_gossip::{Head, NodeName, Observation, ReplicaId, SetId, Status};
+use rumormq_gossip::{Head, Incarnation, NodeName, Observation, ReplicaId, SetId, Status};
 use tokio::sync::mpsc;
 
 use super::STATUS;
 use super::announced::{
-    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
-    PROTOCOL, RESUMED, RETURNING, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins,
+    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
+    LAST_FOUND, PROCESS, PROTOCOL, RESUMED, RETURNING, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins,
 };
 use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
@@ -287,6 +287,11 @@ impl Cluster {
         let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
         let settled =
             has_settled.then(|| observation.replica.clone()).filter(|it| self.copies.admit_settled(it));
+        if let Some((start, found)) =
+            settled.as_ref().zip(keys.get(LAST_FOUND).and_then(|it| it.parse().ok()))
+        {
+            self.announce_starts_between(Incarnation(found), start);
+        }
         let observation = Observation {
             alive: observation.liveness == Liveness::Alive,
             status: status(&observation),

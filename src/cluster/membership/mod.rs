@@ -10,8 +10,9 @@ mod peer;
 mod peers;
 
 pub(super) use announced::{
-    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
-    PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, write_origins,
+    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
+    LAST_FOUND, PROCESS, PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, head_key,
+    write_origins,
 };
 pub(super) use introductions::{Introduced, Introduction};
 pub(super) use known_peers::KnownPeers;
