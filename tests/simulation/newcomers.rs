@@ -318,3 +318,26 @@ fn another_site_announces_that_a_whole_site_has_come_back_with_old_disks() {
         }
     });
 }
+
+#[test]
+fn a_keeper_does_not_read_again_what_an_earlier_start_of_the_lost_node_has_delivered() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, |_| {});
+        leave_session(script, 1, "c", "a");
+        stop(script, 1);
+        publish(script, 3, "a", 0..3);
+        let client = script.connect(3, lasting("c"));
+        gets(script, &client, 0..3, SOON);
+        script.nodes.world.kill(client.host);
+        stop(script, 3);
+        script.start(3);
+        script.nodes.world.run(SOON);
+        script.nodes.world.kill(3);
+        script.nodes.world.run(SOON);
+        let client = script.connect(2, lasting("c"));
+        script.start(1);
+        script.nodes.world.run(2 * SOON);
+        publish(script, 2, "a", 3..4);
+        gets(script, &client, 3..4, SOON);
+    });
+}

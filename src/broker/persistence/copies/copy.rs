@@ -283,6 +283,11 @@ impl Copy {
         self.values(POSITIONS, &[]).filter_map(read).collect()
     }
 
+    /// Returns the starts from which the state descends.
+    pub fn starts(&self) -> impl Iterator<Item = ReplicaId> {
+        self.values(BATCHES, &[]).filter_map(|(start, _)| postcard::from_bytes(start).ok())
+    }
+
     /// Returns the message with this number.
     pub fn message(&self, number: u64, clocks: Clocks) -> Option<Message> {
         self.read::<SavedMessage>(MESSAGES, &number.to_be_bytes())?.into_message(clocks)

@@ -208,7 +208,7 @@ impl Broker {
     fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster.get().ok_or(MalformedSession)?;
         let live = copied.nodes.first().map(|of| cluster.origins_that_share_again(of)).unwrap_or_default();
-        let (mut image, positions, of) = {
+        let (mut image, positions, starts, of) = {
             let kept = self.storage.copies.lock();
             let Some(copy) = kept.get(copied.copy).filter(|copy| copy.claims(id).is_some()) else {
                 return Ok(false);
@@ -216,7 +216,8 @@ impl Broker {
             let mut image = copy.image(id, self, &live, Clocks::read()).ok_or(MalformedSession)?;
             // The lost node has given its own publishes to the session directly.
             image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&copy.head.of), 0)]);
-            (image, copy.positions(), copy.head.of.clone())
+            let starts: Vec<u64> = copy.starts().map(|start| origin_of(&start)).collect();
+            (image, copy.positions(), starts, copy.head.of.clone())
         };
         // The session reads what other nodes have sent to the lost node after its last batch.
         let part = SessionPart {
@@ -232,11 +233,11 @@ impl Broker {
             };
             self.context.blocks.note_exit(Exit::Loss(LossReason::Site), Receiver::Client(id), || lost);
         }
-        // Origins of which the lost node had not heard may have sent to the owners before it.
+        // Origins of which the lost node had not heard may have sent to the owners before it. It knew its earlier starts.
         let unheard: Vec<u64> = part
             .after
             .iter()
-            .filter(|(_, position)| position.sequence == 0)
+            .filter(|(origin, position)| position.sequence == 0 && !starts.contains(origin))
             .map(|(origin, _)| *origin)
             .collect();
         let continued = match self.sessions.registry.find(id) {
