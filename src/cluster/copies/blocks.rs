@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -123,7 +123,9 @@ async fn search(cluster: Arc<Cluster>, name: u64, first: Option<ReplicaId>) -> (
     nodes.retain(|node| cluster.context.answers(node));
     nodes.sort_by_key(|node| (Some(node) != first.as_ref(), cluster.context.is_far(&node.name)));
     // A node that has just started has all its blocks, and its return may wait for this one.
-    let mut have_all_answered = cluster.reaches_all_members();
+    // So may `forget`, which is why a member that is to be forgotten is not awaited.
+    let is_given_up = |name: &NodeName| cluster.copies.given_up.lock().get(name, clock::now()).is_some();
+    let mut have_all_answered = cluster.reaches_all_members(is_given_up);
     for node in nodes {
         have_all_answered &= cluster.ask_for_block(&node, name).await;
         cluster.copies.blocks.0.lock().asked.remove(&(name, node.clone()));
@@ -147,7 +149,7 @@ pub(in crate::cluster) async fn collect(cluster: Arc<Cluster>) {
         }
         asked_at = clock::now();
         // A member that is away, or has just started, may have a run, and lack its block.
-        let reaches_all = cluster.reaches_all_members() && !cluster.sets.has_returning();
+        let reaches_all = cluster.reaches_all_members(|_| false) && !cluster.sets.has_returning();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
@@ -174,11 +176,12 @@ impl Copies {
 }
 
 impl Cluster {
-    /// Returns whether the node is past its start, and every member answers.
-    fn reaches_all_members(&self) -> bool {
+    /// Returns whether the node is past its start, and every member answers, `except` for these.
+    fn reaches_all_members(&self, except: impl Fn(&NodeName) -> bool) -> bool {
         let (now, me) = (clock::now(), self.context.name_of_node());
-        let is_there =
-            |name| name == me || self.sets.has_left(name) || self.member_answers(name) != Some(false);
+        let is_there = |name| {
+            name == me || except(name) || self.sets.has_left(name) || self.member_answers(name) != Some(false)
+        };
         self.transport.is_ready() && self.member_names(now).iter().all(is_there)
     }
 
