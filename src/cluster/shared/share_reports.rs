@@ -73,7 +73,8 @@ impl ShareReports {
     /// Notes that a link to this incarnation is up. Everything that it has not confirmed is sent again.
     pub fn handle_link_up(&mut self, replica: &ReplicaId) {
         if self.origin.as_ref() != Some(replica) {
-            *self = ShareReports::default();
+            // Each incarnation counts its copies anew, so it must get no later report on those of an earlier one.
+            *self = ShareReports { origin: Some(replica.clone()), ..ShareReports::default() };
         }
         self.sent = 0;
     }
@@ -182,5 +183,13 @@ mod tests {
         reports.push(&replica(1), 1, ShareOutcome::Consumed);
         reports.handle_ack(ShareReportAck { through: u64::MAX });
         assert_eq!(reports.poll_send(false).map(|told| told.outcomes.len()), Some(1));
+    }
+
+    #[test]
+    fn a_new_incarnation_gets_no_report_on_a_copy_of_the_one_before() {
+        let mut reports = ShareReports::default();
+        reports.handle_link_up(&replica(2));
+        reports.push(&replica(1), 1, ShareOutcome::Consumed);
+        assert_eq!(reports.poll_send(false), None);
     }
 }
