@@ -5,6 +5,7 @@
 
 mod dot_map;
 mod staging;
+mod turns;
 
 use crate::delta::{Frontier, Interval, element_weight};
 use crate::dots::{DotBitmapBuilder, DotList};
@@ -48,6 +49,7 @@ pub struct Lane {
     limits: LaneLimits,
     staged: Option<Box<Staged>>,
     doubt: Option<Doubt>,
+    turns: turns::Turns,
 }
 
 /// This copy was found to differ from the owner's lane at the same sequence number. The variant says what to request
@@ -100,6 +102,7 @@ impl Lane {
             limits,
             staged: None,
             doubt: None,
+            turns: Default::default(),
         }
     }
 
@@ -146,11 +149,6 @@ impl Lane {
         let gone = self.drop_dot(dot).map(|_| dot);
         self.history.record(self.seq, gone);
         self.seq
-    }
-
-    /// Ends the lane and returns its live elements.
-    pub(crate) fn into_elements(self) -> impl Iterator<Item = (u64, Element)> {
-        self.elements.into_elements()
     }
 
     fn drop_dot(&mut self, dot: u64) -> Option<Element> {

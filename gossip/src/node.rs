@@ -15,7 +15,8 @@
 //!
 //! The other files: `members`, `departed` and `status` know the replicas; `settlement` and `pending_acks` follow a
 //! change until it has reached all members; `neighbours` decides which links are needed; `registers` has the stamped
-//! sets; `lines` and `far` reach other sites; `slot` gives numbers to replicas, so that data of every link and lane fits into tables.
+//! sets; `lines` and `far` reach other sites; `turns` spreads the work for large lanes;
+//! `slot` gives numbers to replicas, so that data of every link and lane fits into tables.
 
 mod beat;
 mod departed;
@@ -32,6 +33,7 @@ mod repair;
 mod settlement;
 mod slot;
 mod status;
+mod turns;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -80,6 +82,8 @@ pub struct Node {
     forgets: bool,
     /// See [`Node::hold_tombstones`].
     tombstones_until: Option<Instant>,
+    /// `None` without [`Node::work_in_turns`].
+    withdrawals: Option<turns::Withdrawals>,
     sets: Vec<ReplicatedSet>,
     /// The winners of stamped sets, by set; `None` for plain sets.
     registers: Vec<Option<Registers>>,
@@ -236,6 +240,7 @@ impl Node {
             hold: Duration::ZERO,
             forgets: true,
             tombstones_until: None,
+            withdrawals: None,
         }
     }
 
@@ -456,6 +461,7 @@ impl Node {
             self.send_digests(now);
         }
         self.upkeep(now);
+        self.take_turns(now);
         self.run_repairs(now);
         self.settle_all(now);
         self.last_tick = (now, self.poll_timeout().unwrap_or(now));
@@ -493,7 +499,7 @@ impl Node {
     fn next_deadline(&self) -> Option<Instant> {
         let settling = self.settlement.iter().filter_map(Settlement::next_check);
         let repairs = self.repairs.values().map(|repair| repair.due);
-        let other = self.next_flush.into_iter().chain(self.next_upkeep());
+        let other = self.next_flush.into_iter().chain(self.next_upkeep()).chain(self.next_turn());
         settling.chain(repairs).chain(other).min()
     }
 

@@ -199,7 +199,7 @@ impl Registers {
         // other entries.
         let in_lanes = set.lanes().flat_map(move |(owner, lane)| {
             let slot = self.slot_of(set, owner);
-            lane.elements().filter_map(move |(dot, element)| Some((slot?, dot, element)))
+            lane.all_counting().filter_map(move |(dot, element)| Some((slot?, dot, element)))
         });
         let orphans = self.orphans.iter().map(|(number, orphan)| (ORPHAN, *number, &orphan.element));
         in_lanes.chain(orphans).filter_map(move |(slot, dot, element)| {
@@ -234,7 +234,7 @@ impl Registers {
             OWN => Version::in_lane(location, set.me(), set.own().element(location.dot)?),
             copy => {
                 let owner = self.slots.get((copy - FIRST_COPY) as usize)?.as_ref()?;
-                Version::in_lane(location, owner, set.lane(owner)?.element(location.dot)?)
+                Version::in_lane(location, owner, set.lane(owner)?.counting(location.dot)?)
             }
         }
     }

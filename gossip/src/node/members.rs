@@ -489,8 +489,7 @@ impl Node {
             let known = self.members.get(&older);
             let empty = known.is_none_or(|member| self.set_ids().all(|set| member.known_seq(set) == 0));
             if complete && !is_held || empty {
-                self.counters.superseded += 1;
-                self.drop_member(&older, None, now);
+                self.drop_superseded(&older, now);
             } else if complete
                 && self
                     .members
@@ -610,7 +609,8 @@ impl Node {
 
     /// Drops a replica with its lanes. The application is told of this even if the replica's state was never known,
     /// because it may have seen changes of its lanes.
-    fn drop_member(&mut self, replica: &ReplicaId, to: Option<MemberState>, now: Instant) {
+    pub(super) fn drop_member(&mut self, replica: &ReplicaId, to: Option<MemberState>, now: Instant) {
+        self.withdrawals.iter_mut().for_each(|it| _ = it.remove(replica));
         let Some(member) = self.members.remove(replica) else { return };
         self.mesh_stale = true;
         self.events.push_back(Event::Member { replica: replica.clone(), from: member.state, to });

@@ -46,6 +46,9 @@ impl Node {
     fn merge_delta(&mut self, from: &ReplicaId, delta: Delta, now: Instant) {
         let outcome = self.sets[usize::from(delta.set.0)].merge_delta(&delta);
         let Delta { set, replica, .. } = &delta;
+        if matches!(outcome, Outcome::Diverged | Outcome::TooLarge) {
+            self.report_transfer(*set, replica, Change::default(), now);
+        }
         match outcome {
             Outcome::Applied(change) => {
                 self.counters.delta_applied += 1;
@@ -56,6 +59,7 @@ impl Node {
             }
             Outcome::Staged => {
                 self.counters.delta_staged += 1;
+                self.report_piece(&delta, now);
                 self.continue_repair(*set, replica, from, now);
             }
             Outcome::Duplicate => {
@@ -76,8 +80,8 @@ impl Node {
         }
     }
 
-    /// Reports the change of a copy that has come to a new sequence number, and updates what depends on it.
-    pub(super) fn moved(&mut self, set: SetId, replica: &ReplicaId, change: Change, now: Instant) {
+    /// Reports a change of the elements of a copy that count.
+    pub(super) fn report(&mut self, set: SetId, replica: &ReplicaId, change: Change, now: Instant) {
         let index = usize::from(set.0);
         match &mut self.registers[index] {
             Some(registers) => {
@@ -88,6 +92,11 @@ impl Node {
             None if change == Change::default() => {}
             None => self.events.push_back(Event::Changed { set, replica: replica.clone(), change }),
         }
+    }
+
+    /// Reports the change of a copy that has come to a new sequence number, and updates what depends on it.
+    pub(super) fn moved(&mut self, set: SetId, replica: &ReplicaId, change: Change, now: Instant) {
+        self.report_transfer(set, replica, change, now);
         let seq = self.lane(set, replica).map_or(0, |lane| lane.head().seq);
         if let Some(member) = self.members.get_mut(replica) {
             member.applied(set, seq, self.digest_round, now);

@@ -147,6 +147,7 @@ impl Node {
             if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(replica) {
                 lane.abandon_staged();
             }
+            self.report_transfer(set, replica, Default::default(), now);
             source = self.source(set, replica, attempts);
         }
         let busy = |peer: &ReplicaId| {

@@ -169,7 +169,7 @@ impl Node {
     pub fn elements(&self, set: SetId, also_hidden: bool) -> impl Iterator<Item = (&ReplicaId, &Element)> {
         let lanes = self.sets[usize::from(set.0)].lanes();
         let shown = lanes.filter(move |(replica, _)| also_hidden || self.is_visible(replica));
-        shown.flat_map(|(replica, lane)| lane.elements().map(move |(_, element)| (replica, element)))
+        shown.flat_map(|(replica, lane)| lane.all_counting().map(move |(_, element)| (replica, element)))
     }
 
     /// Returns the elements of one replica's lane.
@@ -177,7 +177,7 @@ impl Node {
     /// # Panics
     /// If there is no such set.
     pub fn elements_of(&self, set: SetId, replica: &ReplicaId) -> impl Iterator<Item = &Element> + use<'_> {
-        self.lane(set, replica).into_iter().flat_map(|lane| lane.elements().map(|(_, element)| element))
+        self.lane(set, replica).into_iter().flat_map(|lane| lane.all_counting().map(|(_, element)| element))
     }
 
     /// Returns the state of a replica's lane on this node.

@@ -3,6 +3,7 @@
 mod between;
 mod registers;
 mod script;
+mod turns;
 
 use std::sync::Arc;
 use std::time::Duration;

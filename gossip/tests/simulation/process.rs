@@ -70,6 +70,9 @@ impl Process {
     /// Starts a node. It restores `content` before it sends anything.
     pub fn start(life: u64, me: ReplicaId, config: Config, content: Content, now: Instant) -> Process {
         let mut node = Node::new(config, me, &SETS, now);
+        if life.is_multiple_of(2) {
+            node.work_in_turns();
+        }
         for (set, elements) in (0..).map(SetId).zip(&content) {
             for (key, kept) in elements {
                 match is_stamped(usize::from(set.0)) {

@@ -98,6 +98,7 @@ impl Replication {
         node.handle_wall_clock(wall_clock_ms());
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(HOLD_MAX));
         node.leave_forgetting_to_caller();
+        node.work_in_turns();
         // A member counts as alive or ended only behind its routes and claims.
         node.set_line_sets(rumormq_gossip::LineSets {
             urgent: vec![ROUTES, SESSIONS, EXCLUSIVE, SITES],

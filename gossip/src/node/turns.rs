@@ -1,0 +1,89 @@
+//! Lets the large lanes of a node that has restarted come and go in turns.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use super::Node;
+use crate::delta::{Delta, SetId};
+use crate::lane::Change;
+use crate::replica::ReplicaId;
+
+/// The time between two turns.
+const PAUSE: Duration = Duration::from_millis(10);
+
+/// A turn withdraws one element of each lane for this many bytes of [`Config::max_delta_bytes`](crate::Config::max_delta_bytes).
+const ELEMENT_BYTES: usize = 256;
+
+/// The superseded replicas whose elements are being withdrawn, each with the time of its next turn.
+pub(super) type Withdrawals = BTreeMap<ReplicaId, Instant>;
+
+impl Node {
+    /// Spreads the events of large lanes over many calls. This is for applications in which other work waits for a call.
+    ///
+    /// - Each piece of a lane's first interval counts when it arrives. If the transfer fails, its pieces are taken back.
+    /// - A replica that a later start has superseded loses its elements part by part, and is dropped then.
+    ///
+    /// Heads and acknowledgements still tell only of whole states. Sets with [adopted](crate::Orphans::Adopted) entries are
+    /// not concerned, because an entry that has lost is pruned, and its winner must not be taken back.
+    pub fn work_in_turns(&mut self) {
+        self.withdrawals.get_or_insert_default();
+    }
+
+    fn has_turns(&self, set: SetId) -> bool {
+        self.withdrawals.is_some()
+            && self.registers[usize::from(set.0)].as_ref().is_none_or(|it| !it.adopts())
+    }
+
+    /// Reports a piece that was staged, if it counts already.
+    pub(super) fn report_piece(&mut self, Delta { set, replica, interval }: &Delta, now: Instant) {
+        if self.has_turns(*set)
+            && let Some(lane) = self.sets[usize::from(set.0)].copy_mut(replica)
+        {
+            let change = lane.count_piece(interval);
+            self.report(*set, replica, change, now);
+        }
+    }
+
+    /// Reports the end of a transfer, which has made this change of the state, if any.
+    pub(super) fn report_transfer(&mut self, set: SetId, replica: &ReplicaId, change: Change, now: Instant) {
+        if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(replica) {
+            let change = lane.count_change(change);
+            self.report(set, replica, change, now);
+        }
+    }
+
+    /// Drops a superseded replica, or takes the next step towards that if one is due.
+    pub(super) fn drop_superseded(&mut self, replica: &ReplicaId, now: Instant) {
+        if self.withdrawals.as_ref().and_then(|it| it.get(replica)).is_some_and(|due| now < *due) {
+            return;
+        }
+        let (max, mut has_more) = (self.config.max_delta_bytes.div_ceil(ELEMENT_BYTES), false);
+        for set in self.set_ids() {
+            if self.has_turns(set)
+                && let Some(change) =
+                    self.sets[usize::from(set.0)].copy_mut(replica).and_then(|it| it.withdraw(max))
+            {
+                self.report(set, replica, change, now);
+                has_more = true;
+            }
+        }
+        if let Some(withdrawals) = self.withdrawals.as_mut().filter(|_| has_more) {
+            withdrawals.insert(replica.clone(), now + PAUSE);
+        } else {
+            self.counters.superseded += 1;
+            self.drop_member(replica, None, now);
+        }
+    }
+
+    /// Takes the turns that are due.
+    pub(super) fn take_turns(&mut self, now: Instant) {
+        for replica in self.withdrawals.clone().unwrap_or_default().keys() {
+            self.drop_superseded(replica, now);
+        }
+    }
+
+    /// Returns when the next turn is due.
+    pub(super) fn next_turn(&self) -> Option<Instant> {
+        self.withdrawals.as_ref()?.values().min().copied()
+    }
+}
