@@ -1,5 +1,6 @@
 //! Claims: which node owns a session. They are in a stamped set that all nodes have, and the newest claim counts.
 
+use std::collections::BTreeSet;
 use std::time::Instant;
 
 use rumormq_gossip::{Entry, NodeName, ReplicaId, Stamp, Winner, Written};
@@ -294,19 +295,26 @@ impl Sets {
         claims.iter().map(|claim| String::from_utf8_lossy(claim.entry.key()).into_owned()).collect()
     }
 
-    /// Returns those of the first claimed sessions with this beginning whose nodes are away, each with its node. It reads all
-    /// claims if a member is away.
+    /// Returns the first sessions with this beginning whose nodes are away, each with its node. It reads only the claims
+    /// of these nodes.
     pub fn sessions_of_absent_nodes(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
-        let live = self.live_names();
-        let node = self.node();
-        if node.replicas().all(|replica| live.contains(&replica.name)) {
-            return Vec::new();
+        let (live, node) = (self.live_names(), self.node());
+        let absent = node.replicas().filter(|replica| !live.contains(&replica.name));
+        let keys = absent.flat_map(|replica| node.elements_of(SESSIONS, replica)).map(|claim| claim.key());
+        let mut first = BTreeSet::new();
+        for key in keys.filter(|key| key.starts_with(prefix.as_bytes())) {
+            if (first.len() < limit || first.last() > Some(&key)) && first.insert(key) && first.len() > limit
+            {
+                first.pop_last();
+            }
         }
-        let claims = node.winners_page(SESSIONS, prefix.as_bytes(), None, limit).into_iter();
-        let owned = claims.map(|claim| {
-            (String::from_utf8_lossy(claim.entry.key()).into_owned(), Claim::of(&claim).owner.name)
-        });
-        owned.filter(|(_, owner)| !live.contains(owner)).map(|(id, owner)| (id, owner.to_string())).collect()
+        let claims = first.into_iter().filter_map(|key| node.winner(SESSIONS, key));
+        claims
+            .filter(|claim| !live.contains(&claim.replica.name))
+            .map(|claim| {
+                (String::from_utf8_lossy(claim.entry.key()).into_owned(), claim.replica.name.to_string())
+            })
+            .collect()
     }
 
     /// Returns about the number of a replica's sessions. It reads all its claims.

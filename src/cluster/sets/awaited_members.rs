@@ -85,10 +85,10 @@ impl Replication {
         name != &self.node.me().name
             && !starts().any(|it| self.node.member_state(it).is_some_and(MemberState::is_live))
             && starts().flat_map(|it| self.routes_of(it)).any(|route| !is_transient(route))
-            && self
-                .node
-                .winners(SESSIONS)
-                .any(|winner| winner.replica.name == *name && lasts(Claim::of(&winner)))
+            && starts()
+                .flat_map(|it| self.node.elements_of(SESSIONS, it))
+                .filter_map(|claim| self.node.winner(SESSIONS, claim.key()))
+                .any(|winner| lasts(Claim::of(&winner)))
     }
 
     fn transient_routes(&self, replica: &ReplicaId) -> Vec<TopicFilter> {
