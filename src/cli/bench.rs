@@ -95,7 +95,7 @@ pub(super) struct Bench {
     #[arg(long, value_name = "FILE")]
     tls_ca_file: Option<PathBuf>,
     /// Connections that are opened at the same time
-    #[arg(long, value_name = "N", default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    #[arg(long, value_name = "N", default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     connecting: u32,
     /// Number of threads
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=256))]

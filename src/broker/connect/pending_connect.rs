@@ -159,6 +159,7 @@ impl Broker {
         self.check_will(connect, id, &identity, *peer)?;
         let will = self.permissions.ask_about_will(connect, &identity, attachment);
         let (cluster, wanted) = (self.context.cluster.get().cloned(), self.wanted(connect));
+        let permit = cluster.as_ref().and_then(|cluster| cluster.move_permit(&whole_id));
         let ask = move |id: &str| cluster?.ask_for_session(id, wanted, clock::now());
         let awaited: Option<Wait<Awaited>> = match self.follow(&whole_id, signal) {
             Some(mut follower) => Some(Box::pin(async move {
@@ -166,6 +167,13 @@ impl Broker {
                 let arrival = arrived(ask(follower.id())).await?;
                 Ok((Some(follower), arrival))
             })),
+            None if let Some(permit) = permit => {
+                let id = whole_id.to_string();
+                Some(Box::pin(async move {
+                    let _permit = permit.await;
+                    Ok((None, arrived(ask(&id)).await?))
+                }))
+            }
             None => ask(&whole_id).map(|arrival| -> Wait<Awaited> {
                 Box::pin(async { Ok((None, arrived(Some(arrival)).await?)) })
             }),

@@ -58,7 +58,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner};
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::task::JoinSet;
 
 use super::transport::SESSION_MAX;
@@ -82,6 +82,10 @@ const STALE_SESSION_PATIENCE: Duration = Duration::from_secs(10);
 const BUSY_LINE: Duration = Duration::from_secs(15);
 /// How many stale sessions are merged at the same time. Others have to wait.
 const MERGES_MAX: usize = 1024;
+/// How many sessions of connecting clients move here at the same time. With a whole fleet at once, each move would take
+/// longer than its timeout, and the clients would get new sessions.
+const MOVES_MAX: usize = 128;
+
 /// The time between two checks whether a link is still up, and whether a claim still counts.
 const CHECK_EVERY: Duration = Duration::from_millis(50);
 
@@ -89,6 +93,8 @@ const CHECK_EVERY: Duration = Duration::from_millis(50);
 pub struct Handovers {
     context: Arc<ClusterContext>,
     arrivals: Arrivals,
+    /// The permits for [`MOVES_MAX`] moves.
+    moves: Arc<Semaphore>,
     /// The tasks that handle messages of new owners, by client identifier.
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
     /// The departures that the last round of questions of each node has met, see [`Cluster::hands_back_to`].
@@ -163,6 +169,7 @@ impl Handovers {
         let (jobs, waiting_jobs) = mpsc::unbounded_channel();
         Handovers {
             arrivals: Arrivals::default(),
+            moves: Arc::new(Semaphore::new(MOVES_MAX)),
             departures: Mutex::default(),
             met_by_rounds: Mutex::default(),
             offers: Mutex::default(),

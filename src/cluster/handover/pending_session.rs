@@ -39,6 +39,13 @@ impl Drop for PendingSession {
 }
 
 impl Cluster {
+    /// Returns the wait for a permit to [ask for a session](Cluster::ask_for_session), if another node of this site owns it.
+    /// A move over a line mostly waits, and would hold its permit for long.
+    pub fn move_permit(&self, id: &str) -> Option<impl Future<Output = impl Send + use<>> + use<>> {
+        let owner = self.sets.owner_elsewhere(id)?.owner;
+        (!self.context.is_far(&owner.name)).then(|| self.handovers.moves.clone().acquire_owned())
+    }
+
     /// Fetches a client's session from any node, for a connection that resumes it. With `discard`, only the end of the
     /// session is awaited, so that nothing of the client's old connection, above all its will, comes after the new one.
     /// Returns `None` if only this node can have the session, or if no other node is known to have the session to
