@@ -399,3 +399,36 @@ fn a_backlog_that_the_keeper_has_given_to_its_group_does_not_come_again_after_th
         assert_eq!(worker.messages(), 0);
     });
 }
+
+#[test]
+fn an_unsettled_node_says_again_that_a_session_is_new() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "c", "a");
+        let other = 5 - script.keeper_of(1);
+        (1..=3).for_each(|node| script.nodes.world.power_off(node));
+        script.nodes.world.disk(1).restore(Contents::new());
+        [other, 1].into_iter().for_each(|node| script.nodes.start(node));
+        script.nodes.world.run(60_000);
+        // The client misses the first CONNACK, and subscribes only if it has no session.
+        for _ in 0..2 {
+            assert!(!script.connect(1, lasting("c")).had_session);
+        }
+    });
+}
+
+#[test]
+fn a_client_that_is_back_cancels_a_will_that_was_stored_by_a_clock_ahead() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        script.nodes.world.set_clock(1, MONTH);
+        let login = |id| mqtt::Login { lasts: false, will: Some(("gone", id, None)), ..lasting(id) };
+        let _clients = ["back", "away"].map(|id| script.connect(1, login(id)));
+        script.nodes.world.set_clock(1, 0);
+        script.nodes.world.run(SOON);
+        kill(script, &[1]);
+        let (_back, watcher) = (script.client(1, "back"), script.subscriber(1, "w", "gone"));
+        script.nodes.world.run(3 * SOON);
+        assert_eq!(script.payloads(&watcher), ["away"]);
+    });
+}

@@ -309,8 +309,7 @@ impl Broker {
             if expects_stale_session {
                 cluster.handovers.note_possible_stale_session(client.id(), batch.now);
             }
-            let may_lack_claims = !connect.clean_start
-                && (cluster.awaits_first_peer() || cluster.copies.has_just_lost_sessions(batch.now));
+            let may_lack_claims = !connect.clean_start && cluster.may_lack_sessions(batch.now);
             let mut state = client.lock();
             let ClientState { record, session, .. } = &mut *state;
             record

@@ -133,8 +133,10 @@ impl Broker {
         will: PendingWill,
         batch: &mut Batch,
     ) -> bool {
-        let has_connected =
-            self.context.cluster.get().is_some_and(|cluster| cluster.sets.last_claim(id) > claim);
+        // A claim by a clock that was ahead would outrank all later ones that were made without knowing it.
+        let is_ahead = claim.ms() > clock::Clocks::read().wall_ms;
+        let last = self.context.cluster.get().map(|cluster| cluster.sets.last_claim(id)).unwrap_or_default();
+        let has_connected = last > claim || is_ahead && (Stamp(1)..claim).contains(&last);
         if !has_connected {
             let session = Session::new(self.context.limits().session.clone());
             let client = Arc::new(Client::new(id, session, SessionRecord::default()));

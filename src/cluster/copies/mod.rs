@@ -133,12 +133,6 @@ impl Copies {
         self.is_returning.load(Ordering::Relaxed)
     }
 
-    /// Returns whether the node has just started without the sessions that it had. Their clients may have given up CONNECTs
-    /// that it reads only now.
-    pub fn has_just_lost_sessions(&self, now: Instant) -> bool {
-        self.lost_at.get().is_some_and(|at| now < *at + self.context.config.join_grace)
-    }
-
     /// Notes that the node stops or leaves.
     pub fn note_stopping(&self) {
         self.is_stopping.store(true, Ordering::Release);

@@ -61,6 +61,17 @@ impl Cluster {
             && !self.transport.is_cluster_of_one()
     }
 
+    /// Returns whether clients may count on sessions that this node has had, and knows nothing of. One that has given up its
+    /// CONNECT while the node started must not be told with the next one that its session is present.
+    pub fn may_lack_sessions(&self, now: Instant) -> bool {
+        match self.copies.settlement() {
+            Settlement::Done => {
+                self.copies.lost_at.get().is_some_and(|at| now < *at + self.context.config.join_grace)
+            }
+            _ => self.awaits_first_peer() || self.sets.is_unknown(self.context.name_of_node()),
+        }
+    }
+
     /// Returns what this node has of its earlier starts.
     pub(super) fn disk_state(&self) -> DiskState {
         let (me, mut batches) = (self.sets.me(), self.context.host.restored_batches());
