@@ -432,3 +432,23 @@ fn a_client_that_is_back_cancels_a_will_that_was_stored_by_a_clock_ahead() {
         assert_eq!(script.payloads(&watcher), ["away"]);
     });
 }
+
+#[test]
+fn an_origin_that_was_cut_off_announces_what_it_has_kept_for_lost_sessions() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        leave_session(script, 2, "c", "a");
+        script.nodes.world.run(SOON);
+        script.nodes.world.power_off(2);
+        script.separate(&[3], &[1, 2], true);
+        script.nodes.world.run(SOON);
+        publish(script, 3, "a", 0..10);
+        script.nodes.world.disk(2).restore(Contents::new());
+        script.nodes.start(2);
+        script.nodes.world.run(8 * SOON);
+        let before = lost(script, "session");
+        script.separate(&[3], &[1, 2], false);
+        script
+            .awaits("the messages are announced", 6 * SOON, |script| lost(script, "session") >= before + 10);
+    });
+}

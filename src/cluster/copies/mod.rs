@@ -196,7 +196,11 @@ impl Cluster {
             }
             CustodyMessage::Evidence(of, evidence) => self.copies.gaps.note(of, evidence),
             CustodyMessage::SessionsLost(of) => {
-                lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)
+                let mut lost = lost_sessions::starts_of(&self.sets, &of);
+                lost.retain(|start| start != from);
+                if self.copies.gaps.is_news(&lost) {
+                    lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)
+                }
             }
             CustodyMessage::Heir(message) => self.handle_heir(from, message),
         }

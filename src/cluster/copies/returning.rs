@@ -251,6 +251,7 @@ fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId], has_earlie
     }
     if has_earlier_start && found.is_empty() {
         copies.lost_at.get_or_init(clock::now);
+        cluster.transport.announce(LAST_FOUND, 0.to_string());
         lost_sessions::tell_origins(context, sets, &cluster.streams, &me.name);
     }
     match reachable.iter().filter(|it| context.protocol_of(it) >= Some(6)).min_by_key(|it| it.incarnation) {

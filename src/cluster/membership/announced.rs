@@ -13,7 +13,8 @@ pub const WILLS_KEEPER: &str = "wills_keeper";
 pub const FORMER_KEEPER: &str = "former_keeper";
 /// The key with the number of the last copy that a keeper has got completely. Older copies are not needed.
 pub const COPIED: &str = "copied";
-/// The key with the last earlier start that a node has found again, if no member that it reached knew of any.
+/// The key with the last earlier start that a node has found again, if no member that it reached knew of any. It is
+/// 0 if all are lost, for the members that were away when the node said so.
 pub const LAST_FOUND: &str = "last_found";
 /// The key of a node that has run for `forget_after`, and so knows all members. The time of its start cannot tell that,
 /// because a clock may be wrong.
