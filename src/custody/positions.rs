@@ -354,6 +354,18 @@ impl Positions {
         }
     }
 
+    /// Takes over what `former` has passed over, which is the holding that this one replaces on its node. Those publishes
+    /// do not arrive there again. If this holding `descends` from it, it has had those below its own numbers.
+    pub fn keep_passed_over(&mut self, former: Positions, descends: bool) {
+        let mut parts = former.parts;
+        parts.retain(|part| SessionPart::is_passed_over(part.claim));
+        for (origin, position) in parts.iter_mut().filter(|_| descends).flat_map(|part| &mut part.after) {
+            position.from = position.from.max(self.had(*origin));
+        }
+        self.import(parts, Vec::new());
+        self.recent = former.recent;
+    }
+
     fn had(&self, origin: u64) -> u64 {
         self.had.get(&origin).copied().unwrap_or_default()
     }

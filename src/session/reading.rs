@@ -187,6 +187,14 @@ impl Session {
         self.tidy_elsewhere();
     }
 
+    /// Takes over what the holding `former` has passed over. See [`Positions::keep_passed_over`].
+    pub fn keep_passed_over(&mut self, former: &mut Session, descends: bool) {
+        if let Some(former) = former.with_positions(std::mem::take) {
+            self.elsewhere.get_or_insert_default().positions.keep_passed_over(former, descends);
+            self.tidy_elsewhere();
+        }
+    }
+
     /// Queues a message that has waited elsewhere, whatever the limits say.
     pub(super) fn push_unless_had(&mut self, queued: QueuedMessage) {
         let publish = queued.message.publish.filter(|_| queued.token.is_none());

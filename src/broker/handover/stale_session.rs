@@ -301,6 +301,7 @@ impl Broker {
         ancestry.notes.had_below = had_below;
         ancestry.version.fork();
         (ancestry.fresh, ancestry.shares_claim) = (None, older.ancestry.shares_claim);
+        session.keep_passed_over(&mut state.session, ancestry.includes(&older.ancestry));
         state.session = session;
         state.record.lineage = record.lineage;
         *state.record.lineage.ancestry.allocate() = ancestry;

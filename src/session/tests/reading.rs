@@ -52,6 +52,22 @@ fn filters() -> Vec<TopicFilter> {
 }
 
 impl World {
+    fn new() -> World {
+        let streams = [true, false, false].map(|is_routed| (Vec::new(), 0, is_routed));
+        World {
+            session: Session::new(Arc::default()),
+            owner: 0,
+            claim: 1,
+            published: 0,
+            streams,
+            answer: None,
+        }
+    }
+
+    fn queued(&self) -> Vec<u64> {
+        self.session.backlog().loose().iter().filter_map(|it| Some(it.message.publish?.number)).collect()
+    }
+
     fn deliver(&mut self, source: MessageSource, number: u64) -> Delivered {
         let application = ApplicationMessage::plain(topic(), b"", QoS::AtLeastOnce);
         let mut frames = Frames::new(&application, Instant::now());
@@ -145,12 +161,24 @@ fn step() -> impl Strategy<Value = Step> {
 proptest! {
     #[test]
     fn each_publish_is_queued_once_and_in_order(steps in prop::collection::vec(step(), 0..80)) {
-        let streams = [true, false, false].map(|is_routed| (Vec::new(), 0, is_routed));
-        let mut world = World { session: Session::new(Arc::default()), owner: 0, claim: 1, published: 0, streams, answer: None };
+        let mut world = World::new();
         let ending = [Step::Ask(usize::MAX), Step::Reply, Step::Publish];
         steps.into_iter().chain(ending).for_each(|step| world.run(step));
         (0..100).for_each(|_| world.run(Step::Arrive(world.owner)));
-        let queued = world.session.backlog().loose().iter().filter_map(|it| Some(it.message.publish?.number));
-        prop_assert_eq!(queued.collect::<Vec<_>>(), (0..world.published).collect::<Vec<_>>());
+        prop_assert_eq!(world.queued(), (0..world.published).collect::<Vec<_>>());
     }
+}
+
+#[test]
+fn a_holding_that_replaces_another_reads_what_that_has_passed_over() {
+    let mut world = World::new();
+    world.run(Step::Move(1));
+    (world.streams[0].2, world.streams[1].2) = (false, true);
+    [Step::Publish, Step::Arrive(1)].into_iter().for_each(|step| world.run(step));
+    assert!(world.queued().is_empty(), "the session is behind");
+
+    let mut former = std::mem::replace(&mut world.session, Session::new(Arc::default()));
+    world.session.keep_passed_over(&mut former, true);
+    [Step::Ask(usize::MAX), Step::Reply].into_iter().for_each(|step| world.run(step));
+    assert_eq!(world.queued(), [0]);
 }
