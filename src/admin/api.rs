@@ -200,6 +200,8 @@ fn endpoints() -> Vec<ApiEndpoint> {
         )
         .body::<BackupRequest>()
         .answers::<BackupPage>(OK, "The page."),
+        ApiEndpoint::get("/api/v1/backup/clients", "backupClients", "The clients that a backup of all live nodes has to have.", backup::clients)
+            .answers::<Vec<String>>(OK, "Their identifiers."),
         ApiEndpoint::post(
             "/api/v1/restore",
             "restore",

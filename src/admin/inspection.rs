@@ -25,6 +25,12 @@ pub trait Inspection: Send + Sync + 'static {
     fn search(&self, text: &str, limit: usize) -> ClientsPage;
     /// Returns the first identifiers with this beginning whose sessions are on nodes that are away, with these nodes.
     fn away_clients(&self, prefix: &str, limit: usize) -> Vec<(String, String)>;
+    /// Returns whether a live node has claimed a client's session. One that moves is claimed, and for a moment on no node.
+    fn is_claimed(&self, id: &str) -> bool;
+
+    /// Returns the clients whose sessions live nodes have claimed, if these outlive their connection.
+    fn lasting_clients(&self) -> Vec<String>;
+
     /// Returns all that this node knows of a client.
     fn diagnose(&self, id: &str, topic: Option<&str>) -> DiagnosisView;
     /// Returns the oldest messages that a client has not acknowledged.

@@ -35,6 +35,7 @@ pub mod view;
 #[doc(hidden)]
 pub use api::router;
 #[doc(hidden)]
+pub(crate) use cursor::Cursor;
 pub use guard::Guard;
 #[doc(hidden)]
 pub use inspection::{Inspection, RetainedSearch};

@@ -23,8 +23,8 @@ const STORED_WITHIN: Duration = Duration::from_secs(25);
 const ENTRIES_MAX: usize = 50_000;
 
 /// Returns the sessions of the clients that follow `after`. If that has a NUL, which no client identifier has, and a
-/// number after it, the page has the part of that client's backlog that begins there. The backlogs of shared
-/// subscriptions come last: a NUL at the beginning is followed by a place, a NUL and the subscription.
+/// number after it, the page has the part of that client's backlog that begins there. Without a number, it has only
+/// that session. The backlogs of shared subscriptions come last: a NUL at the beginning is followed by a place, a NUL and the subscription.
 pub(super) fn sessions(
     broker: &Broker,
     cluster: &Cluster,
@@ -41,9 +41,8 @@ pub(super) fn sessions(
     if groups_from.is_some() {
         // All sessions are on earlier pages.
     } else if let Some((id, from)) = after.as_deref().and_then(|after| after.split_once('\0')) {
-        let client = broker.sessions.find(id).zip(from.parse().ok());
-        let rest =
-            client.and_then(|(client, from)| when_here(id, || backup.add(&client, Some(from), blocks)));
+        let client = broker.sessions.find(id);
+        let rest = client.and_then(|client| when_here(id, || backup.add(&client, from.parse().ok(), blocks)));
         next = part_of(id, rest).or_else(|| Some(next_page(id)));
     } else {
         client_pages.walk(

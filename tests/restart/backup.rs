@@ -205,3 +205,33 @@ fn a_node_that_is_away_is_named_also_after_a_restart_of_the_others() {
     );
     succeeds(&rumormq(&first, &["ban", "--user", "x"]), &[&format!("on all nodes but {away}")]);
 }
+
+#[test]
+fn a_backup_has_each_session_once_while_sessions_move() {
+    let dir = DataDir::new("moving-backup");
+    std::fs::create_dir_all(&dir.0).expect("a directory");
+    let first = Launch::new("n1").start();
+    let second = Launch::new("n2").join(first.cluster_addr()).start();
+    await_converged(&[&first, &second]);
+    let at = format!("{},{}", first.mqtt_addr(), second.mqtt_addr());
+    let fleet = |step| {
+        let arguments =
+            ["bench", "fleet", "--clients", "400", "--commands", "0", "--connecting", "8", "--at", &at];
+        Command::new(RUMORMQ)
+            .args(arguments)
+            .args(["--steps", step])
+            .stdout(Stdio::null())
+            .spawn()
+            .expect("a process")
+    };
+    assert!(fleet("enroll").wait().expect("a status").success());
+    let mut moving = fleet("return");
+    for number in 0.. {
+        let file = dir.0.join(number.to_string());
+        succeeds(&rumormq(&first, &["export", file.to_str().expect("a path")]), &["has 400 sessions"]);
+        if moving.try_wait().expect("a status").is_some() {
+            break;
+        }
+    }
+    assert!(moving.wait().expect("a status").success());
+}

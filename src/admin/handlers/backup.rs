@@ -25,6 +25,11 @@ pub(in crate::admin) async fn back_up(
     page.map(Json).map_err(failed)
 }
 
+pub(in crate::admin) async fn clients(State(shared): ApiView) -> Result<Json<Vec<String>>, ApiError> {
+    let clients = spawn_blocking(move || shared.view.inspection().map(|it| it.lasting_clients())).await;
+    clients.map(|it| Json(it.unwrap_or_default())).map_err(failed)
+}
+
 pub(in crate::admin) async fn restore(
     State(shared): ApiView,
     body: Body,

@@ -1,6 +1,7 @@
 //! Requests about clients, subscriptions and statistics: data that each node has only of itself.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Json;
 use axum::extract::rejection::PathRejection;
@@ -11,12 +12,17 @@ use crate::admin::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
 use crate::admin::parameters::{
     ClientsParameters, KickParameters, Scope, ScopeParameter, SlowParameters, SubscriptionsParameters, part,
 };
-use crate::admin::question::Question;
+use crate::admin::question::{Question, Replies, Reply};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{
     ClientView, ClientsPage, KickedView, Missing, SlowSubscribersPage, StatsView, SubscriptionsPage,
 };
+use crate::broker::Kick;
+use crate::machine::clock;
+
+/// The time in which a session that has left one node is on the next.
+const MOVED_WITHIN: Duration = Duration::from_secs(2);
 
 pub(in crate::admin) async fn stats(view: &Arc<dyn NodeView>, scope: Scope) -> StatsView {
     Question::Stats {}.ask(view, scope).await.into_stats()
@@ -60,7 +66,7 @@ pub(in crate::admin) async fn find(
     given: ScopeParameter,
 ) -> Result<Json<ClientView>, ApiError> {
     let Path(id) = id?;
-    let replies = Question::Client { id: id.clone() }.ask(&shared.view, given.scope).await;
+    let replies = ask_owner(&shared.view, Question::Client { id: id.clone() }, &id, given.scope).await;
     let (client, missing) = replies.into_client();
     client.map(Json).ok_or_else(|| no_client(&id, given.scope, &missing, "session"))
 }
@@ -72,10 +78,31 @@ pub(in crate::admin) async fn kick(
 ) -> Result<Json<KickedView>, ApiError> {
     let Path(client) = id?;
     let question = Question::Kick { id: client.clone(), kick: given.session.into() };
-    let (nodes, missing) = question.ask(&shared.view, given.scope).await.into_kicked();
+    let (nodes, missing) = ask_owner(&shared.view, question, &client, given.scope).await.into_kicked();
     match nodes.is_empty() {
         true => Err(no_client(&client, given.scope, &missing, given.session.what_goes())),
         false => Ok(Json(KickedView { client, nodes, missing })),
+    }
+}
+
+/// Asks about a client, and again while its session is on its way from one node to another.
+async fn ask_owner(view: &Arc<dyn NodeView>, question: Question, id: &str, scope: Scope) -> Replies {
+    let deadline = clock::now() + MOVED_WITHIN;
+    // A session that moves has no connection.
+    let may_wait =
+        scope == Scope::Cluster && !matches!(question, Question::Kick { kick: Kick::Connection, .. });
+    loop {
+        let answers = question.clone().ask(view, scope).await;
+        let is_found =
+            answers.replies.iter().any(|it| matches!(it.1, Reply::Kicked(true) | Reply::Client(Some(_))));
+        if is_found
+            || !may_wait
+            || clock::now() >= deadline
+            || !view.inspection().is_some_and(|it| it.is_claimed(id))
+        {
+            return answers;
+        }
+        tokio::time::sleep(MOVED_WITHIN / 40).await;
     }
 }
 

@@ -7,12 +7,10 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::PAGE_TIME;
 use super::file::{BackupCoverage, Entries, Writer};
-use crate::admin::view::{
-    BackupList, BackupPage, BackupRequest, ClusterView, MemberState, StatsView, TargetGroup,
-};
-use crate::cli::client::{AskedNode, AskedNodes, parse, unparse};
+use super::sessions::{SessionSaver, page};
+use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView, TargetGroup};
+use crate::cli::client::{AskedNode, AskedNodes, parse};
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::{print, tell};
 use crate::cluster::wall_clock_ms;
@@ -74,19 +72,24 @@ impl Export {
     ) -> Result<(Entries, Option<String>), Failure> {
         let failed = |error| self.failed(error);
         let mut writer = Writer::begin(BufWriter::new(file), wall_clock_ms()).map_err(failed)?;
-        let common = [BackupList::Retained, BackupList::Access].map(|list| (&self.target, list));
-        let sessions = sources.iter().map(|source| (&source.target, BackupList::Sessions));
-        for (node, list) in common.into_iter().chain(sessions) {
-            let mut request = BackupRequest { list, cursor: None };
+        for list in [BackupList::Retained, BackupList::Access] {
+            let mut cursor = None;
             loop {
-                let mut page: BackupPage =
-                    parse(&node.post_for("/api/v1/backup", &unparse(&request)?, PAGE_TIME)?)?;
-                request.cursor = page.next.take();
+                let mut page = page(&self.target, list, cursor)?;
+                cursor = page.next.take();
                 writer.add(&page).map_err(failed)?;
-                if request.cursor.is_none() {
+                if cursor.is_none() {
                     break;
                 }
             }
+        }
+        let mut sessions = SessionSaver::new(|page: &BackupPage| writer.add(page).map_err(failed));
+        sources.iter().try_for_each(|source| sessions.save(&source.target, None))?;
+        if self.scope == AskedNodes::Cluster {
+            sessions.save_moved(&self.target, || {
+                let peers = peers(&self.target, &cluster(&self.target)?)?.into_iter();
+                Ok(peers.map(|peer| peer.target).chain([self.target.clone()]).collect())
+            })?;
         }
         // A node may have joined meanwhile.
         let after = cluster(&self.target)?;

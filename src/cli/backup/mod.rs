@@ -4,6 +4,7 @@
 mod export;
 mod file;
 mod import;
+mod sessions;
 #[cfg(test)]
 mod tests;
 

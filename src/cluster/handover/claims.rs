@@ -317,6 +317,17 @@ impl Sets {
             .collect()
     }
 
+    /// Returns the clients whose lasting sessions live nodes own. It takes the lock once for each.
+    pub fn lasting_sessions_of_live_nodes(&self) -> Vec<String> {
+        let live = self.live_names();
+        let replicas: BTreeSet<_> = self.node().replicas().cloned().collect();
+        // A claim that is made meanwhile has a predecessor, which is pruned only later.
+        let claims = replicas.into_iter().chain([self.me()]).flat_map(|it| self.lasting_sessions_of(&it));
+        let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect();
+        let lasts = |claim: Claim| live.contains(&claim.owner.name) && !claim.value.is_transient;
+        clients.into_iter().filter(|id| self.session_owner(id).is_some_and(lasts)).collect()
+    }
+
     /// Returns about the number of a replica's sessions. It reads all its claims.
     pub fn claims_of(&self, replica: &ReplicaId) -> usize {
         self.node()

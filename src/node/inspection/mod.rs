@@ -80,6 +80,17 @@ impl Inspection for Inspector {
         self.node.cluster.sets.sessions_of_absent_nodes(prefix, limit)
     }
 
+    fn is_claimed(&self, id: &str) -> bool {
+        let sets = &self.node.cluster.sets;
+        sets.session_node(id).is_some_and(|owner| sets.live_names().contains(&owner))
+    }
+
+    fn lasting_clients(&self) -> Vec<String> {
+        let mut clients = self.node.cluster.sets.lasting_sessions_of_live_nodes();
+        clients.retain(|id| !id.starts_with(crate::broker::BRIDGE_CLIENTS));
+        clients
+    }
+
     fn diagnose(&self, id: &str, topic: Option<&str>) -> DiagnosisView {
         clients::diagnose(&self.node.broker, &self.node.cluster, id, topic)
     }

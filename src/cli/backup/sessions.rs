@@ -1,0 +1,106 @@
+//! Saves the sessions of a cluster. Nodes are read one after the other, so a session that moves meanwhile is on the
+//! pages of two nodes, or of none. The claims tell which ones are still to fetch.
+
+use std::collections::HashSet;
+use std::time::{Duration, Instant};
+
+use super::PAGE_TIME;
+use crate::admin::view::{BackupList, BackupPage, BackupRequest};
+use crate::admin::{Cursor, next_page};
+use crate::cli::client::{AskedNode, parse, unparse};
+use crate::cli::failure::Failure;
+use crate::cli::remote::ask::tell;
+
+/// The time without progress after which claimed sessions count as not to be found.
+const FOUND_WITHIN: Duration = Duration::from_secs(10);
+
+/// Writes each session once.
+pub(super) struct SessionSaver<W> {
+    write: W,
+    saved: HashSet<String>,
+}
+
+/// Asks a node for a page.
+pub(super) fn page(
+    node: &AskedNode,
+    list: BackupList,
+    cursor: Option<String>,
+) -> Result<BackupPage, Failure> {
+    parse(&node.post_for("/api/v1/backup", &unparse(&BackupRequest { list, cursor })?, PAGE_TIME)?)
+}
+
+impl<W: FnMut(&BackupPage) -> Result<(), Failure>> SessionSaver<W> {
+    pub fn new(write: W) -> Self {
+        SessionSaver { write, saved: HashSet::new() }
+    }
+
+    /// Saves the sessions of a node, or `only` that of one client.
+    pub fn save(&mut self, node: &AskedNode, only: Option<&str>) -> Result<(), Failure> {
+        let (mut cursor, mut unfinished) = (only.map(|id| next_page(&format!("{id}\0"))), None);
+        loop {
+            let mut page = page(node, BackupList::Sessions, cursor)?;
+            if let Some(id) = unfinished.filter(|_| page.sessions.is_empty()) {
+                return Err(Failure::Answer(format!(
+                    "the session of {id:?} has moved or ended while its backlog was saved: export again"
+                )));
+            }
+            cursor = page.next.take();
+            page.sessions.retain(|it| it.client.is_empty() || self.saved.insert(it.client.clone()));
+            if only.is_none() || !page.sessions.is_empty() {
+                (self.write)(&page)?;
+            }
+            unfinished = cursor.as_deref().and_then(client_with_further_part);
+            if cursor.is_none() || only.is_some() && unfinished.is_none() {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Saves the sessions that are claimed and not saved yet. `nodes` returns the present nodes.
+    pub fn save_moved(
+        &mut self,
+        target: &AskedNode,
+        nodes: impl Fn() -> Result<Vec<AskedNode>, Failure>,
+    ) -> Result<(), Failure> {
+        let claimed =
+            || parse::<HashSet<String>>(&target.ask_after(PAGE_TIME, "/api/v1/backup/clients", &[])?);
+        let mut left = match claimed() {
+            Err(Failure::Answer(_)) => {
+                tell(
+                    "rumormq: this node does not tell of sessions that have moved meanwhile, so they may be missing",
+                );
+                return Ok(());
+            }
+            claimed => &claimed? - &self.saved,
+        };
+        let mut found_at = Instant::now();
+        while !left.is_empty() && found_at.elapsed() < FOUND_WITHIN {
+            let before = self.saved.len();
+            for node in nodes()? {
+                // A node that is drained may leave meanwhile. An error counts only if a part of a session is written.
+                for id in &left - &self.saved {
+                    match self.save(&node, Some(&id)) {
+                        Err(_) if !self.saved.contains(&id) => break,
+                        saved => saved?,
+                    }
+                }
+            }
+            found_at = if self.saved.len() > before { Instant::now() } else { found_at };
+            std::thread::sleep(FOUND_WITHIN / 100);
+            left = &(&left - &self.saved) & &claimed()?;
+        }
+        if let Some(first) = left.iter().min() {
+            let count = left.len();
+            tell(&format!(
+                "rumormq: {count} sessions are not in the backup, such as {first:?}: no node has given them"
+            ));
+        }
+        Ok(())
+    }
+}
+
+/// Returns the client whose backlog goes on at a cursor.
+fn client_with_further_part(cursor: &str) -> Option<String> {
+    let Cursor(place) = Cursor::decode(cursor)?;
+    Some(place.split_once('\0')?.0.to_owned()).filter(|client| !client.is_empty())
+}
