@@ -66,12 +66,6 @@ impl Cluster {
         }
     }
 
-    /// Has the keeper take over what this node still has, because it leaves. Call this when the keeper has got its
-    /// last batch.
-    pub async fn hand_over(&self) {
-        self.have_taken_over(self.context.name_of_node()).await;
-    }
-
     /// Waits until the linked peers have everything that this node has written and forwarded, at most until `deadline`.
     /// Then tells them that it will not come back, and ends.
     pub async fn leave(self: &Arc<Self>, deadline: Instant) {

@@ -452,3 +452,28 @@ fn an_origin_that_was_cut_off_announces_what_it_has_kept_for_lost_sessions() {
             .awaits("the messages are announced", 6 * SOON, |script| lost(script, "session") >= before + 10);
     });
 }
+
+#[test]
+fn a_node_is_not_forgotten_while_its_keeper_stops() {
+    isolated(|seed| {
+        for after in [0, 300] {
+            let script = &mut two_sites(seed, 4, |_| {});
+            leave_session(script, 2, "c", "a");
+            script.nodes.world.power_off(2);
+            script.nodes.world.run(30_000);
+            // The stop lasts while the keeper has messages for a member that has just fallen silent.
+            let _subscriber = script.subscriber(3, "s", "b");
+            script.nodes.world.run(SOON);
+            script.nodes.world.power_off(3);
+            publish(script, 4, "b", 0..1);
+            script.nodes.terminate(4);
+            script.nodes.world.run(after);
+            assert!(script.nodes.forget(2));
+            script.nodes.world.run(60_000);
+            publish(script, 1, "a", 0..10);
+            [4, 3].into_iter().for_each(|node| script.start(node));
+            let client = script.connect(4, lasting("c"));
+            gets(script, &client, 0..10, 6 * SOON);
+        }
+    });
+}

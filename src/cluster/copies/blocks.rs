@@ -157,6 +157,9 @@ pub(in crate::cluster) async fn collect(cluster: Arc<Cluster>) {
                 let answers =
                     cluster.ask_all(&CustodyQuestion::Blocks(names.iter().copied().collect())).await;
                 blocks.lend(answers.held.needs.iter().copied());
+                if !answers.are_from(&cluster.other_members()) {
+                    part.iter().filter(|block| block.is_lent).for_each(|block| _ = names.remove(&block.name));
+                }
                 names.retain(|name| answers.has_all && !answers.held.needs.contains(name));
             }
             blocks.delete(names.into_iter());
@@ -178,11 +181,8 @@ impl Copies {
 impl Cluster {
     /// Returns whether the node is past its start, and every member answers, `except` for these.
     fn reaches_all_members(&self, except: impl Fn(&NodeName) -> bool) -> bool {
-        let (now, me) = (clock::now(), self.context.name_of_node());
-        let is_there = |name| {
-            name == me || except(name) || self.sets.has_left(name) || self.member_answers(name) != Some(false)
-        };
-        self.transport.is_ready() && self.member_names(now).iter().all(is_there)
+        let is_there = |name| except(name) || self.member_answers(name) != Some(false);
+        self.transport.is_ready() && self.other_members().iter().all(is_there)
     }
 
     /// Asks a node for a block. Returns whether it has answered.

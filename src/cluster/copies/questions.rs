@@ -41,6 +41,13 @@ pub(super) struct Answers {
     lags: bool,
 }
 
+impl Answers {
+    /// Returns whether all these members have answered. One that stops still answers pings, but is not asked.
+    pub fn are_from(&self, members: &BTreeSet<NodeName>) -> bool {
+        members.iter().all(|member| self.from.contains_key(member))
+    }
+}
+
 impl OpenQuestions {
     pub fn handle_answer(&self, number: u64, from: &ReplicaId, held: Held) {
         self.0.lock().get_mut(&number).map(|answers| answers.insert(from.clone(), held));
@@ -201,9 +208,10 @@ impl Cluster {
         for copy in
             self.context.host.copies().iter().filter(|it| is_meant(&it.head.of) && self.answers_for(it))
         {
-            // A node that stops leaves the copy to its own keeper.
-            held.is_busy |=
-                copy.head.stage < CopyStage::Taken && !(self.copies.is_stopping() && held.is_whole);
+            // A node that stops leaves the copy to its own keeper. It may have none, so `forget` waits for its next start.
+            let is_forgotten = matches!(question, CustodyQuestion::TakeOver(name) if *name != asker.name);
+            let is_left = self.copies.is_stopping() && held.is_whole && !is_forgotten;
+            held.is_busy |= copy.head.stage < CopyStage::Taken && !is_left;
             match question {
                 CustodyQuestion::Returned(disk) => {
                     self.judge_copy(copy, asker.incarnation, disk);
@@ -299,18 +307,15 @@ impl Cluster {
         }
     }
 
-    /// Has the keepers take over the copies of a node that will not come back, and waits until its sessions have all
-    /// that was sent to it. Its routes must count until then. Returns whether a keeper had a copy to take over.
-    pub async fn have_taken_over(&self, name: &NodeName) -> bool {
-        let (began, question) = (clock::now(), CustodyQuestion::TakeOver(name.clone()));
-        let (mut quiet, mut had_copy) = (0, false);
+    /// Has the keeper take over what this node still has, because it leaves, and waits until its sessions have all that
+    /// was sent to it. Its routes must count until then. Call this when the keeper has got its last batch.
+    pub async fn hand_over(&self) {
+        let question = CustodyQuestion::TakeOver(self.context.name_of_node().clone());
+        let (began, mut quiet) = (clock::now(), 0);
         while quiet < QUIET_ROUNDS {
-            let answers = self.ask_all(&question).await;
-            had_copy |= answers.held.is_busy;
-            quiet = if answers.is_quiet { quiet + 1 } else { 0 };
+            quiet = if self.ask_all(&question).await.is_quiet { quiet + 1 } else { 0 };
             pause(began).await;
         }
-        had_copy
     }
 
     /// Returns whether the member with this name answers, or `None` if there is no such member.
@@ -324,22 +329,24 @@ impl Cluster {
     /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over
     /// first. Any member that is away may be that keeper, so this waits until each is back or is to be forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
-        if self.awaits_member(name) {
+        if self.possible_keepers(name).iter().any(|it| self.member_answers(it) == Some(false)) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and say it again if this node restarts before");
         }
-        let mut had_copy = false;
+        let (mut began, mut quiet, mut had_copy) = (clock::now(), 0, false);
         while self.member_answers(name) == Some(false) {
-            if self.awaits_member(name) {
-                had_copy |= self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await.held.is_busy;
-                sleep(PAUSE_MAX).await;
-                continue;
-            }
-            had_copy |= self.have_taken_over(name).await;
-            // The keeper may have fallen silent just now.
-            if !self.awaits_member(name) {
+            if quiet == QUIET_ROUNDS {
                 self.announce_forgotten(name, had_copy && self.copies.have_sessions());
                 self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
                 return;
+            }
+            let answers = self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
+            had_copy |= answers.held.is_busy;
+            if answers.are_from(&self.possible_keepers(name)) {
+                quiet = if answers.is_quiet { quiet + 1 } else { 0 };
+                pause(began).await;
+            } else {
+                sleep(PAUSE_MAX).await;
+                (began, quiet) = (clock::now(), 0);
             }
         }
     }
@@ -368,20 +375,26 @@ impl Cluster {
         members
     }
 
-    /// Returns whether a member other than this one is away, and may come back.
-    fn awaits_member(&self, besides: &NodeName) -> bool {
-        let now = clock::now();
-        let mut members = self.member_names(now);
+    /// Returns the members other than this node that have not left.
+    pub(super) fn other_members(&self) -> BTreeSet<NodeName> {
+        let mut members = self.member_names(clock::now());
+        members.retain(|name| name != self.context.name_of_node() && !self.sets.has_left(name));
+        members
+    }
+
+    /// Returns the other members that may have a copy of a node, and are not to be forgotten themselves.
+    fn possible_keepers(&self, of: &NodeName) -> BTreeSet<NodeName> {
+        let (now, mut members) = (clock::now(), self.other_members());
         // A keeper is in the site of its node, unless that has named one elsewhere.
-        let starts: Vec<_> = self.sets.node().replicas().filter(|it| it.name == *besides).cloned().collect();
+        let starts: Vec<_> = self.sets.node().replicas().filter(|it| it.name == *of).cloned().collect();
         let named: Vec<_> =
             starts.iter().filter_map(|it| self.context.members.published_by(it).keeper).collect();
         members.retain(|name| {
-            self.context.site_of(name) == self.context.site_of(besides)
+            self.context.site_of(name) == self.context.site_of(of)
                 || named.iter().any(|it| it == name.as_str())
         });
-        members.retain(|name| name != besides && self.copies.given_up.lock().get(name, now).is_none());
-        members.iter().any(|name| !self.sets.has_left(name) && self.member_answers(name) == Some(false))
+        members.retain(|name| name != of && self.copies.given_up.lock().get(name, now).is_none());
+        members
     }
 
     fn end_membership(&self, name: &NodeName) {
