@@ -35,6 +35,11 @@ impl ClusterAge {
             && context.reachable().iter().any(|it| age_of(context, it) == MemberAge::Unheard)
     }
 
+    /// Returns whether clients are let in. Until then, a publish may lack routes.
+    pub fn is_serving(&self) -> bool {
+        self.serves.get().is_some()
+    }
+
     /// Notes that clients are let in from now on. With `was_emptied`, the publishes of earlier starts count as one.
     pub(super) fn begin_serving(
         &self,

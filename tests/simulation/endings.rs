@@ -477,3 +477,24 @@ fn a_node_is_not_forgotten_while_its_keeper_stops() {
         }
     });
 }
+
+#[test]
+fn a_node_that_starts_publishes_no_delayed_message_before_it_has_its_routes() {
+    isolated(|seed| {
+        for later in [0, 1030, 3100] {
+            let script = &mut Script::new(seed, 2, |config| config.extras.max_delayed_messages = 10);
+            leave_session(script, 1, "c", "a");
+            publish(script, 2, "$delayed/20/a", 0..10);
+            script.nodes.world.run(SOON);
+            (1..=2).for_each(|node| script.nodes.world.power_off(node));
+            script.nodes.world.disk(1).restore(Contents::new());
+            script.nodes.world.run(30_000);
+            script.nodes.start(2);
+            script.nodes.world.run(later);
+            script.start(1);
+            script.nodes.world.run(SOON);
+            let client = script.connect(1, lasting("c"));
+            gets(script, &client, 0..10, SOON);
+        }
+    });
+}

@@ -162,9 +162,10 @@ impl Broker {
 }
 
 impl BrokerContext {
-    /// Returns whether the node has still to learn what other nodes have done for its earlier starts.
+    /// Returns whether the node has still to learn its routes, and what other nodes have done for its earlier starts.
+    /// It publishes no will and no delayed message meanwhile, just as it lets in no publisher.
     pub(crate) fn is_returning(&self) -> bool {
-        self.cluster.get().is_some_and(|cluster| cluster.copies.is_returning())
+        self.cluster.get().is_some_and(|cluster| !cluster.age.is_serving())
     }
 
     /// Returns whether the node stops or leaves.

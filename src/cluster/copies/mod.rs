@@ -128,7 +128,7 @@ impl Copies {
     }
 
     /// Returns whether the node has found a state on its disk, and has still to learn what keepers have done with their
-    /// copies of it. It publishes no will and no delayed message meanwhile.
+    /// copies of it.
     pub fn is_returning(&self) -> bool {
         self.is_returning.load(Ordering::Relaxed)
     }
