@@ -41,8 +41,10 @@ impl Cluster {
             let age = Duration::from_millis(wall_clock_ms().saturating_sub(later.ms()));
             return (age < TAKEOVER_TIMEOUTS * self.handovers.timeout()).then_some(RetainAt::Before(later));
         }
+        // A way through a third node may rest on what that has said before this node was paused.
         let is_silent = |peer: &&Arc<Peer>| {
-            !peer.is_far() && peer.destination().is_none_or(|replica| !peer.answers(&replica, now))
+            !peer.is_far()
+                && peer.link().and(peer.destination()).is_none_or(|replica| !peer.answers(&replica, now))
         };
         let silent: Arc<[NodeName]> =
             self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();
