@@ -51,8 +51,9 @@ impl ClusterAge {
         self.review(context, transport);
     }
 
-    /// Compares the time with those of the members. Called periodically.
-    pub(super) fn review(&self, context: &ClusterContext, transport: &ClusterTransport) {
+    /// Compares the time with those of the members. Called periodically. Returns whether the node has served
+    /// outside its cluster, and has now met it.
+    pub(super) fn review(&self, context: &ClusterContext, transport: &ClusterTransport) -> bool {
         let members = context.reachable();
         let ages: Vec<_> = members.iter().map(|member| age_of(context, member)).collect();
         let start = self.serves.get().map(|_| context.config.replica.incarnation.0);
@@ -72,6 +73,7 @@ impl ClusterAge {
             transport.announce(FOUNDED, founded.to_string());
             transport.note_identity_changed();
         }
+        before.is_some() && founded != before
     }
 }
 

@@ -79,7 +79,7 @@ impl Cluster {
         if self.transport.is_cluster_of_one() { ROUND_ALONE } else { ROUND }
     }
 
-    fn handle_round(&self, now: Instant) {
+    fn handle_round(self: &Arc<Self>, now: Instant) {
         self.review_ways(now);
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
@@ -91,7 +91,9 @@ impl Cluster {
         if self.context.blocks().budget().overflow == BacklogOverflow::Refuse {
             self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
         }
-        self.age.review(&self.context, &self.transport);
+        if self.age.review(&self.context, &self.transport) {
+            self.return_again();
+        }
         self.review_awaited_members(now);
         self.review_unknown_members(now);
         self.drop_own_stream(now);

@@ -498,3 +498,30 @@ fn a_node_that_starts_publishes_no_delayed_message_before_it_has_its_routes() {
         }
     });
 }
+
+#[test]
+fn a_session_of_an_earlier_start_gets_all_that_follows_the_announcement_of_a_late_join() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "c", "a");
+        let keeper = script.keeper_of(1);
+        let emptied = [1, 5 - keeper];
+        script.separate(&[keeper], &emptied, true);
+        for node in emptied {
+            script.nodes.world.power_off(node);
+            script.nodes.world.disk(node).restore(Contents::new());
+        }
+        emptied.into_iter().for_each(|node| script.start(node));
+        let publisher = script.client(1, "p");
+        script.nodes.world.run(SOON);
+        script.separate(&[keeper], &emptied, false);
+        for number in 0..1000 {
+            script.publish(&publisher, "a", &number.to_string(), false);
+        }
+        script.nodes.world.run(2 * SOON);
+        let client = script.connect(1, lasting("c"));
+        script.nodes.world.run(SOON);
+        let (got, announced) = (client.messages(), lost(script, "unjoined"));
+        assert!(got > 0 && got + announced >= 1000, "{got} have arrived, {announced} are announced");
+    });
+}

@@ -25,7 +25,7 @@ impl Cluster {
     pub async fn await_return(self: &Arc<Self>) {
         let (ready, is_ready) = oneshot::channel();
         let is_alone = self.context.reachable().is_empty();
-        self.transport.spawn(run(self.clone(), ready));
+        self.transport.spawn(run(self.clone(), Some(ready)));
         let grace = self.context.config.join_grace;
         if !is_alone && !wakeups::while_progressing(grace, || self.context.work_left(), is_ready).await {
             tracing::warn!(
@@ -52,6 +52,17 @@ impl Cluster {
             !self.copies.is_restored.load(Ordering::Relaxed) && !self.copies.taken_starts.lock().is_empty();
         self.age.begin_serving(was_emptied, &self.context, &self.transport);
         self.copies.is_returning.store(false, Ordering::Relaxed);
+    }
+
+    /// Begins the return anew, because the members that it has asked were not its cluster. Sessions of its earlier starts
+    /// may still turn up, and the announcement of a late join does not cover publishes from now on.
+    pub(in crate::cluster) fn return_again(self: &Arc<Self>) {
+        let mut settlement = self.copies.settlement.lock();
+        self.route_to_earlier_starts();
+        if *settlement == Settlement::Done {
+            *settlement = Settlement::Asking;
+            self.transport.spawn(run(self.clone(), None));
+        }
     }
 
     /// Returns whether the node belongs to a cluster, and has reached no member of it since its start.
@@ -130,12 +141,12 @@ impl Cluster {
     }
 }
 
-async fn run(cluster: Arc<Cluster>, ready: oneshot::Sender<()>) {
+async fn run(cluster: Arc<Cluster>, mut ready: Option<oneshot::Sender<()>>) {
     while cluster.context.reachable().is_empty() {
         wakeups::sleep(CHECK_EVERY).await;
     }
     *cluster.copies.settlement.lock() = Settlement::Asking;
-    let (began, mut ready) = (clock::now(), Some(ready));
+    let began = clock::now();
     let mut rounds = Return::new(began);
     loop {
         // The keeper had offered all its sessions before this round of questions.
