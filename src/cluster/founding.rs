@@ -51,9 +51,18 @@ impl ClusterAge {
         self.review(context, transport);
     }
 
-    /// Compares the time with those of the members. Called periodically. Returns whether the node has served
-    /// outside its cluster, and has now met it.
-    pub(super) fn review(&self, context: &ClusterContext, transport: &ClusterTransport) -> bool {
+    /// See [`Founding::has_to_ask`].
+    pub(super) fn has_to_ask(&self) -> bool {
+        self.founding.lock().has_to_ask()
+    }
+
+    /// See [`Founding::handle_answered`].
+    pub(super) fn handle_answered(&self) {
+        self.founding.lock().handle_answered();
+    }
+
+    /// Compares the time with those of the members. Called periodically.
+    pub(super) fn review(&self, context: &ClusterContext, transport: &ClusterTransport) {
         let members = context.reachable();
         let ages: Vec<_> = members.iter().map(|member| age_of(context, member)).collect();
         let start = self.serves.get().map(|_| context.config.replica.incarnation.0);
@@ -73,7 +82,6 @@ impl ClusterAge {
             transport.announce(FOUNDED, founded.to_string());
             transport.note_identity_changed();
         }
-        before.is_some() && founded != before
     }
 }
 

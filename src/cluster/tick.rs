@@ -91,7 +91,8 @@ impl Cluster {
         if self.context.blocks().budget().overflow == BacklogOverflow::Refuse {
             self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
         }
-        if self.age.review(&self.context, &self.transport) {
+        self.age.review(&self.context, &self.transport);
+        if self.age.has_to_ask() {
             self.return_again();
         }
         self.review_awaited_members(now);

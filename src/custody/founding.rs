@@ -20,7 +20,20 @@ pub enum Founding {
         announced: u64,
         /// Whether an earlier start may have taken publishes that are not.
         has_earlier: bool,
+        /// How far it has joined an older cluster.
+        late: LateJoin,
     },
+}
+
+/// The way of a member into an older cluster that it has met. Its publishes may miss subscribers until the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LateJoin {
+    /// It has met none.
+    Unmet,
+    /// It has still to learn which members of that cluster are away.
+    Asking,
+    /// It keeps its publishes for these.
+    Answered,
 }
 
 /// A node's knowledge of a member that it reaches.
@@ -43,6 +56,7 @@ impl Founding {
             founded,
             announced: 0,
             has_earlier: true,
+            late: LateJoin::Unmet,
         })
     }
 
@@ -51,6 +65,18 @@ impl Founding {
         match self {
             Founding::Joining => None,
             Founding::Member { founded, .. } => Some(*founded),
+        }
+    }
+
+    /// Returns whether the node has met an older cluster, and has to ask its members.
+    pub fn has_to_ask(&self) -> bool {
+        matches!(self, Founding::Member { late: LateJoin::Asking, .. })
+    }
+
+    /// Notes that all members that the node reaches have answered since then.
+    pub fn handle_answered(&mut self) {
+        if let Founding::Member { late: late @ LateJoin::Asking, .. } = self {
+            *late = LateJoin::Answered;
         }
     }
 
@@ -70,14 +96,18 @@ impl Founding {
             _ => None,
         };
         let oldest = members.iter().enumerate().filter_map(founded).min().filter(|(it, _)| *it < own);
-        let member = |founded, announced| Founding::Member { founded, announced, has_earlier: false };
+        let member =
+            |founded, announced, late| Founding::Member { founded, announced, has_earlier: false, late };
         match (*self, oldest) {
-            (Founding::Member { announced, has_earlier, .. }, Some((founded, index))) => {
+            (Founding::Member { announced, has_earlier, late, .. }, Some((founded, index))) => {
                 assert!(announced <= publishes, "the count of publishes has fallen");
-                *self = member(founded, publishes);
+                *self = match late {
+                    LateJoin::Answered => member(founded, publishes, LateJoin::Unmet),
+                    _ => member(own, publishes, LateJoin::Asking),
+                };
                 return Some((publishes - announced + u64::from(has_earlier), index)).filter(|it| it.0 > 0);
             }
-            (Founding::Joining, Some((founded, _))) => *self = member(founded, 0),
+            (Founding::Joining, Some((founded, _))) => *self = member(founded, 0, LateJoin::Unmet),
             // Nodes that start together take the same time, whichever is ready first.
             (Founding::Joining, None) if !members.contains(&MemberAge::Unheard) => {
                 let start = |member: &MemberAge| match member {
@@ -85,7 +115,7 @@ impl Founding {
                     _ => None,
                 };
                 if let Some(own) = serves_since {
-                    *self = member(members.iter().filter_map(start).fold(own, u64::min), 0);
+                    *self = member(members.iter().filter_map(start).fold(own, u64::min), 0, LateJoin::Unmet);
                 }
             }
             (_, None) => {}
@@ -114,9 +144,25 @@ mod tests {
         assert_eq!(founding.handle_members(&[Joining(80)], Some(90), 0), None);
         assert_eq!(founding.handle_members(&[Founded(80), Untold(85)], Some(90), 4), None);
         assert_eq!(founding.handle_members(&[Founded(80), Founded(30)], Some(90), 7), Some((7, 1)));
+        founding.handle_answered();
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 7), None);
         assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 8), None);
         assert_eq!(founding.handle_members(&[Untold(20)], Some(90), 9), Some((2, 0)));
+        founding.handle_answered();
+        assert_eq!(founding.handle_members(&[Untold(20)], Some(90), 9), None);
         assert_eq!(founding.founded(), Some(LONG_AGO));
+    }
+
+    #[test]
+    fn publishes_are_announced_until_the_older_cluster_has_answered() {
+        let mut founding = Founding::new(None);
+        founding.handle_members(&[], Some(90), 0);
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 0), None);
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 2), Some((2, 0)));
+        assert_eq!((founding.has_to_ask(), founding.founded()), (true, Some(90)));
+        founding.handle_answered();
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 3), Some((1, 0)));
+        assert_eq!((founding.has_to_ask(), founding.founded()), (false, Some(30)));
     }
 
     #[test]

@@ -55,7 +55,7 @@ impl Cluster {
     }
 
     /// Begins the return anew, because the members that it has asked were not its cluster. Sessions of its earlier starts
-    /// may still turn up, and the announcement of a late join does not cover publishes from now on.
+    /// may still turn up, and members may be away of which it has never heard.
     pub(in crate::cluster) fn return_again(self: &Arc<Self>) {
         let mut settlement = self.copies.settlement.lock();
         self.route_to_earlier_starts();
@@ -189,11 +189,15 @@ async fn run(cluster: Arc<Cluster>, mut ready: Option<oneshot::Sender<()>>) {
 
 /// Asks a round of questions. Also returns the nodes that can be reached after it.
 async fn ask(cluster: &Cluster, rounds: &mut Return, began: Instant) -> (Round, Vec<ReplicaId>) {
-    let Answers { held, from, is_quiet, .. } =
+    let joins_late = cluster.age.has_to_ask();
+    let Answers { held, from, is_quiet, has_all, .. } =
         cluster.ask_all(&CustodyQuestion::Returned(cluster.disk_state())).await;
     let (now, reachable) = (clock::now(), cluster.context.reachable());
     cluster.sets.note_former_groups(held.groups);
     cluster.route_to_unknown(&held.unknown, now);
+    if joins_late && has_all && !from.is_empty() {
+        cluster.age.handle_answered();
+    }
     if now >= began + cluster.context.config.gossip.forget_after {
         rounds.handle_forgotten();
     }
