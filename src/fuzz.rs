@@ -14,11 +14,11 @@ use crate::access::actions::Actions;
 use crate::access::origin::ClientOrigin;
 use crate::access::password::file::PasswordFile;
 use crate::access::pattern::Subject;
-use crate::cluster::forward::wire::{self, ForwardAck, ForwardSkip};
-use crate::cluster::handover::wire::HandoverMessage;
 use crate::cluster::link::Hello;
-use crate::cluster::link::frame::Frame;
-use crate::cluster::shared::ShareReport;
+use crate::cluster::wire::ShareReport;
+use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::handover::HandoverMessage;
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
 use crate::router::{MatchOptions, PeerIndex, PeerSet, Router};
@@ -42,7 +42,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("router", router),
     ("rule", crate::rules::fuzz),
     ("session", crate::session::fuzz::fuzz),
-    ("session_of_peer", crate::broker::handover::fuzz),
+    ("session_of_peer", crate::broker::record::fuzz),
     ("text_file", crate::text_file::fuzz),
     ("web_socket", crate::net::web_socket::fuzz),
 ];
@@ -68,12 +68,12 @@ fn link(mut data: &[u8]) {
     while let Ok(Some((frame, length))) = Frame::parse(data) {
         let body = frame.body;
         let _ = Hello::decode(body);
-        let _ = wire::read(body, Instant::now(), |_, _, _| ());
+        let _ = forward::read(body, Instant::now(), |_, _, _| ());
         let _ = ForwardAck::read(body);
-        let _ = crate::cluster::relay::wire::read::<crate::cluster::relay::wire::RelayHead>(body);
+        let _ = crate::cluster::wire::relay::read::<crate::cluster::wire::relay::RelayHead>(body);
         let _ = ForwardSkip::read(body);
         let _ = from_bytes::<HandoverMessage>(body);
-        let _ = crate::cluster::copies::wire::CopyMessage::read(body);
+        let _ = crate::cluster::wire::custody::CopyMessage::read(body);
         let _ = from_bytes::<Message>(body);
         let _ = from_bytes::<ShareReport>(body);
         data = &data[length..];

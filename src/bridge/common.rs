@@ -71,7 +71,7 @@ impl CommonBridges {
     /// Ends the subscriptions of the sessions on this node whose bridges are not among `configs`.
     pub async fn retire_others(&self, configs: &[BridgeConfig]) {
         let (broker, node) = (&self.node.broker, &self.node.name);
-        for id in broker.bridge_sessions_here() {
+        for id in broker.sessions.bridge_sessions_here() {
             let name =
                 id.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));
             let Some(name) = name.filter(|name| configs.iter().all(|config| config.name != *name)) else {
@@ -79,7 +79,7 @@ impl CommonBridges {
             };
             if broker
                 .sessions
-                .client(&id)
+                .find(&id)
                 .and_then(|client| client.summary())
                 .is_some_and(|it| it.subscriptions > 0)
             {

@@ -68,14 +68,14 @@ impl LocalSession {
             unanswered -= usize::from(matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))));
         }
         let filters: Vec<&str> = self.filters.iter().map(|(filter, _)| filter.as_str()).collect();
-        for filter in self.broker.keep_subscriptions(&self.id, &filters, clock::now()) {
+        for filter in self.broker.subscriptions.keep_subscriptions(&self.id, &filters, clock::now()) {
             tracing::info!(
                 client = self.id,
                 filter,
                 "the bridge unsubscribes from a topic that is no longer configured"
             );
         }
-        Ok((was_present, self.broker.keep_queued(&self.id, goes_out)))
+        Ok((was_present, self.broker.sessions.keep_queued(&self.id, goes_out)))
     }
 
     /// Opens a connection, up to CONNACK. Returns it, and whether the session was present.
@@ -119,7 +119,7 @@ impl LocalSession {
 
     /// Returns whether the session is on this node.
     pub fn is_here(&self) -> bool {
-        self.broker.sessions.client(&self.id).is_some_and(|client| client.summary().is_some())
+        self.broker.sessions.find(&self.id).is_some_and(|client| client.summary().is_some())
     }
 
     /// Returns the topics that have a retained message and match a filter. It blocks if there are many.
@@ -137,7 +137,7 @@ impl LocalSession {
     /// because the bridge may be missing by mistake.
     pub async fn retire(&self, name: &str) -> Result<(), LocalError> {
         // The session may be on another node. A connection brings it here, but its expiry begins again.
-        if self.broker.sessions.client(&self.id).is_none() {
+        if self.broker.sessions.find(&self.id).is_none() {
             self.connect(NonZeroU16::MIN).await?;
         }
         // After a move, other nodes may still have acknowledged messages for it. They need its subscriptions.
@@ -145,7 +145,7 @@ impl LocalSession {
         while self
             .broker
             .sessions
-            .client(&self.id)
+            .find(&self.id)
             .is_some_and(|client| client.lock().session.positions().is_some())
         {
             if clock::now() >= deadline {
@@ -153,9 +153,9 @@ impl LocalSession {
             }
             tokio::time::sleep(REPLAY_MAX / 200).await;
         }
-        self.broker.keep_subscriptions(&self.id, &[], clock::now());
+        self.broker.subscriptions.keep_subscriptions(&self.id, &[], clock::now());
         match self.backlog() {
-            0 => drop(self.broker.kick(&self.id, Kick::Session)),
+            0 => drop(self.broker.endings.kick(&self.id, Kick::Session)),
             messages => tracing::warn!(
                 bridge = name,
                 client = self.id,
@@ -176,11 +176,15 @@ impl Near for LocalSession {
     fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool {
         // The node's own values are not in the store, and must not count as cleared.
         is_system(topic.as_str()) && self.value(topic) == NONE
-            || self.broker.offer_retained(&self.id, topic, qos, clock::now())
+            || self
+                .broker
+                .sessions
+                .find(&self.id)
+                .is_some_and(|client| self.broker.delivery.offer_retained(&client, topic, qos, clock::now()))
     }
 
     fn backlog(&self) -> usize {
-        let summary = self.broker.sessions.client(&self.id).and_then(|client| client.summary());
+        let summary = self.broker.sessions.find(&self.id).and_then(|client| client.summary());
         summary.map_or(0, |session| session.inflight + session.queued)
     }
 }
@@ -199,7 +203,7 @@ pub async fn close(mut stream: PacketStream) {
 
 /// Retires the sessions of this node's bridges whose names are not in `kept`, and adds their names.
 pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
-    for id in broker.bridge_sessions() {
+    for id in broker.sessions.bridge_sessions() {
         let Some((name, of)) = id.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.split_once('/')) else {
             continue;
         };

@@ -183,7 +183,7 @@ impl BridgeStates {
     /// Returns the bridges that have tried to connect, and whether each is connected and has no message older than `late`.
     pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {
-            let session = self.0.broker.sessions.client(&format!("{BRIDGE_CLIENTS}{bridge}/{owner}"));
+            let session = self.0.broker.sessions.find(&format!("{BRIDGE_CLIENTS}{bridge}/{owner}"));
             session
                 .and_then(|it| it.lock().session.oldest()?.taken_at)
                 .is_some_and(|at| clock::since(at) > late)

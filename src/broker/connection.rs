@@ -6,13 +6,14 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
+use super::Broker;
 use super::auth::{Authorizer, Decision, ReAuthentication, Target, auth};
-use super::batch::Batch;
 use super::client::Client;
 use super::connect::{Connected, Ending};
+use super::context::Batch;
 use super::publish::{Publisher, RecentTopics, Rejection, Source, acknowledge};
+use super::settings::Limits;
 use super::subscribe::LongRequest;
-use super::{Broker, Limits};
 use crate::access::ListenerScope;
 use crate::access::callout::actions::Action;
 use crate::backlog::{Exit, Receiver};
@@ -106,7 +107,7 @@ impl ClientConnection {
     /// Gives the client its automatic subscriptions. Call this when the connection is open and its CONNACK has been
     /// queued.
     pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut Batch) {
-        broker.auto_subscribe(&self.client, self.epoch, batch);
+        broker.subscriptions.auto_subscribe(&self.client, self.epoch, batch);
     }
 
     /// Returns whether the packet has to wait until the operator's service has said whether the client may do this.
@@ -234,7 +235,7 @@ impl ClientConnection {
             }
             Packet::Subscribe(subscribe) => {
                 if self.announces_limits() {
-                    self.limits.capabilities.check_subscribe(subscribe)?;
+                    self.limits.capabilities.check_subscribe(subscribe).map_err(End::Violation)?;
                 }
                 let mut is_forbidden = |filter: &str| {
                     let target =
@@ -245,6 +246,7 @@ impl ClientConnection {
                 let of_bridge = self.is_bridge.then(|| of_bridge(subscribe));
                 let subscribe = of_bridge.as_ref().unwrap_or(subscribe);
                 self.long_request = broker
+                    .subscriptions
                     .subscribe(&self.client, self.epoch, subscribe, &mut is_forbidden, batch)
                     .map(Box::new);
                 batch.touch(&self.client);
@@ -254,8 +256,10 @@ impl ClientConnection {
                 if unsubscribe.filters.len() > self.limits.max_filters_per_subscribe {
                     return Err(End::Violation(ReasonCode::QuotaExceeded));
                 }
-                self.long_request =
-                    broker.unsubscribe(&self.client, self.epoch, unsubscribe, batch).map(Box::new);
+                self.long_request = broker
+                    .subscriptions
+                    .unsubscribe(&self.client, self.epoch, unsubscribe, batch)
+                    .map(Box::new);
                 batch.touch(&self.client);
             }
             Packet::Disconnect(disconnect) => return Err(self.handle_disconnect(disconnect)),
@@ -263,9 +267,10 @@ impl ClientConnection {
                 // Only a client that connected with an Authentication Method may send AUTH [MQTT-4.12.0-7].
                 let state = self.reauthentication.as_mut();
                 let state = state.ok_or(End::Violation(ReasonCode::ProtocolError))?;
-                let reply = state.handle_auth(broker, &self.client, packet).map_err(End::Violation)?;
+                let reply =
+                    state.handle_auth(&broker.permissions, &self.client, packet).map_err(End::Violation)?;
                 if let Some(identity) = reply.proved
-                    && broker.renew_token(&self.client, self.epoch, identity)
+                    && broker.subscriptions.renew_token(&self.client, self.epoch, identity)
                 {
                     self.authorizer = Authorizer::new(&broker.permissions, &self.client);
                 }
@@ -346,7 +351,7 @@ impl ClientConnection {
     #[inline]
     pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut Batch) -> bool {
         let Some(request) = self.long_request.take() else { return false };
-        self.long_request = request.proceed(broker, batch).map(Box::new);
+        self.long_request = request.proceed(&broker.subscriptions, batch).map(Box::new);
         batch.touch(&self.client);
         batch.flush();
         true
@@ -363,12 +368,12 @@ impl ClientConnection {
         }
         if state.owes_retained {
             drop(state);
-            broker.send_retained(&self.client, self.epoch, batch);
+            broker.delivery.send_retained(&self.client, self.epoch, batch);
             batch.flush();
             state = self.client.lock();
         }
         if state.session.backlog().is_in_use() {
-            state.tend_backlog(&self.client, &broker.context);
+            broker.context.page_backlog(&self.client, &mut state);
         }
         let maximum = usize::from(limits.session.receive_maximum.get());
         // A client that was told the Receive Maximum respects it by itself, and its other packets are still read
@@ -418,7 +423,7 @@ impl ClientConnection {
         if !publish.properties.subscription_identifiers.is_empty() {
             return Err(End::Violation(ReasonCode::ProtocolError)); // [MQTT-3.3.4-6]
         }
-        self.limits.capabilities.check_publish(publish)?;
+        self.limits.capabilities.check_publish(publish).map_err(End::Violation)?;
         batch.count_received(publish.qos);
         // If only the packet identifier were on disk, a crash would lose the message. If only the message were on disk,
         // it would be delivered twice.
@@ -430,7 +435,7 @@ impl ClientConnection {
         });
         let publisher = publisher.as_ref();
         if let Some(publisher) = publisher
-            && !publisher.begin(broker, publish, batch).map_err(End::Violation)?
+            && !publisher.begin(&broker.storage, publish, batch).map_err(End::Violation)?
         {
             return Ok(());
         }
@@ -457,7 +462,7 @@ impl ClientConnection {
             authorizer: &mut self.authorizer,
             recent: self.recent.get_or_insert_with(|| RecentTopics::new(&self.client)),
         };
-        match broker.submit(source, message, batch) {
+        match broker.publishing.submit(source, message, batch) {
             Ok(_) => Ok(()),
             Err(rejection) => {
                 self.first_refused = self

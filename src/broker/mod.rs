@@ -3,106 +3,157 @@
 //! All functions are synchronous, and run on the task that causes the work: that of a connection, a link or a timer.
 //! The broker knows no sockets and starts no tasks. Only a connect may have to wait, and then its connection polls it.
 //!
-//! | folder | state | job |
-//! |---|---|---|
-//! | [`connect`] | [`Intake`] | accepts or refuses connections, and opens and closes them |
-//! | [`auth`] | [`Permissions`] | decides about clients by users, rules and bans |
-//! | [`publish`] | [`TopicResolver`], [`Delayed`], [`RouteBarrier`] | takes a message to its subscribers |
-//! | [`subscribe`] | [`Routing`] | adds and removes subscriptions |
-//! | [`shared`] | [`ShareGroups`] | gives each message of a shared subscription to one member |
-//! | [`retained`] | [`RetainedMessages`] | keeps retained messages, and sends them to new subscriptions |
-//! | `rules` | [`RuleState`], in [`BrokerContext`] | makes rows of messages and events, and keeps them for the sinks |
-//! | [`sessions`] | [`Sessions`] | has the sessions of this node, and their timers |
-//! | [`client`] | [`client::Client`] | has one session behind its lock, and writes its output |
-//! | `backlogs` | in [`BrokerContext`] | keeps the queues of sessions within the budgets, and mostly out of memory |
-//! | [`handover`] | | gives sessions to other nodes, and takes them from there |
-//! | [`persistence`] | [`Storage`] | collects changes for the disk and for other nodes |
-//! | [`observe`] | in [`BrokerContext`] | has the metrics, the traces and `$SYS` |
+//! A module uses only those below it in this table, and a test checks that.
 //!
-//! Connections call the broker through [`connection`], and the cluster through `cluster_host`.
+//! | module | part | job |
+//! |---|---|---|
+//! | `host`, [`connection`] | | pass the calls of the cluster and of connections to the parts |
+//! | `backlogs` | `BudgetWatch` | keeps backlogs within their budgets, and announces losses |
+//! | `backup` | `Imports` | writes and takes backups |
+//! | `connect` | `Intake`, `Connector` | accepts or refuses connections, and opens and closes them |
+//! | `handover` | `Installer`, `Departures` | takes sessions from other nodes, disks and copies, and gives them to other nodes |
+//! | `subscribe` | `Subscriptions` | adds and ends subscriptions |
+//! | `endings` | `SessionEndings` | ends sessions |
+//! | `system` | `SystemTopics`, `CensusTaker` | publishes numbers and events below `$SYS` |
+//! | `publish` | `Publishing` | takes a new message to its subscribers |
+//! | `shared` | `ShareGroups` | gives each message of a shared subscription to one member |
+//! | `delivery` | `Deliverer` | gives a client its copy of a message |
+//! | `rules` | `RuleRunner` | makes rows of messages and events, and keeps them for the sinks |
+//! | `persistence` | `Storage` | collects changes for the disk and the keeper, and has the copies of other nodes |
+//! | `delayed`, `retained` | `Delayed`, `RetainedMessages` | keep these messages |
+//! | `routing` | `Routing` | changes the routes of subscriptions |
+//! | `auth` | `Permissions` | decides about clients by users, rules and bans |
+//! | `sessions` | `Sessions` | has the sessions of this node, and their timers |
+//! | `context` | `BrokerContext` | has what all parts use: limits, cluster, blocks, metrics and traces |
+//! | `client` | | has one session behind its lock, and writes its output |
+//! | `record` | | has the data of a session, and its stored forms |
+//! | `settings` | | has the limits and the optional features |
+//! | `naming` | | has the rules for topics |
 
 pub mod auth;
 mod backlogs;
-pub mod batch;
+mod backup;
 pub mod client;
-mod cluster_host;
 pub mod connect;
 pub mod connection;
-mod context;
-mod extras;
+pub mod context;
+mod delayed;
+mod delivery;
+mod endings;
 pub mod handover;
-mod limits;
-pub mod observe;
+mod host;
+mod naming;
 pub mod persistence;
 pub mod publish;
+pub(crate) mod record;
 pub mod retained;
+mod routing;
 mod rules;
 pub mod sessions;
+mod settings;
 pub mod shared;
 pub mod subscribe;
+mod system;
 #[cfg(test)]
 pub(crate) mod tests;
 
 use std::sync::Arc;
 use std::time::Instant;
 
-pub use auth::{AccessNotRestored, BansFull, Permissions, Revision, UserRefused};
-use batch::Batch;
-pub use client::DurabilityGate;
-pub use connect::{
-    BRIDGE_CLIENTS, BRIDGE_MARK, Capabilities, ConnectProgress, Connected, Ending, Intake, KEEP_ORDER, Load,
-    PendingConnect, Refused, Request, ResponseTopic, ServerReference, Whereabouts,
-};
-pub use context::BrokerContext;
-pub use extras::Extras;
-pub use limits::{Limits, RateLimits};
-pub use observe::{Census, DisconnectReason, Disconnected, Incident, IncidentKind, Lag};
-pub use persistence::{
-    FullSync, NotRestored, RestoredMessages, Saving, SessionsBackup, Storage, Stored, Waiting, write_blocks,
-    write_changes,
-};
-pub use publish::{Delayed, NotPublished, Published, RewriteRule, RouteBarrier, TopicResolver, Unpublished};
-use publish::{Rewrite, Subscriber};
-pub use retained::RetainedMessages;
-pub use rules::{RuleState, StoredRow};
-pub use sessions::{ClientSummary, ConnectionRecord, Kick, Sessions};
-pub use shared::ShareGroups;
-pub use subscribe::{AutoSubscription, Routing};
-
 use crate::access::{Access, AccessConfig};
 use crate::cluster::Cluster;
+use crate::cluster::host::Host;
 use crate::router::Router;
+use crate::store::{StateFile, StoreError};
+pub use auth::{AccessNotRestored, BansFull, Permissions, Refused, Revision, UserRefused};
+use backlogs::BudgetWatch;
+use backup::Imports;
+pub use backup::{NotRestored, RestoredMessages, SessionsBackup};
+use client::Subscriber;
+pub use client::{ClientSummary, DurabilityGate, Lag};
+use connect::Connector;
+pub use connect::{
+    BRIDGE_MARK, ConnectProgress, Connected, Ending, Intake, KEEP_ORDER, Load, PendingConnect, Request,
+    Whereabouts,
+};
+use context::Batch;
+pub use context::{BrokerContext, DisconnectReason, Disconnected, Incident, IncidentKind};
+pub use delayed::Delayed;
+use delivery::Deliverer;
+pub use endings::Kick;
+use endings::SessionEndings;
+use handover::{Departures, Installer};
+use host::ClusterHost;
+use naming::Rewrite;
+pub use naming::{BRIDGE_CLIENTS, RewriteRule};
+use persistence::Restored;
+pub use persistence::{FullSync, Saving, Storage, Stored, Waiting, write_blocks, write_changes};
+use publish::Publishing;
+pub use publish::{NotPublished, Published, RouteBarrier, TopicResolver, Unpublished};
+pub use record::ConnectionRecord;
+pub use retained::RetainedMessages;
+pub use routing::Routing;
+use rules::RuleRunner;
+pub use rules::StoredRow;
+pub use sessions::Sessions;
+pub use settings::{
+    AutoSubscription, Capabilities, Extras, Limits, RateLimits, ResponseTopic, ServerReference,
+};
+pub use shared::ShareGroups;
+use subscribe::Subscriptions;
+pub use system::Census;
+use system::{CensusTaker, SystemTopics};
 
-/// The broker of one node. Each part has its own state and locks. Work for several parts at once is done here.
+/// The broker of one node. It only composes its parts. Each part has private state, and uses only parts before it.
 pub struct Broker {
     /// The limits, the cluster, the metrics and the traces.
     pub context: Arc<BrokerContext>,
-    /// The permissions of clients.
-    pub permissions: Permissions,
-    /// The admission of further clients.
-    pub intake: Intake,
     /// The subscribers of this node, and the routes to others.
     pub router: Arc<Router<Subscriber>>,
-    /// The changes of the routes for this node's subscriptions.
-    pub routing: Routing,
-    /// The groups of shared subscriptions.
-    pub shares: ShareGroups,
-    /// The rules for the topics of publishes.
-    pub topics: TopicResolver,
-    /// The retained messages.
-    pub retained: RetainedMessages,
-    /// The delayed messages.
-    pub delayed: Delayed,
-    /// The publishes that wait for routes.
-    pub route_barrier: RouteBarrier,
-    system: observe::SystemTopics,
-    message_interner: handover::MessageInterner,
-    budget_watch: backlogs::BudgetWatch,
-    imports: persistence::Imports,
     /// All sessions of this node.
-    pub sessions: Sessions,
+    pub sessions: Arc<Sessions>,
+    /// The permissions of clients.
+    pub permissions: Arc<Permissions>,
+    /// The changes of the routes for this node's subscriptions.
+    pub routing: Arc<Routing>,
+    /// The retained messages.
+    pub retained: Arc<RetainedMessages>,
+    /// The delayed messages.
+    pub delayed: Arc<Delayed>,
     /// The changes for the disk and for other nodes.
-    pub storage: Storage,
+    pub storage: Arc<Storage>,
+    /// The rules that make rows, and the backlogs of their sinks.
+    pub rules: Arc<RuleRunner>,
+    /// The way of a message into a client's session.
+    pub delivery: Arc<Deliverer>,
+    /// The groups of shared subscriptions.
+    pub shares: Arc<ShareGroups>,
+    /// The rules for the topics of publishes.
+    pub topics: Arc<TopicResolver>,
+    /// The publishes that wait for routes.
+    pub route_barrier: Arc<RouteBarrier>,
+    /// The way of a new message to its subscribers.
+    pub publishing: Arc<Publishing>,
+    /// The numbers of sessions, subscriptions and messages.
+    pub census: Arc<CensusTaker>,
+    /// The topics below `$SYS`.
+    pub system: Arc<SystemTopics>,
+    /// The ends of sessions.
+    pub endings: Arc<SessionEndings>,
+    /// The beginnings and ends of subscriptions.
+    pub subscriptions: Arc<Subscriptions>,
+    /// Sessions that arrive.
+    pub installer: Arc<Installer>,
+    /// Sessions that leave.
+    pub departures: Arc<Departures>,
+    /// The admission of further clients.
+    pub intake: Arc<Intake>,
+    /// The beginnings and ends of connections.
+    pub connector: Arc<Connector>,
+    /// Sessions and messages from backups.
+    pub imports: Arc<Imports>,
+    /// The budgets of backlogs.
+    pub budgets: Arc<BudgetWatch>,
 }
 
 impl Broker {
@@ -112,47 +163,183 @@ impl Broker {
     }
 
     /// Creates a broker with features beyond the specification.
-    pub fn with_extras(limits: Limits, mut extras: Extras) -> Broker {
-        let context = Arc::new(BrokerContext::new(limits));
-        let (router, sessions) = (Arc::new(Router::new()), Sessions::new(context.clone()));
-        let rewrite = Arc::new(Rewrite::new(std::mem::take(&mut extras.rewrite)));
-        Broker {
-            permissions: Permissions::new(context.clone(), Access::new(AccessConfig::default())),
-            intake: Intake::new(context.clone()),
-            shares: ShareGroups::new(context.clone(), router.clone()),
-            topics: TopicResolver::new(context.clone(), rewrite.clone(), extras.max_delayed_messages > 0),
-            retained: RetainedMessages::new(context.clone()),
-            delayed: Delayed::new(extras.max_delayed_messages, extras.max_delayed_bytes, &context.metrics),
-            route_barrier: RouteBarrier::new(context.clone()),
-            system: observe::SystemTopics::new(extras.sys_interval),
-            message_interner: Default::default(),
-            budget_watch: Default::default(),
-            imports: persistence::Imports::default(),
-            routing: Routing::new(context.clone(), router.clone(), rewrite, extras),
-            router,
-            storage: Storage::new(context.clone(), &sessions.registry),
-            sessions,
-            context,
-        }
+    pub fn with_extras(limits: Limits, extras: Extras) -> Broker {
+        Broker::with_access(limits, extras, Access::new(AccessConfig::default()))
     }
 
-    /// Returns this broker with other users and rules.
-    pub fn with_access(self, access: Access) -> Broker {
-        Broker { permissions: Permissions::new(self.context.clone(), access), ..self }
+    /// Creates a broker with users and access rules.
+    pub fn with_access(limits: Limits, mut extras: Extras, access: Access) -> Broker {
+        let rewrite = Arc::new(Rewrite::new(std::mem::take(&mut extras.rewrite)));
+        let context = Arc::new(BrokerContext::new(limits));
+        let router = Arc::new(Router::new());
+        let sessions = Arc::new(Sessions::new(context.clone()));
+        let permissions = Arc::new(Permissions::new(context.clone(), sessions.clone(), access));
+        let routing = Arc::new(Routing::new(
+            context.clone(),
+            permissions.clone(),
+            router.clone(),
+            rewrite.clone(),
+            extras.clone(),
+        ));
+        let retained = Arc::new(RetainedMessages::new(context.clone()));
+        let delayed =
+            Arc::new(Delayed::new(extras.max_delayed_messages, extras.max_delayed_bytes, &context.metrics));
+        let storage = Arc::new(Storage::new(
+            context.clone(),
+            router.clone(),
+            sessions.clone(),
+            routing.clone(),
+            delayed.clone(),
+        ));
+        let rules = Arc::new(RuleRunner::new(context.clone(), router.clone(), storage.clone()));
+        let delivery = Arc::new(Deliverer::new(
+            context.clone(),
+            permissions.clone(),
+            routing.clone(),
+            retained.clone(),
+            rules.clone(),
+        ));
+        let shares =
+            Arc::new(ShareGroups::new(context.clone(), storage.clone(), delivery.clone(), router.clone()));
+        let topics =
+            Arc::new(TopicResolver::new(context.clone(), rewrite.clone(), extras.max_delayed_messages > 0));
+        let route_barrier = Arc::new(RouteBarrier::new(context.clone()));
+        let publishing = Arc::new(Publishing::new(
+            context.clone(),
+            router.clone(),
+            permissions.clone(),
+            topics.clone(),
+            retained.clone(),
+            delayed.clone(),
+            storage.clone(),
+            rules.clone(),
+            delivery.clone(),
+            shares.clone(),
+            route_barrier.clone(),
+        ));
+        let census = Arc::new(CensusTaker::new(
+            context.clone(),
+            router.clone(),
+            sessions.clone(),
+            permissions.clone(),
+            retained.clone(),
+            delayed.clone(),
+            storage.clone(),
+        ));
+        let system = Arc::new(SystemTopics::new(
+            context.clone(),
+            router.clone(),
+            sessions.clone(),
+            rules.clone(),
+            delivery.clone(),
+            publishing.clone(),
+            census.clone(),
+            extras.sys_interval,
+        ));
+        let endings = Arc::new(SessionEndings::new(
+            context.clone(),
+            sessions.clone(),
+            routing.clone(),
+            shares.clone(),
+            publishing.clone(),
+        ));
+        let subscriptions = Arc::new(Subscriptions::new(
+            context.clone(),
+            sessions.clone(),
+            permissions.clone(),
+            routing.clone(),
+            retained.clone(),
+            shares.clone(),
+            system.clone(),
+        ));
+        let installer = Arc::new(Installer::new(
+            context.clone(),
+            sessions.clone(),
+            permissions.clone(),
+            routing.clone(),
+            storage.clone(),
+            delivery.clone(),
+            shares.clone(),
+            system.clone(),
+            endings.clone(),
+            subscriptions.clone(),
+        ));
+        let departures = Arc::new(Departures::new(
+            context.clone(),
+            sessions.clone(),
+            routing.clone(),
+            shares.clone(),
+            publishing.clone(),
+            endings.clone(),
+        ));
+        let intake = Arc::new(Intake::new(context.clone(), sessions.clone()));
+        let connector = Arc::new(Connector::new(
+            context.clone(),
+            sessions.clone(),
+            permissions.clone(),
+            topics.clone(),
+            storage.clone(),
+            shares.clone(),
+            publishing.clone(),
+            system.clone(),
+            endings.clone(),
+            subscriptions.clone(),
+            intake.clone(),
+        ));
+        let imports = Arc::new(Imports::new(
+            context.clone(),
+            sessions.clone(),
+            retained.clone(),
+            shares.clone(),
+            installer.clone(),
+        ));
+        let budgets =
+            Arc::new(BudgetWatch::new(context.clone(), sessions.clone(), storage.clone(), shares.clone()));
+        Broker {
+            context,
+            router,
+            sessions,
+            permissions,
+            routing,
+            retained,
+            delayed,
+            storage,
+            rules,
+            delivery,
+            shares,
+            topics,
+            route_barrier,
+            publishing,
+            census,
+            system,
+            endings,
+            subscriptions,
+            installer,
+            departures,
+            intake,
+            connector,
+            imports,
+            budgets,
+        }
     }
 
     /// Joins the broker to its cluster. Until then, it works alone.
     pub fn join(&self, cluster: Arc<Cluster>) {
-        let _ = self.context.name.set(cluster.sets.me().name.to_string());
-        // A second call is the caller's mistake and changes nothing.
-        let _ = self.context.cluster.set(cluster);
+        self.storage.sleepers.join(&cluster);
+        self.context.join(cluster);
+    }
+
+    /// Restores the state that an earlier start has left. See `Storage::restore`.
+    ///
+    /// # Errors
+    /// The file cannot be read.
+    pub fn restore(&self, state: &Arc<StateFile>, configure: impl FnOnce()) -> Result<Restored, StoreError> {
+        self.storage.restore(state, configure, &|session| self.installer.restore_session(session))
     }
 
     /// Returns whether no client, message or will of this node can need [`Broker::handle_tick`] soon.
     pub fn is_idle(&self) -> bool {
-        self.sessions.registry.len() == 0
-            && self.sessions.orphaned_wills.are_over()
-            && self.delayed.len() == 0
+        self.sessions.registry().is_empty() && !self.storage.has_orphaned_wills() && self.delayed.len() == 0
     }
 
     /// Does the work that is due. Call this about ten times a second, or every half second if the broker is
@@ -164,16 +351,23 @@ impl Broker {
         self.context.top_topics.tidy(now);
         self.permissions.tidy_access(now);
         self.permissions.apply_users();
-        self.publish_orphaned_wills(&mut batch);
-        self.handle_timers(&mut batch);
-        self.end_lost_exclusive(now);
+        self.storage.publish_orphaned_wills(now, |id, claim, will| {
+            self.publishing.publish_orphaned_will(id, claim, will, &mut batch)
+        });
+        self.endings.handle_timers(&mut batch);
+        self.subscriptions.end_lost_exclusive(now);
         if !self.context.is_returning() {
-            self.reassign_held_shares(&mut batch);
+            self.shares.reassign_held_shares(&mut batch);
         }
-        self.publish_delayed(&mut batch);
-        self.publish_system(&mut batch);
+        self.publishing.publish_delayed(&mut batch);
+        self.system.publish_system(&mut batch);
         batch.finish(&self.context.metrics);
         batch.end_turn();
-        self.review_backlogs(now);
+        self.budgets.review_backlogs(now);
+    }
+
+    /// Returns this broker as the host of the cluster.
+    pub fn cluster_host(self: &Arc<Self>) -> Arc<dyn Host> {
+        Arc::new(ClusterHost(Arc::downgrade(self)))
     }
 }

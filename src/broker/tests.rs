@@ -10,14 +10,16 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, Stamp};
 
-use super::batch::Batch;
+use super::Broker;
 use super::client::{Attachment, Client, OutputSource, Signal};
+use super::connect::{ConnectProgress, Ending, Request};
 use super::connection::ClientConnection;
+use super::context::Batch;
 use super::persistence::FullSync;
 use super::retained::value;
-use super::{Broker, ConnectProgress, Ending, Limits, Request};
-use crate::cluster::forward::wire::Addressees;
+use super::settings::Limits;
 use crate::cluster::host::{Departing, HybridTime, Portion, Purpose, RetainedSource};
+use crate::cluster::wire::forward::Addressees;
 use crate::codec;
 use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
@@ -77,7 +79,7 @@ fn connect_by(broker: &Broker, connect: Connect<'_>) -> ClientConnection {
         waits_since: None,
     };
     let request = Request { connect: &connect, frame: &[], attachment, certificate: None, internal: false };
-    let progress = broker.connect(request, &mut batch()).expect("accepted");
+    let progress = broker.connector.connect(request, &mut batch()).expect("accepted");
     let ConnectProgress::Open(connected) = progress else { panic!("nothing to wait for") };
     ClientConnection::new(connected.client, connected.epoch, connected.limits)
 }
@@ -219,7 +221,7 @@ fn a_former_connection_of_an_ended_session_leaves_no_subscription() {
     handle(&broker, &mut former, publish(QoS::ExactlyOnce));
     assert_eq!(subscribers(&broker), 0);
     let ending = Ending { publish_will: true, expiry_secs: None, cause: "test" };
-    broker.disconnect(&former.client, former.epoch, ending, &mut batch());
+    broker.connector.disconnect(&former.client, former.epoch, ending, &mut batch());
     assert_eq!(written(&present.client), ["CONNACK"]);
 }
 
@@ -230,12 +232,12 @@ fn a_resumed_session_does_not_end() {
     let ending = Ending { publish_will: true, expiry_secs: None, cause: "test" };
     let mut first = connect(&broker, false, 100);
     handle(&broker, &mut first, subscribe());
-    broker.disconnect(&first.client, first.epoch, ending, &mut batch());
+    broker.connector.disconnect(&first.client, first.epoch, ending, &mut batch());
     let second = connect(&broker, false, 100);
     assert!(Arc::ptr_eq(&first.client, &second.client));
     broker.handle_tick(Instant::now() + Duration::from_secs(1000));
     assert_eq!(subscribers(&broker), 1);
-    broker.disconnect(&second.client, second.epoch, ending, &mut batch());
+    broker.connector.disconnect(&second.client, second.epoch, ending, &mut batch());
     broker.handle_tick(Instant::now() + Duration::from_secs(1000));
     assert_eq!(subscribers(&broker), 0);
     let third = connect(&broker, false, 100);
@@ -258,15 +260,15 @@ fn concurrent_connections_leave_no_subscriptions_behind() {
                         handle(broker, &mut connection, unsubscribe());
                     }
                     let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
-                    broker.disconnect(&connection.client, connection.epoch, ending, &mut batch());
+                    broker.connector.disconnect(&connection.client, connection.epoch, ending, &mut batch());
                 }
             });
         }
     });
-    assert!(broker.sessions.registry.clients().count() <= 1);
+    assert!(broker.sessions.clients().count() <= 1);
     assert!(subscribers(&broker) <= 1);
     broker.handle_tick(Instant::now() + Duration::from_secs(10));
-    assert_eq!(broker.sessions.registry.clients().count(), 0);
+    assert_eq!(broker.sessions.clients().count(), 0);
     assert_eq!(subscribers(&broker), 0);
     assert_eq!(broker.context.metrics.connections.get(), 0);
 }
@@ -277,7 +279,7 @@ fn departing(filter: &str) -> Box<dyn Departing> {
     let mut connection = connect(&broker, false, 100);
     handle(&broker, &mut connection, subscribe_to(filter));
     // The reference that keeps the session must neither need its node nor keep it alive.
-    broker.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection")
+    broker.departures.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection")
 }
 
 /// A client asks for its session, and then for a new one while the first is on its way.
@@ -286,17 +288,17 @@ fn a_session_that_arrives_does_not_undo_a_clean_start() {
     let (broker, departing) = (broker(), departing("t"));
     let state =
         departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
-    let expect = || broker.admit("c", &departing.record()).expect("a record");
+    let expect = || broker.installer.admit("c", &departing.record()).expect("a record");
     let arriving = expect();
     let present = connect(&broker, true, 100);
     assert!(arriving.finish(&state, Stamp(7), &[]).is_err(), "it has no claim yet");
     let arriving = expect();
     present.client.set_claim(Stamp(9));
     assert!(arriving.finish(&state, Stamp(7), &[]).is_err());
-    assert!(Arc::ptr_eq(&broker.sessions.registry.find("c").expect("it stays"), &present.client));
+    assert!(Arc::ptr_eq(&broker.sessions.find("c").expect("it stays"), &present.client));
     assert_eq!((present.before_read(&broker, &mut batch()), subscribers(&broker)), (None, 0));
     drop(expect().finish(&state, Stamp(11), &[]).expect("a stale session gives way"));
-    assert!(!Arc::ptr_eq(&broker.sessions.registry.find("c").expect("it has come"), &present.client));
+    assert!(!Arc::ptr_eq(&broker.sessions.find("c").expect("it has come"), &present.client));
     assert_eq!(subscribers(&broker), 1);
 }
 
@@ -308,7 +310,8 @@ fn a_newer_session_takes_the_messages_of_an_older_one() {
         let mut older = connect(&broker, false, 100);
         older.client.set_claim(Stamp(3));
         handle(&broker, &mut older, subscribe());
-        let waiting = broker.release("c", Stamp(5), Purpose::Resume).expect("it outlives its connection");
+        let waiting =
+            broker.departures.release("c", Stamp(5), Purpose::Resume).expect("it outlives its connection");
         let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
         handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
         if was_sent {
@@ -319,9 +322,9 @@ fn a_newer_session_takes_the_messages_of_an_older_one() {
         waiting.keep();
         let state =
             newer.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
-        let arriving = broker.admit("c", &newer.record()).expect("a record");
+        let arriving = broker.installer.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
-        let present = broker.sessions.registry.find("c").expect("it has come");
+        let present = broker.sessions.find("c").expect("it has come");
         assert!(!Arc::ptr_eq(&present, &older.client));
         // Messages that the newer session may have had already are not delivered again.
         assert_eq!(present.lock().session.queued(), if was_sent { 0 } else { 1 }, "sent: {was_sent}");
@@ -340,12 +343,12 @@ fn a_newer_session_sends_again_what_was_not_acknowledged_in_an_older_one() {
         let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
         handle(&broker, &mut publisher, publish(qos));
         assert_eq!(written(&older.client), ["CONNACK", "SUBACK", "PUBLISH"]);
-        broker.release("c", Stamp(5), Purpose::Resume).expect("it outlives its connection").keep();
+        broker.departures.release("c", Stamp(5), Purpose::Resume).expect("it outlives its connection").keep();
         let state =
             newer.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
-        let arriving = broker.admit("c", &newer.record()).expect("a record");
+        let arriving = broker.installer.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
-        let present = broker.sessions.registry.find("c").expect("it has come");
+        let present = broker.sessions.find("c").expect("it has come");
         assert_eq!(present.lock().session.queued(), 1, "{qos:?}");
     }
 }
@@ -381,8 +384,9 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
         let connect = Connect { will: Some(will), ..connect_packet("c", false, set) };
         let client = connect_by(&node.broker, connect);
         let ending = Ending { publish_will: true, expiry_secs: None, cause: "test" };
-        node.broker.disconnect(&client.client, client.epoch, ending, &mut batch());
-        let kept = node.broker.release("c", Stamp(1), purpose).expect("it outlives its connection");
+        node.broker.connector.disconnect(&client.client, client.epoch, ending, &mut batch());
+        let kept =
+            node.broker.departures.release("c", Stamp(1), purpose).expect("it outlives its connection");
         (node, kept)
     };
 
@@ -397,7 +401,7 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
         );
         assert!(!node.is_told(), "it is on its way");
         if has_gone {
-            let arriving = other.broker.admit("c", &kept.record()).expect("a record");
+            let arriving = other.broker.installer.admit("c", &kept.record()).expect("a record");
             drop(arriving.finish(&state, Stamp(1), &[]).expect("a session"));
             kept.forget();
         } else {
@@ -421,21 +425,21 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
 fn a_session_does_not_expire_while_it_is_handed_over() {
     let broker = broker();
     connect(&broker, false, 100);
-    let kept = broker.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection");
+    let kept = broker.departures.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection");
     let later = Instant::now() + Duration::from_secs(200);
     broker.handle_tick(later);
-    assert!(broker.sessions.registry.find("c").is_some());
+    assert!(broker.sessions.find("c").is_some());
     kept.keep();
-    broker.release("c", Stamp(1), Purpose::Resume).expect("it is still there").keep();
-    broker.handle_tick(later + 2 * super::sessions::DEPARTING);
-    assert!(broker.sessions.registry.find("c").is_none(), "however often it is offered");
+    broker.departures.release("c", Stamp(1), Purpose::Resume).expect("it is still there").keep();
+    broker.handle_tick(later + 2 * super::endings::DEPARTING);
+    assert!(broker.sessions.find("c").is_none(), "however often it is offered");
 }
 
 /// If the member that gets the message were forgotten now, it would never be flushed again.
 #[test]
 fn messages_held_for_a_session_that_does_not_arrive_reach_other_members() {
     let (broker, departing) = (broker(), departing("$share/g/t"));
-    let arriving = broker.admit("c", &departing.record()).expect("a record");
+    let arriving = broker.installer.admit("c", &departing.record()).expect("a record");
     let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     let mut member = connect_as(&broker, "m", true, PropertySet::EMPTY);
@@ -473,16 +477,17 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
     let mut client = connect(&former, false, 100);
     handle(&former, &mut client, subscribe());
     let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
-    former.disconnect(&client.client, client.epoch, ending, &mut batch());
+    former.connector.disconnect(&client.client, client.epoch, ending, &mut batch());
     forward(&former);
-    let departing = former.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection");
+    let departing =
+        former.departures.release("c", Stamp(1), Purpose::Resume).expect("it outlives its connection");
     let state =
         departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
     let arrive = |claim| {
-        let arriving = broker.admit("c", &departing.record()).expect("a record");
+        let arriving = broker.installer.admit("c", &departing.record()).expect("a record");
         arriving.finish(&state, claim, &[1]).expect("a session")
     };
-    let queued = || broker.sessions.registry.find("c").expect("it is here").lock().session.queued();
+    let queued = || broker.sessions.find("c").expect("it is here").lock().session.queued();
 
     let (finish_first, finish_second) = (arrive(Stamp(7)), arrive(Stamp(9)));
     assert_eq!(queued(), 1);
@@ -503,13 +508,13 @@ fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
         let mut member = connect_as(&broker, id, false, lasting());
         handle(&broker, &mut member, subscribe_to("$share/g/t"));
         let ending = Ending { publish_will: false, expiry_secs: None, cause: "test" };
-        broker.disconnect(&member.client, member.epoch, ending, &mut batch());
+        broker.connector.disconnect(&member.client, member.epoch, ending, &mut batch());
         move || member.client.summary().map(|session| session.queued)
     };
     let (staying, moving) = (absent_member("stays"), absent_member("c"));
     let mut publisher = connect_as(&broker, "p", true, PropertySet::EMPTY);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
-    let leaving = broker.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
+    let leaving = broker.departures.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
     leaving.state(&mut SessionPart::default(), &[], Portion::StaleSession, false).expect("it is not over");
     leaving.keep();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
@@ -524,12 +529,12 @@ fn a_session_that_stays_after_all_keeps_its_positions() {
     let (broker, departing) = (broker(), departing("t"));
     let state =
         departing.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
-    let arriving = broker.admit("c", &departing.record()).expect("a record");
+    let arriving = broker.installer.admit("c", &departing.record()).expect("a record");
     drop(arriving.finish(&state, Stamp(7), &[1]).expect("a session"));
     let host = broker.cluster_host();
     let awaited = || host.origins("c").map(|(origins, _)| origins);
     assert_eq!(awaited(), Some(vec![1]));
-    let leaving = broker.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
+    let leaving = broker.departures.release("c", Stamp(9), Purpose::Resume).expect("it has no connection");
     leaving.state(&mut SessionPart::default(), &[], Portion::Whole, false).expect("it is not over");
     assert_eq!(awaited(), None);
     leaving.keep();
@@ -575,10 +580,10 @@ fn topics_that_only_the_first_release_accepted_reach_no_client() {
 #[test]
 fn output_waits_for_the_disk() {
     let broker = broker();
-    broker.note_unsaved();
+    broker.storage.note_unsaved();
     broker.storage.gate.wait_for_disk();
     let save = |succeeds| {
-        let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default());
+        let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut Changes::default());
         broker.storage.note_disk(succeeds);
         match succeeds {
             true => broker.storage.release_waiting(saving.waiting),

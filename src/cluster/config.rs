@@ -7,11 +7,10 @@ use std::time::Duration;
 use rumormq_gossip::ReplicaId;
 use rumormq_gossip::seal::ClusterKeys;
 
-use super::forward::ForwardLimits;
 use super::link::{Addresses, LinkTls, SPOKEN};
-use super::membership::STATUS;
-use super::membership::{PROTOCOL, ZONE};
 use super::sites::SiteConfig;
+use super::stream::ForwardLimits;
+use super::wire::{PROTOCOL, STATUS, ZONE};
 use crate::backlog::Blocks;
 use crate::store::KnownPeer;
 

@@ -6,8 +6,10 @@ use std::sync::OnceLock;
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
-use super::membership::FOUNDED;
-use super::{ClusterContext, ClusterTransport, protocol_5};
+use super::context::ClusterContext;
+use super::protocol_5;
+use super::transport::ClusterTransport;
+use super::wire::FOUNDED;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::custody::{Founding, MemberAge};
 

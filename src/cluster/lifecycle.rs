@@ -5,15 +5,14 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::StartError;
 
+use super::connections::Endpoint;
+use super::copies::{await_successors, collect_blocks, fetch_blocks};
 use super::membership::Peer;
-use super::membership::STATUS;
-use super::readers;
-use super::sets::LOCAL_RETAINED;
-use super::sets::{ACCESS, RETAINED};
-use super::transport::Endpoint;
+use super::readers::keep_reading;
+use super::sets::{ACCESS, LOCAL_RETAINED, RETAINED};
 use super::wakeups::wait_while;
-use super::{Cluster, handover, tick};
-use super::{copies, forward};
+use super::wire::STATUS;
+use super::{Cluster, tick};
 use crate::machine::clock;
 
 /// The longest time for which a node that ends waits until its peers have what it has written.
@@ -22,27 +21,28 @@ const FOLLOW_MAX: Duration = Duration::from_secs(2);
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
     pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
-        self.streams.keep_order(&self.sets.me(), clock::now());
-        self.review_heirs();
+        self.streams.keep_order(&self.context.me(), clock::now());
+        self.sets.review_heirs();
         let had = self.streams.inbound().received();
         self.sets.note_uncertain(had.keys().filter(|it| it.name != *self.context.name_of_node()).cloned());
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
         self.readers.note_known(had.into_keys().chain(earlier));
         self.start_transport(endpoint).await?;
         self.transport.spawn(tick::run(self.clone()));
-        self.transport.spawn(handover::run(self.clone()));
-        self.transport.spawn(readers::run(self.clone()));
-        self.transport.spawn(readers::await_successors(self.clone()));
-        self.transport.spawn(forward::load_runs(self.clone()));
-        self.transport.spawn(copies::fetch_blocks(self.clone()));
-        self.transport.spawn(copies::collect_blocks(self.clone()));
+        let copies = self.copies.clone();
+        self.transport.spawn(self.handovers.clone().run(Arc::new(move |copy| copies.is_judged(copy))));
+        self.transport.spawn(keep_reading(self.readers.clone()));
+        self.transport.spawn(await_successors(self.copies.clone()));
+        self.transport.spawn(self.streams.clone().load_runs());
+        self.transport.spawn(fetch_blocks(self.copies.clone()));
+        self.transport.spawn(collect_blocks(self.copies.clone()));
         Ok(())
     }
 
     /// Waits until the sessions that are on their way have moved, and the linked peers have all forwards, at most until
     /// `deadline`. The next batch then has all forwards that are not released.
     pub async fn finish_work(&self, deadline: Instant) {
-        wait_while(deadline, || self.has_moves() || self.context.peers.has_backlog()).await;
+        wait_while(deadline, || self.handovers.has_moves() || self.context.peers.has_backlog()).await;
         self.streams.save_all();
     }
 
@@ -51,7 +51,7 @@ impl Cluster {
     pub async fn hand_on_orphans(&self, deadline: Instant) {
         let has_orphans =
             || [RETAINED, ACCESS, LOCAL_RETAINED].iter().any(|set| self.sets.node().orphan_count(*set) > 0);
-        self.with_replication(clock::now(), |replication| replication.node.adopt_at_once());
+        self.sets.with_replication(clock::now(), |replication| replication.node.adopt_at_once());
         wait_while(deadline, || has_orphans() && self.context.has_links()).await;
         wait_while(clock::now() + FOLLOW_MAX, || !self.sets.is_followed()).await;
     }
@@ -76,7 +76,7 @@ impl Cluster {
             .await;
         // Peers close their links when they hear of it. These must not be dialled again.
         self.transport.refuse_links();
-        self.with_replication(clock::now(), |replication| replication.node.announce_left());
+        self.sets.with_replication(clock::now(), |replication| replication.node.announce_left());
         self.transport.announce(STATUS, "left".to_owned());
         self.flush_lines().await;
         self.transport.end().await;

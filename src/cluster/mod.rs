@@ -1,128 +1,197 @@
 //! Connects a node to the others of its cluster. The broker above is known here only as a [`host::Host`].
 //!
-//! | folder | state | job |
+//! A module uses only those below it in this table, and a test checks that.
+//!
+//! | module | part | job |
 //! |---|---|---|
-//! | [`membership`] | in [`ClusterContext`] | knows the other nodes |
-//! | [`transport`] | [`ClusterTransport`] | finds the other nodes, and keeps links to them |
-//! | [`link`] | | is one connection between two nodes |
-//! | [`relay`] | | carries frames through a third node |
-//! | [`sites`] | in [`ClusterContext`] | knows the other sites, and the ways to their members |
+//! | `lifecycle`, `tick`, `connections` | | drive the parts: at the start and the end, in rounds, and with what other nodes send |
+//! | `copies` | `Copies` | lets sessions survive the loss of their machine |
+//! | `handover` | `Handovers` | moves sessions between nodes |
+//! | `heirs` | `Heirs` | delivers the streams of origins that have ended |
+//! | `readers` | `Readers` | reads streams for sessions that are behind in them |
+//! | `pins` | `Pins` | has origins keep what sessions that have left may still read |
+//! | `fences` | `Fences` | waits for publishes that are on their way |
+//! | `admin_rpc` | `AdminRpc` | asks other nodes an operator's questions |
+//! | `shared` | `SharedCopies` | keeps messages of shared subscriptions until a member has them |
+//! | `sets` | `Sets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
+//! | `forward` | `Streams` | sends publishes to other nodes, and keeps them until these have them |
+//! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
+//! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and decides when to dial |
+//! | `protocol_5` | | recognises nodes of the release before |
+//! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the ways to them |
 //! | `line` | | is the one connection between two sites |
-//! | [`sets`] | [`Sets`] | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
-//! | [`forward`] | [`Streams`] | sends publishes to other nodes, and keeps them until these have them |
-//! | [`shared`] | [`SharedCopies`] | keeps messages of shared subscriptions until a member has them |
-//! | [`handover`] | [`Handovers`] | moves sessions between nodes |
-//! | [`readers`] | [`Readers`] | reads streams for sessions that are behind in them |
-//! | [`copies`] | [`Copies`] | lets sessions survive the loss of their machine |
-//! | [`protocol_5`] | | translates for nodes of the release before |
-//! | [`observe`] | [`AdminRpc`] | has counters and events, and asks all nodes an operator's questions |
+//! | `membership` | | knows the other nodes |
+//! | `observe`, `config` | | have counters and events, and the settings |
+//! | `stream` | | has the two ends of a stream |
+//! | `host` | | is the interface to the broker |
+//! | `link` | | opens a connection between two nodes |
+//! | `wire` | | has the frames and messages |
+//! | `sites` | | works out the ways to other sites |
+//! | `stamps`, `wakeups` | | read the clock, and wait |
 
+mod admin_rpc;
 pub mod config;
-mod context;
+mod connections;
+pub mod context;
 pub mod copies;
+mod fences;
 pub mod forward;
 mod founding;
 pub mod handover;
+mod heirs;
 pub mod host;
 mod lifecycle;
-mod line;
+pub mod line;
 pub mod link;
 pub mod membership;
 pub mod observe;
+mod pins;
 pub mod protocol_5;
 pub mod readers;
-pub mod relay;
 pub mod sets;
 pub mod shared;
 pub mod sites;
+mod stamps;
+pub mod stream;
 mod tick;
 pub mod transport;
 pub mod wakeups;
+pub mod wire;
 
-use std::sync::Arc;
-use std::time::{Duration, UNIX_EPOCH};
+use std::sync::{Arc, Weak};
 
-use rumormq_gossip::Stamp;
+use rumormq_gossip::Winner;
 
+use admin_rpc::AdminRpc;
+pub use admin_rpc::{Answered, Answerer, IncomingCall, Unanswered};
 pub use config::ClusterConfig;
+pub use connections::Endpoint;
+use connections::Review;
 pub use context::ClusterContext;
 use copies::Copies;
-pub use forward::{SavedStreams, Streams, origin_of};
+use fences::Fences;
+pub use forward::{SavedStreams, Streams};
 use founding::ClusterAge;
 use handover::Handovers;
+use heirs::Heirs;
 use host::Host;
+pub use host::Retained;
+pub use membership::Peer;
+use pins::Pins;
+use readers::Readers;
+use sets::SetWatcher;
+pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Sets, state_label};
+use shared::SharedCopies;
+pub use stamps::wall_clock_ms;
+pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
+pub use wire::origin_of;
+
 #[cfg(any(test, fuzzing))]
 pub(crate) use line::fuzz as fuzz_line;
-pub use membership::Peer;
-use observe::AdminRpc;
-pub use observe::{Answered, Answerer, IncomingCall, Unanswered};
-use readers::Readers;
-pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Retained, Sets, state_label};
-use shared::SharedCopies;
 
-use crate::machine::clock;
-pub use transport::{ClusterTransport, Downtime, Endpoint, NameTaken, SecretsError};
-
-/// A node as a member of its cluster. Each part has its own state and locks. Work for several parts at once is done
-/// here.
+/// A node as a member of its cluster. It composes its parts, and passes them what other nodes send.
 pub struct Cluster {
     /// The settings, the broker, the other nodes, the counters and the events.
     pub context: Arc<ClusterContext>,
     /// The data that all nodes have.
-    pub sets: Sets,
+    pub sets: Arc<Sets>,
     /// The links to other nodes, and the means to find these.
-    pub transport: ClusterTransport,
+    pub transport: Arc<ClusterTransport>,
     /// Publishes on their way from and to other nodes.
-    pub streams: Streams,
+    pub streams: Arc<Streams>,
     /// Messages of shared subscriptions that no member has acknowledged.
-    pub shared: SharedCopies,
+    pub shared: Arc<SharedCopies>,
     /// Sessions that move.
-    pub handovers: Handovers,
+    pub handovers: Arc<Handovers>,
     /// Sessions that are behind.
-    pub readers: Readers,
-    open_replays: protocol_5::OpenReplays,
+    pub readers: Arc<Readers>,
+    heirs: Arc<Heirs>,
     /// Copies of sessions.
-    pub copies: Copies,
+    pub copies: Arc<Copies>,
     /// When the cluster was founded.
-    pub age: ClusterAge,
+    pub age: Arc<ClusterAge>,
     /// Questions of operators.
-    pub admin_rpc: AdminRpc,
+    pub admin_rpc: Arc<AdminRpc>,
     /// The sites as last reviewed. The lock of the replicated sets is taken under this one.
-    site_review: parking_lot::Mutex<sites::Review>,
+    site_review: parking_lot::Mutex<Review>,
 }
 
 impl Cluster {
     /// Creates the state of a node that has no contact to others yet.
-    pub fn new(mut config: ClusterConfig, host: Arc<dyn Host>) -> Cluster {
+    pub fn new(mut config: ClusterConfig, host: Arc<dyn Host>) -> Arc<Cluster> {
         let (keys, tls) = (config.keys.take(), config.tls.take());
         let context = Arc::new(ClusterContext::new(config, host));
-        Cluster {
-            sets: Sets::new(context.clone()),
-            transport: ClusterTransport::new(context.clone(), keys, tls),
-            streams: Streams::new(context.clone()),
-            shared: SharedCopies::new(context.clone()),
-            handovers: Handovers::new(context.clone()),
-            readers: Readers::new(context.clone()),
-            open_replays: Default::default(),
-            copies: Copies::new(context.clone()),
-            age: ClusterAge::new(context.config.founded),
-            admin_rpc: AdminRpc::default(),
-            site_review: Default::default(),
-            context,
-        }
+        Arc::new_cyclic(|cluster: &Weak<Cluster>| {
+            let transport = Arc::new(ClusterTransport::new(context.clone(), keys, tls));
+            let age = Arc::new(ClusterAge::new(context.config.founded));
+            let streams = Arc::new(Streams::new(context.clone()));
+            let sets =
+                Arc::new(Sets::new(context.clone(), transport.clone(), streams.clone(), cluster.clone()));
+            let shared = Arc::new(SharedCopies::new(context.clone(), sets.clone()));
+            let admin_rpc = Arc::new(AdminRpc::new(context.clone(), transport.clone(), sets.clone()));
+            let fences = Arc::new(Fences::new(context.clone(), streams.clone(), sets.clone()));
+            let pins = Arc::new(Pins::new(context.clone(), streams.clone(), sets.clone()));
+            let readers = Arc::new(Readers::new(
+                context.clone(),
+                streams.clone(),
+                sets.clone(),
+                fences.clone(),
+                pins.clone(),
+            ));
+            let heirs = Arc::new(Heirs::new(
+                context.clone(),
+                transport.clone(),
+                streams.clone(),
+                sets.clone(),
+                readers.clone(),
+            ));
+            let handovers = Arc::new(Handovers::new(
+                context.clone(),
+                streams.clone(),
+                sets.clone(),
+                fences.clone(),
+                pins.clone(),
+                readers.clone(),
+            ));
+            let copies = Arc::new(Copies::new(
+                context.clone(),
+                transport.clone(),
+                age.clone(),
+                streams.clone(),
+                sets.clone(),
+                shared.clone(),
+                readers.clone(),
+                heirs.clone(),
+                handovers.clone(),
+            ));
+            Cluster {
+                context,
+                transport,
+                age,
+                streams,
+                sets,
+                shared,
+                admin_rpc,
+                readers,
+                heirs,
+                handovers,
+                copies,
+                site_review: Default::default(),
+            }
+        })
     }
 }
 
-/// Returns the milliseconds since 1970, by the [time of the cluster](clock::cluster_time). Returns 0 for a time before 1970.
-pub fn wall_clock_ms() -> u64 {
-    since_1970().as_millis() as u64
-}
+impl SetWatcher for Cluster {
+    fn handle_claim(&self, winner: &Winner) {
+        self.handovers.handle_won(winner);
+    }
 
-/// Returns the time on the wall clock with the precision of stamps.
-fn wall_clock_stamp() -> Stamp {
-    Stamp::at(since_1970())
-}
+    fn handle_claim_ended(&self, latest: &Winner) {
+        self.handovers.handle_cleared(latest);
+    }
 
-fn since_1970() -> Duration {
-    clock::cluster_time().duration_since(UNIX_EPOCH).unwrap_or_default()
+    fn handle_incarnation(&self) {
+        self.copies.begin_copy_anew();
+    }
 }

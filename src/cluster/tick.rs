@@ -4,17 +4,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::membership::{FULL, Introduced, WORK_LEFT};
-use super::observe::{CHECK_EVERY, HealthWatch};
-use super::protocol_5;
-use super::{Cluster, copies, forward, handover, wakeups, wall_clock_ms};
+use super::sets::{HEALTH_EVERY, HealthWatch, Introduced};
+use super::stamps::wall_clock_ms;
+use super::transport::ROUND;
+use super::wire::{FULL, WORK_LEFT};
+use super::{Cluster, protocol_5, wakeups};
 use crate::backlog::BacklogOverflow;
 use crate::machine::clock;
-
-/// Time between two rounds.
-const ROUND: Duration = Duration::from_millis(100);
-/// Time between two rounds of a node that is a cluster of one. It has only to notice new members.
-const ROUND_ALONE: Duration = Duration::from_millis(500);
 
 /// Does the due work of the replicated sets, and the periodic work.
 pub(super) async fn run(cluster: Arc<Cluster>) {
@@ -33,34 +29,38 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             next_round = next_round.min(wakeups::next(now, ROUND));
         }
         let now = clock::now();
-        cluster.with_replication(now, |replication| {
+        cluster.sets.with_replication(now, |replication| {
             replication.node.handle_wall_clock(wall_clock_ms());
             replication.node.handle_tick(now);
         });
         if now >= next_round {
-            next_round = wakeups::next(now, cluster.round());
+            next_round = wakeups::next(now, cluster.transport.round());
             cluster.review_sites(now);
             cluster.handle_round(now);
-            if copies::tick(&cluster, now) {
+            if cluster.copies.handle_tick(now) {
                 // Other tasks get a turn, and the takeover goes on.
                 next_round = clock::now() + ROUND / 20;
             }
-            forward::review_sieves(&cluster, now);
-            forward::review_newcomers(&cluster, now);
-            forward::tick(&cluster, now);
-            cluster.review_heirs();
-            cluster.meet_present_origins();
-            handover::tick(&cluster, now);
+            cluster.streams.review_sieves(
+                |of, routes| cluster.sets.has_routes_of(of, routes),
+                |name| cluster.sets.is_unknown(name),
+                now,
+            );
+            cluster.sets.review_newcomers(now);
+            cluster.heirs.handle_tick(now);
+            cluster.sets.review_heirs();
+            cluster.readers.meet_present_origins();
+            cluster.handovers.handle_tick(now);
         }
         if now >= next_introductions {
             next_introductions = wakeups::next(now, INTRODUCE_EVERY);
-            cluster.introduce(&mut introduced, now);
+            cluster.sets.introduce(&mut introduced, now);
         }
         if now >= next_health_check {
             cluster.context.events.note_all(health_watch.poll_news(&cluster.sets.status(now), now));
             cluster.context.events.sum_up();
             // With many members, a check takes some time. It may take at most a hundredth of all time.
-            next_health_check = wakeups::next(now + 100 * clock::since(now), CHECK_EVERY);
+            next_health_check = wakeups::next(now + 100 * clock::since(now), HEALTH_EVERY);
         }
         if now >= next_note {
             next_note = wakeups::next(now, NOTE_EVERY);
@@ -74,13 +74,8 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
 }
 
 impl Cluster {
-    /// Returns the time until the next round of periodic work.
-    pub(super) fn round(&self) -> Duration {
-        if self.transport.is_cluster_of_one() { ROUND_ALONE } else { ROUND }
-    }
-
-    fn handle_round(self: &Arc<Self>, now: Instant) {
-        self.review_ways(now);
+    fn handle_round(&self, now: Instant) {
+        self.sets.review_ways(now);
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
             self.context.counters.late_lost.inc_by(peer.stream().take_unkept());
@@ -93,19 +88,19 @@ impl Cluster {
         }
         self.age.review(&self.context, &self.transport);
         if self.age.has_to_ask() {
-            self.return_again();
+            self.copies.return_again();
         }
-        self.review_awaited_members(now);
-        self.review_unknown_members(now);
-        self.drop_own_stream(now);
-        self.remove_left_peers(now);
+        self.sets.review_awaited_members(now);
+        self.sets.review_unknown_members(now);
+        self.streams.drop_own_stream(now);
+        self.sets.remove_left_peers(now);
         self.streams.tell_released(|peer, origin| {
             protocol_5::withholds_ack(&self.context, &self.streams.shared_floors(), peer, origin)
         });
         self.streams.relieve_buffers(now);
         self.streams.warn_of_losses(now);
         self.sets.release_retained_waiters(now);
-        self.share_again(now);
+        self.shared.share_again(now);
         for (key, head) in self.sets.handle_round(now) {
             self.transport.announce_within_site(&key, head);
         }

@@ -11,9 +11,9 @@ use super::{Config, SETTINGS, Section, Setting};
 /// The source files that declare the fields of the settings.
 const SOURCES: [&str; 5] = [
     include_str!("mod.rs"),
-    include_str!("../broker/limits.rs"),
-    include_str!("../broker/extras.rs"),
-    include_str!("../broker/connect/capabilities.rs"),
+    include_str!("../broker/settings/limits.rs"),
+    include_str!("../broker/settings/extras.rs"),
+    include_str!("../broker/settings/capabilities.rs"),
     include_str!("../session/limits.rs"),
 ];
 

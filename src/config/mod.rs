@@ -72,10 +72,10 @@ pub use crate::bridge::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, ResponseTopic, RewriteRule, ServerReference,
 };
-pub use crate::cluster::forward::ForwardOverflow;
 use crate::cluster::link::LinkTlsFiles;
 use crate::cluster::sites::DEFAULT_SITE;
 pub use crate::cluster::sites::WaitFor;
+pub use crate::cluster::stream::ForwardOverflow;
 pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::ClientCertificates;

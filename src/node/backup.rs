@@ -110,7 +110,7 @@ pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
             break;
         }
         // It may have been cleared since.
-        if let Some(message) = broker.back_up_retained(&topic) {
+        if let Some(message) = broker.retained.back_up_retained(&topic) {
             bytes += topic.len() + message.len();
             retained.push(RetainedBackup { topic, message: Encoded(message) });
         }
@@ -157,7 +157,7 @@ fn restore_counting(
         }
     }
     for RetainedBackup { topic, message } in &page.retained {
-        match broker.restore_retained_backup(topic, &message.0)? {
+        match broker.imports.restore_retained_backup(topic, &message.0)? {
             true => restored.retained += 1,
             false => restored.retained_kept += 1,
         }
@@ -165,10 +165,10 @@ fn restore_counting(
     let messages = RestoredMessages::read(page.messages.iter().map(|message| &message.0[..]))?;
     for SessionBackup { client, session } in &page.sessions {
         if client.is_empty() {
-            broker.restore_backup_part(&session.0, &messages)?;
+            broker.imports.restore_backup_part(&session.0, &messages)?;
             continue;
         }
-        match broker.restore_backup(client, &session.0, &messages) {
+        match broker.imports.restore_backup(client, &session.0, &messages) {
             Ok(()) => restored.sessions += 1,
             Err(NotRestored::Exists) => restored.sessions_kept += 1,
             Err(error) => return Err(error.into()),

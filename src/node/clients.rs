@@ -60,7 +60,7 @@ fn is_about_view(query: &ClientsQuery, view: &ClientView) -> bool {
 
 /// Returns a client of `node`.
 pub(super) fn find(broker: &Broker, node: &str, id: &str) -> Option<ClientView> {
-    broker.sessions.client(id).and_then(|client| view(&client, node))
+    broker.sessions.find(id).and_then(|client| view(&client, node))
 }
 
 /// Returns a page of the subscriptions of these clients.
@@ -92,7 +92,7 @@ pub(super) fn subscriptions(
     };
     // The previous page may have ended within the subscriptions of a client.
     let after = query.part.after.as_deref().and_then(SubscriptionsQuery::client_of);
-    match query.client.as_deref().or(after).and_then(|id| broker.sessions.client(id)) {
+    match query.client.as_deref().or(after).and_then(|id| broker.sessions.find(id)) {
         Some(client) if take(&client).is_break() => {}
         _ if query.client.is_some() => {}
         _ => client_pages.walk(
@@ -101,7 +101,7 @@ pub(super) fn subscriptions(
             || broker.sessions.clients(),
             |_| true,
             // The client may have a new session by now.
-            |client| match broker.sessions.client(client.id()) {
+            |client| match broker.sessions.find(client.id()) {
                 Some(client) => take(&client),
                 None => ControlFlow::Continue(()),
             },

@@ -76,7 +76,7 @@ impl DrainDriver {
         };
         progress.stage = DrainStage::Flushing;
         self.note(progress);
-        self.cluster.flush().await;
+        self.cluster.handovers.flush().await;
         tracing::info!(sessions = progress.sessions_moved, "the node is drained");
         super::note(&self.cluster, "has been drained");
         progress.stage = DrainStage::Leaving;

@@ -172,7 +172,7 @@ impl Book {
     }
 
     fn present(&self) -> StoredIdentity {
-        let me = self.cluster.sets.me();
+        let me = self.cluster.context.me();
         StoredIdentity {
             node: me.name,
             incarnation: me.incarnation,

@@ -46,10 +46,10 @@ use crate::broker::client::Close;
 use crate::broker::{Broker, Limits, Load};
 pub use crate::broker::{Published, Unpublished};
 use crate::cluster::copies::CopyScope;
-use crate::cluster::forward::ForwardLimits;
 use crate::cluster::link::{Addresses, LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::{SiteConfig, SiteGreeting};
+use crate::cluster::stream::ForwardLimits;
 use crate::cluster::{Answerer, Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS, advertised};
 use crate::machine::{clock, socket, spawn_blocking};
@@ -258,14 +258,17 @@ impl Node {
         let start = Start::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
         let hosts = own_hosts(&name, config.advertise_http.as_ref());
         let name = start.identity.node.clone();
-        let broker = Broker::with_extras(config.limits.clone(), config.extras.clone());
-        broker.context.replace_listener_limits(listeners::limits(&config));
         let authentication = AuthenticationServices::start(&config);
-        let broker = Arc::new(broker.with_access(Access::new(authentication.access(&config))));
+        let broker = Arc::new(Broker::with_access(
+            config.limits.clone(),
+            config.extras.clone(),
+            Access::new(authentication.access(&config)),
+        ));
+        broker.context.replace_listener_limits(listeners::limits(&config));
         let settings =
             cluster_config(&config, &start.identity, advertise, reached, broker.context.blocks.clone())?;
         // The other members may not know runs.
-        let cluster = Arc::new(Cluster::new(settings, broker.cluster_host()));
+        let cluster = Cluster::new(settings, broker.cluster_host());
         broker.join(cluster.clone());
         let dir = start.dir.map(|dir| (dir, identity_file::count_errors(&broker.context.metrics.registry)));
         let directory = dir.clone().map(|(dir, errors)| Directory { dir, fsync: config.fsync, errors });
@@ -283,7 +286,7 @@ impl Node {
             configuration.clone(),
         );
         let saver = Some(saver.await?);
-        broker.announce_downtime(downtime);
+        broker.budgets.announce_downtime(downtime);
         let (bridges, common_bridges, bridge_states) =
             Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
         let mut bridges = bridges.with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
@@ -331,9 +334,9 @@ impl Node {
         cluster.start(endpoint).await?;
         let identity_writer =
             dir.map(|(dir, errors)| IdentityWriter::start(dir, start.identity, cluster.clone(), errors));
-        cluster.transport.ready(&cluster.sets).await?;
+        cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
         configuration.catch_up().await;
-        cluster.await_return().await;
+        cluster.copies.await_return().await;
         broker.permissions.apply_users();
         configuration.catch_up().await;
         preflight::warn_of_doubts(&configuration.in_force().config, &broker);
@@ -394,7 +397,7 @@ impl Node {
         let files = self.view.tls_files.lock().with_listeners_read_again();
         self.tls.reload()?;
         *self.view.tls_files.lock() = files;
-        self.broker.replace_revoked(self.tls.revoked());
+        self.broker.permissions.replace_revoked(self.tls.revoked());
         Ok(())
     }
 
@@ -435,7 +438,7 @@ impl Node {
         let topic = Topic::new(topic).map_err(|_| Unpublished::Topic)?;
         let mut message = Message::new(topic, payload);
         message.qos = message.qos.min(self.broker.context.limits().capabilities.max_qos);
-        Ok(self.broker.publish_for_operator(message).await?)
+        Ok(self.broker.publishing.publish_for_operator(message).await?)
     }
 
     /// Subscribes to a topic filter. Access rules do not apply. Returns when every live node has the route.
@@ -473,7 +476,10 @@ impl Node {
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
         self.finish_moves(clock::now() + GOODBYE_MAX).await;
-        self.cluster.await_fetches(self.identity_writer.as_ref().map(|_| clock::now() + GOODBYE_MAX)).await;
+        self.cluster
+            .copies
+            .await_fetches(self.identity_writer.as_ref().map(|_| clock::now() + GOODBYE_MAX))
+            .await;
         self.cluster.flush_lines().await;
         self.cluster.transport.abort();
         if let Some(saver) = self.saver.take() {
@@ -509,7 +515,7 @@ impl Node {
             return self.stop().await;
         }
         note(&self.cluster, "leaves the cluster for good");
-        self.cluster.note_leaving();
+        self.cluster.copies.note_leaving();
         self.say_goodbye(Close::Leaving).await;
         // A drain promises that delayed messages go on, whatever `session_copies` says.
         let owes_delayed = self.broker.delayed.hold() && self.departure.is_draining();
@@ -518,11 +524,11 @@ impl Node {
         }
         self.hand_on(false).await;
         if let Some(saver) = &self.saver {
-            if owes_delayed || self.cluster.must_hand_over() {
+            if owes_delayed || self.cluster.copies.must_hand_over() {
                 if self.cluster.copies.is_keeper_far() {
                     saver.flush(&self.cluster, clock::now() + LAST_COPY_MAX).await;
                 }
-                if self.cluster.copy_of(&self.cluster.sets.me()).is_none() {
+                if self.cluster.copies.copy_of(&self.cluster.context.me()).is_none() {
                     tracing::warn!(
                         "no other node has taken what this one has, so it stops and stays a member: start it again, and have it leave when it reaches another one"
                     );
@@ -532,9 +538,9 @@ impl Node {
             }
             saver.end_copy().await;
         }
-        self.cluster.hand_over().await;
+        self.cluster.copies.hand_over().await;
         self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
-        self.cluster.await_fetches(None).await;
+        self.cluster.copies.await_fetches(None).await;
         self.cluster.leave(clock::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;
@@ -557,8 +563,8 @@ impl Node {
     async fn hand_on(&self, keeps_state: bool) {
         let deadline = clock::now() + HAND_ON_MAX;
         self.finish_moves(deadline).await;
-        self.cluster.await_whole().await;
-        self.cluster.await_fetches(keeps_state.then_some(deadline)).await;
+        self.cluster.copies.await_whole().await;
+        self.cluster.copies.await_fetches(keeps_state.then_some(deadline)).await;
         self.cluster.hand_on_orphans(deadline).await;
         // Clients have connected to other nodes meanwhile, and the keeper may have begun to stop, too.
         self.finish_moves(deadline).await;
@@ -575,7 +581,7 @@ impl Node {
     /// Tells the other nodes not to wait for this one, disconnects the clients, and ends the sinks.
     async fn say_goodbye(&mut self, why: Close) {
         self.departure.begin_end();
-        self.cluster.ask_for_all_topics();
+        self.cluster.copies.ask_for_all_topics();
         self.drain.abort();
         self.cluster.context.events.end();
         std::mem::take(&mut self.bridges).stop().await;
@@ -633,7 +639,7 @@ async fn tick(broker: Arc<Broker>) {
         if broker.permissions.has_new_bans() {
             let broker = broker.clone();
             // The next tick need not wait for this.
-            drop(spawn_blocking(move || broker.enforce_bans()));
+            drop(spawn_blocking(move || broker.permissions.enforce_bans()));
         }
     }
 }

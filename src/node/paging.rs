@@ -20,7 +20,7 @@ pub(super) async fn load_runs(broker: Arc<Broker>) {
             let broker = broker.clone();
             loads.spawn(async move {
                 let loaded = broker.context.blocks.load(run).await;
-                client.upgrade().inspect(|client| broker.handle_loaded(client, &loaded));
+                client.upgrade().inspect(|client| broker.delivery.handle_loaded(client, &loaded));
             });
         }
         while loads.try_join_next().is_some() {}
@@ -40,10 +40,10 @@ pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
             shared.with_backlogs(|it| due.extend(it.backlogs().map(|(share, _)| share.clone())));
         }
         for share in due {
-            if let Some(run) = broker.give_backlog(&share, clock::now()) {
+            if let Some(run) = broker.shares.give_backlog(&share, clock::now()) {
                 let broker = broker.clone();
                 loads.spawn(async move {
-                    broker.handle_group_loaded(&share, &broker.context.blocks.load(run).await)
+                    broker.context.handle_group_loaded(&share, &broker.context.blocks.load(run).await)
                 });
             }
             tokio::task::consume_budget().await;

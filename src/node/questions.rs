@@ -33,7 +33,8 @@ impl NodeQuestion {
         cluster: &Cluster,
         is_asked: impl Fn(&NodeName) -> bool,
     ) -> Vec<(String, Result<T, String>)> {
-        let answers = cluster.ask_some(&serde_json::to_vec(self).unwrap_or_default(), is_asked).await;
+        let answers =
+            cluster.admin_rpc.ask_some(&serde_json::to_vec(self).unwrap_or_default(), is_asked).await;
         let read = |body: Vec<u8>| {
             serde_json::from_slice(&body).map_err(|_| "it runs an earlier release".to_owned())
         };

@@ -34,7 +34,7 @@ pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
             text,
         }),
     };
-    let set = broker.context.rules.set();
+    let set = broker.rules.set();
     let rules = set.all().iter().map(|rule| RuleView {
         name: rule.name.to_string(),
         to: rule.sinks.iter().map(|keys| keys.sink().to_owned()).collect(),

@@ -25,7 +25,7 @@ pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscr
             first.insert(view.key(), view);
         }
     };
-    let mut clients: Vec<_> = late.keys().filter_map(|id| broker.sessions.client(id)).collect();
+    let mut clients: Vec<_> = late.keys().filter_map(|id| broker.sessions.find(id)).collect();
     clients.extend(broker.sessions.awake().filter(|client| !late.contains_key(client.id())));
     for client in clients {
         let (lag, late) = (if client.is_asleep() { None } else { client.lag(now) }, late.remove(client.id()));

@@ -45,7 +45,7 @@ pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
 /// Returns whether no more urgent work is under way, and the sessions have read what they lacked.
 fn is_calm(broker: &Broker, cluster: &Cluster) -> bool {
     may_offer(broker, cluster)
-        && cluster.is_whole()
+        && cluster.copies.is_whole()
         && !cluster.sets.has_returning()
         && cluster.readers.is_empty()
 }
@@ -63,7 +63,7 @@ async fn spread(broker: &Broker, cluster: &Cluster, sessions: Vec<Arc<Client>>) 
     let mut targets = cluster.handovers.drain_targets();
     targets.retain(|it| !cluster.context.is_far(&it.replica.name));
     let others: Vec<usize> = targets.iter().map(|it| cluster.sets.claims_of(&it.replica)).collect();
-    let shares = shares(cluster.sets.claims_of(&cluster.sets.me()), &others, sessions.len());
+    let shares = shares(cluster.sets.claims_of(&cluster.context.me()), &others, sessions.len());
     let plan =
         targets.iter().zip(shares).flat_map(|(to, share)| std::iter::repeat_n(&to.replica.name, share));
     let (mut plan, mut before) = (Vec::from_iter(plan.zip(sessions)), usize::MAX);

@@ -73,7 +73,7 @@ impl Stats {
             return counted.census;
         }
         let begun = clock::now();
-        let census = broker.census();
+        let census = broker.census.take();
         let until = now + CENSUS_EVERY.max(50 * clock::since(begun));
         *self.census.lock() = Some(Counted { census, until });
         census

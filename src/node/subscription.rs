@@ -170,7 +170,7 @@ mod tests {
     async fn publish(broker: &Broker, topic: &str, payload: &str, retain: bool) {
         let mut message = Message::new(Topic::new(topic).unwrap(), payload);
         message.retain = retain;
-        assert!(broker.publish_for_operator(message).await.unwrap().acknowledged);
+        assert!(broker.publishing.publish_for_operator(message).await.unwrap().acknowledged);
     }
 
     #[tokio::test]
@@ -208,9 +208,9 @@ mod tests {
         let broker = Arc::new(Broker::new(Limits::default()));
         let dropped = Subscription::open(&broker, "t").await.unwrap();
         let mut subscription = Subscription::open(&broker, "t").await.unwrap();
-        assert_eq!(broker.census().subscriptions, 2);
+        assert_eq!(broker.census.take().subscriptions, 2);
         drop(dropped);
-        while broker.census().subscriptions > 1 {
+        while broker.census.take().subscriptions > 1 {
             tokio::task::yield_now().await;
         }
         broker.sessions.close_all(Close::ShuttingDown);

@@ -80,7 +80,7 @@ impl View {
 
     /// Notes which node has a copy of these clients' sessions.
     fn note_copies(&self, clients: &mut [ClientView]) {
-        let copy = self.cluster.copy_of(&self.cluster.sets.me());
+        let copy = self.cluster.copies.copy_of(&self.cluster.context.me());
         for client in clients.iter_mut().filter(|client| client.session_expiry_secs > 0) {
             client.copy.clone_from(&copy);
         }
@@ -113,7 +113,7 @@ impl NodeView for View {
         let mut members: Vec<MemberView> = snapshot.members.iter().map(member).collect();
         members.push(own(&snapshot));
         for (view, replica) in members.iter_mut().zip(replicas) {
-            view.copy = self.cluster.copy_of(replica);
+            view.copy = self.cluster.copies.copy_of(replica);
         }
         members.extend(self.cluster.sets.unheard_members().iter().map(unheard));
         members.sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
@@ -139,7 +139,7 @@ impl NodeView for View {
     }
 
     fn matches(&self, topic: Topic<'_>) -> MatchView {
-        let me = self.cluster.sets.me().name;
+        let me = self.cluster.context.me().name;
         let matching = self.broker.router.matching_filters(topic);
         let indices = matching.iter().flat_map(|matching| matching.peers.iter());
         let (live, gone) = self.cluster.sets.replicas_by_presence(indices);
@@ -218,7 +218,7 @@ impl NodeView for View {
     }
 
     fn kick(&self, id: &str, kick: Kick) -> bool {
-        self.broker.kick(id, kick)
+        self.broker.endings.kick(id, kick)
     }
 
     fn bans(&self, part: &PageRange) -> BansPage {
@@ -260,13 +260,13 @@ impl NodeView for View {
 
     fn spread_access(&self) -> Later<Option<AccessWatermark>> {
         let cluster = self.cluster.clone();
-        Box::pin(async move { Some(cluster.spread_access().await) })
+        Box::pin(async move { Some(cluster.sets.spread_access().await) })
     }
 
     fn enforce_access(&self, watermark: &AccessWatermark) -> bool {
         let has_all = self.cluster.sets.has_access_up_to(watermark);
         self.broker.permissions.apply_users();
-        self.broker.enforce_bans();
+        self.broker.permissions.enforce_bans();
         self.inspector.node.configuration.update(None);
         has_all
     }
@@ -335,24 +335,25 @@ impl NodeView for View {
 
     fn publish(&self, message: Message) -> Later<Result<Published, Unpublished>> {
         let broker = self.broker.clone();
-        Box::pin(async move { Ok(broker.publish_for_operator(message).await?) })
+        Box::pin(async move { Ok(broker.publishing.publish_for_operator(message).await?) })
     }
 
     fn publish_for_api(&self, message: Message) -> Later<Result<Published, NotPublished>> {
         let broker = self.broker.clone();
-        Box::pin(async move { broker.publish_for_operator(message).await })
+        Box::pin(async move { broker.publishing.publish_for_operator(message).await })
     }
 
     fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
         let cluster = self.cluster.clone();
         Box::pin(async move {
-            let answers = cluster.ask_members(&question).await.into_iter();
+            let answers = cluster.admin_rpc.ask_members(&question).await.into_iter();
             answers.map(|it| (it.node.to_string(), it.result.map_err(|error| error.to_string()))).collect()
         })
     }
 
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused> {
-        let needs_another = request.drain && !self.departure.is_draining() || self.cluster.must_hand_over();
+        let needs_another =
+            request.drain && !self.departure.is_draining() || self.cluster.copies.must_hand_over();
         if needs_another && self.cluster.handovers.drain_targets().is_empty() {
             return Err(LeaveRefused::NoOtherNode);
         }
@@ -366,12 +367,12 @@ impl NodeView for View {
 
     fn forget(&self, node: &str) -> Result<Later<()>, ForgetRefused> {
         let name = NodeName::parse(node).map_err(|_| ForgetRefused::Unknown)?;
-        if self.cluster.member_answers(&name).ok_or(ForgetRefused::Unknown)? {
+        if self.cluster.sets.member_answers(&name).ok_or(ForgetRefused::Unknown)? {
             return Err(ForgetRefused::Answers);
         }
         tracing::info!(member = %name, "the operator has the member forgotten");
         let cluster = self.cluster.clone();
-        let forgetting = tokio::spawn(async move { cluster.forget(&name).await });
+        let forgetting = tokio::spawn(async move { cluster.copies.forget(&name).await });
         Ok(Box::pin(async move { forgetting.await.unwrap_or_default() }))
     }
 

@@ -118,6 +118,18 @@ pub enum DropReason {
     PacketTooLarge,
 }
 
+impl DropReason {
+    /// Returns the value of the `reason` label in metrics.
+    pub fn label(self) -> &'static str {
+        match self {
+            DropReason::Offline => "offline",
+            DropReason::SlowConsumer => "slow_consumer",
+            DropReason::QueueFull => "queue_full",
+            DropReason::PacketTooLarge => "packet_too_large",
+        }
+    }
+}
+
 /// The next step for a PUBLISH from the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Incoming {

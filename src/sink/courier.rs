@@ -79,8 +79,11 @@ impl Courier {
         let question =
             postcard::to_stdvec(&(sink.keys.sink(), &rows, purpose)).expect("memory takes any bytes");
         let (length, began) = (question.len(), clock::now());
-        let answer =
-            sink.cluster.call(peer, question, 3 * config.map_or(TIMEOUT, |config| config.timeout)).await;
+        let answer = sink
+            .cluster
+            .admin_rpc
+            .call(peer, question, 3 * config.map_or(TIMEOUT, |config| config.timeout))
+            .await;
         let mut attempt = match answer.map(|answer| decode(&answer, rows.len())) {
             Ok(Some(attempt)) => attempt,
             Ok(None) if config.is_none() => unknown().into(),

@@ -54,17 +54,19 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<Order>) {
         let Ok(Some((action, done))) = tokio::time::timeout(pause, orders.recv()).await else { continue };
         let (dead, rows) = (&sink.keys.dead, &sink.keys.rows);
         let mut acted =
-            SinkActed { count: sink.broker.waiting_rows(dead).messages as u64, letters: Vec::new() };
+            SinkActed { count: sink.broker.rules.waiting_rows(dead).messages as u64, letters: Vec::new() };
         match action {
             SinkAction::Show => {
-                let stored = sink.broker.first_rows(dead, SHOWN.0, SHOWN.1).await;
+                let stored = sink.broker.rules.first_rows(dead, SHOWN.0, SHOWN.1).await;
                 acted.letters =
                     sink.decode(dead, &stored).iter().map(|row| sink.letter(row, SHOWN.1)).collect();
             }
             SinkAction::Discard => {
                 let keys = [Some(dead), sink.config.borrow().is_none().then_some(rows)].into_iter().flatten();
                 acted.count = keys
-                    .map(|key| sink.broker.remove_rows(key, u64::MAX, Exit::End(EndReason::Discarded)) as u64)
+                    .map(|key| {
+                        sink.broker.rules.remove_rows(key, u64::MAX, Exit::End(EndReason::Discarded)) as u64
+                    })
                     .sum();
             }
             SinkAction::Retry => {}
@@ -89,7 +91,7 @@ impl Sink {
 
     /// Publishes letters from the place `unpublished` on, if they have a receiver. Returns whether there may be more to do at once.
     async fn publish_letters(&self, unpublished: &mut u64) -> bool {
-        if self.broker.waiting_rows(&self.keys.dead).messages == 0 {
+        if self.broker.rules.waiting_rows(&self.keys.dead).messages == 0 {
             *unpublished = 0;
             return false;
         }
@@ -108,7 +110,7 @@ impl Sink {
             || !(matches.peers.is_empty() && matches.groups.is_empty());
         let has_receiver =
             |row: &Row| is_wanted || matches.rules.iter().any(|rule| !row.origin.rules.contains(&rule.name));
-        let stored = self.broker.rows_from(&self.keys.dead, from, BATCH, BATCH_BYTES).await;
+        let stored = self.broker.rules.rows_from(&self.keys.dead, from, BATCH, BATCH_BYTES).await;
         let publishable = |row: Row| {
             let payload = self.letter(&row, usize::MAX).to_json().or_else(|_| {
                 if hands_over {
@@ -128,7 +130,7 @@ impl Sink {
             _ => stored.iter().map_while(|(_, bytes)| Row::decode(bytes)).collect(),
         };
         let messages: Vec<_> = rows.into_iter().take_while(has_receiver).map(publishable).collect();
-        let published = self.broker.republish(messages.iter().collect()).await.unwrap_or(0);
+        let published = self.broker.publishing.republish(messages.iter().collect()).await.unwrap_or(0);
         match stored[..published].last() {
             Some((place, _)) if !hands_over => *unpublished = place + 1,
             _ => self.remove_letters(&stored[..published]),
@@ -139,13 +141,13 @@ impl Sink {
     /// Gives so many of the oldest letters to the sink again.
     async fn retry(&self, mut count: usize) {
         while count > 0 {
-            let stored = self.broker.first_rows(&self.keys.dead, count.min(BATCH), BATCH_BYTES).await;
+            let stored = self.broker.rules.first_rows(&self.keys.dead, count.min(BATCH), BATCH_BYTES).await;
             let letters = self.decode(&self.keys.dead, &stored);
             for (letter, (_, bytes)) in letters.iter().zip(&stored) {
                 match letter.origin.failed_on {
-                    None => _ = self.broker.context.keep_row(&self.keys.rows, bytes.clone()),
-                    Some(_) if self.broker.run_again(letter, self.keys.sink()) => {}
-                    Some(_) => _ = self.broker.context.keep_row(&self.keys.dead, bytes.clone()),
+                    None => _ = self.broker.rules.keep_row(&self.keys.rows, bytes.clone()),
+                    Some(_) if self.broker.rules.run_again(letter, self.keys.sink()) => {}
+                    Some(_) => _ = self.broker.rules.keep_row(&self.keys.dead, bytes.clone()),
                 }
             }
             self.remove_letters(&stored[..letters.len()]);
@@ -157,7 +159,7 @@ impl Sink {
     fn remove_letters(&self, stored: &[StoredRow]) {
         stored
             .last()
-            .inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.dead, *place, Exit::Receipt));
+            .inspect(|(place, _)| _ = self.broker.rules.remove_rows(&self.keys.dead, *place, Exit::Receipt));
     }
 
     /// Returns a letter as its receivers get it. Its content is left out if that has more than `bytes_max` bytes.

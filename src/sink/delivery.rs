@@ -82,13 +82,13 @@ impl Sink {
     }
 
     pub fn status(&self) -> SinkStatus {
-        let (counts, waiting) = (self.status.lock().clone(), self.broker.waiting_rows(&self.keys.rows));
+        let (counts, waiting) = (self.status.lock().clone(), self.broker.rules.waiting_rows(&self.keys.rows));
         SinkStatus {
             name: self.keys.sink().to_owned(),
             kind: self.config.borrow().as_ref().map(|config| config.kind),
             is_failing: counts.is_failing && waiting.messages > 0,
             waiting,
-            dead_letters: self.broker.waiting_rows(&self.keys.dead).messages,
+            dead_letters: self.broker.rules.waiting_rows(&self.keys.dead).messages,
             ..counts
         }
     }
@@ -125,7 +125,7 @@ impl Sink {
     pub fn decode(&self, key: &Arc<SubscriptionFilter>, stored: &[StoredRow]) -> Vec<Row> {
         let rows: Vec<Row> = stored.iter().map_while(|(_, bytes)| Row::decode(bytes)).collect();
         if let Some((place, _)) = stored.first().filter(|_| rows.is_empty()) {
-            self.broker.remove_rows(key, *place, Exit::Loss(LossReason::Damage));
+            self.broker.rules.remove_rows(key, *place, Exit::Loss(LossReason::Damage));
         }
         rows
     }
@@ -135,9 +135,9 @@ impl Sink {
         let (from, count) = match request {
             Request::Oldest(count) => (0, count.min(batch_rows)),
             Request::After(place) => (place + 1, 1),
-            Request::Newest => (self.broker.newest_row_place(&self.keys.rows), 1),
+            Request::Newest => (self.broker.rules.newest_row_place(&self.keys.rows), 1),
         };
-        self.broker.rows_from(&self.keys.rows, from, count, bytes).await
+        self.broker.rules.rows_from(&self.keys.rows, from, count, bytes).await
     }
 
     /// Removes the rows that are done, after the refused ones have become dead letters.
@@ -145,10 +145,11 @@ impl Sink {
         let done = &stored[..ruling.done];
         for (index, reason) in &ruling.refused {
             if let Some(row) = Row::decode(&done[*index].1) {
-                self.broker.context.keep_dead_letter(&self.keys, row, reason);
+                self.broker.rules.keep_dead_letter(&self.keys, row, reason);
             }
         }
-        done.last().inspect(|(place, _)| _ = self.broker.remove_rows(&self.keys.rows, *place, Exit::Receipt));
+        done.last()
+            .inspect(|(place, _)| _ = self.broker.rules.remove_rows(&self.keys.rows, *place, Exit::Receipt));
         let mut status = self.status.lock();
         status.written += (done.len() - ruling.refused.len() - ruling.skipped) as u64;
         status.skipped += ruling.skipped as u64;
@@ -166,7 +167,7 @@ impl Sink {
 
 /// Takes the rows of a sink to its target, one request at a time, for ever.
 pub(super) async fn run(sink: Arc<Sink>) {
-    let (mut changes, mut begun) = (sink.config.subscribe(), sink.broker.context.rules.watch_backlogs());
+    let (mut changes, mut begun) = (sink.config.subscribe(), sink.broker.rules.watch_backlogs());
     let (mut courier, mut inquiry, mut log) = (Courier::default(), Inquiry::default(), ProblemLog::default());
     let mut config = None;
     loop {
@@ -175,7 +176,7 @@ pub(super) async fn run(sink: Arc<Sink>) {
             // The evidence was about another target.
             (config, inquiry) = (latest, Inquiry::default());
         }
-        let (request, waiting) = (inquiry.poll_request(), sink.broker.waiting_rows(&sink.keys.rows));
+        let (request, waiting) = (inquiry.poll_request(), sink.broker.rules.waiting_rows(&sink.keys.rows));
         let (batch_rows, wait, limit) =
             config.as_ref().map_or((1000, Duration::ZERO, courier::TIMEOUT), |it| {
                 (it.batch_rows, it.batch_wait, it.timeout)

@@ -80,7 +80,7 @@ impl Sinks {
             }
         }
         let keeping: Vec<_> = sinks.iter().filter(|it| it.keeps_properties()).map(|it| &*it.name).collect();
-        self.broker.replace_rules(
+        self.broker.rules.replace_rules(
             rules.iter().cloned().chain(sinks.iter().filter_map(SinkConfig::own_rule)),
             &keeping,
         );
@@ -136,7 +136,7 @@ impl Sinks {
 
     /// Starts and ends the sinks that are not configured, as their backlogs come and go.
     fn review(&self) {
-        let waiting = self.broker.sinks_with_backlogs();
+        let waiting = self.broker.rules.sinks_with_backlogs();
         if let Some(running) = &mut *self.running.lock() {
             running.retain(|name, (sink, _)| sink.config.borrow().is_some() || waiting.contains(name));
             waiting.iter().for_each(|name| self.start(running, name));

@@ -59,7 +59,7 @@ fn a_denied_publish_is_refused_and_not_delivered() {
     listener.gets("PUBLISH q0 open/a/x x");
     listener.waits();
     assert_eq!(denied(&node), 6);
-    assert_eq!(node.broker.census().retained_messages, 0);
+    assert_eq!(node.broker.census.take().retained_messages, 0);
 }
 
 /// [MQTT-3.3.5-2] of 3.1.1: this version has no error for it, and the client stays connected.
@@ -88,7 +88,7 @@ fn a_subscription_that_is_refused_is_refused_alone() {
     let mut old = node.connect_v311("c");
     old.sends(Packet::Subscribe(subscribe(1, &filters)));
     old.gets("SUBACK 1 0x01 0x80 0x80 0x01 0x80");
-    assert_eq!(node.broker.census().subscriptions, 2);
+    assert_eq!(node.broker.census.take().subscriptions, 2);
 }
 
 const READERS: &str = "
@@ -146,11 +146,11 @@ fn a_subscription_wider_than_the_rules_delivers_only_permitted_messages() {
     reader.sends(Packet::PubAck(ack(2)));
     reader.waits();
     reader.disconnects();
-    node.awaits("it is away", || node.broker.census().disconnected == 1);
+    node.awaits("it is away", || node.broker.census.take().disconnected == 1);
     for topic in ["open/closed", "other/a", "open/b"] {
         writer.publishes(publish(1, Q1, topic, "later"));
     }
-    assert_eq!(node.broker.census().queued, 1);
+    assert_eq!(node.broker.census.take().queued, 1);
     let mut reader = node.start_connect(lasting("reader", 1000));
     reader.gets("CONNACK 0x00 present");
     reader.gets("PUBLISH 3 q1 open/b later");
@@ -200,7 +200,7 @@ fn changed_rules_apply_to_existing_subscriptions() {
     let mut away = node.connect_with(lasting("all", 1000));
     away.subscribes(&[("#", options(Q1))], "0x01");
     away.disconnects();
-    node.awaits("it is away", || node.broker.census().disconnected == 1);
+    node.awaits("it is away", || node.broker.census.take().disconnected == 1);
     for topic in ["open/a", "other/a"] {
         writer.publishes(publish(1, Q1, topic, "before"));
     }
@@ -209,8 +209,8 @@ fn changed_rules_apply_to_existing_subscriptions() {
     let rules =
         "client writer\ntopic write #\nclient reader\ntopic read other/#\nclient all\ntopic read open/#\n";
     node.broker.permissions.replace_access(access(rules));
-    assert_eq!(node.broker.apply_rules(), 0, "none has to end");
-    assert_eq!(node.broker.census().queued, 1, "what waits is looked at again");
+    assert_eq!(node.broker.subscriptions.apply_rules(), 0, "none has to end");
+    assert_eq!(node.broker.census.take().queued, 1, "what waits is looked at again");
     for topic in ["open/a", "other/a"] {
         writer.publishes(publish(1, Q1, topic, "after"));
     }

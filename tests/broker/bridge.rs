@@ -71,7 +71,7 @@ fn messages_come_in() {
         let mut near = here.connect("near");
         near.subscribes(&[("#", options(Q2))], "0x02");
         let _bridge = bridge(&here, "here", there.address, &format!("version = {version}\n{IN}"));
-        here.awaits("the bridge", || there.broker.census().subscriptions == 1);
+        here.awaits("the bridge", || there.broker.census.take().subscriptions == 1);
         let mut far = there.connect("far");
         far.publishes(publish(1, Q1, "r/t/1", "one"));
         near.gets("PUBLISH 1 q1 t/1 one rumormq-bridge:>here");
@@ -90,7 +90,7 @@ fn incoming_messages_respect_the_limits_of_this_node() {
     let mut near = here.connect("near");
     near.subscribes(&[("#", options(Q2))], "0x01");
     let _bridge = bridge(&here, "here", there.address, IN);
-    here.awaits("the bridge", || there.broker.census().subscriptions == 1);
+    here.awaits("the bridge", || there.broker.census.take().subscriptions == 1);
     let mut far = there.connect("far");
     far.publishes(Publish { retain: true, ..publish(1, Q2, "r/t/1", "one") });
     near.gets("PUBLISH 1 q1 t/1 one rumormq-bridge:>here");
@@ -104,7 +104,7 @@ fn a_bridge_gets_no_subscriptions_that_all_clients_get() {
     let there = Node::start();
     let _bridge = bridge(&here, "here", there.address, OUT);
     here.awaits("the bridge", || is_up(&here));
-    assert_eq!(here.broker.census().subscriptions, 1);
+    assert_eq!(here.broker.census.take().subscriptions, 1);
 }
 
 /// A message that was acknowledged here before the other broker could be reached arrives there exactly once.
@@ -118,7 +118,7 @@ fn messages_wait_for_a_broker_that_is_away() {
     let address = gate.local_addr().expect("bound");
     drop(gate);
     let _bridge = bridge(&here, "here", address, OUT);
-    here.awaits("its session", || here.broker.census().subscriptions == 1);
+    here.awaits("its session", || here.broker.census.take().subscriptions == 1);
     let mut near = here.connect("near");
     for (id, qos) in [(1, Q1), (2, Q2), (3, Q1)] {
         near.sends(Packet::Publish(publish(id, qos, "t", &id.to_string())));
@@ -131,7 +131,7 @@ fn messages_wait_for_a_broker_that_is_away() {
     far.gets("PUBLISH 1 q1 r/t 1 rumormq-bridge:here");
     far.gets("PUBLISH 2 q2 r/t 2 rumormq-bridge:here");
     far.gets("PUBLISH 3 q1 r/t 3 rumormq-bridge:here");
-    here.awaits("acknowledged", || here.broker.census().inflight == 0);
+    here.awaits("acknowledged", || here.broker.census.take().inflight == 0);
     drop(forwarder);
 }
 
@@ -147,7 +147,7 @@ fn connections_that_break_lose_and_repeat_nothing() {
     let forwarder = Forwarder::start(address, there.address);
     let topics = "topics = [{ filter = \"out\", direction = \"out\", qos = 2 }, { filter = \"in\", direction = \"in\", qos = 2 }]";
     let _bridge = bridge(&here, "here", address, topics);
-    here.awaits("the bridge", || is_up(&here) && there.broker.census().subscriptions == 1);
+    here.awaits("the bridge", || is_up(&here) && there.broker.census.take().subscriptions == 1);
     let mut far = there.connect("far");
     far.subscribes(&[("out", options(Q2))], "0x02");
     let mut near = here.connect("near");
@@ -198,7 +198,7 @@ fn await_silence(nodes: &[&Node]) -> f64 {
     nodes[0].awaits("silence", || {
         let (looks, last) = quiet.get();
         let now = nodes.iter().map(total).sum();
-        let unacknowledged: usize = nodes.iter().map(|node| node.broker.census().inflight).sum();
+        let unacknowledged: usize = nodes.iter().map(|node| node.broker.census.take().inflight).sum();
         quiet.set((if now == last && unacknowledged == 0 { looks + 1 } else { 0 }, now));
         looks > 20
     });
@@ -216,7 +216,7 @@ fn messages_do_not_loop_between_bridges() {
             bridge(&nodes[index], names[index], next, &format!("version = {version}\n{BOTH}"))
         };
         let _bridges: Vec<Bridges> = (0..nodes.len()).map(to_next).collect();
-        let is_bridged = |node: &Node| is_up(node) && node.broker.census().subscriptions == 2;
+        let is_bridged = |node: &Node| is_up(node) && node.broker.census.take().subscriptions == 2;
         nodes[0].awaits("the bridges", || nodes.iter().all(is_bridged));
         let mut far = nodes[1].connect("far");
         far.subscribes(&[("t/1", options(Q1))], "0x01");

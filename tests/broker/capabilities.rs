@@ -74,7 +74,7 @@ fn a_server_without_retained_messages_says_so() {
     let mut refused = node.start_connect(Connect { will: will(Q0, true), ..connect("d") });
     refused.gets("CONNACK 0x9a");
     refused.is_closed();
-    assert_eq!(node.broker.census().retained_messages, 0);
+    assert_eq!(node.broker.census.take().retained_messages, 0);
 }
 
 #[test]

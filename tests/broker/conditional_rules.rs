@@ -58,7 +58,7 @@ fn rules_follow_a_client_to_its_next_address() {
     client.gets("PUBLISH 1 q1 plant/a inside");
     client.sends(Packet::PubAck(crate::support::client::ack(1)));
     client.disconnects();
-    node.awaits("it is away", || node.broker.census().disconnected == 1);
+    node.awaits("it is away", || node.broker.census.take().disconnected == 1);
     for topic in ["plant/a", "open/a"] {
         writer.publishes(publish(1, Q1, topic, "waits"));
     }
@@ -98,7 +98,7 @@ fn new_rules_use_the_address_of_connected_clients() {
         ["pattern from 10.0.0.0/8 readwrite #\n", "pattern readwrite #\npattern from 192.0.2.0/24 deny a/#\n"]
     {
         node.broker.permissions.replace_access(access(rules));
-        node.broker.apply_rules();
+        node.broker.subscriptions.apply_rules();
         let [inside, outside] = &mut clients;
         outside.sends(Packet::Publish(publish(1, Q1, "a/b", "outside")));
         outside.gets("PUBACK 1 0x87");

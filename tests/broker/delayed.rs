@@ -22,7 +22,7 @@ fn a_delayed_message_arrives_after_its_delay() {
     let set =
         PropertySet { content_type: Some("text"), user_properties: vec![("k", "v")], ..PropertySet::EMPTY };
     publisher.publishes(Publish { properties: set.into(), ..publish(1, Q2, "$delayed/15/a", "between") });
-    assert_eq!(node.broker.census().delayed, 3);
+    assert_eq!(node.broker.census.take().delayed, 3);
     node.after_secs(9);
     client.waits();
     node.after_secs(11);
@@ -31,7 +31,7 @@ fn a_delayed_message_arrives_after_its_delay() {
     client.gets("PUBLISH 1 q2 a between type=text k:v");
     client.gets("PUBLISH 2 q1 a/b late");
     client.waits();
-    assert_eq!(node.broker.census().delayed, 0);
+    assert_eq!(node.broker.census.take().delayed, 0);
 }
 
 #[test]

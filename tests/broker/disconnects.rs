@@ -53,7 +53,7 @@ fn every_end_of_a_connection_has_its_reason() {
             Kicked,
             Box::new(|| {
                 let mut client = node.connect("c");
-                assert!(node.broker.kick("c", Kick::Connection));
+                assert!(node.broker.endings.kick("c", Kick::Connection));
                 client.gets("DISCONNECT 0x98");
                 client.is_closed();
             }),

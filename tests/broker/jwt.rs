@@ -233,7 +233,7 @@ fn rules_with_eq_and_qos_decide_by_the_subscription() {
     client.sends(Packet::PubAck(ack(1)));
     client.waits();
     client.disconnects();
-    node.awaits("it is away", || node.broker.census().disconnected == 1);
+    node.awaits("it is away", || node.broker.census.take().disconnected == 1);
     for topic in ["t/secret", "t/x", "q/1"] {
         writer.publishes(publish(1, Q1, topic, "queued"));
     }
@@ -254,7 +254,7 @@ fn the_rules_of_a_new_token_count_for_the_session_that_is_there() {
     let mut client = node.connect_with(with_token(lasting("c", 1000), &all));
     client.subscribes(&[("#", options(Q1))], "0x01");
     client.disconnects();
-    node.awaits("it is away", || node.broker.census().disconnected == 1);
+    node.awaits("it is away", || node.broker.census.take().disconnected == 1);
     for topic in ["b", "a"] {
         writer.publishes(publish(1, Q1, topic, "queued"));
     }

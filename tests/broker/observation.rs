@@ -160,7 +160,7 @@ fn late_acknowledgements_are_noted_while_a_threshold_is_set() {
         let Packet::Publish(Publish { packet_id: Some(id), .. }) = frame.packet() else {
             panic!("not a PUBLISH")
         };
-        let slow = node.broker.sessions.client("slow").expect("a session");
+        let slow = node.broker.sessions.find("slow").expect("a session");
         node.awaits("it is behind", || {
             slow.lag(Instant::now()).is_some_and(|lag| lag.waiting >= Duration::from_millis(2))
         });

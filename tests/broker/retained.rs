@@ -165,11 +165,11 @@ fn the_store_is_bounded_by_bytes() {
     let mut publisher = node.connect("p");
     publisher.publishes(retained("a", &large));
     publisher.publishes(retained("b", &large));
-    assert_eq!((node.broker.census().retained_messages, dropped(&node)), (1, 1));
+    assert_eq!((node.broker.census.take().retained_messages, dropped(&node)), (1, 1));
     publisher.publishes(retained("a", &large));
     publisher.publishes(retained("a", ""));
     publisher.publishes(retained("b", &large));
-    assert_eq!((node.broker.census().retained_messages, dropped(&node)), (1, 1));
+    assert_eq!((node.broker.census.take().retained_messages, dropped(&node)), (1, 1));
 }
 
 /// The old message is not the last one of its topic any more.
@@ -179,7 +179,7 @@ fn a_retained_message_that_does_not_fit_clears_the_earlier_one() {
     let mut publisher = node.connect("p");
     publisher.publishes(retained("a", "old"));
     publisher.publishes(retained("a", &"x".repeat(2000)));
-    assert_eq!(node.broker.census().retained_messages, 0);
+    assert_eq!(node.broker.census.take().retained_messages, 0);
     let mut client = node.connect("c");
     client.subscribes(&[("a", options(Q0))], "0x00");
     client.waits();
@@ -196,7 +196,7 @@ fn topics_that_are_too_deep_are_not_retained() {
     publisher.publishes(retained("a/b/c/d", "x"));
     client.gets("PUBLISH q0 a/b/c x");
     client.gets("PUBLISH q0 a/b/c/d x");
-    assert_eq!((node.broker.census().retained_messages, dropped(&node)), (1, 1));
+    assert_eq!((node.broker.census.take().retained_messages, dropped(&node)), (1, 1));
 }
 
 #[test]
@@ -205,9 +205,9 @@ fn expired_retained_messages_are_removed() {
     let set = PropertySet { message_expiry_interval_secs: Some(10), ..PropertySet::EMPTY };
     node.connect("p").publishes(Publish { properties: set.into(), ..retained("a", "x") });
     node.after_secs(9);
-    assert_eq!(node.broker.census().retained_messages, 1);
+    assert_eq!(node.broker.census.take().retained_messages, 1);
     node.after_secs(11);
-    assert_eq!(node.broker.census().retained_messages, 0);
+    assert_eq!(node.broker.census.take().retained_messages, 0);
 }
 
 /// A filter that a packet names several times brings its messages once.

@@ -5,8 +5,9 @@ use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
 use rumormq::cluster::link::{
-    Addresses, HANDSHAKE_LEN, Hello, Initiator, Preamble, SPOKEN, SecureChannel, frame, kind, prologue,
+    Addresses, HANDSHAKE_LEN, Hello, Initiator, Preamble, SPOKEN, SecureChannel, prologue,
 };
+use rumormq::cluster::wire::{frame, kind};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 

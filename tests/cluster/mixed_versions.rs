@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange, frame, kind};
+use rumormq::cluster::link::{Addresses, Hello, Preamble, ProtocolRange};
+use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 use serde_json::json;

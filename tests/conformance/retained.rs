@@ -48,7 +48,7 @@ fn an_empty_message_clears_and_is_a_message() {
         publisher.publishes(retained(Q1, "a", ""));
         present.gets("PUBLISH 1 q1 a x");
         present.gets("PUBLISH 2 q1 a \"\"");
-        assert_eq!(node.broker.census().retained_messages, 0);
+        assert_eq!(node.broker.census.take().retained_messages, 0);
         let mut late = node.connect_with(passing(version, "late"));
         late.subscribes(&[("a", options(Q1))], "0x01");
         late.waits();

@@ -72,7 +72,10 @@ impl Node {
     }
 
     pub fn with_access(limits: Limits, access: AccessConfig) -> Node {
-        Node::with_broker(Broker::new(limits).with_access(Access::new(access)), TrustedProxies::default())
+        Node::with_broker(
+            Broker::with_access(limits, Extras::default(), Access::new(access)),
+            TrustedProxies::default(),
+        )
     }
 
     /// Starts a node that trusts clients in these networks as proxies.

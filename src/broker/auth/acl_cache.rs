@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
+use super::Permissions;
 use super::authorizer::Decision;
 use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
 use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client, ClientState};
-use crate::broker::publish::{Remembered, TopicMemo};
-use crate::broker::sessions::SessionRecord;
-use crate::broker::{Permissions, observe};
+use crate::broker::naming::{Remembered, TopicMemo, is_own_bridge_state};
+use crate::broker::record::SessionRecord;
 use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
 
@@ -90,7 +90,7 @@ impl AclCache {
 
 impl Permissions {
     /// Returns the client's identity, with the rules that apply to its connection by the current ACL file.
-    pub(super) fn identity_for_rules(&self, client: &Client) -> Identity {
+    pub(crate) fn identity_for_rules(&self, client: &Client) -> Identity {
         let mut state = client.lock();
         let ClientState { record, attachment, .. } = &mut *state;
         let access = self.access_of(&record.identity);
@@ -109,7 +109,7 @@ impl Permissions {
         let access = self.access_of(identity);
         let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), identity) else { return Ok(()) };
         match operation {
-            Operation::Publish(topic, _) if observe::is_own_bridge_state(topic.as_str(), id) => Ok(()),
+            Operation::Publish(topic, _) if is_own_bridge_state(topic.as_str(), id) => Ok(()),
             Operation::Publish(topic, publish) => rules.check_publish(id, topic, publish),
             Operation::Subscribe(filter, qos) => {
                 // If the subscription would be refused for it, the result must be exact.

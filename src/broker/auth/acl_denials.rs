@@ -2,10 +2,11 @@
 
 use std::net::SocketAddr;
 
+use super::Permissions;
 use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::broker::client::Client;
-use crate::broker::{IncidentKind, Permissions};
+use crate::broker::context::IncidentKind;
 use crate::machine::clock;
 use crate::topic::Topic;
 

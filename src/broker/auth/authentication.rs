@@ -3,14 +3,14 @@
 use std::borrow::Cow;
 use std::net::SocketAddr;
 
+use super::Permissions;
+use super::refused::Refused;
 use crate::access::jwt::looks_like_token;
 use crate::access::method::{AuthStep, Exchange};
 use crate::access::password::hashing::Verification;
 use crate::access::{Credentials, Denial, Identity, Verdict};
-use crate::broker::IncidentKind;
-use crate::broker::Permissions;
 use crate::broker::client::Attachment;
-use crate::broker::connect::Refused;
+use crate::broker::context::IncidentKind;
 use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
 use crate::machine::clock;
 

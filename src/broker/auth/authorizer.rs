@@ -3,11 +3,11 @@
 use std::task::{Context, Poll};
 use std::time::Instant;
 
+use super::Permissions;
 use super::acl_cache::AclCache;
 use super::authz_callout::AuthzCallout;
 use crate::access::acl::Refusal;
 use crate::access::callout::actions::Action;
-use crate::broker::Permissions;
 use crate::broker::client::Client;
 use crate::topic::Topic;
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Instant;
 
+use super::Permissions;
 use super::acl_denials::log_denied;
 use super::authorizer::Decision;
 use crate::access::Identity;
@@ -16,7 +17,7 @@ use crate::access::actions::Actions;
 use crate::access::callout::actions::{Action, ActionService, Actor, ServiceVerdict};
 use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client};
-use crate::broker::{Permissions, observe};
+use crate::broker::naming::is_own_bridge_state;
 use crate::codec::packet::{Connect, ReasonCode};
 use crate::machine::clock;
 
@@ -84,7 +85,7 @@ impl AuthzCallout {
     /// Decides about an action of the current packet. A service that has never answered denies it.
     pub fn decide(&self, action: Action, topic: &str) -> Decision {
         let is_publish = matches!(action, Action::Publish { .. });
-        if is_publish && !self.is_mounted && observe::is_own_bridge_state(topic, &self.actor.client_id) {
+        if is_publish && !self.is_mounted && is_own_bridge_state(topic, &self.actor.client_id) {
             return Decision::Allow;
         }
         let (known, actions) = (self.known.get(topic), action.actions());

@@ -3,10 +3,10 @@
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+use super::Permissions;
 use super::recent_counts::RecentCounts;
 use crate::access::bans::{Ban, BanTarget};
 use crate::access::{Denial, network_of};
-use crate::broker::Permissions;
 use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 

@@ -1,14 +1,15 @@
 //! Bans clients on all nodes: refuses them, and ends their connections.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 
+use super::Permissions;
+use super::refused::Refused;
 use super::replicated_access::{BAN, BansFull};
 use crate::access::bans::{Ban, BanTarget};
 use crate::access::client_id::split_id;
 use crate::access::{Denial, Identity};
-use crate::broker::Permissions;
-use crate::broker::client::{ClientState, Close};
-use crate::broker::connect::Refused;
+use crate::broker::client::{Client, ClientState, Close};
 use crate::cluster::wall_clock_ms;
 use crate::codec::packet::Connect;
 
@@ -88,5 +89,20 @@ impl Permissions {
             attachment.signal.close(Close::Banned);
         }
         is_banned
+    }
+
+    /// Disconnects the clients of new bans, and returns their number. For a user, an address, or an identifier that
+    /// several mountpoints may have, it looks at every session, so it takes some time.
+    pub fn enforce_bans(&self) -> usize {
+        let new = self.replicated.take_new_bans();
+        let ids = new.iter().map(|target| match target {
+            BanTarget::Client(id) => self.sessions.registry().is_unambiguous(id).then_some(id),
+            BanTarget::User(_) | BanTarget::Address(_) => None,
+        });
+        let end = |client: &Arc<Client>| self.end_if_banned(client.id(), &client.lock());
+        match ids.collect::<Option<Vec<_>>>() {
+            Some(ids) => ids.into_iter().filter_map(|id| self.sessions.find(id)).filter(end).count(),
+            None => self.sessions.awake().filter(end).count(),
+        }
     }
 }

@@ -10,12 +10,11 @@ mod authorizer;
 mod authz_callout;
 mod auto_ban;
 mod bans;
-mod enforcement;
 mod reauthentication;
 mod recent_counts;
+mod refused;
 mod replicated_access;
 mod revisions;
-mod tokens;
 mod users;
 
 use std::sync::Arc;
@@ -23,14 +22,17 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{RwLock, RwLockReadGuard};
 
-use super::context::BrokerContext;
 use crate::access::{Access, AccessConfig, DenialLog, Identity};
+use crate::broker::context::BrokerContext;
+use crate::broker::sessions::Sessions;
 use crate::pki::revocation::Revoked;
-pub(super) use authentication::{AuthAnswer, Authentication, Proof, answer, auth};
-pub(super) use authorizer::{Authorizer, Decision, Target};
+pub(crate) use acl_cache::Operation;
+pub(crate) use authentication::{AuthAnswer, Authentication, Proof, answer, auth};
+pub(crate) use authorizer::{Authorizer, Decision, Target};
 use auto_ban::AutoBan;
-pub(super) use reauthentication::ReAuthentication;
-pub(super) use recent_counts::RecentCounts;
+pub(crate) use reauthentication::ReAuthentication;
+pub(crate) use recent_counts::RecentCounts;
+pub use refused::Refused;
 use replicated_access::ReplicatedAccess;
 pub use replicated_access::{AccessNotRestored, BansFull, UserRefused};
 pub use revisions::Revision;
@@ -38,6 +40,7 @@ pub use revisions::Revision;
 /// The permissions of clients.
 pub struct Permissions {
     context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
     /// The users and rules in force.
     access: RwLock<Arc<Access>>,
     /// Number of changes to the users and rules.
@@ -52,14 +55,10 @@ pub struct Permissions {
 }
 
 impl Permissions {
-    /// Returns what all parts of the broker use.
-    pub(crate) fn context(&self) -> &BrokerContext {
-        &self.context
-    }
-
-    pub(super) fn new(context: Arc<BrokerContext>, access: Access) -> Permissions {
+    pub(super) fn new(context: Arc<BrokerContext>, sessions: Arc<Sessions>, access: Access) -> Permissions {
         Permissions {
             context,
+            sessions,
             access: RwLock::new(Arc::new(access)),
             generation: AtomicU64::new(0),
             revoked: RwLock::default(),
@@ -76,7 +75,7 @@ impl Permissions {
     }
 
     /// Replaces the users and rules. They apply to clients that connect, and to new publishes and subscriptions of all
-    /// clients. Call [`Broker::apply_rules`](super::Broker::apply_rules) for existing subscriptions.
+    /// clients. Call `Subscriptions::apply_rules` for existing subscriptions.
     pub fn replace_access(&self, config: AccessConfig) {
         let mut access = self.access.write();
         *access = Arc::new(access.successor(config));
@@ -96,5 +95,19 @@ impl Permissions {
     /// Returns the users and rules for a client with this identity.
     pub(super) fn access_of(&self, identity: &Identity) -> Arc<Access> {
         self.access().on(identity.scope().map(|scope| &*scope.listener))
+    }
+
+    /// Disconnects the clients whose certificates are revoked. Returns their number. It looks at every session, so it
+    /// takes some time.
+    pub fn replace_revoked(&self, revoked: Arc<Revoked>) -> usize {
+        // A client that connects meanwhile is either found here, or sees the new list.
+        *self.revoked.write() = revoked.clone();
+        if revoked.is_empty() {
+            return 0;
+        }
+        let clients = self.sessions.awake();
+        clients
+            .filter(|client| client.lock().attachment.as_ref().is_some_and(|it| it.end_if_revoked(&revoked)))
+            .count()
     }
 }

@@ -1,9 +1,9 @@
 //! Re-authentication of a client while it is connected (4.12.1).
 
+use super::Permissions;
 use super::authentication::{AuthAnswer, answer};
 use crate::access::method::Exchange;
 use crate::access::{Denial, Identity};
-use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::codec::packet::{Auth, ReasonCode};
 use crate::machine::clock;
@@ -39,7 +39,7 @@ impl ReAuthentication {
     /// Handles an AUTH packet of a client. It begins an exchange or continues it. An error ends the connection.
     pub fn handle_auth(
         &mut self,
-        broker: &Broker,
+        permissions: &Permissions,
         client: &Client,
         packet: &Auth<'_>,
     ) -> Result<AuthReply, ReasonCode> {
@@ -50,7 +50,7 @@ impl ReAuthentication {
         let known = client.lock().record.identity.clone();
         let (exchange, data) = match (packet.reason, &mut self.exchange) {
             (ReasonCode::ReAuthenticate, none @ None) => {
-                let access = broker.permissions.access_of(&known);
+                let access = permissions.access_of(&known);
                 let Some(method) = access.method(&self.method) else { return violation };
                 (none.insert(method.begin(client.own_id())), packet.properties.authentication_data)
             }
@@ -67,23 +67,23 @@ impl ReAuthentication {
                 let identity = proof.identity.within(known.scope().cloned());
                 // The user of a connection cannot change. Another user has to connect again.
                 if identity != known {
-                    return Err(refuse(broker, client, Denial::Proof));
+                    return Err(refuse(permissions, client, Denial::Proof));
                 }
                 self.exchange = None;
-                broker.context.metrics.authentications.with_label_values(&["accepted_again"]).inc();
+                permissions.context.metrics.authentications.with_label_values(&["accepted_again"]).inc();
                 let data = proof.said.unwrap_or_default();
                 Ok(AuthReply { reason: ReasonCode::Success, data, proved: Some(identity) })
             }
-            Err(denial) => Err(refuse(broker, client, denial)),
+            Err(denial) => Err(refuse(permissions, client, denial)),
         }
     }
 }
 
 /// Logs and counts a client that does not authenticate again. Returns the reason code that its connection ends with
 /// [MQTT-4.12.1-2].
-fn refuse(broker: &Broker, client: &Client, denial: Denial) -> ReasonCode {
-    broker.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
-    if let Some(suppressed) = broker.permissions.denials.may_log(denial, clock::now()) {
+fn refuse(permissions: &Permissions, client: &Client, denial: Denial) -> ReasonCode {
+    permissions.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
+    if let Some(suppressed) = permissions.denials.may_log(denial, clock::now()) {
         let advice = denial.advice();
         tracing::warn!(
             client = client.id(),

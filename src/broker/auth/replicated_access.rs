@@ -12,11 +12,11 @@ use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
+use super::Permissions;
 use super::revisions::{REVISION, Revision, Revisions};
 use crate::access::AddedUsers;
 use crate::access::bans::{Ban, BanTarget, Bans};
 use crate::access::password::file::{Fault, User};
-use crate::broker::Permissions;
 use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 
@@ -224,8 +224,8 @@ impl Permissions {
     pub(super) fn write_access(&self, key: &str, value: Option<&impl Serialize>) {
         // Plain data can always be converted to JSON.
         let value = &value.and_then(|value| serde_json::to_vec(value).ok()).unwrap_or_default();
-        match self.context.cluster.get() {
-            Some(cluster) => cluster.write_access(key.as_bytes(), value, clock::now()),
+        match self.context.cluster() {
+            Some(cluster) => cluster.sets.write_access(key.as_bytes(), value, clock::now()),
             None => self.show_access(key.as_bytes(), value, Stamp::at_ms(wall_clock_ms())),
         }
     }
@@ -240,7 +240,7 @@ impl Permissions {
 
     /// Returns the value of a decision, for a backup.
     pub fn back_up_access(&self, key: &str) -> Option<String> {
-        String::from_utf8(self.context.cluster.get()?.sets.access_value(key.as_bytes())?).ok()
+        String::from_utf8(self.context.cluster()?.sets.access_value(key.as_bytes())?).ok()
     }
 
     /// Takes back a decision from a backup, unless there is one for the same user or target, or it has ended. Returns
@@ -285,8 +285,10 @@ impl Permissions {
                 self.replicated.bans.remove(&target);
             }
         }
-        match self.context.cluster.get() {
-            Some(cluster) => cluster.expire_access(ended.iter().map(|(key, stamp)| (&**key, *stamp)), now),
+        match self.context.cluster() {
+            Some(cluster) => {
+                cluster.sets.expire_access(ended.iter().map(|(key, stamp)| (&**key, *stamp)), now)
+            }
             None => ended.iter().for_each(|(key, _)| self.hide_access(key)),
         }
     }

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
-use crate::broker::Permissions;
+use super::Permissions;
 use crate::cluster::wall_clock_ms;
 
 /// The prefix of the keys of revisions.

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use super::Permissions;
 use super::replicated_access::{SavedUser, USER, UserRefused};
 use crate::access::password::file::User;
-use crate::broker::Permissions;
 
 impl Permissions {
     /// Adds a user on all nodes, or replaces the verifiers of one. They have the format of a password file.

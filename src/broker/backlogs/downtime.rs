@@ -2,12 +2,12 @@
 //!
 //! MQTT ends them, but their receivers had no chance to get them, and the node's clock may be wrong.
 
+use super::BudgetWatch;
 use crate::backlog::{Exit, LossReason, Receiver};
-use crate::broker::Broker;
 use crate::cluster::Downtime;
 use crate::machine::clock::Clocks;
 
-impl Broker {
+impl BudgetWatch {
     /// Announces the restored messages that have expired by this time, or whose sessions have. Call this before the first
     /// tick, which ends them. Those that had expired in the last run are not stored any more.
     pub fn announce_downtime(&self, Downtime { until_ms, is_doubtful }: Downtime) {
@@ -15,7 +15,7 @@ impl Broker {
         let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };
         let (blocks, exit, mut sessions) = (&self.context.blocks, Exit::Loss(LossReason::Downtime), 0);
         let may_have_ended = self.sessions.has_due_timer(until.now);
-        for client in self.sessions.registry.clients() {
+        for client in self.sessions.clients() {
             if !may_have_ended
                 && let Err(mut guard) = client.lock_as_it_is()
                 && guard.sleeper().backlog().is_none_or(|it| it.expires_ms() > until_ms)
@@ -36,7 +36,7 @@ impl Broker {
             blocks.note_exit(exit, Receiver::Client(client.id()), lost);
             sessions += u64::from(has_ended);
         }
-        self.with_groups(|groups| {
+        self.context.with_groups(|groups| {
             for (share, backlog) in groups.backlogs() {
                 blocks.note_exit(exit, Receiver::Group(share), || backlog.expired(until, &steps));
             }

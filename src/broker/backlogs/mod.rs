@@ -1,13 +1,38 @@
 //! Keeps the [backlogs](crate::backlog) of the node's sessions and groups within its budgets.
 //!
-//! `paging` seals long queues, and asks for the runs that clients need next. `overflow` decides who pays when a budget is
-//! used up, and announces every loss. `downtime` finds what has expired while the node was down.
-//! `short_queues` seals those of sleeping sessions together. The folder reads no block itself: the node does that for it.
+//! `overflow` decides who pays when a budget is used up, and announces every loss. `downtime` finds what has expired
+//! while the node was down. `short_queues` seals those of sleeping sessions together. The folder reads no block itself.
 
 mod downtime;
 mod overflow;
-mod paging;
 mod short_queues;
 
-pub(super) use overflow::BudgetWatch;
-pub use paging::LoadRequests;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+
+use crate::broker::context::BrokerContext;
+use crate::broker::persistence::Storage;
+use crate::broker::sessions::Sessions;
+use crate::broker::shared::ShareGroups;
+use overflow::Due;
+
+/// Keeps the node's backlogs within their budgets.
+pub struct BudgetWatch {
+    context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
+    storage: Arc<Storage>,
+    shares: Arc<ShareGroups>,
+    due: Mutex<Due>,
+}
+
+impl BudgetWatch {
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        sessions: Arc<Sessions>,
+        storage: Arc<Storage>,
+        shares: Arc<ShareGroups>,
+    ) -> BudgetWatch {
+        BudgetWatch { context, sessions, storage, shares, due: Mutex::default() }
+    }
+}

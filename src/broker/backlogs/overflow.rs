@@ -4,14 +4,12 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
-
+use super::BudgetWatch;
 use super::short_queues::seal_sleepers;
 use crate::backlog::{Backlog, EndReason, Exit, Loss, LossReason, PackedBacklog, Publishes, Receiver, Usage};
-use crate::broker::Broker;
 use crate::broker::client::{Client, ClientState};
+use crate::cluster::host::GroupEntry;
 use crate::cluster::observe::{EventSubject, News};
-use crate::cluster::shared::{GroupEntry, WaitingShares};
 use crate::machine::clock::{self, Clocks};
 use crate::message::QueuedMessage;
 use crate::topic::SubscriptionFilter;
@@ -29,12 +27,8 @@ const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
 /// The most ranges of publishes that one announcement names.
 const RANGES_MAX: usize = 20;
 
-/// When each kind of periodic work is due next.
 #[derive(Debug, Default)]
-pub(in crate::broker) struct BudgetWatch(Mutex<Due>);
-
-#[derive(Debug, Default)]
-struct Due {
+pub(super) struct Due {
     sealing: Option<Instant>,
     /// The batch that has the sleepers which were sealed last.
     sleepers: u64,
@@ -52,10 +46,10 @@ struct Paid {
     left: usize,
 }
 
-impl Broker {
+impl BudgetWatch {
     /// Keeps the backlogs within the budgets. Called periodically.
     pub(in crate::broker) fn review_backlogs(&self, now: Instant) {
-        let (blocks, mut due) = (&self.context.blocks, self.budget_watch.0.lock());
+        let (blocks, mut due) = (&self.context.blocks, self.due.lock());
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
         let sleepers = &self.storage.sleepers;
         let is_short = || budget.excess(Usage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0;
@@ -100,11 +94,6 @@ impl Broker {
         }
     }
 
-    /// Returns whether messages wait here for the client with this identifier.
-    pub fn has_backlog(&self, id: &str) -> bool {
-        self.sessions.registry.find(id).is_some_and(|client| !client.lock().session.backlog().is_empty())
-    }
-
     /// Seals the queues that have at least half the average of loose bytes, however short they are.
     fn seal_short_queues(&self) {
         let sizes: Vec<(usize, Arc<Client>)> = self.backlogs(|state| state.session.backlog().loose_bytes());
@@ -115,12 +104,12 @@ impl Broker {
         let blocks = &self.context.blocks;
         let window = (blocks.budget().loose_max() / 2 / count).clamp(1, blocks.budget().window_bytes());
         for (_, share) in groups.iter().filter(|(bytes, _)| 2 * bytes >= average) {
-            self.with_groups(|it| it.seal(share, window));
+            self.context.with_groups(|it| it.seal(share, window));
         }
         for (_, client) in sizes.iter().filter(|(bytes, _)| 2 * bytes >= average) {
             let mut state = client.lock();
-            state.seal(window, &self.context);
-            state.tend_backlog(client, &self.context);
+            self.context.seal(window, &mut state);
+            self.context.page_backlog(client, &mut state);
         }
     }
 
@@ -141,7 +130,7 @@ impl Broker {
             if lost.count() > 0 {
                 blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Client(client.id()), || lost);
                 state.note_stored_form();
-                state.tend_backlog(&client, &self.context);
+                self.context.page_backlog(&client, &mut state);
             }
             state.session.purge_runs(clocks, &steps);
             if let expired @ 1.. = state.session.take_expired() {
@@ -149,29 +138,30 @@ impl Broker {
                 let (exit, receiver) = (Exit::End(EndReason::Expired), Receiver::Client(client.id()));
                 self.context.blocks.note_exit(exit, receiver, || Publishes::unnamed(expired));
                 state.note_stored_form();
-                state.tend_backlog(&client, &self.context);
+                self.context.page_backlog(&client, &mut state);
             }
         }
         for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.may_need_purge(clocks))) {
-            let lost = self.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
+            let lost =
+                self.context.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
             blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(&share), || lost);
             let purge = |backlog: &mut Backlog<GroupEntry>| {
                 backlog.retain_stubs(|run| run.is_expired(clocks, &steps), |_| false)
                     + backlog.take_if(|entry| entry.message.is_expired(clocks.now)).len()
             };
-            let expired = self.with_groups(|it| it.change(&share, purge));
+            let expired = self.context.with_groups(|it| it.change(&share, purge));
             self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired as u64);
         }
-        self.context.cluster.get().inspect(|cluster| cluster.streams.purge_runs(clocks, &steps));
+        self.context.cluster().inspect(|cluster| cluster.streams.purge_runs(clocks, &steps));
     }
 
     /// Frees about this many bytes. Expired messages go first, then blocks in copies, which their nodes have
     /// themselves. Then absent clients and groups pay, then connected ones, and last other nodes.
     fn relieve(&self, mut bytes: usize, usage: Usage) {
-        let (blocks, cluster) = (&self.context.blocks, self.context.cluster.get());
+        let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let queued = || {
             let of_clients = self.queued_bytes(false).into_iter().chain(self.queued_bytes(true));
-            of_clients.map(|it| it.0).sum::<usize>() + self.with_groups(|it| it.bytes())
+            of_clients.map(|it| it.0).sum::<usize>() + self.context.with_groups(|it| it.bytes())
         };
         let before = queued();
         self.purge_backlogs();
@@ -215,7 +205,7 @@ impl Broker {
         let (freed, dropped) = (state.session.backlog().cost_of_oldest(), state.session.drop_oldest());
         let messages = dropped.count();
         state.note_stored_form();
-        state.tend_backlog(client, &self.context);
+        self.context.page_backlog(client, &mut state);
         self.context
             .blocks
             .note_exit(Exit::Loss(LossReason::Budget), Receiver::Client(client.id()), || dropped);
@@ -223,7 +213,7 @@ impl Broker {
     }
 
     fn drop_oldest_of_group(&self, share: &Arc<SubscriptionFilter>) -> Paid {
-        self.with_groups(|it| {
+        self.context.with_groups(|it| {
             let (freed, dropped) =
                 (it.backlog(share).map_or(0, Backlog::cost_of_oldest), it.drop_oldest(share));
             let messages = dropped.count();
@@ -232,16 +222,12 @@ impl Broker {
         })
     }
 
-    pub(in crate::broker) fn with_groups<T: Default>(&self, work: impl FnOnce(&mut WaitingShares) -> T) -> T {
-        self.context.cluster.get().map(|cluster| cluster.shared.with_backlogs(work)).unwrap_or_default()
-    }
-
     /// Returns the shared subscriptions for whose backlogs `size` is not zero, each with that size.
     fn group_backlogs(
         &self,
         size: impl Fn(&Backlog<GroupEntry>) -> usize,
     ) -> Vec<(usize, Arc<SubscriptionFilter>)> {
-        self.with_groups(|it| {
+        self.context.with_groups(|it| {
             it.backlogs()
                 .map(|(share, backlog)| (size(backlog), share.clone()))
                 .filter(|it| it.0 > 0)
@@ -251,16 +237,16 @@ impl Broker {
 
     /// Returns the clients that are awake and for which `size` is not zero, each with that size.
     fn backlogs(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
-        sized(self.sessions.registry.awake(), |client| client.lock_as_it_is().map_or(0, |state| size(&state)))
+        sized(self.sessions.awake(), |client| client.lock_as_it_is().map_or(0, |state| size(&state)))
     }
 
-    /// Like [`Broker::backlogs`], for the sessions that sleep.
+    /// Like [`BudgetWatch::backlogs`], for the sessions that sleep.
     fn sleeping_backlogs(
         &self,
         size: impl Fn(&PackedBacklog<QueuedMessage>) -> usize,
     ) -> Vec<(usize, Arc<Client>)> {
         let of_sleeper = |client: &Client| client.lock_as_it_is().err()?.sleeper().backlog().map(&size);
-        sized(self.sessions.registry.clients(), |client| of_sleeper(client).unwrap_or(0))
+        sized(self.sessions.clients(), |client| of_sleeper(client).unwrap_or(0))
     }
 
     /// Returns the connected or the absent clients for which messages wait, each with their bytes.
@@ -269,8 +255,8 @@ impl Broker {
             Some(client.queued_bytes()).filter(|it| it.1 == is_connected).map_or(0, |it| it.0)
         };
         match is_connected {
-            true => sized(self.sessions.registry.awake(), size),
-            false => sized(self.sessions.registry.clients(), size),
+            true => sized(self.sessions.awake(), size),
+            false => sized(self.sessions.clients(), size),
         }
     }
 
@@ -299,7 +285,7 @@ impl Broker {
 
     pub(super) fn note_event(&self, text: String) {
         let news = News { subject: EventSubject::Node, node: None, text };
-        self.context.cluster.get().inspect(|cluster| cluster.context.events.note(news));
+        self.context.cluster().inspect(|cluster| cluster.context.events.note(news));
     }
 }
 

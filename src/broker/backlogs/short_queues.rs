@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::backlog::SharedBlock;
-use crate::broker::BrokerContext;
 use crate::broker::client::{Client, Sleepers};
+use crate::broker::context::BrokerContext;
 use crate::machine::clock::Clocks;
 
 /// The most queues that one tick seals, unless the memory is short.
@@ -33,9 +33,9 @@ pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: imp
         for client in &clients {
             if let Err(sleeper) = client.lock_as_it_is() {
                 let mut state = sleeper.wake();
-                state.seal(0, context);
+                context.seal(0, &mut state);
                 state.session.join_last_runs(&context.blocks);
-                state.tend_backlog(client, context);
+                context.page_backlog(client, &mut state);
             }
         }
         sealed += clients.len();

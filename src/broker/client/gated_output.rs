@@ -8,7 +8,8 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::{Client, ClientState, UnsavedTurn};
+use super::unsaved_turn::UnsavedTurn;
+use super::{Client, ClientState};
 use crate::custody::open_turns::OpenTurns;
 use crate::custody::saver::DiskPromise;
 use crate::session::outbox::Outbox;

@@ -1,11 +1,17 @@
 //! A client: its session behind a lock that is held briefly, and the way to its connection.
 
 mod attachment;
+pub(super) mod delivery_time;
 mod gated_output;
 mod guard;
+mod holding;
+mod registry;
 mod sleeper;
 mod sleepers;
 mod stored_copy;
+mod subscriber;
+mod summary;
+mod tap;
 mod unsaved_turn;
 mod writing;
 
@@ -14,22 +20,26 @@ use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::Stamp;
 
+use crate::access::client_id::own_id;
+use crate::broker::record::SessionRecord;
+use crate::observation::trace::Tap;
+use crate::session::Session;
+use crate::topic::TopicFilter;
 pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
+use delivery_time::ReadAt;
 pub use gated_output::DurabilityGate;
 use gated_output::GatedOutput;
 pub use guard::{ClientGuard, SleeperGuard};
-pub use sleeper::{NewMessages, Sleeper};
-pub use sleepers::{SleeperCounts, Sleepers};
+pub(crate) use holding::with_session_here;
+pub use registry::Registry;
+pub use sleeper::NewMessages;
+pub use sleepers::Sleepers;
 pub use stored_copy::{StoredCopy, StoredParts};
+pub use subscriber::Subscriber;
+pub use summary::{ClientSummary, Lag};
 pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};
 use writing::Former;
 pub use writing::{OutputSource, Written, write_out};
-
-use super::observe::ReadAt;
-use super::sessions::SessionRecord;
-use crate::access::client_id::own_id;
-use crate::observation::trace::Tap;
-use crate::session::Session;
 
 /// A client with a session. It exists as long as the session, with or without a connection.
 pub struct Client {
@@ -242,3 +252,23 @@ impl std::fmt::Debug for Client {
 
 #[cfg(test)]
 mod tests;
+
+impl ClientState {
+    /// Remembers that the client has to get the retained messages that these filters match, and wakes its connection to
+    /// send them.
+    pub fn owe_retained(&mut self, filters: Vec<TopicFilter>) {
+        if filters.is_empty() {
+            return;
+        }
+        self.record.owed_retained.waiting.extend(filters);
+        self.note_record_unsaved();
+        self.owes_retained = true;
+        self.wake_connection();
+    }
+
+    pub(super) fn wake_connection(&self) {
+        if let Some(attachment) = &self.attachment {
+            attachment.signal.waker.wake();
+        }
+    }
+}

@@ -7,11 +7,13 @@ use std::sync::{Arc, Weak};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::sleepers::SleeperCounts;
-use super::{Client, ClientState, DurabilityGate, Sleepers, StoredCopy, StoredParts};
+use super::gated_output::DurabilityGate;
+use super::sleepers::{SleeperCounts, Sleepers};
+use super::stored_copy::{StoredCopy, StoredParts};
+use super::{Client, ClientState};
 use crate::access::Identity;
 use crate::backlog::PackedBacklog;
-use crate::broker::sessions::PackedRecord;
+use crate::broker::record::PackedRecord;
 use crate::message::QueuedMessage;
 use crate::session::frames::Frames;
 use crate::session::image::MessageProgress;

@@ -3,15 +3,16 @@
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicU64, AtomicUsize};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
 use parking_lot::Mutex;
 
-use super::{Client, DurabilityGate, StoredCopy, StoredParts};
+use super::Client;
+use super::gated_output::DurabilityGate;
+use super::registry::Registry;
+use super::stored_copy::{StoredCopy, StoredParts};
 use crate::backlog::{Blocks, PackedBacklog};
-use crate::broker::BrokerContext;
-use crate::broker::sessions::Registry;
 use crate::cluster::Cluster;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
@@ -19,7 +20,7 @@ use crate::session::saved::SavedMessages;
 
 /// The sleeping sessions of a node, and all that they need to wake. Its locks are taken under a client's.
 pub struct Sleepers {
-    context: Weak<BrokerContext>,
+    cluster: OnceLock<Weak<Cluster>>,
     registry: Weak<Registry>,
     /// The sessions for the next batch.
     changed: Weak<Mutex<Vec<Arc<Client>>>>,
@@ -47,17 +48,17 @@ pub struct SleeperCounts {
 
 impl Sleepers {
     pub(in crate::broker) fn new(
-        context: &Arc<BrokerContext>,
+        blocks: Arc<Blocks>,
         registry: &Arc<Registry>,
         changed: &Arc<Mutex<Vec<Arc<Client>>>>,
         gate: Arc<DurabilityGate>,
     ) -> Sleepers {
         Sleepers {
-            context: Arc::downgrade(context),
+            cluster: OnceLock::new(),
             registry: Arc::downgrade(registry),
             changed: Arc::downgrade(changed),
             gate,
-            blocks: context.blocks.clone(),
+            blocks,
             zero: clock::now(),
             sums: Default::default(),
             unsealed: Mutex::default(),
@@ -168,7 +169,7 @@ impl Sleepers {
     }
 
     fn asks(&self, question: impl FnOnce(&Arc<Cluster>) -> bool) -> bool {
-        self.context.upgrade().is_some_and(|context| context.cluster.get().is_some_and(question))
+        self.cluster.get().and_then(Weak::upgrade).is_some_and(|cluster| question(&cluster))
     }
 
     pub(super) fn gate(&self) -> &Arc<DurabilityGate> {
@@ -181,5 +182,10 @@ impl Sleepers {
 
     pub(super) fn zero(&self) -> Instant {
         self.zero
+    }
+
+    /// Notes the cluster, which knows whether a session that wakes expects a stale one.
+    pub(in crate::broker) fn join(&self, cluster: &Arc<Cluster>) {
+        self.cluster.get_or_init(|| Arc::downgrade(cluster));
     }
 }

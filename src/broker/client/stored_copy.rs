@@ -6,8 +6,10 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use smallvec::SmallVec;
 
-use super::Sleepers;
-use super::{Client, ClientState, DurabilityGate, UnsavedTurn};
+use super::gated_output::DurabilityGate;
+use super::sleepers::Sleepers;
+use super::unsaved_turn::UnsavedTurn;
+use super::{Client, ClientState};
 use crate::custody::id_reserve::{IdReserve, IdSupply};
 use crate::session::saved::SavedMessages;
 

@@ -6,9 +6,10 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::task::{Wake, Waker};
 use std::time::Instant;
 
-use super::*;
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::session::Negotiated;
+
+use super::*;
 
 fn refuse(_: &[IoSlice<'_>]) -> io::Result<usize> {
     Err(io::ErrorKind::WouldBlock.into())

@@ -9,7 +9,9 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 
-use super::{Client, Close, DurabilityGate};
+use super::Client;
+use super::attachment::Close;
+use super::gated_output::DurabilityGate;
 use crate::cluster::host::{Confirm, Receipt};
 use crate::machine::clock;
 use crate::session::ack_ring::Slot;
@@ -134,5 +136,19 @@ impl Drop for RunningTurn {
             self.gate.want_messages();
             self.gate.wake_writer();
         }
+    }
+}
+
+/// Confirms publishes of a client when they are safe on other nodes.
+impl Confirm for Client {
+    fn confirm(&self, receipts: &[Receipt], now: Instant) {
+        let mut state = self.lock();
+        for receipt in receipts {
+            state.session.confirm(Slot(receipt.slot));
+        }
+        state.note_confirmed();
+        drop(state);
+        self.flush_uncounted(now);
+        self.unthrottle();
     }
 }

@@ -4,7 +4,9 @@ use std::io::{self, IoSlice};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::{Attachment, Client, ClientGuard, ClientState, Close, Signal};
+use super::attachment::{Attachment, Close, Signal};
+use super::guard::ClientGuard;
+use super::{Client, ClientState};
 use crate::session::Sent;
 use crate::session::outbox::{MAX_SLICES, Outbox};
 

@@ -1,14 +1,14 @@
 //! Decides whether to accept a CONNECT, and what has to be awaited before.
 
-use super::open::{BRIDGE_CLIENTS, Connected};
+use super::Connector;
+use super::open::Connected;
 use super::pending_connect::{PendingConnect, Stage};
-use super::refused::Refused;
 use crate::access::Identity;
 use crate::access::client_id::split_id;
-use crate::broker::Broker;
-use crate::broker::auth::{Authentication, Proof};
-use crate::broker::batch::Batch;
+use crate::broker::auth::{Authentication, Proof, Refused};
 use crate::broker::client::Attachment;
+use crate::broker::context::Batch;
+use crate::broker::naming::BRIDGE_CLIENTS;
 use crate::codec::packet::{Connect, ReasonCode};
 
 /// A CONNECT with its connection.
@@ -29,11 +29,11 @@ pub struct Request<'a> {
 pub enum ConnectProgress {
     /// It is accepted.
     Open(Connected),
-    /// It has to wait. Continue with [`Broker::poll_connect`].
+    /// It has to wait. Continue with [`Connector::poll_connect`].
     Pending(Box<PendingConnect>),
 }
 
-impl Broker {
+impl Connector {
     /// Handles the CONNECT of a client. If nothing has to be awaited, the client is accepted at once.
     pub fn connect(&self, request: Request<'_>, batch: &mut Batch) -> Result<ConnectProgress, Refused> {
         let connect = request.connect;
@@ -68,7 +68,7 @@ impl Broker {
         let attachment = Attachment { waits_since: Some(batch.now), ..request.attachment };
         let mut pending = PendingConnect::new(connect, request.frame, attachment, stage);
         if let Some(question) = question {
-            pending.ask(&question, self)?;
+            pending.ask(&question, &self.context)?;
         }
         Ok(ConnectProgress::Pending(pending))
     }

@@ -3,7 +3,10 @@
 
 use std::time::{Duration, Instant};
 
+use super::Intake;
 use crate::broker::auth::RecentCounts;
+use crate::broker::context::{DisconnectReason, Disconnected, IncidentKind};
+use crate::machine::clock;
 
 /// Client identifiers whose connections were recently taken over.
 #[derive(Debug)]
@@ -24,6 +27,40 @@ impl ContestedIds {
     /// Counts a takeover. Returns whether to warn the operator now.
     pub fn note(&self, client_id: &str, now: Instant) -> bool {
         self.0.note(client_id, now) == TAKEOVERS
+    }
+}
+
+impl Intake {
+    /// Counts the end of a client's connection, and tells the operator if the broker has ended it.
+    pub fn note_disconnected(&self, ended: &Disconnected<'_>) {
+        let &Disconnected { reason, client, peer, detail } = ended;
+        self.context.count_disconnect(reason);
+        self.context.incidents.note(client, IncidentKind::Disconnected, reason.cause());
+        let Some((what, advice)) = reason.explanation() else { return };
+        let (cause, address) = (reason.label(), peer.map(tracing::field::display));
+        let detail = detail.map(tracing::field::display);
+        tracing::info!(
+            client,
+            remote_address = address,
+            cause,
+            detail,
+            "client disconnected: {what}; {advice}"
+        );
+        if reason == DisconnectReason::TakenOver && self.contested.note(client, clock::now()) {
+            let successor = self.sessions.find(client).and_then(|successor| {
+                let state = successor.lock();
+                state.attachment.as_ref().and_then(|attachment| attachment.peer)
+            });
+            let other =
+                successor.map_or_else(|| "another node".to_owned(), |successor| successor.to_string());
+            tracing::warn!(
+                client,
+                remote_address = address,
+                other,
+                "two devices with this client identifier disconnect each other again and again: give each its own \
+                 identifier (a single device causes this, too, if it connects again without closing its connection)"
+            );
+        }
     }
 }
 

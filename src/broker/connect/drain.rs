@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::RwLock;
 
+use super::Intake;
 use crate::broker::client::{Client, Close};
-use crate::broker::{Intake, Sessions};
 use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::codec::packet::ReasonCode;
 
@@ -114,18 +114,9 @@ impl Intake {
     /// Offers the session of a client that is not connected to the node that is to take it.
     pub fn offer_session(&self, client: &Client, drain_targets: &[DrainTarget]) {
         if let Some((cluster, target)) =
-            self.context.cluster.get().zip(preferred_node(drain_targets, client.id()))
+            self.context.cluster().zip(preferred_node(drain_targets, client.id()))
         {
             cluster.handovers.offer_session(target, client.id());
         }
-    }
-}
-
-impl Sessions {
-    /// Returns the clients with a session on this node, connected or not, in no order. Clients that are part of the
-    /// node itself are left out, because they stay.
-    pub fn residents(&self) -> Vec<Arc<Client>> {
-        let clients = self.registry.clients();
-        clients.filter(|client| client.is_asleep() || !client.lock().record.identity.is_node()).collect()
     }
 }

@@ -5,45 +5,53 @@
 
 mod accept;
 mod budget;
-mod capabilities;
+mod close;
 mod contested_ids;
 mod drain;
 mod open;
 mod overload;
 mod pending_connect;
-mod refused;
 mod takeover_order;
+mod will;
 
 use std::sync::Arc;
 
-use super::context::BrokerContext;
+use crate::broker::auth::Permissions;
+use crate::broker::context::BrokerContext;
+use crate::broker::endings::SessionEndings;
+use crate::broker::persistence::Storage;
+use crate::broker::publish::{Publishing, TopicResolver};
+use crate::broker::sessions::Sessions;
+use crate::broker::shared::ShareGroups;
+use crate::broker::subscribe::Subscriptions;
+use crate::broker::system::SystemTopics;
 pub use accept::{ConnectProgress, Request};
 use budget::Budget;
-pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
+pub use close::Ending;
 use contested_ids::ContestedIds;
 use drain::DrainTargets;
 pub use drain::Whereabouts;
-pub use open::{BRIDGE_CLIENTS, BRIDGE_MARK, Connected, Ending, KEEP_ORDER};
+pub use open::{BRIDGE_MARK, Connected, KEEP_ORDER};
 pub use overload::Load;
 use overload::Overload;
 pub use pending_connect::PendingConnect;
-pub use refused::Refused;
 use takeover_order::ConnectQueue;
 
 /// The admission of further clients.
 pub struct Intake {
-    pub(super) context: Arc<BrokerContext>,
+    context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
     /// Memory for clients that are not accepted yet.
     pub connecting: Budget,
     /// Connects that wait for earlier connections of their clients.
-    pub(super) connects: Arc<ConnectQueue>,
-    pub(super) contested: ContestedIds,
-    pub(super) overload: Overload,
-    pub(super) drain: DrainTargets,
+    connects: Arc<ConnectQueue>,
+    contested: ContestedIds,
+    overload: Overload,
+    drain: DrainTargets,
 }
 
 impl Intake {
-    pub(super) fn new(context: Arc<BrokerContext>) -> Intake {
+    pub(super) fn new(context: Arc<BrokerContext>, sessions: Arc<Sessions>) -> Intake {
         Intake {
             connecting: Budget::new(context.limits().max_connecting_bytes),
             connects: Arc::default(),
@@ -51,6 +59,53 @@ impl Intake {
             overload: Overload::default(),
             drain: DrainTargets::default(),
             context,
+            sessions,
+        }
+    }
+}
+
+/// Opens and closes the connections of clients.
+pub struct Connector {
+    context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
+    permissions: Arc<Permissions>,
+    topics: Arc<TopicResolver>,
+    storage: Arc<Storage>,
+    shares: Arc<ShareGroups>,
+    publishing: Arc<Publishing>,
+    system: Arc<SystemTopics>,
+    endings: Arc<SessionEndings>,
+    subscriptions: Arc<Subscriptions>,
+    intake: Arc<Intake>,
+}
+
+impl Connector {
+    #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        sessions: Arc<Sessions>,
+        permissions: Arc<Permissions>,
+        topics: Arc<TopicResolver>,
+        storage: Arc<Storage>,
+        shares: Arc<ShareGroups>,
+        publishing: Arc<Publishing>,
+        system: Arc<SystemTopics>,
+        endings: Arc<SessionEndings>,
+        subscriptions: Arc<Subscriptions>,
+        intake: Arc<Intake>,
+    ) -> Connector {
+        Connector {
+            context,
+            sessions,
+            permissions,
+            topics,
+            storage,
+            shares,
+            publishing,
+            system,
+            endings,
+            subscriptions,
+            intake,
         }
     }
 }

@@ -1,28 +1,23 @@
-//! Opens and closes connections, and decides what happens to the client's earlier session.
+//! Opens connections, and decides what happens to the client's earlier session.
 
-use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use super::refused::Refused;
+use super::Connector;
 use crate::access::Identity;
-use crate::access::actions::Actions;
 use crate::backlog::EndReason;
-use crate::broker::auth::Proof;
-use crate::broker::batch::Batch;
+use crate::broker::auth::{Proof, Refused};
 use crate::broker::client::{Attachment, Client, ClientGuard, ClientState};
-use crate::broker::sessions::{ConnectionRecord, PendingWill, SessionRecord};
-use crate::broker::{Broker, Limits, Sessions, observe};
-use crate::cluster::handover::Wanted;
+use crate::broker::context::Batch;
+use crate::broker::naming::is_own_bridge_state;
+use crate::broker::record::{ConnectionRecord, SessionRecord};
+use crate::broker::settings::Limits;
+use crate::cluster::sets::Wanted;
 use crate::cluster::wall_clock_ms;
 use crate::codec;
-use crate::codec::packet::{
-    ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode, Will,
-};
-use crate::observation::trace::{Happening, TraceEvent};
+use crate::codec::packet::{ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode};
 use crate::session::outbox::Outbox;
 use crate::session::{Negotiated, Session, SessionLimits};
-use crate::topic::{Topic, discouraged_character};
 
 /// An accepted connection. Its CONNACK is in the session's outbox.
 #[derive(Debug)]
@@ -64,49 +59,7 @@ struct Opening<'a> {
     attachment: Attachment,
 }
 
-impl Broker {
-    /// Checks the client's will. Later it is published without a check.
-    pub(super) fn check_will(
-        &self,
-        connect: &Connect<'_>,
-        id: &str,
-        identity: &Identity,
-        peer: Option<SocketAddr>,
-    ) -> Result<(), Refused> {
-        let Some(will) = &connect.will else { return Ok(()) };
-        self.context.limits().capabilities.check_will(will)?;
-        let mut topics = [Some(will.topic), will.properties.response_topic].into_iter().flatten();
-        // 3.1.1 has no return code for this. Its client is accepted, and the will is refused when it is due.
-        if connect.version == ProtocolVersion::V500
-            && topics.any(|topic| discouraged_character(topic.as_str()).is_some())
-        {
-            return Err(Refused(ReasonCode::TopicNameInvalid));
-        }
-        let publish = Actions::publish(will.qos as u8, will.retain);
-        let check = |topic: Option<Topic<'_>>, _: Properties<'_>| {
-            let topic = topic.unwrap_or(will.topic);
-            self.check_will_topic(identity, id, topic, publish).map_err(|refusal| {
-                self.permissions.report_will_denied(id, identity, peer, topic.as_str(), refusal);
-                Refused(ReasonCode::NotAuthorized)
-            })
-        };
-        self.topics
-            .with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, check)
-            .unwrap_or(Err(Refused(ReasonCode::TopicNameInvalid)))
-    }
-
-    /// Returns the will of a CONNECT with its whole topic.
-    fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
-        let will = connect.will.as_ref()?;
-        let pending = |topic: Option<Topic<'_>>, properties: Properties<'_>| {
-            let Will { payload, qos, retain, .. } = *will;
-            Some(PendingWill::of(&Will { topic: topic?, payload, qos, retain, properties }))
-        };
-        let pending =
-            self.topics.with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, pending);
-        pending.ok().flatten().map(Box::new)
-    }
-
+impl Connector {
     /// Opens a connection with the session that the client asks for.
     pub(super) fn open(
         &self,
@@ -127,7 +80,7 @@ impl Broker {
         let id = assigned.as_deref().unwrap_or(connect.client_id);
         let identity = self.permissions.scoped(&identity, id, connect, &attachment)?;
         let whole_id = self.permissions.whole_id(&identity, id)?;
-        self.adopt_rules(&whole_id, &identity, batch);
+        self.subscriptions.adopt_rules(&whole_id, &identity, batch);
         if assigned.is_some() {
             self.check_will(connect, id, &identity, attachment.peer)?;
         }
@@ -139,12 +92,12 @@ impl Broker {
         let keep_alive_secs = capabilities.keep_alive_secs(connect.keep_alive_secs, told);
         // A node that cannot be reached may have served the client after this one.
         let may_have_moved = !connect.clean_start
-            && self.context.cluster.get().is_some_and(|cluster| !cluster.context.reaches_all());
+            && self.context.cluster().is_some_and(|cluster| !cluster.context.reaches_all());
         loop {
             let make =
                 || Client::new(&whole_id, Session::new(limits.session.clone()), SessionRecord::default());
             let client =
-                self.sessions.registry.find_or_insert(&whole_id, limits.max_sessions, make).map_err(
+                self.sessions.registry().find_or_insert(&whole_id, limits.max_sessions, make).map_err(
                     |_| {
                         let address = attachment.peer.map(tracing::field::display);
                         tracing::info!(
@@ -159,7 +112,7 @@ impl Broker {
             let mut state = client.lock();
             if state.record.ended {
                 drop(state);
-                self.sessions.registry.remove(&client);
+                self.sessions.registry().remove(&client);
             } else if attachment.waits_since.is_some_and(|since| state.record.asked_at > Some(since)) {
                 // The client has sent another CONNECT while this one waited.
                 return Err(Refused(ReasonCode::ServerBusy));
@@ -169,8 +122,8 @@ impl Broker {
                 // A session without expiry ends with its connection, whatever ends that [MQTT-3.1.2-6 of 3.1.1].
                 // Another user never gets the session, even with the same client identifier.
                 state.take_over();
-                self.note_session_end(&client, &state, EndReason::SessionEnded);
-                self.end_session(&client, state, batch); // [MQTT-3.1.2-4]
+                self.endings.note_session_end(&client, &state, EndReason::SessionEnded);
+                self.endings.end_session(&client, state, batch); // [MQTT-3.1.2-4]
             } else {
                 let mut set = PropertySet {
                     assigned_client_identifier: assigned.as_deref(),
@@ -192,7 +145,7 @@ impl Broker {
                 let max_packet_size = negotiated.max_packet_size;
                 if codec::encode(&answer, connect.version, max_packet_size, connack.buffer()).is_err() {
                     if state.epoch == 0 {
-                        self.end_session(&client, state, batch);
+                        self.endings.end_session(&client, state, batch);
                     }
                     return Err(Refused(ReasonCode::PacketTooLarge));
                 }
@@ -208,18 +161,17 @@ impl Broker {
                 let is_node = opening.identity.is_node();
                 let epoch = self.attach(&client, state, opening, batch);
                 if self.permissions.generation() != rules {
-                    self.apply_rules_to(&client, false, batch);
+                    self.subscriptions.apply_rules_to(&client, false, batch);
                 }
                 if !is_node {
                     self.permissions.note_connected(client.id(), batch.now);
                 }
-                self.announce_connected(&client, epoch, connect, batch);
+                self.system.announce_connected(&client, epoch, connect, batch);
                 let keep_alive = u64::from(keep_alive_secs);
                 let silence_max = (keep_alive > 0).then(|| Duration::from_millis(keep_alive * 1500));
                 let method = said.and(connect.properties.authentication_method).map(Into::into);
                 let will = connect.will.as_ref().filter(|_| connect.version < ProtocolVersion::V500);
-                let is_bridge =
-                    will.is_some_and(|will| observe::is_own_bridge_state(will.topic.as_str(), id));
+                let is_bridge = will.is_some_and(|will| is_own_bridge_state(will.topic.as_str(), id));
                 let limits = limits.clone();
                 let keeps_order = connect.properties.user_properties.contains(&KEEP_ORDER);
                 return Ok(Connected { client, epoch, silence_max, method, limits, is_bridge, keeps_order });
@@ -272,7 +224,7 @@ impl Broker {
         }
         // A ban may have begun since CONNECT.
         self.permissions.end_if_banned(client.id(), &state);
-        let cluster = self.context.cluster.get();
+        let cluster = self.context.cluster();
         if cluster.is_some() {
             client.begin_claim();
         }
@@ -292,24 +244,26 @@ impl Broker {
         let lasting: Vec<_> =
             state.record.subscriptions.keys().take_while(|_| begins_to_last).cloned().collect();
         drop(state);
-        cluster.filter(|_| begins_to_last).inspect(|cluster| cluster.let_interest_last(&lasting, batch.now));
+        cluster
+            .filter(|_| begins_to_last)
+            .inspect(|cluster| cluster.sets.let_interest_last(&lasting, batch.now));
         let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
         if is_subscribed {
             let shared = self.shares.note_presence(client, batch.now);
-            self.give_held(&shared, batch);
+            self.shares.give_held(&shared, batch);
         }
         if let Some(cluster) = cluster {
             // The session is visible here before it is claimed. So a node that claims it later finds it.
-            let claimed = cluster.claim_session(client.id(), self.wanted(connect), batch.now);
+            let claimed = cluster.handovers.claim_session(client.id(), self.wanted(connect), batch.now);
             client.end_claim(claimed.stamp);
-            cluster.offer_to_owner(client.id(), claimed.stamp);
+            cluster.handovers.offer_to_owner(client.id(), claimed.stamp);
             // A node that cannot be reached may have another session of this client. It may not have been noticed yet
             // that the node is gone.
             let expects_stale_session = !connect.clean_start;
             if expects_stale_session {
                 cluster.handovers.note_possible_stale_session(client.id(), batch.now);
             }
-            let may_lack_claims = !connect.clean_start && cluster.may_lack_sessions(batch.now);
+            let may_lack_claims = !connect.clean_start && cluster.copies.may_lack_sessions(batch.now);
             let mut state = client.lock();
             let ClientState { record, session, .. } = &mut *state;
             record
@@ -336,7 +290,7 @@ impl Broker {
             drop(state);
             if has_ended {
                 // The session ended before it was claimed.
-                cluster.retire_session(client.id(), claimed.stamp, None, batch.now);
+                cluster.sets.retire_session(client.id(), claimed.stamp, None, batch.now);
             }
         }
         batch.touch(client);
@@ -348,81 +302,9 @@ impl Broker {
         // The former connection ended without a DISCONNECT. Only a delayed will is cancelled by the new connection
         // [MQTT-3.1.3-9].
         if let Some(will) = will.filter(|will| will.delay.is_zero()) {
-            self.publish_will(client, *will, batch);
+            self.publishing.publish_will(client, *will, batch);
         }
         epoch
-    }
-
-    /// Handles the end of a connection. `ending` says whether it was a failure, and whether a DISCONNECT changed the
-    /// Session Expiry Interval.
-    pub fn disconnect(&self, client: &Arc<Client>, epoch: u64, ending: Ending, batch: &mut Batch) {
-        self.context.metrics.connections.dec();
-        let mut state = client.lock();
-        batch.count_written(&state.take_written());
-        let identity = state.record.identity.clone();
-        let is_former = state.epoch != epoch;
-        let connection = state.record.end_of(epoch);
-        let cause = if is_former && ending.cause != "kicked" { "takenover" } else { ending.cause };
-        state.tell(|_| TraceEvent::of(Happening::Disconnected, client.id()).with("cause", cause));
-        if is_former {
-            drop(state);
-            return self.announce_disconnected(client.id(), &identity, connection, cause, batch);
-        }
-        if self.end_connection(client, state, ending, batch) {
-            self.leave_to_others(client, batch);
-        }
-        self.announce_disconnected(client.id(), &identity, connection, cause, batch);
-    }
-
-    /// Handles the end of the client's current connection. `state` is the client's locked state. Returns whether the
-    /// session stays.
-    fn end_connection(
-        &self,
-        client: &Arc<Client>,
-        mut state: ClientGuard<'_>,
-        ending: Ending,
-        batch: &mut Batch,
-    ) -> bool {
-        state.note_heard();
-        if state.record.timers.token.is_some() {
-            self.sessions.cancel_timer(state.record.timers.allocate().token.take());
-        }
-        state.attachment = None;
-        state.gated = None;
-        state.session.handle_disconnected();
-        if let Some(connection) = &mut state.record.connection {
-            connection.since_ms = wall_clock_ms();
-        }
-        if !ending.publish_will {
-            state.record.will = None; // [MQTT-3.14.4-3]
-        }
-        if let Some(secs) = ending.expiry_secs {
-            state.record.expiry =
-                self.context.limits().max_session_expiry.min(Duration::from_secs(secs.into()));
-        }
-        if state.record.expiry.is_zero() {
-            self.note_session_end(client, &state, EndReason::SessionEnded);
-            self.end_session(client, state, batch);
-            return false;
-        }
-        state.record.identity.leave_connection(client.own_id());
-        let now: Instant = batch.now;
-        self.sessions.set_expiry_timer(client, &mut state, now);
-        let delay = state.record.will.as_ref().map(|will| will.delay.min(state.record.expiry));
-        match delay {
-            None => {}
-            Some(delay) if delay.is_zero() => {
-                let will: Option<Box<PendingWill>> = state.record.will.take();
-                drop(state);
-                if let Some(will) = will {
-                    self.publish_will(client, *will, batch);
-                }
-            }
-            Some(delay) => {
-                self.sessions.set_will_timer(client, &mut state, now + delay);
-            }
-        }
-        true
     }
 
     /// Returns the kind of session for which a client connects.
@@ -452,7 +334,7 @@ impl Broker {
         // Only bridges ask for it, by sending the name of their own cluster.
         let asked_for_name = connect.properties.user_properties.iter().any(|(name, _)| *name == BRIDGE_MARK);
         let name =
-            asked_for_name.then(|| self.context.cluster.get().map_or("", |cluster| cluster.context.name()));
+            asked_for_name.then(|| self.context.cluster().map_or("", |cluster| cluster.context.name()));
         let properties = Properties::from(PropertySet {
             user_properties: name.map(|name| (BRIDGE_MARK, name)).into_iter().collect(),
             session_expiry_interval_secs: changed,
@@ -462,18 +344,6 @@ impl Broker {
             ..set
         });
         Packet::ConnAck(ConnAck { session_present, reason: ReasonCode::Success, properties })
-    }
-}
-
-impl Sessions {
-    fn assign_client_id(&self) -> String {
-        loop {
-            let random = getrandom::u64().unwrap_or_default();
-            let id = format!("auto-{random:016x}");
-            if !self.registry.contains(&id) {
-                return id; // [MQTT-3.2.2-16]
-            }
-        }
     }
 }
 
@@ -490,9 +360,6 @@ fn negotiate(connect: &Connect<'_>, limits: &SessionLimits) -> Negotiated {
     }
 }
 
-/// The prefix of client identifiers that are reserved for the node's own bridges.
-pub const BRIDGE_CLIENTS: &str = "$bridge/";
-
 /// The user property with which bridges name clusters: in CONNECT their own, in CONNACK the one that they have reached,
 /// and in messages those that the message has passed.
 pub const BRIDGE_MARK: &str = "rumormq-bridge";
@@ -500,14 +367,3 @@ pub const BRIDGE_MARK: &str = "rumormq-bridge";
 /// The user property of CONNECT with which a bridge promises to repeat a publish that is refused with 0x97. Until it
 /// does, the node refuses its later QoS 1 and 2 publishes as well, so that none of them overtakes.
 pub const KEEP_ORDER: (&str, &str) = ("rumormq-keep-order", "1");
-
-/// The way in which a connection ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ending {
-    /// Whether the will is published: the client sent no DISCONNECT, or one that asks for it (0x04).
-    pub publish_will: bool,
-    /// The Session Expiry Interval in the DISCONNECT.
-    pub expiry_secs: Option<u32>,
-    /// The cause for operators who watch clients connect and disconnect.
-    pub cause: &'static str,
-}

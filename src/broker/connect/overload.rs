@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use crate::broker::Intake;
+use super::Intake;
 
 /// The memory of the process, and how late its tasks run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -71,7 +71,8 @@ impl Intake {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::broker::{Broker, Limits, RateLimits};
+    use crate::broker::Broker;
+    use crate::broker::settings::{Limits, RateLimits};
 
     #[test]
     fn new_connections_are_refused_while_a_limit_is_exceeded() {

@@ -5,16 +5,15 @@ use std::net::SocketAddr;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
+use super::Connector;
 use super::open::Connected;
-use super::refused::Refused;
 use super::takeover_order::Follower;
 use crate::access::Identity;
 use crate::access::method::Exchange;
 use crate::access::password::hashing::Verification;
-use crate::broker::Broker;
-use crate::broker::auth::{AuthAnswer, Proof, answer, auth};
-use crate::broker::batch::Batch;
+use crate::broker::auth::{AuthAnswer, Proof, Refused, answer, auth};
 use crate::broker::client::Attachment;
+use crate::broker::context::{Batch, BrokerContext};
 use crate::cluster::handover::{PendingSession, Superseded};
 use crate::codec;
 use crate::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
@@ -105,15 +104,15 @@ impl PendingConnect {
     }
 
     /// Queues an AUTH packet for the client.
-    pub(super) fn ask(&mut self, data: &[u8], broker: &Broker) -> Result<(), Refused> {
+    pub(super) fn ask(&mut self, data: &[u8], context: &BrokerContext) -> Result<(), Refused> {
         let mut outbox = std::mem::take(&mut self.outbox);
         let connect = self.connect()?;
         let method = connect.properties.authentication_method.unwrap_or_default();
         let packet = auth(ReasonCode::ContinueAuthentication, method, data); // [MQTT-4.12.0-2]
         codec::encode(&packet, self.version, self.max_packet_size, outbox.buffer())
             .map_err(|_| Refused(ReasonCode::PacketTooLarge))?;
-        broker.context.metrics.packets_out.auth.inc();
-        broker.context.trace_auth(Happening::Sent, connect.client_id, &packet);
+        context.metrics.packets_out.auth.inc();
+        context.trace_auth(Happening::Sent, connect.client_id, &packet);
         drop(connect);
         self.outbox = outbox;
         Ok(())
@@ -131,7 +130,7 @@ impl PendingConnect {
     }
 }
 
-impl Broker {
+impl Connector {
     /// Returns what has to be awaited before the session of an authenticated client is opened: its former connection
     /// must handle the data that it has received, and the session must be on this node. Reasons to refuse the client
     /// are checked first, so that no session moves for nothing.
@@ -158,10 +157,10 @@ impl Broker {
         }
         self.check_will(connect, id, &identity, *peer)?;
         let will = self.permissions.ask_about_will(connect, &identity, attachment);
-        let (cluster, wanted) = (self.context.cluster.get().cloned(), self.wanted(connect));
-        let permit = cluster.as_ref().and_then(|cluster| cluster.move_permit(&whole_id));
-        let ask = move |id: &str| cluster?.ask_for_session(id, wanted, clock::now());
-        let awaited: Option<Wait<Awaited>> = match self.follow(&whole_id, signal) {
+        let (cluster, wanted) = (self.context.cluster().cloned(), self.wanted(connect));
+        let permit = cluster.as_ref().and_then(|cluster| cluster.handovers.move_permit(&whole_id));
+        let ask = move |id: &str| cluster?.handovers.ask_for_session(id, wanted, clock::now());
+        let awaited: Option<Wait<Awaited>> = match self.intake.follow(&whole_id, signal) {
             Some(mut follower) => Some(Box::pin(async move {
                 follower.wait().await;
                 let arrival = arrived(ask(follower.id())).await?;
@@ -181,7 +180,7 @@ impl Broker {
         Ok(after_will(will, awaited))
     }
 
-    /// Handles an AUTH packet of a client that is connecting. Call [`Broker::poll_connect`] after it.
+    /// Handles an AUTH packet of a client that is connecting. Call [`Connector::poll_connect`] after it.
     pub fn handle_connect_auth(&self, pending: &mut PendingConnect, auth: &Auth<'_>) -> Result<(), Refused> {
         let connect = pending.connect()?;
         self.context.trace_auth(Happening::Received, connect.client_id, &Packet::Auth(auth.clone()));
@@ -195,7 +194,7 @@ impl Broker {
             return Err(Refused(ReasonCode::ProtocolError));
         };
         match answer(&mut **exchange, Some(auth.properties.authentication_data.unwrap_or_default())) {
-            Ok(AuthAnswer::Ask(data)) => pending.ask(&data, self),
+            Ok(AuthAnswer::Ask(data)) => pending.ask(&data, &self.context),
             Ok(AuthAnswer::Proved(proof)) => {
                 pending.stage = Stage::Known(proof);
                 Ok(())
@@ -330,13 +329,14 @@ mod tests {
     fn a_session_is_opened_when_the_wait_is_over() {
         let (broker, mut cx) = (broker(), Context::from_waker(Waker::noop()));
         let (mut pending, done) = waiting();
-        assert!(broker.poll_connect(&mut pending, &mut cx, &mut batch()).is_pending());
-        assert_eq!(broker.census().connected, 0);
+        assert!(broker.connector.poll_connect(&mut pending, &mut cx, &mut batch()).is_pending());
+        assert_eq!(broker.census.take().connected, 0);
         assert!(done.send(Ok((None, None))).is_ok(), "awaited");
-        let Poll::Ready(Ok(connected)) = broker.poll_connect(&mut pending, &mut cx, &mut batch()) else {
+        let Poll::Ready(Ok(connected)) = broker.connector.poll_connect(&mut pending, &mut cx, &mut batch())
+        else {
             panic!("not accepted");
         };
-        assert_eq!((connected.client.id(), broker.census().connected), ("c", 1));
+        assert_eq!((connected.client.id(), broker.census.take().connected), ("c", 1));
     }
 
     #[test]
@@ -344,8 +344,8 @@ mod tests {
         let (broker, mut cx) = (broker(), Context::from_waker(Waker::noop()));
         let (mut pending, done) = waiting();
         assert!(done.send(Err(ReasonCode::ServerBusy)).is_ok(), "awaited");
-        let refused = broker.poll_connect(&mut pending, &mut cx, &mut batch());
+        let refused = broker.connector.poll_connect(&mut pending, &mut cx, &mut batch());
         assert!(matches!(refused, Poll::Ready(Err(Refused(ReasonCode::ServerBusy)))));
-        assert_eq!(broker.census().connected + broker.census().disconnected, 0);
+        assert_eq!(broker.census.take().connected + broker.census.take().disconnected, 0);
     }
 }

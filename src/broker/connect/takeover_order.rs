@@ -12,8 +12,8 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
+use super::Intake;
 use crate::broker::client::{Handled, Signal};
-use crate::broker::{Broker, Sessions};
 
 /// Longest time that a connect, on this node or another, waits for the client's former connection. A connection that is
 /// stuck within a packet is not awaited at all. Only one that goes on receiving, or whose publishes wait for other
@@ -64,20 +64,11 @@ impl Drop for Follower {
     }
 }
 
-impl Sessions {
-    /// Asks the client's open connection, if there is one, to handle all received data.
-    pub fn finish_received(&self, id: &str) -> Option<Handled> {
-        let client = self.registry.find(id)?;
-        let signal = client.lock().attachment.as_ref().map(|attachment| attachment.signal.clone())?;
-        signal.finish_received()
-    }
-}
-
-impl Broker {
+impl Intake {
     /// Queues the connect behind the client's former connections. `signal` reaches its connection. Returns `None` if it
     /// need not wait.
     pub(super) fn follow(&self, id: &str, signal: &Arc<Signal>) -> Option<Follower> {
-        let mut last = self.intake.connects.last.lock();
+        let mut last = self.connects.last.lock();
         // The connect before this one may be refused. Then the open connection is still the former one.
         let connecting = last.get(id).and_then(|signal| signal.finish_received());
         let predecessors: Vec<Handled> =
@@ -86,7 +77,7 @@ impl Broker {
             return None;
         }
         last.insert(id.into(), signal.clone());
-        let (queue, signal) = (self.intake.connects.clone(), signal.clone());
+        let (queue, signal) = (self.connects.clone(), signal.clone());
         Some(Follower { queue, id: id.into(), signal, predecessors })
     }
 }

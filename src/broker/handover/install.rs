@@ -6,21 +6,16 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use super::image::{SessionHead, SessionImage};
-use super::record::PortableRecord;
-use crate::broker::Broker;
-use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState};
-use crate::broker::publish::Subscriber;
-use crate::broker::sessions::{Ancestry, Fresh};
+use super::Installer;
+use crate::broker::client::{Client, ClientState, Subscriber};
+use crate::broker::context::Batch;
+use crate::broker::record::{Ancestry, Fresh, PortableRecord, SessionHead, SessionImage};
 use crate::cluster::host::MalformedSession;
 use crate::custody::SessionPart;
-use crate::machine::clock;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::{self, Clocks};
 use crate::session::Session;
 use crate::session::image::NUMBER_MAX;
 use crate::session::saved::SavedMessages;
-use crate::session::version::Dot;
 use crate::session::version::Rank;
 use crate::topic::SubscriptionFilter;
 
@@ -39,7 +34,7 @@ pub enum ImageSource<'a> {
     Backup,
 }
 
-impl Broker {
+impl Installer {
     /// Creates a session from its image, with the claim `claim`.
     pub(in crate::broker) fn create_from_image(
         &self,
@@ -68,7 +63,7 @@ impl Broker {
         let client = Arc::new(Client::new(id, Session::new(limits.session.clone()), record));
         let changing = client.change_subscriptions();
         for (filter, subscription) in &mut subscriptions {
-            subscription.restricted = self.restriction(&client, filter, subscription.qos).is_some();
+            subscription.restricted = self.routing.restriction(&client, filter, subscription.qos).is_some();
         }
         let mut state = client.lock();
         state.record.subscriptions = subscriptions.clone();
@@ -79,7 +74,7 @@ impl Broker {
         }
         let filters: Vec<_> = subscriptions.into_keys().collect();
         let routed_by =
-            self.context.cluster.get().map_or(0, |it| it.add_interest(&filters, &filters, true, now));
+            self.context.cluster().map_or(0, |it| it.sets.add_interest(&filters, &filters, true, now));
         drop(changing);
         Ok((client, routed_by))
     }
@@ -87,16 +82,15 @@ impl Broker {
     /// Ends a client that was [created from a record](Broker::create_from_record), and whose image does not come.
     pub(super) fn abandon(&self, client: &Arc<Client>) {
         let mut batch = Batch::new(clock::now());
-        self.end_session(client, client.lock(), &mut batch);
+        self.endings.end_session(client, client.lock(), &mut batch);
         // The messages that it had for groups have gone to other members.
-        batch.flush();
-        batch.report(&self.context.metrics);
+        batch.finish(&self.context.metrics);
     }
 
     /// Returns an error if the client has a later session here than one with this claim. If it has made a clean start
     /// since, the older session must not come back.
     pub(super) fn check_newest(&self, id: &str, claim: Stamp) -> Result<(), MalformedSession> {
-        let later = self.sessions.registry.find(id).filter(|former| !is_older(former, claim));
+        let later = self.sessions.find(id).filter(|former| !is_older(former, claim));
         later.map_or(Ok(()), |_| Err(MalformedSession))
     }
 
@@ -112,7 +106,7 @@ impl Broker {
         self.check_newest(client.id(), claim)?;
         let (has_notes, clocks) =
             (image.body.seen.is_some() || image.ancestry.version.is_known(), Clocks::read());
-        let (now, cluster) = (clocks.now, self.context.cluster.get());
+        let (now, cluster) = (clocks.now, self.context.cluster());
         let is_restored = matches!(source, ImageSource::Disk(..));
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.fresh = None;
@@ -165,10 +159,10 @@ impl Broker {
         let earliest = if is_restored { now + RESTORED_WILL_WAITS } else { now };
         self.install_will(client, &mut state, &head, earliest, clocks);
         client.set_claim(claim);
-        state.tend_backlog(client, &self.context);
+        self.context.page_backlog(client, &mut state);
         let is_restricted = state.record.subscriptions.values().any(|subscription| subscription.restricted);
         drop(state);
-        let former = self.sessions.registry.replace_if(client.clone(), |former| is_older(former, claim));
+        let former = self.sessions.registry().replace_if(client.clone(), |former| is_older(former, claim));
         let former = former.map_err(|_| MalformedSession)?;
         match &former {
             Some(former) => self.merge_former(client, former, has_notes, now),
@@ -177,17 +171,15 @@ impl Broker {
         }
         // A restored session sleeps by now, and its lock would wake it.
         if is_restricted || former.is_some() {
-            self.remove_unreadable_after_move(client, now);
+            self.subscriptions.remove_unreadable_after_move(client, now);
         }
         self.context.trace_arrived(client);
         Ok(())
     }
-}
 
-impl Broker {
     /// Returns the origins that a session which moves here may not have met on its way.
     pub(super) fn member_origins(&self) -> Vec<u64> {
-        self.context.cluster.get().map(|cluster| cluster.sets.member_origins()).unwrap_or_default()
+        self.context.cluster().map(|cluster| cluster.sets.member_origins()).unwrap_or_default()
     }
 
     /// Merges the copy of a lost node into a client's session here. `part` has the publishes that this node would still
@@ -268,15 +260,6 @@ impl Broker {
         let due = state.record.timers.expiry.map_or(due, |ends| due.min(ends.at()));
         state.record.will = Some(Box::new(will));
         self.sessions.set_will_timer(client, state, due.max(earliest));
-    }
-}
-
-impl ClientState {
-    /// Returns the name of the last message that the session has got.
-    fn last_message(&mut self) -> Option<Dot> {
-        self.record.lineage.advance(&mut self.session);
-        let version = &self.record.lineage.ancestry.version;
-        version.dot(version.last())
     }
 }
 

@@ -3,18 +3,66 @@
 //! A session that moves loses no message and gets none twice. `cluster::handover` decides which node owns a session and
 //! carries the image; this folder knows no peers.
 
-mod image;
+mod arrival;
+mod departure;
 mod install;
-mod local_topics;
-mod message_interner;
-mod moves;
-mod reading;
-mod record;
+mod recovery;
 mod stale_session;
 
-#[cfg(any(test, fuzzing))]
-pub(crate) use image::fuzz;
-pub(super) use image::{PortableWill, SessionHead, SessionImage};
-pub(super) use install::ImageSource;
-pub(super) use message_interner::MessageInterner;
-pub(super) use record::PortableRecord;
+use std::sync::Arc;
+
+use crate::broker::auth::Permissions;
+use crate::broker::context::BrokerContext;
+use crate::broker::delivery::Deliverer;
+use crate::broker::endings::SessionEndings;
+use crate::broker::persistence::Storage;
+use crate::broker::routing::Routing;
+use crate::broker::sessions::Sessions;
+use crate::broker::shared::ShareGroups;
+use crate::broker::subscribe::Subscriptions;
+use crate::broker::system::SystemTopics;
+pub use departure::Departures;
+pub use install::ImageSource;
+
+/// Makes images of sessions the sessions of this node, or merges them into these.
+pub struct Installer {
+    context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
+    permissions: Arc<Permissions>,
+    routing: Arc<Routing>,
+    storage: Arc<Storage>,
+    delivery: Arc<Deliverer>,
+    shares: Arc<ShareGroups>,
+    system: Arc<SystemTopics>,
+    endings: Arc<SessionEndings>,
+    subscriptions: Arc<Subscriptions>,
+}
+
+impl Installer {
+    #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        sessions: Arc<Sessions>,
+        permissions: Arc<Permissions>,
+        routing: Arc<Routing>,
+        storage: Arc<Storage>,
+        delivery: Arc<Deliverer>,
+        shares: Arc<ShareGroups>,
+        system: Arc<SystemTopics>,
+        endings: Arc<SessionEndings>,
+        subscriptions: Arc<Subscriptions>,
+    ) -> Installer {
+        Installer {
+            context,
+            sessions,
+            permissions,
+            routing,
+            storage,
+            delivery,
+            shares,
+            system,
+            endings,
+            subscriptions,
+        }
+    }
+}

@@ -10,56 +10,34 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-use super::{PortableRecord, SessionImage};
+use super::Installer;
 use crate::backlog::Item;
-use crate::broker::Broker;
-use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState};
-use crate::broker::publish::Subscriber;
-use crate::broker::sessions::{Ancestry, Fresh, SessionRecord};
+use crate::broker::client::{Client, ClientState, Subscriber};
+use crate::broker::context::Batch;
+use crate::broker::record::{Ancestry, Fresh, PortableRecord, SessionImage, SessionRecord};
 use crate::cluster::host::{ClientAwareness, MalformedSession, Merged};
 use crate::custody::SessionPart;
-use crate::machine::clock;
-use crate::machine::clock::Clocks;
-use crate::message::PublishId;
-use crate::message::QueuedMessage;
+use crate::machine::clock::{self, Clocks};
+use crate::message::{PublishId, QueuedMessage};
 use crate::router::MatchOptions;
-use crate::session::MessageSource;
-use crate::session::Session;
 use crate::session::version::Rank;
+use crate::session::{MessageSource, Session};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-/// How long a holding from a copy is fresh. In this time, its origins still have the routes of the copy's node.
-const FRESH_FOR: Duration = Duration::from_secs(10);
-
-impl Broker {
+impl Installer {
     /// Reads an image that another node has sent.
     pub(super) fn read_image(&self, bytes: &[u8]) -> Result<SessionImage, MalformedSession> {
         let SessionImage { head, body, ancestry } = SessionImage::read(bytes)?;
-        Ok(SessionImage { head, body: body.accept(self, clock::now()), ancestry })
+        Ok(SessionImage { head, body: body.accept(&*self.context, clock::now()), ancestry })
     }
 
     /// Lets a session that comes from another node, and is behind, also read the origins that only this node knows.
     pub(super) fn meet_unheard(&self, image: &mut SessionImage) {
-        if let Some((cluster, positions)) =
-            self.context.cluster.get().zip(image.body.progress.positions.as_mut())
+        if let Some((cluster, positions)) = self.context.cluster().zip(image.body.progress.positions.as_mut())
         {
-            positions.meet(|named| cluster.later_origins(named));
-        }
-    }
-
-    /// Returns whether the session's owner gets from their origins all messages that a holding has got since it came
-    /// from a disk or a copy.
-    pub(super) fn is_fresh(&self, fresh: &Fresh, now: Instant) -> bool {
-        let Some(cluster) = self.context.cluster.get() else { return false };
-        match fresh.restored_on {
-            Some(_) => cluster.streams.are_held(),
-            // Origins drop what they have kept for the copy's node when that has ended.
-            None => {
-                fresh.since.is_some_and(|since| now < since + FRESH_FOR && !cluster.sets.has_any_ended(since))
-            }
+            positions.meet(|named| cluster.sets.later_origins(named));
         }
     }
 
@@ -67,7 +45,7 @@ impl Broker {
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
         let mut image = self.read_image(bytes)?;
         self.meet_unheard(&mut image);
-        self.merge_image(&self.sessions.registry.find(id).ok_or(MalformedSession)?, image)
+        self.merge_image(&self.sessions.find(id).ok_or(MalformedSession)?, image)
     }
 
     /// Merges another holding into a client's session. Returns an error if the session is on its way to another node.
@@ -103,8 +81,7 @@ impl Broker {
             self.routing.adopt_exclusive(client, now);
         }
         batch.touch(client);
-        batch.flush();
-        batch.report(&self.context.metrics);
+        batch.finish(&self.context.metrics);
         merged.map(|()| routed_by.map_or(Merged::All, |routed_by| Merged::Subscriptions { routed_by }))
     }
 
@@ -124,7 +101,7 @@ impl Broker {
             state.record.will = None;
             drop(state);
             self.routing.adopt_exclusive(client, now);
-            self.end_session(former, former.lock(), &mut batch);
+            self.endings.end_session(former, former.lock(), &mut batch);
         } else {
             let ClientState { record, session, .. } = &mut *state;
             record.lineage.advance(session);
@@ -133,7 +110,7 @@ impl Broker {
             discount_unknown(record, &mut ancestry);
             let began = record.lineage.began;
             drop(state);
-            let fresh = ancestry.fresh.filter(|fresh| self.is_fresh(fresh, now));
+            let fresh = ancestry.fresh.filter(|fresh| self.context.is_fresh(fresh, now));
             let filters = client.lock().record.unshared_filters();
             // The subscriptions are added before they end there, so that no message is missed in between.
             let routed_by =
@@ -144,13 +121,12 @@ impl Broker {
             discount_unknown(&state.record, &mut image.ancestry);
             image.ancestry.fresh = fresh;
             (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
-            self.end_session(former, state, &mut batch);
+            self.endings.end_session(former, state, &mut batch);
             // If the session moves or ends just now, these messages are lost.
             let _ = self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch);
             batch.touch(client);
         }
-        batch.flush();
-        batch.report(&self.context.metrics);
+        batch.finish(&self.context.metrics);
     }
 
     /// Merges all but the subscriptions. If the other holding has added any, `former_filters` are those that this one had.
@@ -162,9 +138,9 @@ impl Broker {
         mut former_filters: Option<Vec<TopicFilter>>,
         batch: &mut Batch,
     ) -> Result<(), MalformedSession> {
-        let (now, cluster) = (batch.now, self.context.cluster.get());
+        let (now, cluster) = (batch.now, self.context.cluster());
         cluster.inspect(|it| it.handovers.note_possible_stale_session(client.id(), now));
-        if cluster.is_some_and(|cluster| cluster.was_forgotten_lately()) {
+        if cluster.is_some_and(|cluster| cluster.context.was_forgotten_lately()) {
             other.ancestry.fresh = None;
         }
         let mut state = client.lock();
@@ -254,7 +230,7 @@ impl Broker {
         own.version.merge(&ancestry.version);
         own.notes.will_of = own.notes.will_of.max(ancestry.notes.will_of);
         state.note_record_unsaved();
-        state.tend_backlog(client, &self.context);
+        self.context.page_backlog(client, &mut state);
         Ok(())
     }
 
@@ -274,8 +250,14 @@ impl Broker {
             match item {
                 Item::Stub(first) => state.session.absorb_stubs(first.with_following(&mut items)),
                 Item::Loose(queued) => {
-                    if !self.deliver_moved(client, state, &queued, MessageSource::StaleSession, batch) {
-                        self.pass_on(vec![queued], batch);
+                    if !self.delivery.deliver_moved(
+                        client,
+                        state,
+                        &queued,
+                        MessageSource::StaleSession,
+                        batch,
+                    ) {
+                        self.shares.pass_on(vec![queued], batch);
                     }
                 }
             }
@@ -360,7 +342,7 @@ impl Broker {
             if is_older && (!is_unknown || client.lock().record.subscriptions.contains_key(&filter)) {
                 continue;
             }
-            let restricted = self.restriction(client, &filter, subscription.qos).is_some();
+            let restricted = self.routing.restriction(client, &filter, subscription.qos).is_some();
             let subscription = MatchOptions { restricted, ..subscription };
             let mut state = client.lock();
             let record = &mut state.record;
@@ -381,8 +363,8 @@ impl Broker {
         }
         state.note_record_unsaved();
         drop(state);
-        let cluster = self.context.cluster.get().filter(|_| !added.is_empty());
-        let routed_by = cluster.map(|cluster| cluster.add_interest(&added, &added, true, now));
+        let cluster = self.context.cluster().filter(|_| !added.is_empty());
+        let routed_by = cluster.map(|cluster| cluster.sets.add_interest(&added, &added, true, now));
         drop(changing);
         if !added.is_empty() || !ended.is_empty() {
             let (added_count, ended_count) = (added.len(), ended.len());
@@ -393,19 +375,9 @@ impl Broker {
                 "subscriptions of a stale session merged"
             );
             added.extend(ended);
-            self.announce_subscriptions(client, &added, now);
+            self.system.announce_subscriptions(client, &added, now);
         }
         routed_by
-    }
-}
-
-impl ClientState {
-    /// Returns the rank of the session. It is the lowest if the client may not know of the session.
-    fn rank(&self) -> Rank {
-        match self.awareness() {
-            ClientAwareness::Unknown => Rank::default(),
-            _ => self.record.lineage.ancestry.version.rank,
-        }
     }
 }
 

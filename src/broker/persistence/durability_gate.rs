@@ -12,7 +12,7 @@
 
 use std::sync::Arc;
 
-use crate::broker::Storage;
+use super::Storage;
 use crate::broker::client::{Client, Close, UnsavedTurn};
 use crate::cluster::SavedStreams;
 use crate::machine::clock;
@@ -67,7 +67,7 @@ impl Storage {
             client.flush_uncounted(now);
             client.unthrottle();
         }
-        if let Some(cluster) = self.context.cluster.get() {
+        if let Some(cluster) = self.context.cluster() {
             cluster.streams.handle_forwards_stored(&streams, now);
         }
     }

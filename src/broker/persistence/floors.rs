@@ -24,7 +24,7 @@ impl Storage {
 
     /// Restores the pins of the last start, and notes changes from then on.
     pub(super) fn restore_floors(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
-        let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
+        let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let mut floors = cluster.streams.floors();
         for_each_raw(state, SLOTS, unreadable, |client, pins| {
             let client = std::str::from_utf8(client).ok()?;

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
-use super::Clocks;
+use super::Storage;
 use super::entries::{for_each_raw, read_both, write};
-use crate::broker::Storage;
-use crate::cluster::forward::StreamChange;
-use crate::cluster::forward::wire::Publication;
-use crate::cluster::forward::{SavedForward, StreamKey, StreamName};
+use crate::cluster::forward::{StreamChange, StreamKey, StreamName};
+use crate::cluster::stream::SavedForward;
+use crate::cluster::wire::forward::Publication;
+use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
@@ -92,7 +92,7 @@ impl Storage {
         messages: &HashMap<u64, Arc<Message>>,
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {
-        let (Some(cluster), clocks) = (self.context.cluster.get(), Clocks::read()) else { return Ok(()) };
+        let (Some(cluster), clocks) = (self.context.cluster(), Clocks::read()) else { return Ok(()) };
         // A message is deleted before the entry, so it may be missing.
         let forward = |saved: SavedBuffered| {
             Some(messages.get(&saved.message)?.clone()).map(|it| saved.into_forward(it, clocks))

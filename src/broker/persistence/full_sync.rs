@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use crate::broker::Broker;
+use super::Storage;
 use crate::broker::client::Client;
 use crate::cluster::copies::CopyScope;
 
@@ -58,30 +58,30 @@ impl FullSync {
     }
 }
 
-impl Broker {
+impl Storage {
     /// Begins to collect this part of the state with the next batches. From now on its changes are noted, if they were
     /// not before.
     pub fn begin_full_sync(&self, scope: CopyScope) -> FullSync {
         if scope == CopyScope::Wills {
-            self.storage.unsaved.notes_wills.store(true, Ordering::Relaxed);
-        } else if !self.storage.unsaved.is_on() {
+            self.unsaved.notes_wills.store(true, Ordering::Relaxed);
+        } else if !self.unsaved.is_on() {
             self.note_unsaved();
-            if let Some(cluster) = self.context.cluster.get() {
+            if let Some(cluster) = self.context.cluster() {
                 cluster.streams.begin_storing(&BTreeMap::new());
             }
         }
-        self.storage.unsaved.sessions.begin_sync();
-        self.storage.unsaved.batches.begin_resend();
+        self.unsaved.sessions.begin_sync();
+        self.unsaved.batches.begin_resend();
         // A session that a client opens from now on is noted by itself.
-        let left: Vec<_> = self.sessions.registry.clients().collect();
+        let left: Vec<_> = self.sessions.clients().collect();
         for client in left.iter().filter(|client| !client.is_asleep()) {
-            self.storage.tie_to_copy(client, &mut client.lock());
+            self.tie_to_copy(client, &mut client.lock());
         }
         if scope == CopyScope::Sessions {
             self.delayed.note_all_unsaved();
-            self.storage.unsaved.positions.note_all_unsaved();
-            self.storage.copies.begin_resend();
-            if let Some(cluster) = self.context.cluster.get() {
+            self.unsaved.positions.note_all_unsaved();
+            self.copies.begin_resend();
+            if let Some(cluster) = self.context.cluster() {
                 cluster.streams.begin_resend();
                 cluster.shared.begin_resend();
             }

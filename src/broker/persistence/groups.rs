@@ -8,7 +8,6 @@ use parking_lot::Mutex;
 
 use super::Storage;
 use super::entries::{for_each_raw, write};
-use crate::broker::Broker;
 use crate::store::{Changes, StateFile, StoreError, Table};
 use crate::topic::SubscriptionFilter;
 
@@ -36,23 +35,25 @@ impl Storage {
             groups.insert(postcard::from_bytes::<SubscriptionFilter>(key).ok()?);
             Some(())
         })?;
-        self.context.cluster.get().inspect(|cluster| cluster.sets.restore_groups(&groups));
+        self.context.cluster().inspect(|cluster| cluster.sets.restore_groups(&groups));
         self.unsaved.groups.changed.lock().extend(groups.iter().cloned());
         *self.unsaved.groups.saved.lock() = groups;
         Ok(())
     }
-}
 
-impl Broker {
     /// Adds to `changes` the groups that have got their first member on another node, or have lost the last one.
     pub(super) fn take_groups(&self, changes: &mut Changes) {
         if self.context.is_returning() {
             return;
         }
-        let SavedGroups { saved, changed } = &self.storage.unsaved.groups;
+        let SavedGroups { saved, changed } = &self.unsaved.groups;
         let changed = std::mem::take(&mut *changed.lock());
         for group in changed {
-            let has_peers = self.shares.group(&group).is_some_and(|it| !it.peers().is_empty());
+            let has_peers = group
+                .share
+                .as_ref()
+                .and_then(|name| self.router.group(name, &group.filter))
+                .is_some_and(|it| !it.peers().is_empty());
             let key = write(&group);
             let is_changed = if has_peers { saved.lock().insert(group) } else { saved.lock().remove(&group) };
             if is_changed {

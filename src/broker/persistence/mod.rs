@@ -2,30 +2,29 @@
 //! messages.
 //!
 //! The broker serves from memory, but for the [runs](crate::backlog) of long queues. It notes what changes (`Unsaved`). A writer regularly collects these changes
-//! ([`Broker::take_unsaved`]) and writes them in one batch, so the disk has a recent and consistent state of
+//! ([`Storage::take_unsaved`]) and writes them in one batch, so the disk has a recent and consistent state of
 //! everything. Without a writer, nothing is noted.
 //!
 //! While all publishers of new messages still wait for their subscribers, a batch leaves these messages out. It then has
 //! the state from before them, with the positions in other nodes' streams from before them.
 
-mod backup;
 mod batches;
 mod bundles;
+mod collecting;
 mod copies;
 mod durability_gate;
 mod entries;
 mod floors;
 mod forwards;
 mod full_sync;
-mod group_backup;
 mod groups;
 mod positions;
 mod restore;
 mod retained;
 mod runs;
+mod saved_message;
 mod sessions;
 mod shares;
-mod storage;
 mod wills;
 
 use std::collections::{BTreeMap, HashMap};
@@ -36,31 +35,28 @@ use std::time::Duration;
 use bytes::Bytes;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 use rumormq_gossip::{Entry, ReplicaId};
-use serde::{Deserialize, Serialize};
 
-use super::client::WaiterKind;
-use super::publish::Subscriber;
-use crate::broker::Broker;
-use crate::cluster::SavedStreams;
-use crate::cluster::copies::CopyScope;
-use crate::cluster::forward::StreamKey;
+use crate::broker::client::{DurabilityGate, Sleepers, Subscriber};
+use crate::broker::context::BrokerContext;
+use crate::broker::delayed::Delayed;
+use crate::broker::routing::Routing;
+use crate::broker::sessions::Sessions;
 use crate::cluster::host::WhenStored;
 use crate::custody::StreamPosition;
-use crate::machine::clock::Clocks;
-use crate::message::{Message, PortableMessage};
-use crate::router::{Match, ShareGroup};
+use crate::router::{Match, Router, ShareGroup};
 use crate::store::{Changes, Table};
-pub(super) use backup::Imports;
 use batches::Batches;
-pub(super) use copies::CopiedStates;
+use copies::CopiedStates;
+pub use copies::{Kept, write_blocks, write_changes};
 pub use durability_gate::Waiting;
-use entries::{write, write_after};
+pub use entries::{read_both, write};
 pub use full_sync::FullSync;
 use positions::SavedPositions;
+pub use restore::{Restored, RestoredSession};
+pub(crate) use saved_message::SavedMessage;
 use sessions::UnsavedSessions;
 use shares::{CopiedJobs, RestoredShare};
-pub use storage::Storage;
-pub(super) use wills::OrphanedWills;
+use wills::OrphanedWills;
 
 /// Operators' decisions about clients. The value is the stamp (8 bytes, little endian), followed by the value in the
 /// replicated set.
@@ -68,9 +64,63 @@ const ACCESS: Table = Table("access");
 /// Delayed messages: a [`SavedDelayed`] by number.
 const DELAYED: Table = Table("delayed");
 
+/// The changes for the disk and for other nodes, and the copies of other nodes' sessions.
+pub struct Storage {
+    context: Arc<BrokerContext>,
+    router: Arc<Router<Subscriber>>,
+    sessions: Arc<Sessions>,
+    routing: Arc<Routing>,
+    delayed: Arc<Delayed>,
+    /// Changes that are not stored yet.
+    unsaved: Unsaved,
+    /// Clients whose output waits until a change is stored.
+    pub gate: Arc<DurabilityGate>,
+    /// The stored sessions that sleep.
+    pub sleepers: Arc<Sleepers>,
+    /// Sessions of other nodes.
+    copies: CopiedStates,
+    orphaned_wills: OrphanedWills,
+}
+
+impl Storage {
+    pub(in crate::broker) fn new(
+        context: Arc<BrokerContext>,
+        router: Arc<Router<Subscriber>>,
+        sessions: Arc<Sessions>,
+        routing: Arc<Routing>,
+        delayed: Arc<Delayed>,
+    ) -> Storage {
+        let (unsaved, gate) = (Unsaved::default(), Arc::<DurabilityGate>::default());
+        Storage {
+            sleepers: Arc::new(Sleepers::new(
+                context.blocks.clone(),
+                sessions.registry(),
+                &unsaved.sessions.changed,
+                gate.clone(),
+            )),
+            unsaved,
+            gate,
+            copies: CopiedStates::new(context.blocks.clone()),
+            orphaned_wills: OrphanedWills::default(),
+            context,
+            router,
+            sessions,
+            routing,
+            delayed,
+        }
+    }
+
+    /// Notes the value that a key has in the set of operators' decisions about clients.
+    pub(super) fn note_access(&self, key: &[u8], entry: Option<&Entry>) {
+        if self.unsaved.has_disk.load(Ordering::Relaxed) {
+            self.unsaved.access.lock().insert(key.into(), entry.cloned());
+        }
+    }
+}
+
 /// The changes since the last write.
 #[derive(Default)]
-pub(crate) struct Unsaved {
+struct Unsaved {
     /// Whether changes are noted.
     is_on: AtomicBool,
     /// Whether at least wills are noted, for a node that gets nothing else.
@@ -149,24 +199,6 @@ impl Stored {
     }
 }
 
-pub use backup::{NotRestored, RestoredMessages, SessionsBackup};
-/// Returns what another node is to have of `changes`.
-pub use copies::{write_blocks, write_changes};
-
-/// A message in a form that outlives the process.
-#[derive(Serialize, Deserialize)]
-struct SavedMessage {
-    /// When the message was written. Its remaining lifetime counts from then.
-    saved_ms: u64,
-    message: PortableMessage,
-}
-
-#[derive(Serialize, Deserialize)]
-struct SavedDelayed {
-    due_ms: u64,
-    message: SavedMessage,
-}
-
 impl Unsaved {
     fn is_on(&self) -> bool {
         self.is_on.load(Ordering::Relaxed)
@@ -180,13 +212,6 @@ impl Unsaved {
     fn begin(&self, count: usize) {
         self.under_way.fetch_add(count, Ordering::AcqRel);
         self.collected.fetch_add(count, Ordering::Relaxed);
-    }
-
-    /// Notes the value that a key has in the set of operators' decisions about clients.
-    pub(super) fn note_access(&self, key: &[u8], entry: Option<&Entry>) {
-        if self.has_disk.load(Ordering::Relaxed) {
-            self.access.lock().insert(key.into(), entry.cloned());
-        }
     }
 
     /// Adds the changed decisions of operators to `changes`.
@@ -203,99 +228,18 @@ impl Unsaved {
     }
 }
 
-impl Broker {
-    /// Starts to note changes for [`Broker::take_unsaved`].
+impl Storage {
+    /// Starts to note changes for [`Storage::take_unsaved`].
     pub(super) fn note_unsaved(&self) {
-        self.storage.unsaved.is_on.store(true, Ordering::Relaxed);
+        self.unsaved.is_on.store(true, Ordering::Relaxed);
         self.delayed.note_unsaved();
-        if let Some(cluster) = self.context.cluster.get() {
+        if let Some(cluster) = self.context.cluster() {
             cluster.streams.begin_saving();
             cluster.shared.with_backlogs(|it| it.begin_saving());
         }
     }
 
-    /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
-    pub fn unsaved(&self) -> usize {
-        let unsaved = &self.storage.unsaved;
-        let entries = unsaved.retained.len() + unsaved.access.lock().len();
-        let of_cluster = self.context.cluster.get().map_or(0, |cluster| {
-            let streams = &cluster.streams;
-            let pins = streams.floors().unsaved();
-            pins + streams.unsaved_forwards() + cluster.shared.with_backlogs(|it| it.unsaved())
-        });
-        let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
-        // This is read last, because changes are counted here before they are taken from the lists above.
-        changed + unsaved.under_way.load(Ordering::Acquire)
-    }
-
-    /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`.
-    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> Saving {
-        let number = self.storage.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
-        let awaited = std::mem::take(&mut *self.storage.unsaved.awaited.lock());
-        if !awaited.is_empty() || full_sync.sessions() > 0 {
-            self.storage.gate.want_messages();
-        }
-        let clients = self.storage.cover_gated(number);
-        let clocks = Clocks::read();
-        self.storage.sweep_tombstones(clocks.now);
-        self.context.blocks.take_removed(changes);
-        // All that has left a copy by now is a part of this node's own state.
-        let (kept, mut passed_on, is_passing) = self.storage.copies.take_unsaved(full_sync.passes_on());
-        let atomic = self.storage.unsaved.atomic.write();
-        self.storage.take_retained(changes, clocks.now);
-        self.storage.unsaved.take_access(changes);
-        self.delayed.take_unsaved(|number, message| {
-            self.storage.unsaved.begin(1);
-            let saved = message.map(|(due, message)| SavedDelayed {
-                due_ms: clocks.to_wall_ms(due),
-                message: SavedMessage::of(message, clocks),
-            });
-            changes.set(DELAYED, &number.to_be_bytes(), saved.map(|saved| write(&saved)));
-        });
-        let mut streams = SavedStreams::default();
-        if let Some(cluster) = self.context.cluster.get() {
-            self.storage.take_floors(cluster, changes);
-            let mut put = |stream: StreamKey<'_>, change| {
-                self.storage.put_stream_change(changes, stream, change, clocks)
-            };
-            streams = cluster.streams.save_forwards(&mut put);
-            full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
-            cluster.shared.store_copies(&streams.copies);
-            self.storage.take_shares(cluster, changes, clocks);
-        }
-        let mut sleepers = Changes::default();
-        let (positions, turns) =
-            self.take_unsaved_sessions(number, full_sync, (changes, &mut sleepers), clocks, atomic);
-        passed_on.extend(write_changes(&sleepers, CopyScope::Sessions));
-        if !changes.is_empty() || !sleepers.is_empty() {
-            self.storage.unsaved.positions.take(&positions, changes);
-        }
-        if let Some(me) = self.context.cluster.get().map(|it| it.sets.me()).filter(|me| {
-            copies::are_copied(changes) || !passed_on.is_empty() || self.storage.unsaved.batches.is_due(me)
-        }) {
-            self.storage.unsaved.batches.number(&me, changes);
-        }
-        changes.append(kept);
-        self.take_groups(changes);
-        self.storage.take_losses(changes);
-        self.storage.take_clock_steps(changes);
-        self.context.blocks.take_unsaved(changes);
-        let count = self.storage.unsaved.collected.swap(0, Ordering::Relaxed);
-        let (of_origins, turns) = turns.into_iter().partition(|turn| turn.kind == WaiterKind::Origin);
-        Saving {
-            number,
-            origins: Waiting { turns: of_origins, ..Waiting::default() },
-            waiting: Waiting { batch: number, clients, turns, streams },
-            stored: Stored { positions, count, awaited },
-            passed_on,
-            is_passing,
-            blocks: std::mem::take(&mut *self.storage.unsaved.for_keeper.lock()),
-        }
-    }
-}
-
-impl Storage {
-    /// Returns whether changes are noted for [`Broker::take_unsaved`].
+    /// Returns whether changes are noted for [`Storage::take_unsaved`].
     pub fn notes_unsaved(&self) -> bool {
         self.unsaved.notes_wills()
     }
@@ -314,7 +258,7 @@ impl Storage {
     pub fn handle_stored(&self, stored: Stored) {
         self.unsaved.under_way.fetch_sub(stored.count, Ordering::AcqRel);
         // Sessions that are not stored have no position that is.
-        if let Some(cluster) = self.context.cluster.get().filter(|_| self.unsaved.is_on()) {
+        if let Some(cluster) = self.context.cluster().filter(|_| self.unsaved.is_on()) {
             cluster.streams.handle_stored(&stored.positions);
         }
         stored.awaited.into_iter().for_each(|then| then());
@@ -335,7 +279,7 @@ impl Storage {
     pub fn note_disk(&self, works: bool) {
         // In this order, no publish is accepted whose acknowledgement does not wait.
         self.unsaved.is_failing.store(true, Ordering::Release);
-        self.context.cluster.get().inspect(|cluster| cluster.streams.floors().lacks_disk = !works);
+        self.context.cluster().inspect(|cluster| cluster.streams.floors().lacks_disk = !works);
         self.gate.note_disk(works);
         self.let_publishers_wait();
         self.unsaved.is_failing.store(!works, Ordering::Release);
@@ -349,7 +293,7 @@ impl Storage {
 
     /// Lets publishers wait until their messages for unreachable nodes are safe, if there is anything to wait for.
     fn let_publishers_wait(&self) {
-        if let Some(cluster) = self.context.cluster.get() {
+        if let Some(cluster) = self.context.cluster() {
             cluster.streams.wait_for_storage(self.gate.is_on());
         }
     }
@@ -385,37 +329,12 @@ impl Storage {
         let is_stored = |subscriber: &Subscriber| subscriber.lock().is_stored();
         let members = |group: &Arc<ShareGroup<Subscriber>>| {
             group.connected.iter().chain(&group.offline).any(|member| is_stored(&member.subscriber))
-                || self.context.cluster.get().is_some_and(|cluster| cluster.shared.has_backlog(&group.share))
+                || self.context.cluster().is_some_and(|cluster| cluster.shared.has_backlog(&group.share))
         };
         self.lacks_disk()
             && (retain
                 || !matches.rules.is_empty()
                 || matches.locals.iter().any(|local| is_stored(&local.subscriber))
                 || matches.groups.iter().any(members))
-    }
-}
-
-impl SavedMessage {
-    /// Encodes what [`SavedMessage::of`] returns, with one copy of the payload.
-    fn write(message: &Message, clocks: Clocks) -> Vec<u8> {
-        let bytes = Vec::with_capacity(message.topic().len() + message.payload().len() + 48);
-        write_after(bytes, &(clocks.wall_ms, PortableMessage::borrowed(message, clocks.now)))
-    }
-
-    fn of(message: &Message, clocks: Clocks) -> SavedMessage {
-        SavedMessage { saved_ms: clocks.wall_ms, message: PortableMessage::of(message, clocks.now) }
-    }
-
-    fn into_message(self, clocks: Clocks) -> Option<Message> {
-        let mut message = self.message.into_message(clocks.to_past_instant(self.saved_ms))?;
-        message.taken_at = Some(clocks.now);
-        Some(message)
-    }
-}
-
-impl SavedDelayed {
-    /// Returns the rest of the delay. It is no longer than it was when it was written, by a clock that may have been ahead.
-    fn left_ms(&self, clocks: Clocks) -> u64 {
-        self.due_ms.saturating_sub(clocks.wall_ms.max(self.message.saved_ms))
     }
 }

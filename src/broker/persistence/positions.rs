@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
+use super::Storage;
 use super::entries::{for_each, write};
-use crate::broker::Storage;
 use crate::custody::StreamPosition;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
@@ -49,7 +49,7 @@ impl Storage {
         state: &StateFile,
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {
-        let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
+        let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let mut positions = BTreeMap::new();
         for_each(state, POSITIONS, unreadable, |origin, position: StreamPosition| {
             positions.insert(postcard::from_bytes(origin).ok()?, position);

@@ -8,20 +8,36 @@ use std::time::Instant;
 use rumormq_gossip::Stamp;
 
 use super::entries::{for_each, for_each_raw, read_both, read_number};
-use super::sessions::RUNS;
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_progress, read_queued, read_queued_key};
+use super::saved_message::{SavedDelayed, SavedMessage};
+use super::sessions::{
+    MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_progress, read_queued, read_queued_key,
+};
 use super::shares::RestoredShare;
-use super::{ACCESS, Clocks, DELAYED, SavedDelayed, SavedMessage};
+use super::{ACCESS, DELAYED, Storage};
 use crate::backlog::Run;
-use crate::broker::Broker;
-use crate::broker::handover::{ImageSource, SessionHead, SessionImage};
-use crate::broker::sessions::{Ancestry, ForkNotes};
+use crate::broker::record::{Ancestry, ForkNotes, SessionHead, SessionImage};
 use crate::cluster::host::MalformedSession;
+use crate::machine::clock::Clocks;
 use crate::message::{Message, QueuedMessage};
 use crate::session::image::MessageImage;
-use crate::session::saved::SavedMessages;
-
 use crate::store::{PackedMap, StateFile, StoreError, Table};
+
+/// A session from the disk.
+pub struct RestoredSession {
+    /// Its number in the keys of its entries.
+    pub number: u64,
+    /// Its state.
+    pub image: SessionImage,
+    /// Whether it may have used packet identifiers that the disk does not know.
+    pub reserves_ids: bool,
+    /// Whether any part of the disk's state is damaged.
+    pub is_damaged: bool,
+    /// The time at which the node began to read its state.
+    pub now: Instant,
+}
+
+/// Makes a session from the disk a session of the node.
+type Install<'a> = &'a dyn Fn(RestoredSession) -> Result<(), MalformedSession>;
 
 /// The number of restored entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -42,35 +58,40 @@ type SavedEntry = (Vec<u8>, Vec<u8>, Stamp);
 /// The messages of a session, by their numbers in it.
 type Messages = BTreeMap<u64, QueuedMessage>;
 
-impl Broker {
+impl Storage {
     /// Restores the state that an earlier start has left, and notes changes from then on. Call this after
-    /// [`Broker::join`] and before the node communicates with others. `configure` is called as soon as the cluster's
+    /// `Broker::join` and before the node communicates with others. `configure` is called as soon as the cluster's
     /// configuration is back, because its rules and limits decide what is kept of the rest.
     ///
     /// # Errors
     /// The file cannot be read.
-    pub fn restore(&self, state: &Arc<StateFile>, configure: impl FnOnce()) -> Result<Restored, StoreError> {
+    pub(crate) fn restore(
+        &self,
+        state: &Arc<StateFile>,
+        configure: impl FnOnce(),
+        install: Install<'_>,
+    ) -> Result<Restored, StoreError> {
         self.context.blocks.restore(state);
         let (clocks, mut restored) = (Clocks::read(), Restored::default());
         self.restore_access(state, &mut restored, clocks)?;
         configure();
-        self.storage.restore_retained(state, &mut restored, clocks.now)?;
+        self.restore_retained(state, &mut restored, clocks.now)?;
         for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayed| {
             let due = clocks.to_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
             self.delayed.restore(read_number(number)?, due, saved.message.into_message(clocks)?);
             restored.delayed += 1;
             Some(())
         })?;
-        self.context.cluster.get().inspect(|it| self.delayed.begin_numbers(it.sets.me().incarnation.0));
-        self.storage.unsaved.has_disk.store(true, Ordering::Relaxed);
+        self.context.cluster().inspect(|it| self.delayed.begin_numbers(it.context.me().incarnation.0));
+        self.unsaved.has_disk.store(true, Ordering::Relaxed);
         self.note_unsaved();
-        self.storage.restore_positions(state, &mut restored.unreadable)?;
-        self.storage.restore_groups(state, &mut restored.unreadable)?;
-        self.storage.restore_floors(state, &mut restored.unreadable)?;
-        self.restore_sessions(state, &mut restored, clocks)?;
-        self.storage.copies.restore(state, &mut restored.unreadable)?;
-        self.storage.restore_clock_steps(state, &mut restored.unreadable)?;
-        self.storage.restore_losses(state, &mut restored.unreadable)?;
+        self.restore_positions(state, &mut restored.unreadable)?;
+        self.restore_groups(state, &mut restored.unreadable)?;
+        self.restore_floors(state, &mut restored.unreadable)?;
+        self.restore_sessions(install, state, &mut restored, clocks)?;
+        self.copies.restore(state, &mut restored.unreadable)?;
+        self.restore_clock_steps(state, &mut restored.unreadable)?;
+        self.restore_losses(state, &mut restored.unreadable)?;
         self.context.blocks.finish_restore();
         Ok(restored)
     }
@@ -82,19 +103,20 @@ impl Broker {
         clocks: Clocks,
     ) -> Result<(), StoreError> {
         let access = entries(state, ACCESS, &mut restored.unreadable)?;
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.restore_access(access.iter().map(borrow), clocks.now);
+        if let Some(cluster) = self.context.cluster() {
+            cluster.sets.restore_access(access.iter().map(borrow), clocks.now);
         }
         Ok(())
     }
 
     fn restore_sessions(
         &self,
+        install: Install<'_>,
         state: &StateFile,
         restored: &mut Restored,
         clocks: Clocks,
     ) -> Result<(), StoreError> {
-        let unsaved = &self.storage.unsaved.sessions;
+        let unsaved = &self.unsaved.sessions;
         let unreadable = &mut restored.unreadable;
         let mut messages: HashMap<u64, Arc<Message>> = HashMap::new();
         let mut last = 0;
@@ -126,16 +148,16 @@ impl Broker {
         }
         drop(bundles);
 
-        let last_start = self.storage.unsaved.batches.restore(state, unreadable)?;
-        self.storage.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
-        self.storage.restore_shares(state, &messages, unreadable, clocks)?;
+        let last_start = self.unsaved.batches.restore(state, unreadable)?;
+        self.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
+        self.restore_shares(state, &messages, unreadable, clocks)?;
         drop(messages);
         // One session at a time is decoded, and most fall asleep at once.
         let (heads, runs) = (packed(state, SESSIONS)?, packed(state, RUNS)?);
         let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| read_number(head.key)).collect();
         *unreadable += heads.len() - sessions.len();
         *unreadable += runs.from(&[]).filter(|run| read_queued_key(run.key).is_none()).count();
-        let last_will = self.sessions.restore_wills(state, unreadable)?;
+        let last_will = self.restore_wills(state, unreadable)?;
         unsaved.skip_to(sessions.last().copied().unwrap_or(0).max(last_will), last);
         let is_damaged = !state.damage().is_empty();
         // The newest session comes first. If two sessions belong to one client, the older one was about to end.
@@ -146,17 +168,17 @@ impl Broker {
                 continue;
             };
             let own = runs.from(&key).take_while(|run| run.key.starts_with(&key));
-            let runs: Vec<Option<Run>> = own.map(|run| self.storage.read_run(run.value)).collect();
+            let runs: Vec<Option<Run>> = own.map(|run| self.read_run(run.value)).collect();
             restored.unreadable += runs.iter().filter(|run| run.is_none()).count();
             let messages = queued.remove(&number).unwrap_or_default();
             let progress = progress
                 .get(&key)
                 .and_then(read_progress)
-                .filter(|_| !self.sessions.registry.contains(&head.client));
+                .filter(|_| !self.sessions.registry().contains(&head.client));
             let shares = shares
                 .remove(&number)
                 .map(|messages| RestoredShare { client: head.client.clone(), messages });
-            self.storage.unsaved.restored_shares.lock().extend(shares);
+            self.unsaved.restored_shares.lock().extend(shares);
             let reserves_ids = matches!(progress, Some((.., true)));
             let image = progress.map(|(progress, version, _)| {
                 let version = if is_damaged { version.damaged() } else { version };
@@ -168,41 +190,11 @@ impl Broker {
                     ancestry,
                 }
             });
-            match image.map(|image| self.restore_session(number, image, reserves_ids, is_damaged, clocks.now))
-            {
+            match image.map(|image| {
+                install(RestoredSession { number, image, reserves_ids, is_damaged, now: clocks.now })
+            }) {
                 Some(Ok(())) => restored.sessions += 1,
                 _ => restored.unreadable += 1,
-            }
-        }
-        Ok(())
-    }
-
-    fn restore_session(
-        &self,
-        number: u64,
-        image: SessionImage,
-        reserves_ids: bool,
-        is_damaged: bool,
-        now: Instant,
-    ) -> Result<(), MalformedSession> {
-        let SessionHead { claim, discard_below, .. } = image.head;
-        let connected = Stamp(image.rank().connected);
-        let is_changed = reserves_ids || is_damaged || !image.ancestry.version.is_known();
-        let may_be_behind = image.body.progress.positions.is_some();
-        let (client, source) =
-            (image.head.client.clone(), ImageSource::Disk(number, Box::new(SavedMessages::of(&image.body))));
-        self.create_from_image(image, Stamp(claim), source)?;
-        if let Some(client) = self.sessions.registry.find(&client).filter(|_| is_changed || may_be_behind) {
-            let mut state = client.lock();
-            if reserves_ids {
-                state.session.avoid_ids();
-            }
-            state.note_record_unsaved();
-        }
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
-            if may_be_behind {
-                cluster.readers.watch(&client);
             }
         }
         Ok(())

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::{Entry, Stamp};
 
+use super::Storage;
 use super::restore::{Restored, entries};
-use super::storage::Storage;
 use crate::broker::retained::summary;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
@@ -107,7 +107,7 @@ impl Storage {
     pub(super) fn sweep_tombstones(&self, now: Instant) {
         let mut pending = self.unsaved.retained.0.lock();
         let is_due = now >= *pending.swept_at.get_or_insert(now) + SWEEP_EVERY;
-        let Some(cluster) = self.context.cluster.get().filter(|_| is_due) else { return };
+        let Some(cluster) = self.context.cluster().filter(|_| is_due) else { return };
         pending.swept_at = Some(now);
         let cleared: Vec<_> = pending.cleared.iter().cloned().collect();
         drop(pending);
@@ -127,12 +127,12 @@ impl Storage {
         self.unsaved.retained.0.lock().cleared =
             cleared.clone().map(|(topic, ..)| topic[..].into()).collect();
         restored.retained = stored.len() - cleared.count();
-        let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
+        let Some(cluster) = self.context.cluster() else { return Ok(()) };
         // Each start gives tombstones their whole time again, so those that are much older than the rest stay out.
         let newest_ms = stored.iter().map(|(.., stamp)| stamp.ms()).max().unwrap_or_default();
         let oldest_ms = newest_ms.saturating_sub(cluster.sets.longest_absence().as_millis() as u64);
         let kept = stored.iter().filter(|(_, value, stamp)| !value.is_empty() || stamp.ms() >= oldest_ms);
-        cluster.restore_retained(
+        cluster.sets.restore_retained(
             kept.map(|(topic, value, stamp)| {
                 (&topic[..], Some(&value[..]).filter(|it| !it.is_empty()), *stamp)
             }),

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use super::Storage;
 use super::entries::{for_each_raw, write};
 use crate::backlog::{Run, RunChanges, UnseenLosses};
-use crate::broker::batch::Batch;
+use crate::broker::context::Batch;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
 /// Has the [`UnseenLosses`] under an empty key.

@@ -12,19 +12,21 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use parking_lot::{Mutex, RwLockWriteGuard};
 use rumormq_gossip::ReplicaId;
 
+use super::Storage;
 use super::bundles::{Addition, Bundles};
 use super::entries::{read_both, write};
+use super::full_sync::FullSync;
+use super::saved_message::SavedMessage;
 use super::shares::{Job, take_jobs};
 use super::wills::{SavedWill, put_will};
-use super::{Clocks, FullSync, SavedMessage};
 use crate::broker::client::{
     Client, ClientState, NewMessages, Sleepers, StoredCopy, StoredParts, UnsavedTurn,
 };
-use crate::broker::handover::SessionHead;
-use crate::broker::sessions::ForkNotes;
-use crate::broker::{Broker, BrokerContext, Storage};
+use crate::broker::context::BrokerContext;
+use crate::broker::record::{ForkNotes, SessionHead};
 use crate::cluster::{origin_of, protocol_5};
 use crate::custody::StreamPosition;
+use crate::machine::clock::Clocks;
 use crate::message::{Message, QueuedMessage, Unneeded};
 use crate::session::image::MessageProgress;
 use crate::session::saved::{Difference, SavedMessages, SavedQueued};
@@ -199,9 +201,7 @@ impl Storage {
             state.stored_copy.get_or_insert_with(tie).parts = StoredParts::Jobs;
         }
     }
-}
 
-impl Broker {
     /// Collects the changes of sessions. Returns how far the sessions are in the streams of other nodes, and the turns
     /// whose deliveries are in the batch. `atomic` is released when these are known. Sleepers that only a new keeper lacks
     /// go into `for_keeper`.
@@ -213,7 +213,7 @@ impl Broker {
         clocks: Clocks,
         atomic: RwLockWriteGuard<'_, ()>,
     ) -> (Positions, Vec<Arc<UnsavedTurn>>) {
-        let unsaved = &self.storage.unsaved.sessions;
+        let unsaved = &self.unsaved.sessions;
         // Unneeded messages are removed first. The sessions that had them have been noted as changed since, or will be.
         // Until then, an entry in [`QUEUED`] without its message is ignored.
         let unneeded = std::mem::take(&mut *unsaved.unneeded.lock());
@@ -223,14 +223,14 @@ impl Broker {
         for will in std::mem::take(&mut *unsaved.wills_over.lock()) {
             put_will(will, None, changes);
         }
-        let cluster = self.context.cluster.get();
+        let cluster = self.context.cluster();
         let mut settled = cluster.map(|cluster| cluster.streams.settled_positions()).unwrap_or_default();
         let mut collect = || {
-            let has_messages = self.storage.gate.take_wants_messages();
-            let turns = has_messages.then(|| self.storage.gate.take_turns().collect::<Vec<_>>());
+            let has_messages = self.gate.take_wants_messages();
+            let turns = has_messages.then(|| self.gate.take_turns().collect::<Vec<_>>());
             let changed = {
                 let mut changed = unsaved.changed.lock();
-                self.storage.unsaved.begin(changed.len());
+                self.unsaved.begin(changed.len());
                 std::mem::take(&mut *changed)
             };
             let how =
@@ -286,14 +286,14 @@ impl Broker {
     ) {
         let (Difference { progress, added, removed, runs }, record, version, reserves_ids) = match change {
             SessionChange::Asleep(new) => {
-                return self.storage.unsaved.sessions.add_to_bundle(changes, session, new, clocks);
+                return self.unsaved.sessions.add_to_bundle(changes, session, new, clocks);
             }
             SessionChange::Unstored { will, jobs } => {
                 will.into_iter().for_each(|will| put_will(session, will, changes));
-                return self.storage.put_jobs(jobs, changes, clocks);
+                return self.put_jobs(jobs, changes, clocks);
             }
             SessionChange::Ended(messages, jobs) => {
-                self.storage.put_jobs(jobs, changes, clocks);
+                self.put_jobs(jobs, changes, clocks);
                 changes.remove(SESSIONS, &session.to_be_bytes());
                 changes.remove(PROGRESS, &session.to_be_bytes());
                 messages.numbers().for_each(|number| changes.remove(QUEUED, &queued_key(session, number)));
@@ -305,7 +305,7 @@ impl Broker {
             }
         };
         if let Some(mut record) = record {
-            let claim = self.context.cluster.get().map(|cluster| cluster.sets.discards_below(client.id()));
+            let claim = self.context.cluster().map(|cluster| cluster.sets.discards_below(client.id()));
             record.0.discard_below = claim.unwrap_or_default().0;
             record.0.exclusive = self.routing.exclusive_of(client);
             changes.put(SESSIONS, &session.to_be_bytes(), write(&record));
@@ -314,10 +314,10 @@ impl Broker {
             changes.remove(QUEUED, &queued_key(session, number));
         }
         for (number, queued) in added {
-            let value = self.storage.unsaved.sessions.write_queued(changes, &queued, clocks);
+            let value = self.unsaved.sessions.write_queued(changes, &queued, clocks);
             changes.put(QUEUED, &queued_key(session, number), value);
         }
-        self.storage.put_runs(changes, (RUNS, &session.to_be_bytes()), runs);
+        self.put_runs(changes, (RUNS, &session.to_be_bytes()), runs);
         if let Some(progress) = progress {
             changes.put(PROGRESS, &session.to_be_bytes(), write(&(progress, version, reserves_ids)));
         }
@@ -360,7 +360,7 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
         // This batch has the messages anyway, so that the seal asks for no further one.
         state.stored_copy.as_mut()?.needs_messages = true;
         state.note_stored_form();
-        state.tend_backlog(client, context);
+        context.page_backlog(client, &mut state);
     }
     let mut copy = state.stored_copy.take()?;
     copy.is_noted = false;
@@ -419,7 +419,7 @@ fn compare(client: &Arc<Client>, how: Collecting, context: &BrokerContext) -> Op
         let head = SessionHead {
             ends_ms: state.record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
             will_due_ms: state.will_due().map(|due| clocks.to_wall_ms(due)),
-            ..SessionHead::of(client, &state, clocks.now)
+            ..state.head(client, clocks.now)
         };
         Box::new((head, state.record.lineage.ancestry.notes.clone()))
     });

@@ -7,12 +7,14 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::Clocks;
+use super::Storage;
 use super::entries::{for_each_raw, read_both, read_number, write};
 use crate::backlog::Run;
-use crate::broker::{Broker, BrokerContext, Storage};
-use crate::cluster::shared::{GroupEntry, ShareChange, SharedMessage, StoredGroup, WaitingShares};
+use crate::broker::context::BrokerContext;
+use crate::cluster::host::{GroupEntry, SharedMessage};
+use crate::cluster::shared::{ShareChange, StoredGroup, WaitingShares};
 use crate::cluster::{Cluster, origin_of};
+use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::router::Choice;
 use crate::session::Session;
@@ -72,7 +74,7 @@ pub(super) fn take_jobs(
     saved: &mut SavedMessages,
     context: &BrokerContext,
 ) -> Vec<Job> {
-    let Some(cluster) = context.cluster.get() else { return Vec::new() };
+    let Some(cluster) = context.cluster() else { return Vec::new() };
     let jobs = session.new_shared(saved).filter_map(|queued| {
         let token = queued.token.as_mut()?;
         let job = token.job(|share| cluster.shared.with_backlogs(|it| it.reserve(share)));
@@ -151,19 +153,14 @@ impl StoredGroups {
     }
 }
 
-impl Broker {
+impl Storage {
     /// Drops the restored messages of shared subscriptions whose origins are these. They have noticed the end of this
     /// node's last start, and have chosen other members.
-    pub(super) fn drop_restored_shares(&self, origins: &[u64]) {
-        let jobs = std::mem::take(&mut *self.storage.unsaved.restored_jobs.lock()).of(origins);
-        self.context
-            .cluster
-            .get()
-            .inspect(|it| it.shared.with_backlogs(|it| it.remove_places(&jobs, |_| false)));
-        for RestoredShare { client, messages } in
-            std::mem::take(&mut *self.storage.unsaved.restored_shares.lock())
-        {
-            let Some(client) = self.sessions.registry.find(&client) else { continue };
+    pub(crate) fn drop_restored_shares(&self, origins: &[u64]) {
+        let jobs = std::mem::take(&mut *self.unsaved.restored_jobs.lock()).of(origins);
+        self.context.cluster().inspect(|it| it.shared.with_backlogs(|it| it.remove_places(&jobs, |_| false)));
+        for RestoredShare { client, messages } in std::mem::take(&mut *self.unsaved.restored_shares.lock()) {
+            let Some(client) = self.sessions.find(&client) else { continue };
             let numbers =
                 messages.iter().filter(|(_, origin)| origins.contains(origin)).map(|(number, _)| *number);
             let mut state = client.lock();
@@ -174,9 +171,7 @@ impl Broker {
             }
         }
     }
-}
 
-impl Storage {
     pub(super) fn take_shares(&self, cluster: &Cluster, changes: &mut Changes, clocks: Clocks) {
         let save = |change: ShareChange<'_>| {
             self.unsaved.begin(1);
@@ -215,7 +210,7 @@ impl Storage {
         unreadable: &mut usize,
         clocks: Clocks,
     ) -> Result<(), StoreError> {
-        let Some(cluster) = self.context.cluster.get() else { return Ok(()) };
+        let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let mut groups = StoredGroups::default();
         for_each_raw(state, SHARES, unreadable, |key, value| {
             let unneeded = groups.add_message(key, value, |number| messages.get(&number).cloned())?;

@@ -4,21 +4,17 @@
 //! Such a will is stored when the client connects, and removed when the connection ends. A node that finds one, in its
 //! own data directory or in the copy of a lost node, publishes it unless the client has connected since.
 
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
+use super::Storage;
 use super::entries::{for_each, read_number, write};
-use crate::broker::batch::Batch;
 use crate::broker::client::{Client, ClientState};
-use crate::broker::handover::PortableWill;
-use crate::broker::sessions::{PendingWill, SessionRecord};
-use crate::broker::{Broker, Sessions};
+use crate::broker::record::{PendingWill, PortableWill};
 use crate::machine::clock;
-use crate::session::Session;
 use crate::store::{Changes, StateFile, StoreError, Table};
 
 /// A [`SavedWill`] by the number of the session.
@@ -39,13 +35,6 @@ pub(super) struct SavedWill {
 #[derive(Default)]
 pub(in crate::broker) struct OrphanedWills {
     wills: Mutex<Vec<OrphanedWill>>,
-}
-
-impl OrphanedWills {
-    /// Returns whether no will is left.
-    pub(in crate::broker) fn are_over(&self) -> bool {
-        self.wills.lock().is_empty()
-    }
 }
 
 struct OrphanedWill {
@@ -70,7 +59,7 @@ impl SavedWill {
     }
 }
 
-impl Sessions {
+impl Storage {
     /// Restores the wills that an earlier start has left, and gives their clients time to connect again. Returns the
     /// highest number of a will.
     pub(super) fn restore_wills(&self, state: &StateFile, unreadable: &mut usize) -> Result<u64, StoreError> {
@@ -83,24 +72,27 @@ impl Sessions {
         })?;
         Ok(last)
     }
-}
 
-impl Broker {
+    /// Returns whether a will from the disk still waits for its time.
+    pub(in crate::broker) fn has_orphaned_wills(&self) -> bool {
+        !self.orphaned_wills.wills.lock().is_empty()
+    }
+
     /// Drops the restored wills without a session that `goes` accepts.
     fn drop_orphaned_wills(&self, mut goes: impl FnMut(&OrphanedWill) -> bool) {
-        for will in self.sessions.orphaned_wills.wills.lock().extract_if(.., |will| goes(will)) {
-            self.storage.unsaved.sessions.note_will_over(will.on_disk);
+        for will in self.orphaned_wills.wills.lock().extract_if(.., |will| goes(will)) {
+            self.unsaved.sessions.note_will_over(will.on_disk);
         }
     }
 
     /// Drops the wills without a session that were found on disk, because another node publishes them.
-    pub(super) fn drop_restored_wills(&self) {
+    pub(crate) fn drop_restored_wills(&self) {
         self.drop_orphaned_wills(|_| true);
     }
 
     /// Drops the will of a client's connection with this claim, because another node has published it.
-    pub(super) fn end_will(&self, id: &str, claim: Stamp) {
-        let Some(client) = self.sessions.registry.find(id) else {
+    pub(crate) fn end_will(&self, id: &str, claim: Stamp) {
+        let Some(client) = self.sessions.find(id) else {
             return self.drop_orphaned_wills(|will| will.claim == claim && *will.client == *id);
         };
         let mut state = client.lock();
@@ -110,40 +102,22 @@ impl Broker {
     }
 
     /// Publishes the restored wills whose clients have not connected in time.
-    pub(in crate::broker) fn publish_orphaned_wills(&self, batch: &mut Batch) {
+    pub(in crate::broker) fn publish_orphaned_wills(
+        &self,
+        now: Instant,
+        mut publish: impl FnMut(&str, Stamp, PendingWill) -> bool,
+    ) {
         let due: Vec<OrphanedWill> = {
-            let mut wills = self.sessions.orphaned_wills.wills.lock();
+            let mut wills = self.orphaned_wills.wills.lock();
             if wills.is_empty() || self.context.is_returning() {
                 return;
             }
-            wills.extract_if(.., |will| will.due <= batch.now).collect()
+            wills.extract_if(.., |will| will.due <= now).collect()
         };
         for OrphanedWill { client, claim, will, on_disk, .. } in due {
-            self.storage.unsaved.sessions.note_will_over(on_disk);
-            self.publish_orphaned_will(&client, claim, will, batch);
+            self.unsaved.sessions.note_will_over(on_disk);
+            publish(&client, claim, will);
         }
-    }
-
-    /// Publishes the will of a connection with this claim that has ended with its node, unless the client has connected
-    /// since. Returns whether it is published.
-    pub(super) fn publish_orphaned_will(
-        &self,
-        id: &str,
-        claim: Stamp,
-        will: PendingWill,
-        batch: &mut Batch,
-    ) -> bool {
-        // A claim by a clock that was ahead would outrank all later ones that were made without knowing it.
-        let is_ahead = claim.ms() > clock::Clocks::read().wall_ms;
-        let last = self.context.cluster.get().map(|cluster| cluster.sets.last_claim(id)).unwrap_or_default();
-        let has_connected = last > claim || is_ahead && (Stamp(1)..claim).contains(&last);
-        if !has_connected {
-            let session = Session::new(self.context.limits().session.clone());
-            let client = Arc::new(Client::new(id, session, SessionRecord::default()));
-            client.set_claim(claim);
-            self.publish_will(&client, will, batch);
-        }
-        !has_connected
     }
 }
 

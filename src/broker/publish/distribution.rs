@@ -1,25 +1,20 @@
 //! The way of a message to its subscribers, on this node and others.
 
 use std::sync::Arc;
-use std::time::Instant;
 
-use rumormq_gossip::Stamp;
-
-use super::subscriber::deliver_to_sleeper;
-use super::subscriber::{Occasion, Subscriber, deliver_copy};
+use super::Publishing;
 use crate::backlog::trace_name;
-use crate::broker::batch::Batch;
-use crate::broker::client::{Client, ClientState, Waiter, WaiterKind};
-use crate::broker::{Broker, BrokerContext};
-use crate::cluster::forward::wire::Shares;
+use crate::broker::client::{Client, ClientState, Subscriber, Waiter, WaiterKind};
+use crate::broker::context::Batch;
+use crate::broker::persistence::Storage;
 use crate::cluster::host::{Confirm, Receipt};
+use crate::cluster::wire::forward::Shares;
 use crate::cluster::{Peer, Retained};
 use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
-use crate::message::{ApplicationMessage, Message, PublishId};
+use crate::message::ApplicationMessage;
 use crate::router::Match;
 use crate::session::Incoming;
 use crate::session::ack_ring::{Owed, Slot};
-use crate::session::frames::Frames;
 
 /// A publisher that has to get a PUBACK or PUBREC.
 pub(crate) struct Publisher<'a> {
@@ -28,7 +23,7 @@ pub(crate) struct Publisher<'a> {
     pub packet_id: PacketId,
 }
 
-impl Broker {
+impl Publishing {
     /// Delivers the message to every subscriber on this node, to every node with a matching route, and to one member of
     /// each shared subscription. It is acknowledged when all of them have it safely, and if it is `retained`, when all
     /// nodes have it. `from` is the client that published it. Returns whether there is a subscriber.
@@ -47,7 +42,7 @@ impl Broker {
         // The message gets its identity before it is delivered: its subscribers may move, and a loss names it.
         let (mut publication, mut publish) = (None, None);
         if application.qos != QoS::AtMostOnce
-            && let Some(cluster) = self.context.cluster.get()
+            && let Some(cluster) = self.context.cluster()
             && !(peers.is_empty() && matches.locals.is_empty() && matches.groups.is_empty())
         {
             let numbered = cluster.streams.next_publication(retained);
@@ -62,19 +57,19 @@ impl Broker {
         // A PUBREC waits at the gate, because the packet identifier has to be safe in any case.
         batch.waiter =
             (publisher.is_some() && application.qos == QoS::AtLeastOnce).then_some(WaiterKind::Publisher);
-        let mut message = self.deliver(application, publish, matches, batch);
+        let mut message = self.delivery.deliver(application, publish, matches, batch);
         if batch.has_sealed {
             batch.has_sealed = false;
             self.storage.wait_if_congested(batch);
         }
         let mut shares = Vec::new();
         if !matches.groups.is_empty() {
-            let for_others = self.share_out(application, publish, matches, from, message, batch);
+            let for_others = self.shares.share_out(application, publish, matches, from, message, batch);
             (shares, message) = (for_others.shares, for_others.message);
         }
         batch.waiter = None;
         let keeps_own = std::mem::take(&mut batch.keeps_own);
-        let cluster = match self.context.cluster.get() {
+        let cluster = match self.context.cluster() {
             Some(cluster) if !(peers.is_empty() && shares.is_empty()) || retained.is_some() || keeps_own => {
                 cluster
             }
@@ -88,7 +83,7 @@ impl Broker {
             destinations.retain(|(peer, shares)| peer.is_near() || shares.is_some());
         }
         if keeps_own {
-            cluster.add_own_stream(&mut destinations);
+            cluster.streams.add_own_stream(&mut destinations);
         }
         if application.qos == QoS::AtMostOnce {
             cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);
@@ -117,70 +112,12 @@ impl Broker {
             stored_for.iter().for_each(|peer| cluster.streams.store_unaccepted(peer));
         }
         if let Some((retained, receipt)) = retained.zip(receipt()) {
-            cluster.when_retained(retained, receipt, batch.now);
+            cluster.sets.when_retained(retained, receipt, batch.now);
         }
         if let Some(publisher) = publisher {
             batch.touch(publisher.client);
         }
         is_matched
-    }
-
-    /// Delivers a message to the subscribers on this node. Returns the copy of the message, if one was needed.
-    pub(crate) fn deliver(
-        &self,
-        application: &ApplicationMessage<'_>,
-        publish: Option<PublishId>,
-        matches: &Match<Subscriber>,
-        batch: &mut Batch,
-    ) -> Option<Arc<Message>> {
-        if matches.locals.is_empty() {
-            return None;
-        }
-        let mut frames = Frames::new(application, batch.now);
-        if let Some(publish) = publish {
-            frames.set_publish(publish);
-        }
-        for local in &matches.locals {
-            let client = &local.subscriber.0;
-            match client.lock_as_it_is() {
-                Ok(state) => {
-                    _ = deliver_copy(
-                        &self.permissions,
-                        client,
-                        state,
-                        local,
-                        Occasion::Live,
-                        &mut frames,
-                        batch,
-                    )
-                }
-                Err(sleeper) => deliver_to_sleeper(&self.permissions, sleeper, local, &mut frames, batch),
-            }
-        }
-        frames.take_message()
-    }
-}
-
-impl BrokerContext {
-    /// Returns whether the node has still to learn its routes, and what other nodes have done for its earlier starts.
-    /// It publishes no will and no delayed message meanwhile, just as it lets in no publisher.
-    pub(crate) fn is_returning(&self) -> bool {
-        self.cluster.get().is_some_and(|cluster| !cluster.age.is_serving())
-    }
-
-    /// Returns whether the node stops or leaves.
-    pub(crate) fn is_stopping(&self) -> bool {
-        self.cluster.get().is_some_and(|cluster| cluster.copies.is_stopping())
-    }
-
-    /// See [`Copies::is_cut_off_from`](crate::cluster::copies::Copies::is_cut_off_from).
-    pub(crate) fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
-        self.cluster.get().is_some_and(|cluster| cluster.copies.is_cut_off_from(heard, now))
-    }
-
-    /// Returns whether a client has been connected to another node since this claim on its session.
-    pub(crate) fn is_will_void(&self, id: &str, claim: Stamp) -> bool {
-        self.cluster.get().is_some_and(|cluster| cluster.sets.is_will_cancelled(id, claim))
     }
 }
 
@@ -204,7 +141,7 @@ impl Publisher<'_> {
     #[inline]
     pub fn begin(
         &self,
-        broker: &Broker,
+        storage: &Storage,
         publish: &Publish<'_>,
         batch: &mut Batch,
     ) -> Result<bool, ReasonCode> {
@@ -215,7 +152,7 @@ impl Publisher<'_> {
         if publish.qos == QoS::ExactlyOnce {
             batch.note_unsaved(&mut state);
             // A publish that was accepted before the disk failed can neither be acknowledged nor refused.
-            let is_unwritable = broker.storage.is_disk_failing() && !broker.storage.gate.is_on();
+            let is_unwritable = storage.is_disk_failing() && !storage.gate.is_on();
             if is_unwritable && state.session.is_unreleased(self.packet_id) {
                 return Err(ReasonCode::QuotaExceeded);
             }

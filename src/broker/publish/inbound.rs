@@ -5,19 +5,18 @@ use std::time::Instant;
 
 use rumormq_gossip::Stamp;
 
-use super::subscriber::Subscriber;
-use crate::broker::Broker;
-use crate::broker::batch::Batch;
-use crate::broker::client::{Waiter, WaiterKind};
-use crate::cluster::forward::wire::Addressees;
+use super::Publishing;
+use crate::broker::client::{Subscriber, Waiter, WaiterKind};
+use crate::broker::context::Batch;
 use crate::cluster::host::{Inbound, Receipt};
+use crate::cluster::wire::forward::Addressees;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
 use crate::router::MatchCache;
 
 /// Handles the forwards of one link.
 pub struct LinkInbound {
-    broker: Weak<Broker>,
+    publishing: Weak<Publishing>,
     origin: Arc<dyn TokenOrigin>,
     matches: MatchCache<Subscriber>,
     batch: Batch,
@@ -35,25 +34,31 @@ impl Inbound for LinkInbound {
         retained: Option<Stamp>,
         addressees: Addressees<'_>,
     ) -> bool {
-        let Some(broker) = self.broker.upgrade() else { return true };
+        let Some(publishing) = self.publishing.upgrade() else { return true };
         if let Some(stamp) = retained {
-            broker.retained.retain_ahead(application, stamp, self.batch.now);
+            publishing.retained.retain_ahead(application, stamp, self.batch.now);
         }
         self.batch.sequence = addressees.sequence;
-        let matches = self.matches.look_up(&broker.router, application.topic);
-        let traced = broker.context.tracer.is_on_topics().then(|| {
-            broker.context.trace_forwarded(application, self.origin.replica().name.as_str(), &self.batch)
+        let matches = self.matches.look_up(&publishing.router, application.topic);
+        let traced = publishing.context.tracer.is_on_topics().then(|| {
+            publishing.context.trace_forwarded(application, self.origin.replica().name.as_str(), &self.batch)
         });
         if addressees.plain {
-            broker.deliver(application, Some(publish), matches, &mut self.batch);
+            publishing.delivery.deliver(application, Some(publish), matches, &mut self.batch);
         }
         let mut stays = true;
         for share in addressees.shares {
-            stays &=
-                broker.deliver_share(application, publish, matches, share, &self.origin, &mut self.batch);
+            stays &= publishing.shares.deliver_share(
+                application,
+                publish,
+                matches,
+                share,
+                &self.origin,
+                &mut self.batch,
+            );
         }
         if let Some(traced) = traced {
-            broker.context.trace_routed(&traced, application.topic, matches, false, &self.batch);
+            publishing.context.trace_routed(&traced, application.topic, matches, false, &self.batch);
         }
         stays
     }
@@ -70,8 +75,8 @@ impl Inbound for LinkInbound {
 
     fn finish(&mut self) {
         self.batch.flush();
-        if let Some(broker) = self.broker.upgrade() {
-            self.batch.report(&broker.context.metrics);
+        if let Some(publishing) = self.publishing.upgrade() {
+            self.batch.report(&publishing.context.metrics);
         }
         self.batch.end_turn();
     }
@@ -90,16 +95,17 @@ impl Inbound for LinkInbound {
             waiting += queued;
             queued > 0
         });
-        let is_congested = self.broker.upgrade().is_some_and(|broker| broker.context.blocks.is_congested());
+        let is_congested =
+            self.publishing.upgrade().is_some_and(|publishing| publishing.context.blocks.is_congested());
         waiting + usize::from(is_congested)
     }
 }
 
 impl LinkInbound {
     /// Creates the handler for a link to `origin`.
-    pub fn new(broker: Weak<Broker>, origin: Arc<dyn TokenOrigin>) -> LinkInbound {
+    pub fn new(publishing: Weak<Publishing>, origin: Arc<dyn TokenOrigin>) -> LinkInbound {
         LinkInbound {
-            broker,
+            publishing,
             origin,
             matches: MatchCache::new(None, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES),
             batch: Batch::between_turns(clock::now()),

@@ -3,29 +3,75 @@
 //! A publish is acknowledged only when all its receivers have it. The folder does not know how a session stores a message,
 //! nor how the cluster carries it.
 
-mod delayed;
 mod distribution;
 mod inbound;
 mod mountpoint;
 mod operator;
 mod resolved_topic;
-mod rewrite;
 mod route_barrier;
 mod submit;
-mod subscriber;
-mod template;
-mod topic_memo;
 
-pub use delayed::Delayed;
-pub(super) use distribution::{Publisher, acknowledge};
-pub(super) use inbound::LinkInbound;
-pub(super) use mountpoint::mounted_filter;
+use std::sync::Arc;
+
+use crate::broker::auth::Permissions;
+use crate::broker::client::Subscriber;
+use crate::broker::context::BrokerContext;
+use crate::broker::delayed::Delayed;
+use crate::broker::delivery::Deliverer;
+use crate::broker::persistence::Storage;
+use crate::broker::retained::RetainedMessages;
+use crate::broker::rules::RuleRunner;
+use crate::broker::shared::ShareGroups;
+use crate::router::Router;
+pub(crate) use distribution::{Publisher, acknowledge};
+pub use inbound::LinkInbound;
 pub use operator::{NotPublished, Published, Unpublished};
 pub use resolved_topic::TopicResolver;
-pub use rewrite::RewriteRule;
-pub(super) use rewrite::{Rewrite, Rewritten};
 pub use route_barrier::RouteBarrier;
-pub(super) use submit::{RecentTopics, Rejection, Source};
-pub(super) use subscriber::{Occasion, Skipped, Subscriber, deliver_copy};
-pub(super) use template::{Names, Template};
-pub(super) use topic_memo::{Remembered, TopicMemo};
+pub(crate) use submit::{RecentTopics, Rejection, Source};
+
+/// Takes messages from their sources to their subscribers.
+pub struct Publishing {
+    context: Arc<BrokerContext>,
+    router: Arc<Router<Subscriber>>,
+    permissions: Arc<Permissions>,
+    topics: Arc<TopicResolver>,
+    retained: Arc<RetainedMessages>,
+    delayed: Arc<Delayed>,
+    storage: Arc<Storage>,
+    rules: Arc<RuleRunner>,
+    delivery: Arc<Deliverer>,
+    shares: Arc<ShareGroups>,
+    route_barrier: Arc<RouteBarrier>,
+}
+
+impl Publishing {
+    #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        router: Arc<Router<Subscriber>>,
+        permissions: Arc<Permissions>,
+        topics: Arc<TopicResolver>,
+        retained: Arc<RetainedMessages>,
+        delayed: Arc<Delayed>,
+        storage: Arc<Storage>,
+        rules: Arc<RuleRunner>,
+        delivery: Arc<Deliverer>,
+        shares: Arc<ShareGroups>,
+        route_barrier: Arc<RouteBarrier>,
+    ) -> Publishing {
+        Publishing {
+            context,
+            router,
+            permissions,
+            topics,
+            retained,
+            delayed,
+            storage,
+            rules,
+            delivery,
+            shares,
+            route_barrier,
+        }
+    }
+}

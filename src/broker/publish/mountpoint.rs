@@ -6,10 +6,10 @@
 //!
 //! [`Session::mount`]: crate::session::Session::mount
 
-use super::TopicResolver;
-use crate::broker::observe;
-use crate::codec::packet::{Properties, ReasonCode};
-use crate::topic::{Topic, TopicError, TopicFilter};
+use super::resolved_topic::TopicResolver;
+use crate::broker::naming::ROOT;
+use crate::codec::packet::Properties;
+use crate::topic::{Topic, TopicError};
 
 impl TopicResolver {
     /// Calls `then` with the whole topic of a client's publish or will, and with its properties, which may have a
@@ -36,7 +36,7 @@ impl TopicResolver {
     fn mounted_topic(&self, mountpoint: &str, topic: Topic<'_>) -> String {
         let text = topic.as_str();
         match self.split_delay(topic) {
-            Ok((_, named)) if named.levels().next() != Some(observe::ROOT) => {
+            Ok((_, named)) if named.levels().next() != Some(ROOT) => {
                 let (before, named) = text.split_at(text.len() - named.as_str().len());
                 format!("{before}{mountpoint}{named}")
             }
@@ -46,20 +46,11 @@ impl TopicResolver {
     }
 }
 
-/// Returns the whole filter of a client's subscription.
-pub(crate) fn mounted_filter(mountpoint: &str, filter: TopicFilter) -> Result<TopicFilter, ReasonCode> {
-    match mountpoint.is_empty() || observe::is_system(&filter) {
-        true => Ok(filter),
-        false => {
-            TopicFilter::parse(&format!("{mountpoint}{filter}")).map_err(|_| ReasonCode::TopicFilterInvalid)
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::broker::{Broker, Extras, Limits};
+    use crate::broker::Broker;
+    use crate::broker::settings::{Extras, Limits};
 
     #[test]
     fn a_mountpoint_follows_what_is_no_part_of_the_topic() {
@@ -75,9 +66,5 @@ mod tests {
         assert_eq!(mounted(&plain, "$delayed/5/a"), "t/$delayed/5/a");
         assert_eq!(mounted(&delaying, "$delayed/5/a"), "$delayed/5/t/a");
         assert_eq!(mounted(&delaying, "$delayed/soon/a"), "$delayed/soon/a", "it will be refused");
-        for (filter, whole) in [("#", "t/#"), ("+/a", "t/+/a"), ("$SYS/#", "$SYS/#")] {
-            let filter = mounted_filter("t/", TopicFilter::parse(filter).expect("a filter"));
-            assert_eq!(filter.expect("a filter").as_str(), whole);
-        }
     }
 }

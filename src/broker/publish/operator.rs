@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
+use super::Publishing;
 use super::distribution::Publisher;
 use super::submit::{Rejection, Source};
 use crate::access::Identity;
-use crate::broker::Broker;
-use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, Client, Signal};
-use crate::broker::sessions::SessionRecord;
+use crate::broker::context::Batch;
+use crate::broker::record::SessionRecord;
 use crate::codec;
 use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
 use crate::machine::clock;
@@ -88,7 +88,7 @@ impl From<NotPublished> for Unpublished {
     }
 }
 
-impl Broker {
+impl Publishing {
     /// Publishes a message for an operator. Waits until a client would get its acknowledgement.
     pub async fn publish_for_operator(&self, message: Message) -> Result<Published, NotPublished> {
         self.check_message(&message)?;

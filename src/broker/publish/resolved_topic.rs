@@ -4,11 +4,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::delayed;
-use super::rewrite::{Rewrite, RewriteCache, Rewritten};
-use super::template::Names;
 use crate::broker::client::Client;
-use crate::broker::{BrokerContext, observe};
+use crate::broker::context::BrokerContext;
+use crate::broker::delayed;
+use crate::broker::naming::{Names, ROOT, Rewrite, RewriteCache, Rewritten, is_own_bridge_state};
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::topic::{Topic, TopicError, discouraged_character};
 
@@ -91,9 +90,8 @@ impl TopicResolver {
             (Rewritten::Unfit, _) => return Err(invalid()),
         };
         let destination = resolved.as_ref().map_or(Some(topic), ResolvedTopic::topic).ok_or_else(invalid)?;
-        let is_own_state =
-            resolved.is_none() && observe::is_own_bridge_state(topic.as_str(), client.own_id());
-        if destination.levels().next() == Some(observe::ROOT) && !is_own_state {
+        let is_own_state = resolved.is_none() && is_own_bridge_state(topic.as_str(), client.own_id());
+        if destination.levels().next() == Some(ROOT) && !is_own_state {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));
         }
         for topic in [Some(destination), properties.response_topic].into_iter().flatten() {

@@ -6,8 +6,8 @@ use std::sync::atomic::Ordering;
 
 use parking_lot::Mutex;
 
-use crate::broker::BrokerContext;
 use crate::broker::client::Signal;
+use crate::broker::context::BrokerContext;
 use crate::codec::packet::{Packet, Publish, QoS};
 
 /// Connections whose publish waits for the node to catch up.
@@ -32,7 +32,7 @@ impl RouteBarrier {
     /// Returns whether routes of a peer are known to be missing. A publish that is matched now could be acknowledged
     /// without reaching all its subscribers.
     fn lacks_routes(&self) -> bool {
-        self.context.cluster.get().is_some_and(|cluster| cluster.sets.lacks_routes())
+        self.context.cluster().is_some_and(|cluster| cluster.sets.lacks_routes())
     }
 
     /// Returns whether a packet has to wait until the missing routes have arrived.

@@ -1,25 +1,28 @@
-//! The one way into a publish. Every new message passes [`Broker::submit`] on the node of its source.
+//! The one way into a publish. Every new message passes [`Publishing::submit`] on the node of its source.
 
 use std::sync::Arc;
 
-use super::delayed::Entry;
+use rumormq_gossip::Stamp;
+
+use super::Publishing;
 use super::distribution::{Publisher, acknowledge};
-use super::resolved_topic::ResolvedTopic;
-use super::rewrite::RewriteCache;
-use super::subscriber::Subscriber;
+use super::resolved_topic::{ResolvedTopic, TopicResolver};
 use crate::access::acl::Refusal;
 use crate::access::callout::actions::Action;
-use crate::broker::Broker;
 use crate::broker::auth::{Authorizer, Decision, Target};
-use crate::broker::batch::Batch;
-use crate::broker::client::Client;
-use crate::broker::sessions::PendingWill;
+use crate::broker::client::{Client, Subscriber};
+use crate::broker::context::Batch;
+use crate::broker::delayed::Entry;
+use crate::broker::naming::RewriteCache;
+use crate::broker::record::{PendingWill, SessionRecord};
 use crate::cluster::RetainAt;
 use crate::codec::packet::{QoS, ReasonCode};
+use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::{Match, MatchCache, Router};
 use crate::rules::{RowOrigin, RuleEvent};
+use crate::session::Session;
 use crate::topic::Topic;
 
 /// Most delayed messages that are published at once, before other periodic work.
@@ -82,7 +85,7 @@ impl Rejection {
     }
 }
 
-impl Broker {
+impl Publishing {
     /// Renames, authorizes, delays, retains and distributes a message, and runs its rules. Returns whether it has a subscriber now. The
     /// source's publisher gets its acknowledgement as soon as the message is safe. After an error, the caller answers.
     ///
@@ -102,7 +105,7 @@ impl Broker {
         let (mut message, mut delay) = (message, None);
         if cached.is_none() || self.topics.may_resolve_otherwise(message.topic, message.properties) {
             std::hint::cold_path();
-            resolved = source.resolve(self, &message).or_else(|reason| {
+            resolved = source.resolve(&self.topics, &message).or_else(|reason| {
                 // A client that may not publish to the topic learns no more about it.
                 source.check(self, &message)?;
                 Err(Rejection::Refused(reason))
@@ -139,10 +142,9 @@ impl Broker {
         let matches = source.matches(router, message.topic, cached, &mut uncached);
         let is_watched = self.context.tracer.is_on_topics() | self.context.top_topics.is_on();
         let mut traced = if is_watched { self.context.watch_published(&message, from, batch) } else { None };
-        if !matches.rules.is_empty()
-            || self.context.rules.listen_to(RuleEvent::MessageDropped) && matches.is_empty()
+        if !matches.rules.is_empty() || self.rules.listen_to(RuleEvent::MessageDropped) && matches.is_empty()
         {
-            self.run_rules(&message, matches, (from, cause), traced.as_mut(), batch);
+            self.rules.run_rules(&message, matches, (from, cause), traced.as_mut(), batch);
         }
         let is_matched = self.distribute(&message, matches, from, retained, publisher, batch);
         if let Some(traced) = traced {
@@ -158,8 +160,10 @@ impl Broker {
             return;
         }
         let connected = client.lock().note_will_published(client);
-        let place =
-            self.context.cluster.get().map(|cluster| cluster.place_will(client.id(), connected, batch.now));
+        let place = self
+            .context
+            .cluster()
+            .map(|cluster| cluster.handovers.place_will(client.id(), connected, batch.now));
         let Some(at) = place.unwrap_or(Some(RetainAt::Now)) else { return };
         will.into_message(batch.now).with_application(|application| {
             client.tell(|payload_max| {
@@ -194,8 +198,7 @@ impl Broker {
             || self.context.blocks.is_full()
             || self
                 .context
-                .cluster
-                .get()
+                .cluster()
                 .is_some_and(|it| it.streams.may_refuse() || it.streams.may_have_full_peer())
     }
 
@@ -205,7 +208,7 @@ impl Broker {
             let state = subscriber.lock();
             state.attachment.is_none() || state.session.backlog().has_runs()
         };
-        let peers = self.context.cluster.get().map(|cluster| cluster.context.destinations(&matches.peers));
+        let peers = self.context.cluster().map(|cluster| cluster.context.destinations(&matches.peers));
         matches.locals.iter().any(|local| local.qos > QoS::AtMostOnce && is_behind(&local.subscriber))
             || matches.groups.iter().any(|group| group.connected.is_empty() && !group.offline.is_empty())
             || matches.groups.iter().any(|group| self.shares.has_backlog(&group.share))
@@ -225,7 +228,7 @@ impl Broker {
         is_delayed: bool,
         matches: &Match<Subscriber>,
     ) -> Result<(), Rejection> {
-        let cluster = self.context.cluster.get().filter(|_| !is_delayed);
+        let cluster = self.context.cluster().filter(|_| !is_delayed);
         let (label, rejection) = if self.storage.refuses_unsavable(retain || is_delayed, matches) {
             ("disk_full", Rejection::DiskFull)
         } else if cluster.is_some_and(|cluster| cluster.streams.refuses(&matches.peers)) {
@@ -240,6 +243,28 @@ impl Broker {
         };
         self.context.metrics.messages_dropped.with_label_values(&[label]).inc();
         Err(rejection)
+    }
+
+    /// Publishes the will of a connection with this claim that has ended with its node, unless the client has connected
+    /// since. Returns whether it is published.
+    pub(crate) fn publish_orphaned_will(
+        &self,
+        id: &str,
+        claim: Stamp,
+        will: PendingWill,
+        batch: &mut Batch,
+    ) -> bool {
+        // A claim by a clock that was ahead would outrank all later ones that were made without knowing it.
+        let is_ahead = claim.ms() > clock::Clocks::read().wall_ms;
+        let last = self.context.cluster().map(|cluster| cluster.sets.last_claim(id)).unwrap_or_default();
+        let has_connected = last > claim || is_ahead && (Stamp(1)..claim).contains(&last);
+        if !has_connected {
+            let session = Session::new(self.context.limits().session.clone());
+            let client = Arc::new(Client::new(id, session, SessionRecord::default()));
+            client.set_claim(claim);
+            self.publish_will(&client, will, batch);
+        }
+        !has_connected
     }
 }
 
@@ -260,7 +285,7 @@ impl<'a> Source<'a> {
     #[inline(always)]
     fn resolve(
         &mut self,
-        broker: &Broker,
+        topics: &TopicResolver,
         message: &ApplicationMessage<'_>,
     ) -> Result<Option<ResolvedTopic>, ReasonCode> {
         let (client, cache) = match self {
@@ -270,19 +295,19 @@ impl<'a> Source<'a> {
             }
             Source::Delayed(_) | Source::System => return Ok(None),
         };
-        broker.topics.resolve_topic(client, message.topic, message.properties, cache)
+        topics.resolve_topic(client, message.topic, message.properties, cache)
     }
 
     /// Checks that the source may publish to the message's topic, and that the payload is what the message says.
     #[inline(always)]
-    fn check(&mut self, broker: &Broker, message: &ApplicationMessage<'_>) -> Result<(), Rejection> {
+    fn check(&mut self, publishing: &Publishing, message: &ApplicationMessage<'_>) -> Result<(), Rejection> {
         match self {
             Source::Connection { client, authorizer, written, .. } => {
                 let action = Action::Publish { qos: message.qos as u8, retain: message.retain };
                 let target = Target { written, resolved: Some(message.topic) };
-                match authorizer.authorize(&broker.permissions, client, action, target) {
+                match authorizer.authorize(&publishing.permissions, client, action, target) {
                     Decision::Allow => {}
-                    denial => return Err(deny(broker, client, message.topic, denial)),
+                    denial => return Err(deny(publishing, client, message.topic, denial)),
                 }
             }
             Source::Operator { .. } => {}
@@ -332,10 +357,10 @@ impl RecentTopics {
 
 /// Reports and counts a publish that the client may not send. It is too late to wait for the operator's service.
 #[cold]
-fn deny(broker: &Broker, client: &Client, topic: Topic<'_>, decision: Decision) -> Rejection {
+fn deny(publishing: &Publishing, client: &Client, topic: Topic<'_>, decision: Decision) -> Rejection {
     let refusal = if let Decision::Deny(refusal) = decision { refusal } else { Refusal::Service };
-    broker.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
-    broker.permissions.report_denied(client, "publish", topic.as_str(), refusal);
+    publishing.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
+    publishing.permissions.report_denied(client, "publish", topic.as_str(), refusal);
     match refusal {
         Refusal::Disconnected(_) => Rejection::Forbidden,
         _ => Rejection::Refused(ReasonCode::NotAuthorized),

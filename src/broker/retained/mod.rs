@@ -1,11 +1,9 @@
-//! Retained messages: how publishes change them, and how new subscriptions get them.
+//! Retained messages: how publishes change them, and how filters find them.
 //!
 //! In a cluster, the messages here are the values of a replicated set, and share its bytes. The set decides which message
 //! wins. This folder finds messages by filter, and hides them when they have expired, for which no other node is needed.
 
 mod ahead;
-mod owed;
-mod sending;
 #[cfg(test)]
 mod tests;
 mod update;
@@ -19,14 +17,15 @@ use std::time::{Duration, Instant};
 use parking_lot::RwLock;
 use rumormq_gossip::{Entry, Stamp};
 
-use super::{BrokerContext, Limits};
+use crate::broker::context::BrokerContext;
+use crate::broker::record::RetainedSearch;
+use crate::broker::settings::Limits;
 use crate::cluster::host::{HybridTime, RetainedSource};
 use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
 use ahead::Ahead;
-pub use owed::OwedRetained;
 use value::Summary;
-pub(super) use value::summary;
+pub use value::summary;
 
 /// The retained message of each topic.
 pub struct RetainedMessages {
@@ -59,17 +58,6 @@ struct StoredMessage {
     /// Whether the message has expired. It stays until the set has removed it, because until then some node has to do
     /// that.
     expired: bool,
-}
-
-/// A running search for the messages that a filter matches. It holds only their places, so that it does not keep the
-/// messages in memory.
-#[derive(Debug)]
-pub struct RetainedSearch {
-    /// Number of live changes before the search began. The subscriber of this search got later ones as live messages.
-    live: u64,
-    /// Messages that were found and not sent yet. Their number is limited by [`PIECE`].
-    found: VecDeque<RetainedSlot>,
-    rest: router::Search,
 }
 
 /// A message that a search has found.
@@ -193,7 +181,7 @@ impl RetainedMessages {
     }
 
     /// Begins a search for the messages that a filter matches.
-    fn search(&self) -> RetainedSearch {
+    pub(super) fn search(&self) -> RetainedSearch {
         RetainedSearch {
             live: self.kept.read().live,
             found: VecDeque::new(),
@@ -202,7 +190,7 @@ impl RetainedMessages {
     }
 
     /// Continues the search by a limited step, if no found messages are left. `filter` must be the same in all calls.
-    fn search_on(&self, filter: &TopicFilter, search: &mut RetainedSearch) {
+    pub(super) fn search_on(&self, filter: &TopicFilter, search: &mut RetainedSearch) {
         if search.found.is_empty() {
             let kept = self.kept.read();
             kept.topics.search_on(filter, &mut search.rest, &mut search.found, PIECE, STEPS);
@@ -211,7 +199,7 @@ impl RetainedMessages {
 
     /// Takes the next message that was found. Messages that have expired are skipped, and those for which a later one
     /// was published since.
-    fn take_found(&self, search: &mut RetainedSearch, now: Instant) -> Option<FoundMessage> {
+    pub(super) fn take_found(&self, search: &mut RetainedSearch, now: Instant) -> Option<FoundMessage> {
         let kept = self.kept.read();
         while let Some(place) = search.found.pop_front() {
             let Some(held) = kept.topics.at(place) else { continue };
@@ -340,13 +328,6 @@ impl RetainedStore {
 impl StoredMessage {
     fn is_visible(&self, now: Instant) -> bool {
         !self.expired && self.due.is_none_or(|at| at > now)
-    }
-}
-
-impl RetainedSearch {
-    /// Returns whether all messages have been found and taken.
-    pub fn is_over(&self) -> bool {
-        self.found.is_empty() && self.rest.is_over()
     }
 }
 

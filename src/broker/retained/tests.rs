@@ -1,10 +1,11 @@
 use std::collections::BTreeMap;
 
+use crate::codec::packet::{PropertySet, QoS};
+use crate::message::ApplicationMessage;
+
 use proptest::prelude::*;
 
 use super::*;
-use crate::codec::packet::{PropertySet, QoS};
-use crate::message::ApplicationMessage;
 
 /// Returns the entry that a publish with this payload creates. An empty payload clears the topic.
 fn entry(topic: &str, payload: &[u8], lifetime_secs: Option<u64>, stamp: u64) -> Entry {

@@ -48,7 +48,7 @@ impl RetainedMessages {
         // If there is no room, the topic has no retained message from now on, because its earlier message is not the
         // last one any more.
         let value = value.as_deref().filter(|_| fits);
-        let Some(cluster) = self.context.cluster.get() else {
+        let Some(cluster) = self.context.cluster() else {
             self.show(
                 &Entry::new(topic.as_str().as_bytes(), value, Stamp::default()),
                 RetainedSource::Published,
@@ -58,7 +58,7 @@ impl RetainedMessages {
         };
         // The lifetime of a message begins with its stamp.
         let at = if application.expires_at.is_some() { RetainAt::Now } else { at };
-        cluster.retain_at(topic.as_str(), value, self.stamp(topic), at, now)
+        cluster.sets.retain_at(topic.as_str(), value, self.stamp(topic), at, now)
     }
 
     /// Shows a message that a forward has brought. It was retained on another node with this stamp.
@@ -73,8 +73,8 @@ impl RetainedMessages {
     pub fn clear(&self, topic: Topic<'_>, now: Instant) -> bool {
         let there = self.contains(topic);
         if there {
-            match self.context.cluster.get() {
-                Some(cluster) => drop(cluster.retain(topic.as_str(), None, self.stamp(topic), now)),
+            match self.context.cluster() {
+                Some(cluster) => drop(cluster.sets.retain(topic.as_str(), None, self.stamp(topic), now)),
                 None => self.hide(topic.as_str().as_bytes(), None),
             }
         }
@@ -94,16 +94,22 @@ impl RetainedMessages {
         }
         let expired = self.sweep(now);
         let overdue = self.take_overdue(now);
-        match self.context.cluster.get() {
+        match self.context.cluster() {
             Some(cluster) => {
                 if !expired.is_empty() {
-                    cluster.expire_retained(&expired, now);
+                    cluster.sets.expire_retained(&expired, now);
                 }
                 if !overdue.is_empty() {
-                    cluster.show_retained_anew(&overdue, now);
+                    cluster.sets.show_retained_anew(&overdue, now);
                 }
             }
             None => expired.iter().for_each(|entry| self.hide(entry.key(), None)),
         }
+    }
+
+    /// Returns a topic's retained message for a backup.
+    pub fn back_up_retained(&self, topic: &str) -> Option<Vec<u8>> {
+        let entry = self.context.cluster()?.sets.retained(topic)?.entry;
+        Some([&entry.stamp().0.to_le_bytes(), entry.value()?].concat())
     }
 }

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+use super::RuleRunner;
 use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver};
-use crate::broker::{Broker, BrokerContext};
-use crate::cluster::shared::SharedMessage;
+use crate::cluster::host::SharedMessage;
 use crate::machine::clock::{self, Clocks};
 use crate::message::{Message, PublishId};
 use crate::rules::{Row, SinkKeys};
@@ -20,14 +20,14 @@ const REASON_MAX: usize = 500;
 /// An encoded [`Row`] with its place in its backlog.
 pub type StoredRow = (u64, Bytes);
 
-impl BrokerContext {
+impl RuleRunner {
     /// Appends an encoded row to a backlog. Returns the name of the row.
     pub fn keep_row(&self, key: &Arc<SubscriptionFilter>, row: Bytes) -> Option<PublishId> {
-        let cluster = self.cluster.get()?;
+        let cluster = self.context.cluster()?;
         let message = Arc::new(Message::of_row(row, clock::now()));
         let kept = cluster.shared.keep(SharedMessage::new(message, key.clone(), 0), None);
         if kept.is_first {
-            self.rules.begun.send_replace(());
+            self.begun.send_replace(());
         }
         kept.name
     }
@@ -37,16 +37,14 @@ impl BrokerContext {
         let reason = Some(reason[..reason.floor_char_boundary(REASON_MAX)].to_owned());
         match (Row { reason, ..row }).encode() {
             Ok(letter) => _ = self.keep_row(&keys.dead, letter.into()),
-            Err(_) => {
-                self.blocks.note_exit(Exit::Loss(LossReason::Limit), Receiver::Group(&keys.dead), || {
-                    Publishes::unnamed(1)
-                })
-            }
+            Err(_) => self.context.blocks.note_exit(
+                Exit::Loss(LossReason::Limit),
+                Receiver::Group(&keys.dead),
+                || Publishes::unnamed(1),
+            ),
         }
     }
-}
 
-impl Broker {
     /// Returns the oldest rows of a backlog, up to this number and about these bytes. They stay in it. Only one task reads
     /// a backlog, and does not drop the future.
     pub async fn first_rows(
@@ -58,7 +56,7 @@ impl Broker {
         self.rows_from(key, 0, count, bytes).await
     }
 
-    /// Like [`Broker::first_rows`], from this place on.
+    /// Like [`RuleRunner::first_rows`], from this place on.
     pub async fn rows_from(
         &self,
         key: &Arc<SubscriptionFilter>,
@@ -67,7 +65,7 @@ impl Broker {
         bytes: usize,
     ) -> Vec<StoredRow> {
         // After a restart, the keeper may have taken the backlog over.
-        let Some(cluster) = self.context.cluster.get().filter(|_| !self.context.is_returning()) else {
+        let Some(cluster) = self.context.cluster().filter(|_| !self.context.is_returning()) else {
             return Vec::new();
         };
         let (blocks, window) = (&self.context.blocks, 3 * self.context.blocks.budget().run_bytes());
@@ -80,7 +78,7 @@ impl Broker {
         let wanted = || cluster.shared.with_backlogs(|it| it.change(key, next_run));
         for _ in 0..3 {
             let Some(run) = wanted() else { break };
-            self.handle_group_loaded(key, &blocks.load(run).await);
+            self.context.handle_group_loaded(key, &blocks.load(run).await);
         }
         let mut taken = 0;
         cluster.shared.with_backlogs(|waiting| {
@@ -97,7 +95,7 @@ impl Broker {
 
     /// Returns the place of the newest row of a backlog, or 0 if that is empty.
     pub fn newest_row_place(&self, key: &SubscriptionFilter) -> u64 {
-        self.with_groups(|waiting| {
+        self.context.with_groups(|waiting| {
             let Some(backlog) = waiting.backlog(key) else { return 0 };
             let (loose, run) = (backlog.loose().back(), backlog.runs().next_back());
             loose.map_or(0, |entry| entry.place).max(run.map_or(0, |run| run.last()))
@@ -112,12 +110,12 @@ impl Broker {
             backlog.remove_through(through.min(u64::MAX - 1), drop);
             before - backlog.len()
         };
-        self.with_groups(|it| it.change(key, remove))
+        self.context.with_groups(|it| it.change(key, remove))
     }
 
     /// Returns the size of a backlog.
     pub fn waiting_rows(&self, key: &SubscriptionFilter) -> BacklogSize {
-        self.with_groups(|waiting| {
+        self.context.with_groups(|waiting| {
             let Some(backlog) = waiting.backlog(key) else { return BacklogSize::default() };
             // The time in a row's identifier outlives restarts and takeovers.
             let first = backlog.loaded_from(0).next().and_then(|it| Row::decode_id(it.message.payload()));
@@ -129,7 +127,7 @@ impl Broker {
 
     /// Returns the names of the sinks for which rows or dead letters wait on this node.
     pub fn sinks_with_backlogs(&self) -> BTreeSet<String> {
-        self.with_groups(|it| {
+        self.context.with_groups(|it| {
             it.backlogs().filter_map(|(key, _)| SinkKeys::sink_of(key)).map(Into::into).collect()
         })
     }

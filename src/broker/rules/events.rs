@@ -1,10 +1,10 @@
 //! Runs the rules of events. An event without a rule costs one look at a bit.
 
+use super::RuleRunner;
 use crate::access::Identity;
 use crate::access::client_id::{own_id, split_id};
 use crate::broker::client::Client;
-use crate::broker::sessions::ConnectionRecord;
-use crate::broker::{BrokerContext, observe};
+use crate::broker::record::{ConnectionRecord, protocol};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::rules::{EVENT_MARK, Input, PublishFields, RuleEvent, Value};
@@ -31,14 +31,14 @@ impl ClientFields<'_> {
             ("connected_at", Some(connection)) => connection.since_ms.into(),
             ("keepalive", Some(connection)) => u64::from(connection.keep_alive_secs).into(),
             ("clean_start", Some(connection)) => connection.clean_start.into(),
-            ("proto_name", Some(connection)) => observe::protocol(connection.version).0.into(),
+            ("proto_name", Some(connection)) => protocol(connection.version).0.into(),
             ("proto_ver", Some(connection)) => (connection.version as u64).into(),
             _ => Value::Null,
         }
     }
 }
 
-impl BrokerContext {
+impl RuleRunner {
     /// Runs the rules of an event of a client. `own` has the fields that only this event has.
     pub(in crate::broker) fn run_client_rules(
         &self,
@@ -48,14 +48,10 @@ impl BrokerContext {
     ) {
         let field = |name: &str| match own.iter().find(|(own, _)| *own == name) {
             Some((_, value)) => value.clone(),
-            None if name == "node" => self.node_name().into(),
+            None if name == "node" => self.context.node_name().into(),
             None => client.get(name),
         };
-        self.run_all(
-            self.rules.set().of_event(event),
-            &Input::new(event, &[], &field, clock::wall_ns()),
-            None,
-        );
+        self.run_all(self.set().of_event(event), &Input::new(event, &[], &field, clock::wall_ns()), None);
     }
 
     /// Runs the rules of a message that a client does not get. The client's lock is not held.
@@ -76,7 +72,7 @@ impl BrokerContext {
         };
         let event = RuleEvent::DeliveryDropped;
         self.run_all(
-            self.rules.set().of_event(event),
+            self.set().of_event(event),
             &Input::new(event, message.payload, &field, clock::wall_ns()),
             None,
         );

@@ -10,16 +10,22 @@ mod running;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-pub use backlogs::StoredRow;
-pub(super) use events::ClientFields;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::watch;
 
-use super::Broker;
+use crate::broker::client::Subscriber;
+use crate::broker::context::BrokerContext;
+use crate::broker::persistence::Storage;
+use crate::router::Router;
 use crate::rules::{RowIds, RuleConfig, RuleEvent, RuleSet};
+pub use backlogs::StoredRow;
+pub(super) use events::ClientFields;
 
 /// The rules of a node. No other lock is taken under its own.
-pub struct RuleState {
+pub struct RuleRunner {
+    context: Arc<BrokerContext>,
+    router: Arc<Router<Subscriber>>,
+    storage: Arc<Storage>,
     set: RwLock<Arc<RuleSet>>,
     /// A bit for each event that has a rule.
     events: AtomicU8,
@@ -28,10 +34,22 @@ pub struct RuleState {
     begun: watch::Sender<()>,
 }
 
-impl RuleState {
-    pub(super) fn new() -> RuleState {
+impl RuleRunner {
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        router: Arc<Router<Subscriber>>,
+        storage: Arc<Storage>,
+    ) -> RuleRunner {
         let ids = Mutex::new(RowIds::new(getrandom::u64().unwrap_or_default()));
-        RuleState { set: RwLock::default(), events: AtomicU8::new(0), ids, begun: watch::Sender::new(()) }
+        RuleRunner {
+            context,
+            router,
+            storage,
+            set: RwLock::default(),
+            events: AtomicU8::new(0),
+            ids,
+            begun: watch::Sender::new(()),
+        }
     }
 
     /// Returns the rules that are in force.
@@ -49,18 +67,15 @@ impl RuleState {
     pub(super) fn listen_to(&self, event: RuleEvent) -> bool {
         self.events.load(Ordering::Relaxed) & 1 << event as u8 != 0
     }
-}
 
-impl Broker {
     /// Puts these rules into force, in place of all others. Rows that wait stay. `keeping` names the sinks that need
     /// the properties of each publish.
     pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>, keeping: &[&str]) {
-        let state = &self.context.rules;
-        let set = Arc::new(RuleSet::new(rules, keeping, &state.set()));
+        let set = Arc::new(RuleSet::new(rules, keeping, &self.set()));
         self.storage.gate.cover_rows(!set.all().is_empty());
         let heard = RuleEvent::NAMED.into_iter().filter(|event| !set.of_event(*event).is_empty());
-        state.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);
-        *state.set.write() = set.clone();
+        self.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);
+        *self.set.write() = set.clone();
         self.router.replace_rules(set);
     }
 }

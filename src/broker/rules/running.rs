@@ -6,20 +6,17 @@ use std::sync::atomic::Ordering::Relaxed;
 use bytes::Bytes;
 use smallvec::SmallVec;
 
-use super::ClientFields;
+use super::RuleRunner;
+use super::events::ClientFields;
 use crate::backlog::trace_name;
-use crate::broker::batch::Batch;
-use crate::broker::client::Client;
-use crate::broker::observe::TracedPublish;
-use crate::broker::publish::Subscriber;
-use crate::broker::{Broker, BrokerContext};
+use crate::broker::client::{Client, Subscriber};
+use crate::broker::context::{Batch, TracedPublish};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::Match;
-use crate::rules::RowId;
 use crate::rules::{
-    Input, PublishFields, PublishProperties, Row, RowOrigin, Rule, RuleEvent, RuleFailure, Value,
+    Input, PublishFields, PublishProperties, Row, RowId, RowOrigin, Rule, RuleEvent, RuleFailure, Value,
 };
 
 /// The most rows of one rule for one message, and their bytes.
@@ -28,7 +25,7 @@ const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
 /// The number of rows that a rule has made, or the reason why it has made none.
 type Verdict = Result<usize, RuleFailure>;
 
-impl Broker {
+impl RuleRunner {
     /// Runs the rules of a new message, or those of a message without receivers. `cause` is the origin of the row that
     /// a sink republishes with it. The publisher's acknowledgement then waits until the rows are safe.
     #[inline(never)]
@@ -42,17 +39,17 @@ impl Broker {
     ) {
         let set;
         let (event, rules) = if matches.is_empty() && !message.topic.as_str().starts_with("$SYS/") {
-            set = self.context.rules.set();
+            set = self.set();
             (RuleEvent::MessageDropped, set.of_event(RuleEvent::MessageDropped))
         } else {
             (RuleEvent::Publish, &*matches.rules)
         };
         let field = |name: &str| match name {
             "reason" => "no_subscribers".into(),
-            _ => PublishFields(message).get(name).unwrap_or_else(|| self.context.field_of(from, name)),
+            _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(from, name)),
         };
         let input = Input::new(event, message.payload, &field, clock::wall_ns());
-        let verdicts = self.context.run_all(rules, &input, cause);
+        let verdicts = self.run_all(rules, &input, cause);
         if verdicts.iter().any(|verdict| *verdict != Ok(0)) {
             batch.note_change(&self.storage.gate, true);
         }
@@ -75,7 +72,7 @@ impl Broker {
     /// Runs the present form of a rule again on a message or an event on which it has failed. Its rows go to this sink.
     /// Returns `false` if the sink no longer has such a rule.
     pub fn run_again(&self, letter: &Row, sink: &str) -> bool {
-        let set = self.context.rules.set();
+        let set = self.set();
         let rule = set.all().iter().find(|rule| rule.name == letter.rule());
         let Some((rule, event)) = rule.zip(letter.origin.failed_on) else { return false };
         let sinks = rule.sinks.iter().filter(|keys| keys.sink() == sink).cloned().collect();
@@ -90,12 +87,10 @@ impl Broker {
         let (payload, origin) = (field("payload"), RowOrigin { failed_on: None, ..letter.origin.clone() });
         let input = Input::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns);
         let mut ids = letter.id.derived();
-        let _ = self.context.run_one(&rule, &input, origin, || ids.next().unwrap_or_default());
+        let _ = self.run_one(&rule, &input, origin, || ids.next().unwrap_or_default());
         !rule.sinks.is_empty()
     }
-}
 
-impl BrokerContext {
     /// Runs rules, but for those that have led to this input: so circles end.
     pub(super) fn run_all(
         &self,
@@ -115,7 +110,7 @@ impl BrokerContext {
             origin.rules.push(rule.name.clone());
             (origin.is_of_event, origin.failed_on) =
                 (origin.is_of_event || input.event != RuleEvent::Publish, None);
-            self.run_one(rule, input, origin, || self.rules.ids.lock().next(input.now_ns))
+            self.run_one(rule, input, origin, || self.ids.lock().next(input.now_ns))
         };
         rules.iter().map(run).collect()
     }
@@ -167,7 +162,7 @@ impl BrokerContext {
     /// Returns a field that is not one of a message.
     pub(super) fn field_of(&self, client: Option<&Client>, name: &str) -> Value {
         match client {
-            _ if name == "node" => self.node_name().into(),
+            _ if name == "node" => self.context.node_name().into(),
             Some(client) if name == "clientid" => Some(client.own_id()).filter(|id| !id.is_empty()).into(),
             Some(client) => {
                 let record = &client.lock().record;

@@ -1,16 +1,10 @@
-//! The sessions of this node: the table of clients, their records, and their ends.
+//! The sessions of this node: the table of clients, and their timers.
 //!
 //! A client identifier has at most one session here, and a session without a connection has a timer for its end. The
 //! folder does not know where sessions are stored or where they move.
 
 mod bridge_sessions;
-mod expiry;
-mod lineage;
-mod packed_record;
-mod record;
-mod registry;
-mod summary;
-mod timers;
+mod timing;
 
 use std::sync::{Arc, Weak};
 use std::time::Instant;
@@ -18,42 +12,27 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::futures::Notified;
 
-use super::client::{Client, Close};
-use super::context::BrokerContext;
-use super::persistence::OrphanedWills;
-#[cfg(test)]
-pub(super) use expiry::DEPARTING;
-pub(super) use lineage::{Ancestry, ForkNotes, Fresh, Lineage};
-pub(super) use packed_record::PackedRecord;
-pub use record::ConnectionRecord;
-pub(super) use record::{PendingWill, SessionRecord, granted};
-pub(super) use registry::Registry;
-pub use summary::{ClientSummary, Kick};
-use timers::Timers;
-pub(super) use timers::{Due, TimerKey};
+use crate::broker::client::{Client, ClientState, Close, Handled, Registry};
+use crate::broker::context::BrokerContext;
+use crate::broker::record::Timers;
+use crate::cluster::wall_clock_ms;
+use crate::machine::clock;
+use crate::observation::trace::{Order, Part, Selector, TracerFull};
 
 /// All sessions of this node.
 pub struct Sessions {
-    pub(super) context: Arc<BrokerContext>,
-    pub(super) registry: Arc<Registry>,
+    context: Arc<BrokerContext>,
+    registry: Arc<Registry>,
     /// The timers of sessions without a connection. This lock is taken under a client's lock, never the other way
     /// round.
     timers: Mutex<Timers<Weak<Client>>>,
-    /// Wills of clients whose connections ended with their node.
-    pub(super) orphaned_wills: OrphanedWills,
     /// The sessions that have gone on from copies.
     adopted: Mutex<Vec<Weak<Client>>>,
 }
 
 impl Sessions {
     pub(super) fn new(context: Arc<BrokerContext>) -> Sessions {
-        Sessions {
-            context,
-            registry: Arc::default(),
-            timers: Mutex::default(),
-            orphaned_wills: OrphanedWills::default(),
-            adopted: Mutex::default(),
-        }
+        Sessions { context, registry: Arc::default(), timers: Mutex::default(), adopted: Mutex::default() }
     }
 
     /// Waits until this node gets a session although it had none.
@@ -83,5 +62,100 @@ impl Sessions {
                 attachment.signal.close(why);
             }
         }
+    }
+
+    /// Returns the table of clients.
+    pub(super) fn registry(&self) -> &Arc<Registry> {
+        &self.registry
+    }
+
+    /// Returns whether messages wait here for the client with this identifier.
+    pub fn has_backlog(&self, id: &str) -> bool {
+        self.registry.find(id).is_some_and(|client| !client.lock().session.backlog().is_empty())
+    }
+
+    /// Returns all clients with a session on this node, in no order.
+    pub fn clients(&self) -> impl Iterator<Item = Arc<Client>> {
+        self.registry.clients()
+    }
+
+    /// Returns the clients whose sessions do not sleep, in no order.
+    pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
+        self.registry.awake()
+    }
+
+    /// Returns the client with this identifier.
+    pub fn find(&self, id: &str) -> Option<Arc<Client>> {
+        self.registry.find(id)
+    }
+
+    /// Returns the clients with a session on this node, connected or not, in no order. Clients that are part of the
+    /// node itself are left out, because they stay.
+    pub fn residents(&self) -> Vec<Arc<Client>> {
+        let clients = self.registry.clients();
+        clients.filter(|client| client.is_asleep() || !client.lock().record.identity.is_node()).collect()
+    }
+
+    pub(super) fn assign_client_id(&self) -> String {
+        loop {
+            let random = getrandom::u64().unwrap_or_default();
+            let id = format!("auto-{random:016x}");
+            if !self.registry.contains(&id) {
+                return id; // [MQTT-3.2.2-16]
+            }
+        }
+    }
+
+    /// Asks the client's open connection, if there is one, to handle all received data.
+    pub fn finish_received(&self, id: &str) -> Option<Handled> {
+        let client = self.registry.find(id)?;
+        let signal = client.lock().attachment.as_ref().map(|attachment| attachment.signal.clone())?;
+        signal.finish_received()
+    }
+
+    /// Lets all stored sessions note what they get, because their copy may be continued without them.
+    pub fn expect_stale_sessions(&self) {
+        let Some(cluster) = self.context.cluster() else { return };
+        // A sleeping session begins its notes when it wakes.
+        cluster.handovers.note_possible_stale_sessions(clock::now());
+        for client in self.registry.awake() {
+            let mut state = client.lock();
+            if state.is_stored() {
+                let ClientState { record, session, .. } = &mut *state;
+                record.lineage.begin_notes(session);
+            }
+        }
+    }
+
+    /// Lets the session forget which messages it has had, because no stale session will be merged.
+    pub(crate) fn expects_no_stale_session(&self, id: &str) {
+        if let Some(client) = self.registry.find(id) {
+            let mut state = client.lock();
+            if self.context.cluster().is_some_and(|cluster| cluster.handovers.expects_stale_session(id)) {
+                return; // A stale session is expected again.
+            }
+            let ClientState { record, session, .. } = &mut *state;
+            if record.lineage.end_notes(session) {
+                state.note_record_unsaved();
+            }
+        }
+    }
+
+    /// Begins a trace, or continues the one with this identifier. Returns the events after number `after`, with at most
+    /// `bytes_max` bytes. Beginning a trace may take a while, because the clients that match are looked up.
+    pub fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<Part, TracerFull> {
+        let now = clock::now();
+        let (trace, begun) = self.context.tracer.begin(order, after, now, wall_clock_ms())?;
+        if begun && let Selector::Client(pattern) = trace.selector() {
+            match pattern.exact().filter(|id| self.registry.is_unambiguous(id)) {
+                Some(id) => self.registry.find(id).iter().for_each(|client| client.trace(&trace)),
+                None => {
+                    let meant =
+                        self.registry.clients().filter(|client| trace.selector().is_of_client(client.id()));
+                    meant.for_each(|client| client.trace(&trace));
+                }
+            }
+        }
+        Ok(trace.read(after, bytes_max, now, wall_clock_ms()))
     }
 }

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::backlog::{Exit, LoadedRun, LossReason, Receiver, Run};
-use crate::broker::Broker;
-use crate::broker::batch::Batch;
-use crate::cluster::shared::{GroupEntry, SharedCopies, SharedMessage};
-use crate::machine::clock::Clocks;
+use super::ShareGroups;
+use crate::backlog::Run;
+use crate::broker::context::Batch;
+use crate::cluster::host::{GroupEntry, SharedMessage};
+use crate::cluster::shared::SharedCopies;
 use crate::topic::SubscriptionFilter;
 
 /// The most messages of one group in a turn.
@@ -16,16 +16,16 @@ const TURN: usize = 1000;
 /// one after the other.
 const WITHOUT_MEMBERS: Duration = Duration::from_secs(10);
 
-impl Broker {
+impl ShareGroups {
     /// Gives a part of a group's backlog to its members. Returns the run that is needed next: pass it to
-    /// [`Broker::handle_group_loaded`] when it is read. Only one task calls this.
+    /// [`BrokerContext::handle_group_loaded`] when it is read. Only one task calls this.
     pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<Run> {
         // A sink takes its rows itself.
         share.share.as_ref()?;
         // The keeper may have taken the backlog over.
-        let cluster = self.context.cluster.get().filter(|cluster| !cluster.awaits_notice(now))?;
+        let cluster = self.context.cluster().filter(|cluster| !cluster.copies.awaits_notice(now))?;
         let shared = &cluster.shared;
-        let Some(group) = self.shares.group(share) else {
+        let Some(group) = self.group(share) else {
             // A member may have moved to a node whose routes cannot arrive.
             match cluster.context.reaches_all() {
                 true => shared.with_backlogs(|it| it.note_no_member(share, now + WITHOUT_MEMBERS, now)),
@@ -35,7 +35,7 @@ impl Broker {
         };
         let (mut batch, mut given) = (Batch::new(now), 0);
         while let Some(entry) = first_of(shared, share).filter(|_| given < TURN) {
-            let (place, room) = (entry.place, self.shares.room(&group, entry.message.qos));
+            let (place, room) = (entry.place, self.room(&group, entry.message.qos));
             let kept = SharedMessage { share: share.clone(), entry };
             if self.give_kept(&group, kept, room, None, &mut batch).is_some() {
                 break;
@@ -54,16 +54,6 @@ impl Broker {
             waiting.note_member(share);
             waiting.change(share, |backlog| backlog.poll_load(0, window))
         })
-    }
-
-    /// Gives a group's backlog the messages of a run that it has asked for.
-    pub fn handle_group_loaded(&self, share: &Arc<SubscriptionFilter>, loaded: &LoadedRun) {
-        let Some(cluster) = self.context.cluster.get() else { return };
-        let (entries, lost) = loaded.entries(Clocks::read());
-        if cluster.shared.with_backlogs(|it| it.handle_loaded(share, &loaded.run, entries)) {
-            self.context.blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Group(share), || lost);
-        }
-        cluster.shared.note_room(share);
     }
 }
 

@@ -10,16 +10,15 @@ use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 
+use super::ShareGroups;
 use super::offer::Offer;
 use super::room::Room;
 use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver, trace_name};
-use crate::broker::Broker;
-use crate::broker::batch::Batch;
-use crate::broker::client::Client;
-use crate::broker::publish::Subscriber;
+use crate::broker::client::{Client, Subscriber};
+use crate::broker::context::Batch;
 use crate::cluster::Peer;
-use crate::cluster::forward::wire::{ForwardedShare, Share};
-use crate::cluster::shared::SharedMessage;
+use crate::cluster::host::SharedMessage;
+use crate::cluster::wire::forward::{ForwardedShare, Share};
 use crate::codec::packet::QoS;
 use crate::message::{
     ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage, ShareOutcome, TokenOrigin,
@@ -50,19 +49,18 @@ pub(crate) struct ForOthers {
     pub message: Option<Arc<Message>>,
 }
 
-impl Broker {
+impl ShareGroups {
     /// Gives messages that a session could not deliver to other members.
     pub(crate) fn pass_on(&self, messages: Vec<QueuedMessage>, batch: &mut Batch) {
         for queued in messages {
             let Some(token) = &queued.token else { continue };
             let share = token.share();
-            let Some(group) = self.shares.group(share).filter(|_| !queued.message.is_expired(batch.now))
-            else {
+            let Some(group) = self.group(share).filter(|_| !queued.message.is_expired(batch.now)) else {
                 self.note_unwanted_share(share, &queued.message, batch.now);
                 token.consume();
                 continue;
             };
-            let key = self.shares.choice_key(queued.message.topic(), None);
+            let key = self.choice_key(queued.message.topic(), None);
             let delivered = with_frames(&queued.message, batch.now, |frames| {
                 Offer::new(self, frames, key, token, Room::unlimited(), batch).give_connected(&group)
             });
@@ -70,7 +68,7 @@ impl Broker {
                 // The node where it was published may have ended, so this one answers for it from now on.
                 token.consume();
                 let mut kept = SharedMessage::new(queued.message.clone(), share.clone(), key);
-                self.context.cluster.get().inspect(|it| it.shared.with_backlogs(|it| it.store(&mut kept)));
+                self.context.cluster().inspect(|it| it.shared.with_backlogs(|it| it.store(&mut kept)));
                 self.share(kept, None, batch);
             }
         }
@@ -99,18 +97,17 @@ impl Broker {
         let mut frames = Frames::new(application, batch.now);
         frames.set_message(message);
         publish.inspect(|publish| frames.set_publish(*publish));
-        let key = self.shares.choice_key(application.topic.as_str(), from);
+        let key = self.choice_key(application.topic.as_str(), from);
         let mut shares = Vec::new();
         for group in &matches.groups {
-            let outcome = if application.qos != QoS::AtMostOnce && self.shares.has_backlog(&group.share) {
+            let outcome = if application.qos != QoS::AtMostOnce && self.has_backlog(&group.share) {
                 Outcome::Waits
             } else {
-                let room = self.shares.room(group, application.qos);
+                let room = self.room(group, application.qos);
                 self.offer(group, &mut Offer::new(self, &mut frames, key, &group.token, room, batch), None)
             };
             let mut keep = |holder: Option<&ReplicaId>| {
-                self.shares
-                    .keep(SharedMessage::new(frames.message().clone(), group.share.clone(), key), holder)
+                self.keep(SharedMessage::new(frames.message().clone(), group.share.clone(), key), holder)
             };
             match outcome {
                 Outcome::Delivered | Outcome::Denied => {}
@@ -124,7 +121,7 @@ impl Broker {
                 // No publisher waits for another site, so the message is stored before it goes there.
                 Outcome::Forward(_, peer) if application.qos != QoS::AtMostOnce && !peer.is_awaited() => {
                     keep(None);
-                    self.context.cluster.get().inspect(|cluster| cluster.shared.note_room(&group.share));
+                    self.context.cluster().inspect(|cluster| cluster.shared.note_room(&group.share));
                     batch.note_change(&self.storage.gate, true);
                 }
                 Outcome::Forward(replica, peer) => {
@@ -144,14 +141,14 @@ impl Broker {
 
     /// Chooses a member again for a message that was published on this node. `except` was tried just now.
     pub(crate) fn share(&self, kept: SharedMessage, except: Option<&ReplicaId>, batch: &mut Batch) {
-        let left = match self.shares.group(&kept.share) {
+        let left = match self.group(&kept.share) {
             // The message has had room with a member, so there are not many of its kind.
             Some(group) => self.give_kept(&group, kept, Room::unlimited(), except, batch),
-            None if self.shares.has_backlog(&kept.share) => Some(kept),
+            None if self.has_backlog(&kept.share) => Some(kept),
             None => return self.note_unwanted_share(&kept.share, &kept.entry.message, batch.now),
         };
         if let Some(kept) = left {
-            self.shares.keep(kept, None);
+            self.keep(kept, None);
         }
     }
 
@@ -180,11 +177,11 @@ impl Broker {
             Outcome::Delivered | Outcome::Denied => {}
             Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
             Outcome::Forward(replica, peer) => {
-                let (streams, share) = (&self.context.cluster.get()?.streams, kept.share.clone());
+                let (streams, share) = (&self.context.cluster()?.streams, kept.share.clone());
                 // Its place on disk stays with the copy if no receipt waits for the peer.
                 let receipts = peer.is_awaited().then(|| kept.entry.take_receipts());
                 let receipt = || receipts.as_ref()?();
-                let copy = self.shares.keep(kept, Some(&replica)).copy;
+                let copy = self.keep(kept, Some(&replica)).copy;
                 let destinations =
                     streams.destinations_of(&Default::default(), vec![(peer, Share { share, key, copy })]);
                 let publication = streams.next_publication(None);
@@ -221,7 +218,7 @@ impl Broker {
         };
         let mut frames = Frames::new(application, batch.now);
         frames.set_publish(publish);
-        let mut offer = Offer::new(self, &mut frames, share.key, &token, self.shares.room_here(group), batch);
+        let mut offer = Offer::new(self, &mut frames, share.key, &token, self.room_here(group), batch);
         let mut result = offer.give_connected(group);
         // The origin limits what it sends.
         offer.room = Room::unlimited();
@@ -229,7 +226,7 @@ impl Broker {
             result = offer.give_connected(group);
         }
         // Connected members on other nodes may have been skipped because they may not read the message.
-        if result.is_err() && (group.is_restricted() || !self.shares.is_connected_elsewhere(group)) {
+        if result.is_err() && (group.is_restricted() || !self.is_connected_elsewhere(group)) {
             result = offer.give_offline(group);
         }
         let is_denied = offer.is_denied;
@@ -257,7 +254,7 @@ impl Broker {
         offer: &mut Offer<'_, '_>,
         except: Option<&ReplicaId>,
     ) -> Outcome {
-        let cluster = self.context.cluster.get();
+        let cluster = self.context.cluster();
         let reached = |index| {
             cluster
                 .and_then(|cluster| cluster.context.reached(index))
@@ -340,11 +337,10 @@ impl Broker {
 
     /// Gives the shared messages of a client whose connection has closed to other members, if these are connected.
     pub(crate) fn leave_to_others(&self, client: &Arc<Client>, batch: &mut Batch) {
-        self.shares.note_presence(client, batch.now);
+        self.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
         let shares = client.lock().session.shares();
-        let others: HashSet<_> =
-            shares.into_iter().filter(|share| self.shares.has_connected(share)).collect();
+        let others: HashSet<_> = shares.into_iter().filter(|share| self.has_connected(share)).collect();
         if others.is_empty() {
             return;
         }

@@ -5,35 +5,17 @@ use std::time::Instant;
 
 use rumormq_gossip::ReplicaId;
 
-use super::held_shares::HeldShares;
-use crate::broker::BrokerContext;
-use crate::broker::client::{Client, ClientGuard};
-use crate::broker::publish::Subscriber;
-use crate::cluster::shared::{KeptShare, SharedMessage};
+use super::ShareGroups;
+use crate::broker::client::{Client, ClientGuard, Subscriber};
+use crate::cluster::host::SharedMessage;
+use crate::cluster::shared::KeptShare;
 use crate::cluster::wall_clock_ms;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
-use crate::router::{Choice, PeerMembers, Router, ShareGroup, Strategy};
+use crate::router::{Choice, PeerMembers, ShareGroup, Strategy};
 use crate::topic::SubscriptionFilter;
 
-/// The groups of shared subscriptions.
-pub struct ShareGroups {
-    pub(super) context: Arc<BrokerContext>,
-    router: Arc<Router<Subscriber>>,
-    strategy: Strategy,
-    pub(super) held: HeldShares,
-}
-
 impl ShareGroups {
-    pub(crate) fn new(context: Arc<BrokerContext>, router: Arc<Router<Subscriber>>) -> ShareGroups {
-        ShareGroups {
-            strategy: context.limits().shared_strategy,
-            context,
-            router,
-            held: HeldShares::default(),
-        }
-    }
-
     /// Returns the group of a shared subscription, if it has a member on any node.
     pub(crate) fn group(&self, share: &SubscriptionFilter) -> Option<Arc<ShareGroup<Subscriber>>> {
         self.router.group(share.share.as_ref()?, &share.filter)
@@ -65,8 +47,8 @@ impl ShareGroups {
                 self.router.set_connected(name, filter, &subscriber, connected, now_ms);
             }
         }
-        if let Some(cluster) = self.context.cluster.get() {
-            cluster.refresh_groups(&shared, now);
+        if let Some(cluster) = self.context.cluster() {
+            cluster.sets.refresh_groups(&shared, now);
         }
         shared
     }
@@ -83,7 +65,7 @@ impl ShareGroups {
     /// Keeps a copy of a message that goes to the node `holder`, or adds it to its group's backlog.
     pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&ReplicaId>) -> KeptShare {
         let kept =
-            self.context.cluster.get().map(|cluster| cluster.shared.keep(kept, holder)).unwrap_or_default();
+            self.context.cluster().map(|cluster| cluster.shared.keep(kept, holder)).unwrap_or_default();
         if kept.dropped > 0 {
             self.context
                 .metrics
@@ -96,7 +78,7 @@ impl ShareGroups {
 
     /// Returns whether messages wait on this node for the group.
     pub(crate) fn has_backlog(&self, share: &SubscriptionFilter) -> bool {
-        self.context.cluster.get().is_some_and(|cluster| cluster.shared.has_backlog(share))
+        self.context.cluster().is_some_and(|cluster| cluster.shared.has_backlog(share))
     }
 
     /// Returns whether the group has a connected member on any node.
@@ -106,12 +88,12 @@ impl ShareGroups {
     }
 
     pub(super) fn is_connected_elsewhere(&self, group: &ShareGroup<Subscriber>) -> bool {
-        let Some(cluster) = self.context.cluster.get() else { return false };
+        let Some(cluster) = self.context.cluster() else { return false };
         group.peers().iter().any(|peer| peer.members.connected > 0 && cluster.context.reaches(peer.peer))
     }
 
     pub(super) fn choice(&self, key: u64) -> Choice {
-        let me = self.context.cluster.get().map_or(0, |cluster| cluster.context.identity());
+        let me = self.context.cluster().map_or(0, |cluster| cluster.context.identity());
         Choice { strategy: self.strategy, key, me }
     }
 

@@ -9,9 +9,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use super::ShareGroups;
-use crate::broker::Broker;
-use crate::broker::batch::Batch;
-use crate::broker::publish::Subscriber;
+use crate::broker::client::Subscriber;
+use crate::broker::context::Batch;
 use crate::codec::packet::QoS;
 use crate::router::{PeerMembers, ShareGroup, ShareMember};
 use crate::topic::SubscriptionFilter;
@@ -65,19 +64,19 @@ impl HeldShares {
     }
 }
 
-impl Broker {
+impl ShareGroups {
     /// Gives messages that wait with members without a connection to connected members. Call this when a member of
     /// these shared subscriptions has connected.
     pub(crate) fn give_held(&self, shares: &[SubscriptionFilter], batch: &mut Batch) {
         for share in shares {
             self.search_held(share.clone(), batch.now, batch);
-            self.context.cluster.get().inspect(|cluster| cluster.shared.note_room(share));
+            self.context.cluster().inspect(|cluster| cluster.shared.note_room(share));
         }
     }
 
     /// Searches the shared subscriptions that are due.
     pub(crate) fn reassign_held_shares(&self, batch: &mut Batch) {
-        for (share, search) in self.shares.held.take_due(batch.now) {
+        for (share, search) in self.held.take_due(batch.now) {
             self.search_held(share, search.since, batch);
         }
     }
@@ -85,13 +84,13 @@ impl Broker {
     fn search_held(&self, share: SubscriptionFilter, since: Instant, batch: &mut Batch) {
         match self.take_held(&share, batch) {
             Found::Nothing => {}
-            Found::Some => self.shares.held.look_again(share, batch.now, batch.now),
-            Found::Unreachable => self.shares.held.look_again(share, since, batch.now),
+            Found::Some => self.held.look_again(share, batch.now, batch.now),
+            Found::Unreachable => self.held.look_again(share, since, batch.now),
         }
     }
 
     fn take_held(&self, share: &SubscriptionFilter, batch: &mut Batch) -> Found {
-        let Some(group) = self.shares.group(share).filter(|group| !group.offline.is_empty()) else {
+        let Some(group) = self.group(share).filter(|group| !group.offline.is_empty()) else {
             return Found::Nothing;
         };
         let is_connected = |peer: &PeerMembers| peer.members.connected > 0;
@@ -106,14 +105,11 @@ impl Broker {
                 continue;
             }
             // The next member's messages are newer, so they wait behind these.
-            if !self.shares.takes_held(&group) {
+            if !self.takes_held(&group) {
                 return if group.connected.is_empty() { Found::Unreachable } else { Found::Some };
             }
-            let is_claimed = self
-                .context
-                .cluster
-                .get()
-                .is_some_and(|it| it.sets.is_owned_elsewhere(member.subscriber.id()));
+            let is_claimed =
+                self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(member.subscriber.id()));
             let mut state = member.subscriber.lock();
             found = Found::Some;
             // The member may have connected meanwhile, or its session may be moving to or from another node.
@@ -133,9 +129,7 @@ impl Broker {
         }
         found
     }
-}
 
-impl ShareGroups {
     /// Returns whether a connected member can take messages now.
     fn takes_held(&self, group: &ShareGroup<Subscriber>) -> bool {
         let is_ready = |member: &ShareMember<Subscriber>| {

@@ -10,4 +10,39 @@ mod held_shares;
 mod offer;
 mod room;
 
-pub use groups::ShareGroups;
+use std::sync::Arc;
+
+use crate::broker::client::Subscriber;
+use crate::broker::context::BrokerContext;
+use crate::broker::delivery::Deliverer;
+use crate::broker::persistence::Storage;
+use crate::router::{Router, Strategy};
+use held_shares::HeldShares;
+
+/// The groups of shared subscriptions.
+pub struct ShareGroups {
+    context: Arc<BrokerContext>,
+    storage: Arc<Storage>,
+    delivery: Arc<Deliverer>,
+    router: Arc<Router<Subscriber>>,
+    strategy: Strategy,
+    held: HeldShares,
+}
+
+impl ShareGroups {
+    pub(crate) fn new(
+        context: Arc<BrokerContext>,
+        storage: Arc<Storage>,
+        delivery: Arc<Deliverer>,
+        router: Arc<Router<Subscriber>>,
+    ) -> ShareGroups {
+        ShareGroups {
+            strategy: context.limits().shared_strategy,
+            context,
+            storage,
+            delivery,
+            router,
+            held: HeldShares::default(),
+        }
+    }
+}

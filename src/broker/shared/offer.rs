@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use super::ShareGroups;
 use super::room::Room;
-use crate::broker::batch::Batch;
-use crate::broker::publish::{Occasion, Skipped, Subscriber, deliver_copy};
-use crate::broker::{Broker, Permissions, Storage};
+use crate::broker::client::Subscriber;
+use crate::broker::context::Batch;
+use crate::broker::delivery::{Deliverer, Occasion, Skipped};
+use crate::broker::persistence::Storage;
 use crate::codec::packet::QoS;
 use crate::message::DeliveryToken;
 use crate::router::{Choice, ShareGroup, ShareMember};
@@ -14,7 +16,7 @@ use crate::session::{Delivered, DropReason, Session};
 
 /// A message for one group.
 pub(super) struct Offer<'a, 'f> {
-    permissions: &'a Permissions,
+    delivery: &'a Deliverer,
     storage: &'a Storage,
     pub frames: &'a mut Frames<'f>,
     pub choice: Choice,
@@ -30,16 +32,15 @@ pub(super) struct Offer<'a, 'f> {
 
 impl<'a, 'f> Offer<'a, 'f> {
     pub fn new(
-        broker: &'a Broker,
+        shares: &'a ShareGroups,
         frames: &'a mut Frames<'f>,
         key: u64,
         token: &'a Arc<DeliveryToken>,
         room: Room,
         batch: &'a mut Batch,
     ) -> Self {
-        let (permissions, choice) = (&broker.permissions, broker.shares.choice(key));
-        let storage = &broker.storage;
-        Offer { permissions, storage, frames, choice, token, batch, room, is_denied: false, is_full: false }
+        let (delivery, storage, choice) = (&*shares.delivery, &*shares.storage, shares.choice(key));
+        Offer { delivery, storage, frames, choice, token, batch, room, is_denied: false, is_full: false }
     }
 
     /// Gives the message to the member whose turn it is, or to the next one that can take it now. If none can, it waits
@@ -103,11 +104,11 @@ impl<'a, 'f> Offer<'a, 'f> {
         is_fit: fn(&Session, QoS) -> bool,
         mut reason: DropReason,
     ) -> Result<(), DropReason> {
-        let (permissions, occasion) = (self.permissions, Occasion::Shared(self.token, is_fit));
+        let occasion = Occasion::Shared(self.token, is_fit);
         for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
             let mut state = client.lock();
             self.storage.tie_member(client, &mut state);
-            match deliver_copy(permissions, client, state, subscription, occasion, self.frames, self.batch) {
+            match self.delivery.deliver_copy(client, state, subscription, occasion, self.frames, self.batch) {
                 Ok(Delivered::Dropped(why)) => reason = why,
                 Ok(_) => return Ok(()),
                 Err(skipped) => self.is_denied |= skipped == Skipped::Denied,

@@ -4,7 +4,7 @@
 use smallvec::SmallVec;
 
 use super::ShareGroups;
-use crate::broker::publish::Subscriber;
+use crate::broker::client::Subscriber;
 use crate::codec::packet::QoS;
 use crate::router::{PeerIndex, PeerMembers, ShareGroup, ShareTarget};
 use crate::session::Session;
@@ -45,7 +45,7 @@ impl Room {
 impl ShareGroups {
     /// Returns the room of this node's members.
     pub(super) fn room_here(&self, group: &ShareGroup<Subscriber>) -> Room {
-        let (blocks, cluster) = (&self.context.blocks, self.context.cluster.get());
+        let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let members = group.peers().iter().map(|peer| peer.members.connected as usize).sum::<usize>();
         let (run_bytes, members) = (blocks.budget().run_bytes(), members + group.connected.len());
         let (whole, least) = (GROUP_RUNS * run_bytes, run_bytes / LEAST_PART);
@@ -59,8 +59,7 @@ impl ShareGroups {
     pub(super) fn room(&self, group: &ShareGroup<Subscriber>, qos: QoS) -> Room {
         // If members may read different messages, one that only an absent member may read would hold up the others.
         let may_wait = qos != QoS::AtMostOnce && !group.is_restricted();
-        let Some(cluster) = self.context.cluster.get().filter(|it| may_wait && !it.shared.is_limited())
-        else {
+        let Some(cluster) = self.context.cluster().filter(|it| may_wait && !it.shared.is_limited()) else {
             return Room::unlimited();
         };
         let mut room = self.room_here(group);

@@ -6,11 +6,11 @@ use std::vec;
 
 use smol_str::SmolStr;
 
+use super::Subscriptions;
 use super::subscription::{Requested, Subscribed};
 use super::unsubscription::Unsubscribed;
-use crate::broker::Broker;
-use crate::broker::batch::{Batch, CHANGES_A_TURN};
 use crate::broker::client::Client;
+use crate::broker::context::{Batch, CHANGES_A_TURN};
 use crate::codec::packet::{Subscribe, Unsubscribe};
 
 /// The answer so far, and the filters that are left.
@@ -19,7 +19,7 @@ pub(crate) enum LongRequest {
     Unsubscribe(Unsubscribed, vec::IntoIter<SmolStr>),
 }
 
-impl Broker {
+impl Subscriptions {
     /// Adds subscriptions. When they are routed, SUBACK is sent, followed by the matching retained messages. Filters
     /// that the operator's service forbids are refused. Returns the rest of the request if it needs further turns.
     pub(crate) fn subscribe(
@@ -67,15 +67,16 @@ impl Broker {
 impl LongRequest {
     /// Handles the next filters. Returns the request unless these were the last ones.
     #[cold]
-    pub fn proceed(self, broker: &Arc<Broker>, batch: &mut Batch) -> Option<LongRequest> {
+    pub fn proceed(self, subscriptions: &Arc<Subscriptions>, batch: &mut Batch) -> Option<LongRequest> {
         Some(match self {
             LongRequest::Subscribe(answer, mut filters) => {
-                let answer = broker.add_subscriptions(answer, &mut filters, CHANGES_A_TURN, batch)?;
+                let answer = subscriptions.add_subscriptions(answer, &mut filters, CHANGES_A_TURN, batch)?;
                 LongRequest::Subscribe(answer, filters)
             }
-            LongRequest::Unsubscribe(answer, mut filters) => {
-                LongRequest::Unsubscribe(broker.remove_subscriptions(answer, &mut filters, batch)?, filters)
-            }
+            LongRequest::Unsubscribe(answer, mut filters) => LongRequest::Unsubscribe(
+                subscriptions.remove_subscriptions(answer, &mut filters, batch)?,
+                filters,
+            ),
         })
     }
 }

@@ -1,52 +1,44 @@
-//! Adds and removes subscriptions.
+//! Adds and ends the subscriptions of clients: at their request, and when their permissions change.
 //!
-//! A subscription is in three places: the session's record, the trie, and this node's interest in the cluster. They agree
-//! whenever the client's lock for subscriptions is free. The folder delivers no messages.
+//! A SUBACK is sent when all live nodes have the routes. The folder delivers no messages.
 
-mod auto_subscribe;
-mod exclusive;
-mod leftover_routes;
+mod enforcement;
 mod long_request;
-mod routes;
 mod subscription;
 mod unsubscription;
 
 use std::sync::Arc;
 
-use super::publish::{Rewrite, Subscriber};
-use super::{BrokerContext, Extras};
-use crate::router::Router;
-pub use auto_subscribe::AutoSubscription;
-use exclusive::Exclusive;
-use leftover_routes::LeftoverRoutes;
-pub(super) use long_request::LongRequest;
+use crate::broker::auth::Permissions;
+use crate::broker::context::BrokerContext;
+use crate::broker::retained::RetainedMessages;
+use crate::broker::routing::Routing;
+use crate::broker::sessions::Sessions;
+use crate::broker::shared::ShareGroups;
+use crate::broker::system::SystemTopics;
+pub(crate) use long_request::LongRequest;
 
-/// Keeps the routes in the trie and in the cluster in step with the subscriptions of this node.
-pub struct Routing {
+/// Adds and ends subscriptions.
+pub struct Subscriptions {
     context: Arc<BrokerContext>,
-    router: Arc<Router<Subscriber>>,
-    rewrite: Arc<Rewrite>,
-    auto_subscribe: Vec<AutoSubscription>,
-    exclusive: Exclusive,
-    leftover_routes: LeftoverRoutes,
+    sessions: Arc<Sessions>,
+    permissions: Arc<Permissions>,
+    routing: Arc<Routing>,
+    retained: Arc<RetainedMessages>,
+    shares: Arc<ShareGroups>,
+    system: Arc<SystemTopics>,
 }
 
-impl Routing {
+impl Subscriptions {
     pub(super) fn new(
         context: Arc<BrokerContext>,
-        router: Arc<Router<Subscriber>>,
-        rewrite: Arc<Rewrite>,
-        extras: Extras,
-    ) -> Routing {
-        let (auto_subscribe, exclusive) =
-            (extras.auto_subscribe, Exclusive::new(extras.exclusive_subscriptions));
-        Routing {
-            context,
-            router,
-            rewrite,
-            auto_subscribe,
-            exclusive,
-            leftover_routes: LeftoverRoutes::default(),
-        }
+        sessions: Arc<Sessions>,
+        permissions: Arc<Permissions>,
+        routing: Arc<Routing>,
+        retained: Arc<RetainedMessages>,
+        shares: Arc<ShareGroups>,
+        system: Arc<SystemTopics>,
+    ) -> Subscriptions {
+        Subscriptions { context, sessions, permissions, routing, retained, shares, system }
     }
 }

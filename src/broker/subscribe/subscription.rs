@@ -4,15 +4,16 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::exclusive::AlreadyClaimed;
+use super::Subscriptions;
 use crate::access::acl::Refusal;
-use crate::broker::batch::Batch;
-use crate::broker::client::{Client, Close};
-use crate::broker::publish::Subscriber;
-use crate::broker::sessions::granted;
-use crate::broker::{Broker, Limits, observe};
+use crate::broker::client::{Client, Close, Subscriber};
+use crate::broker::context::Batch;
+use crate::broker::naming::is_system;
+use crate::broker::routing::AlreadyClaimed;
+use crate::broker::settings::Limits;
 use crate::codec::packet::{
-    Packet, PacketId, Properties, PropertySet, ReasonCode, ReasonCodes, RetainHandling, SubscriptionOptions,
+    Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, ReasonCodes, RetainHandling,
+    SubscriptionOptions,
 };
 use crate::machine::clock;
 use crate::router::MatchOptions;
@@ -64,7 +65,7 @@ impl Subscribed {
     }
 }
 
-impl Broker {
+impl Subscriptions {
     /// Adds the automatic subscriptions of a client that has just connected. Bridges get none: they would not pass the
     /// messages on, and as members of a group they would take them from others.
     pub(crate) fn auto_subscribe(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
@@ -102,15 +103,15 @@ impl Broker {
         let is_complete = filters.len() == 0;
         // The routes are looked up at the end, because a new incarnation gives them other sequence numbers.
         let awaited = if is_complete { &subscribed.granted[..] } else { &[] };
-        let cluster = self.context.cluster.get().filter(|_| !subscribed.granted.is_empty());
+        let cluster = self.context.cluster().filter(|_| !subscribed.granted.is_empty());
         let sequence = cluster.map(|cluster| {
             let lasts = !client.lock().record.expiry.is_zero();
-            cluster.add_interest(&subscribed.new, awaited, lasts, now)
+            cluster.sets.add_interest(&subscribed.new, awaited, lasts, now)
         });
         drop(changing);
         self.routing.remove_some_leftovers(subscribed.new.len(), now);
         subscribed.new.clear();
-        self.announce_subscriptions(&client, &subscribed.granted[announced..], now);
+        self.system.announce_subscriptions(&client, &subscribed.granted[announced..], now);
         if !is_complete {
             return Some(subscribed);
         }
@@ -128,17 +129,17 @@ impl Broker {
             self.report_too_many(client, "max_filters_per_subscribe", 1);
             subscribed.reasons.extend(std::iter::repeat_n(ReasonCode::QuotaExceeded, subscribed.surplus));
         }
-        let Some((cluster, sequence)) = self.context.cluster.get().zip(sequence) else {
+        let Some((cluster, sequence)) = self.context.cluster().zip(sequence) else {
             return self.finish_subscribe(subscribed, 0, now);
         };
         client.lock().pending_subscribes += 1;
-        let broker = self.clone();
+        let subscriptions = self.clone();
         let then = move |missed| {
             subscribed.client.lock().pending_subscribes -= 1;
             subscribed.client.unthrottle();
-            broker.finish_subscribe(subscribed, missed, clock::now());
+            subscriptions.finish_subscribe(subscribed, missed, clock::now());
         };
-        cluster.when_routed(sequence, now, Box::new(then));
+        cluster.sets.when_routed(sequence, now, Box::new(then));
     }
 
     fn subscribe_one(
@@ -170,7 +171,7 @@ impl Broker {
             return Err(ReasonCode::WildcardSubscriptionsNotSupported);
         }
         let qos = options.qos.min(capabilities.max_qos); // [MQTT-3.2.2-10]
-        let restriction = self.restriction(&subscribed.client, &filter, qos);
+        let restriction = self.routing.restriction(&subscribed.client, &filter, qos);
         // An exclusive subscription would keep other clients from topics that this one may not read.
         let disconnects = matches!(restriction, Some(Refusal::Disconnected(_)));
         if let Some(refusal) = restriction
@@ -274,7 +275,7 @@ impl Broker {
         {
             self.context.metrics.packets_out.suback.inc();
         }
-        let system: Vec<_> = retained.iter().filter(|filter| observe::is_system(filter)).cloned().collect();
+        let system: Vec<_> = retained.iter().filter(|filter| is_system(filter)).cloned().collect();
         // The client's own connection looks for the messages, because this may be the task of a link, and there may be
         // many messages.
         if self.retained.len() > 0 {
@@ -282,20 +283,30 @@ impl Broker {
         }
         drop(state);
         batch.touch(&client);
-        self.give_held(&shared, &mut batch);
+        self.shares.give_held(&shared, &mut batch);
         for filter in system {
-            self.send_system(&client, epoch, &filter, &mut batch);
+            self.system.send_system(&client, epoch, &filter, &mut batch);
         }
         batch.finish(&self.context.metrics);
+    }
+}
+
+/// Returns the reason code for a subscription with this QoS. Every QoS can be granted.
+pub fn granted(requested: QoS) -> ReasonCode {
+    match requested {
+        QoS::AtMostOnce => ReasonCode::Success,
+        QoS::AtLeastOnce => ReasonCode::GrantedQoS1,
+        QoS::ExactlyOnce => ReasonCode::GrantedQoS2,
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::broker::Limits;
-    use crate::broker::batch::CHANGES_A_TURN;
+    use crate::broker::Broker;
     use crate::broker::connection::ClientConnection;
+    use crate::broker::context::CHANGES_A_TURN;
+    use crate::broker::settings::Limits;
     use crate::broker::tests::connect_with;
     use crate::codec;
     use crate::codec::packet::{ProtocolVersion, Subscribe};
@@ -317,7 +328,7 @@ mod tests {
                 reasons: vec![ReasonCode::Success],
                 ..Subscribed::new(&client, epoch, Some(PacketId::MIN))
             };
-            broker.finish_subscribe(subscribed, 2, Instant::now());
+            broker.subscriptions.finish_subscribe(subscribed, 2, Instant::now());
             let mut state = client.lock();
             let outbox = state.session.outbox().take();
             let packet = codec::decode(outbox.first().0, ProtocolVersion::V500).expect("a packet");
@@ -355,11 +366,16 @@ mod tests {
             filters: vec![("#", options); CHANGES_A_TURN],
             properties: Properties::NONE,
         };
-        assert!(broker.subscribe(&client, epoch, &subscribe, &mut |_| false, &mut Batch::new(now)).is_none());
+        assert!(
+            broker
+                .subscriptions
+                .subscribe(&client, epoch, &subscribe, &mut |_| false, &mut Batch::new(now))
+                .is_none()
+        );
         let taken = client.lock().session.outbox().len();
         let mut batch = Batch::new(now);
         assert!(client.lock().owes_retained);
-        broker.send_retained(&client, epoch, &mut batch);
+        broker.delivery.send_retained(&client, epoch, &mut batch);
         let mut state = client.lock();
         assert!(!state.owes_retained, "once, however often the filter was named");
         assert!((1..20).contains(&(state.session.outbox().len() - taken)), "one message");
@@ -371,7 +387,7 @@ mod tests {
         let ClientConnection { client, .. } = connect(&broker, None);
         client.lock().owe_retained(vec![TopicFilter::parse("#").expect("a filter")]);
         let mut batch = Batch::new(Instant::now());
-        broker.end_session(&client, client.lock(), &mut batch);
+        broker.endings.end_session(&client, client.lock(), &mut batch);
         let state = client.lock();
         assert!(!state.owes_retained && state.record.owed_retained.is_empty());
     }

@@ -1,13 +1,14 @@
 //! Ends subscriptions: for UNSUBSCRIBE, and without a request of the client.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::MutexGuard;
 
-use crate::broker::Broker;
-use crate::broker::batch::{Batch, CHANGES_A_TURN};
+use super::Subscriptions;
 use crate::broker::client::{Client, Close};
+use crate::broker::context::{Batch, CHANGES_A_TURN};
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
 
@@ -19,7 +20,7 @@ pub(crate) struct Unsubscribed {
     pub(super) reasons: Vec<ReasonCode>,
 }
 
-impl Broker {
+impl Subscriptions {
     /// Handles the next `filters`. Returns `unsubscribed` if some are left, and sends UNSUBACK otherwise.
     pub(super) fn remove_subscriptions(
         &self,
@@ -43,7 +44,7 @@ impl Broker {
         }
         self.routing.remove_interest(&removed, now);
         drop(changing);
-        self.announce_subscriptions(client, &removed, now);
+        self.system.announce_subscriptions(client, &removed, now);
         if filters.len() > 0 {
             return Some(unsubscribed);
         }
@@ -75,16 +76,28 @@ impl Broker {
         if let (Some(why), Some(attachment)) = (close, &client.lock().attachment) {
             attachment.signal.close(why);
         }
-        self.announce_subscriptions(client, &filters, now);
+        self.system.announce_subscriptions(client, &filters, now);
         filters
     }
 
     /// Ends the exclusive subscriptions whose claims were lost.
     pub(crate) fn end_lost_exclusive(&self, now: Instant) {
-        for (filter, client) in self.routing.exclusive.take_lost() {
+        for (filter, client) in self.routing.take_lost_exclusive() {
             self.context.metrics.exclusive_lost.inc();
             let (changing, close) = (client.change_subscriptions(), Some(Close::SubscriptionLost));
             self.end_subscriptions(&client, vec![filter.into()], changing, close, now);
         }
+    }
+
+    /// Ends the subscriptions of a session that are not among `filters`. Returns the filters of the ended ones.
+    pub fn keep_subscriptions(&self, id: &str, filters: &[&str], now: Instant) -> Vec<String> {
+        let Some(client) = self.sessions.find(id) else { return Vec::new() };
+        let requested = filters.iter().filter_map(|text| self.routing.requested_filter(&client, text).ok());
+        let wanted: HashSet<_> = requested.map(|(filter, _)| filter).collect();
+        let changing = client.change_subscriptions();
+        let mut ended: Vec<_> = client.lock().record.subscriptions.keys().cloned().collect();
+        ended.retain(|filter| !wanted.contains(filter));
+        let ended = self.end_subscriptions(&client, ended, changing, None, now);
+        ended.iter().map(ToString::to_string).collect()
     }
 }

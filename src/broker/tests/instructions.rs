@@ -7,11 +7,12 @@ use rumormq_gossip::{
     Delta, Frontier, Incarnation, LaneLimits, NodeName, Outcome, ReplicaId, ReplicatedSet, SetId,
 };
 
-use super::*;
 use crate::router::Router;
 use crate::router::tests::plain;
 use crate::rules::RuleConfig;
 use crate::topic::TopicFilter;
+
+use super::*;
 
 /// The name of a path, its beginning, and the instructions that one round usually takes.
 type Path = (&'static str, fn() -> Round, u64);
@@ -147,7 +148,7 @@ fn beside_rules() -> Round {
     let rule =
         |number| RuleConfig::new(&format!("r{number}"), &format!("SELECT * FROM 'site/{number}/#'"), &["s"]);
     let broker = broker();
-    broker.replace_rules((0..1000).map(|number| rule(number).expect("a rule")), &[]);
+    broker.rules.replace_rules((0..1000).map(|number| rule(number).expect("a rule")), &[]);
     pass_on(broker, QoS::AtMostOnce, 0)
 }
 

@@ -3,22 +3,24 @@
 use std::pin::pin;
 use std::task::{Context, Waker};
 
-use super::*;
-use crate::broker::{Extras, Published};
+use crate::broker::publish::Published;
+use crate::broker::settings::Extras;
 use crate::message::Message;
+
+use super::*;
 
 /// Returns a broker with `fsync = always` and delayed publishes.
 fn broker_with_disk() -> Arc<Broker> {
     let broker =
         Broker::with_extras(Limits::default(), Extras { max_delayed_messages: 9, ..Extras::default() });
-    broker.note_unsaved();
+    broker.storage.note_unsaved();
     broker.storage.gate.wait_for_disk();
     Arc::new(broker)
 }
 
 /// Does what the writer does with one batch.
 fn save(broker: &Broker, succeeds: bool) {
-    let saving = broker.take_unsaved(&mut FullSync::default(), &mut Changes::default());
+    let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut Changes::default());
     broker.storage.note_disk(succeeds);
     match succeeds {
         true => broker.storage.release_waiting(saving.waiting),
@@ -40,10 +42,15 @@ fn refused_for_disk(broker: &Broker) -> u64 {
 async fn a_failing_disk_is_named_as_the_reason() {
     let broker = broker_with_disk();
     save(&broker, false);
-    let error = broker.publish_for_operator(message("t", true)).await.expect_err("it is refused").to_string();
+    let error = broker
+        .publishing
+        .publish_for_operator(message("t", true))
+        .await
+        .expect_err("it is refused")
+        .to_string();
     assert!(error.contains("disk") && !error.contains("cannot be reached"), "{error}");
     assert_eq!(refused_for_disk(&broker), 1);
-    let plain = broker.publish_for_operator(message("t", false)).await;
+    let plain = broker.publishing.publish_for_operator(message("t", false)).await;
     assert!(plain.expect("it needs no disk").acknowledged);
 }
 
@@ -51,14 +58,14 @@ async fn a_failing_disk_is_named_as_the_reason() {
 async fn a_failing_disk_refuses_a_delayed_publish() {
     let broker = broker_with_disk();
     save(&broker, false);
-    let result = broker.publish_for_operator(message("$delayed/5/t", false)).await;
+    let result = broker.publishing.publish_for_operator(message("$delayed/5/t", false)).await;
     assert!(result.is_err(), "{result:?}");
-    assert_eq!((broker.census().delayed, refused_for_disk(&broker)), (0, 1));
+    assert_eq!((broker.census.take().delayed, refused_for_disk(&broker)), (0, 1));
 }
 
 /// Publishes a message that changes stored state. It is acknowledged only after the write has succeeded.
 async fn assert_waits_for_disk(broker: &Broker, message: &Message, succeeds: bool) {
-    let mut publishing = pin!(broker.publish_for_operator(message.clone()));
+    let mut publishing = pin!(broker.publishing.publish_for_operator(message.clone()));
     let early = publishing.as_mut().poll(&mut Context::from_waker(Waker::noop()));
     assert!(early.is_pending(), "before the write: {early:?}");
     let began = tokio::time::Instant::now();
@@ -86,7 +93,7 @@ async fn a_publish_for_a_stored_session_waits_for_the_disk() {
     let broker = broker_with_disk();
     handle(&broker, &mut connect(&broker, false, 100), subscribe());
     save(&broker, true);
-    let mut publishing = pin!(broker.publish_for_operator(message("t", false)));
+    let mut publishing = pin!(broker.publishing.publish_for_operator(message("t", false)));
     let early = publishing.as_mut().poll(&mut Context::from_waker(Waker::noop()));
     assert!(early.is_pending(), "before the write: {early:?}");
     save(&broker, true);

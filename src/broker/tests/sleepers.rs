@@ -1,15 +1,16 @@
 //! A stored session without a connection sleeps, and nobody can tell.
 
 use super::unsaved::{collect, release};
-use super::*;
 use crate::backlog::Budget;
-use crate::broker::Kick;
+use crate::broker::endings::Kick;
+
+use super::*;
 
 /// Returns a broker with a disk, sleepers that have subscribed to the topics `0`, `1` and so on, and a publisher.
 fn fleet(count: usize) -> (Arc<Broker>, Vec<Arc<Client>>, ClientConnection) {
     let broker = broker();
     broker.context.blocks.set_budget(Budget { memory: 16 << 20, ..Budget::default() });
-    broker.note_unsaved();
+    broker.storage.note_unsaved();
     broker.storage.note_disk(true);
     let enroll = |number: usize| {
         let mut device = return_as(&broker, &number.to_string());
@@ -18,7 +19,7 @@ fn fleet(count: usize) -> (Arc<Broker>, Vec<Arc<Client>>, ClientConnection) {
         save(&broker);
         let (epoch, ending) =
             (device.client.lock().epoch, Ending { publish_will: false, expiry_secs: None, cause: "normal" });
-        broker.disconnect(&device.client, epoch, ending, &mut batch());
+        broker.connector.disconnect(&device.client, epoch, ending, &mut batch());
         assert!(!device.client.is_asleep(), "it is not saved");
         device.client.clone()
     };
@@ -47,7 +48,7 @@ fn save(broker: &Broker) -> usize {
 }
 
 fn counts(broker: &Broker) -> [usize; 3] {
-    let census = broker.census();
+    let census = broker.census.take();
     [census.disconnected, census.subscriptions, census.queued]
 }
 
@@ -59,7 +60,7 @@ fn a_publish_for_sleepers_wakes_none_and_is_written_once_before_its_puback() {
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     assert!(clients.iter().all(|client| client.is_asleep()) && written(&publisher.client).is_empty());
     assert_eq!((save(&broker), written(&publisher.client), counts(&broker)), (1, vec!["PUBACK"], [3, 6, 3]));
-    assert_eq!(broker.sessions.registry.awake().count(), 1);
+    assert_eq!(broker.sessions.awake().count(), 1);
 
     let device = return_as(&broker, "0");
     save(&broker);
@@ -72,7 +73,7 @@ fn a_sleeper_is_shown_kicked_and_expires_like_any_session() {
     let summary = clients[0].summary().expect("it is here");
     assert_eq!((summary.subscriptions, summary.expiry.as_secs()), (2, 100));
     assert_eq!(summary.connection.map(|it| (it.version, it.clean_start)), Some((VERSION, false)));
-    assert!(clients[0].is_asleep() && broker.kick("0", Kick::Session));
+    assert!(clients[0].is_asleep() && broker.endings.kick("0", Kick::Session));
     broker.handle_tick(Instant::now());
     assert_eq!(counts(&broker), [1, 2, 0]);
     broker.handle_tick(Instant::now() + Duration::from_secs(101));
@@ -94,7 +95,7 @@ fn short_queues_share_blocks_and_keep_their_order() {
         save(&broker);
     }
     assert!(blocks.loose_bytes() <= blocks.budget().sleeping_max() && blocks.names().len() < 50);
-    assert_eq!((counts(&broker), broker.sessions.registry.awake().count()), ([1000, 2000, 3000], 1));
+    assert_eq!((counts(&broker), broker.sessions.awake().count()), ([1000, 2000, 3000], 1));
     for client in &clients {
         let image = client.lock().session.image();
         assert!(image.runs.len() <= 1);
@@ -112,6 +113,6 @@ fn one_large_publish_to_all_counts_for_the_budget_about_once() {
     handle(&broker, &mut publisher, Packet::Publish(Publish { payload: &[0; 30_000], ..publish }));
     save(&broker);
     assert!((30_000..400_000).contains(&broker.context.blocks.loose_bytes()));
-    clients.iter().for_each(|client| assert!(broker.kick(client.id(), Kick::Session)));
+    clients.iter().for_each(|client| assert!(broker.endings.kick(client.id(), Kick::Session)));
     assert_eq!(broker.storage.sleepers.counts(), Default::default());
 }

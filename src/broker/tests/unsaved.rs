@@ -1,14 +1,14 @@
 //! QoS 1 messages leave before they are saved, and their publishers wait for the subscriber or for the disk.
 
 use super::*;
-use crate::broker::Saving;
+use crate::broker::persistence::Saving;
 use crate::custody::id_reserve::RESERVED;
 use crate::store::Table;
 
 /// Returns a broker with a disk, a subscriber whose session is stored, and a publisher.
 fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
     let broker = broker();
-    broker.note_unsaved();
+    broker.storage.note_unsaved();
     broker.storage.note_disk(true);
     let lasting = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };
     let mut subscriber = connect_as(&broker, "subscriber", false, lasting);
@@ -23,7 +23,7 @@ fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
 /// Collects a batch, and returns it with the number of messages that it adds.
 pub fn collect(broker: &Broker) -> (Saving, usize) {
     let mut changes = Changes::default();
-    let saving = broker.take_unsaved(&mut FullSync::default(), &mut changes);
+    let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut changes);
     (
         saving,
         changes.iter().filter(|(table, _, value)| *table == Table("messages") && value.is_some()).count(),

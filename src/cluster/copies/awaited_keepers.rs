@@ -9,8 +9,7 @@ use std::time::Instant;
 use rumormq_gossip::NodeName;
 
 use super::Copies;
-use crate::cluster::Cluster;
-use crate::cluster::membership::AWAITED;
+use crate::cluster::wire::AWAITED;
 use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
 
@@ -29,14 +28,12 @@ impl Copies {
     pub fn awaits_keeper(&self) -> bool {
         !self.awaited.lock().names.is_empty()
     }
-}
 
-impl Cluster {
     /// Notes the keepers that this node waits for, and announces them for its next start.
     pub(super) fn await_keepers(&self, names: BTreeSet<NodeName>) {
         let text: Vec<&str> = names.iter().take(ANNOUNCED_MAX).map(NodeName::as_str).collect();
         let text = text.join(" ");
-        if std::mem::replace(&mut self.copies.awaited.lock().names, names).is_empty() {
+        if std::mem::replace(&mut self.awaited.lock().names, names).is_empty() {
             tracing::warn!(
                 keeper = text,
                 "the sessions of this node's last start may be only on a node that is away: bring that back, or forget it"
@@ -48,16 +45,16 @@ impl Cluster {
     /// Adds a route for all topics if this node waits for a keeper. Call this when any node starts or this one ends,
     /// because the routes of the lost start may then be known nowhere.
     pub fn ask_for_all_topics(&self) {
-        let mut awaited = self.copies.awaited.lock();
+        let mut awaited = self.awaited.lock();
         if !awaited.names.is_empty() && !std::mem::replace(&mut awaited.has_route, true) {
-            self.add_interest(&all_topics(), &[], true, clock::now());
+            self.sets.add_interest(&all_topics(), &[], true, clock::now());
         }
     }
 
     pub(super) fn end_wait_for_keepers(&self, now: Instant) {
-        let awaited = std::mem::take(&mut *self.copies.awaited.lock());
+        let awaited = std::mem::take(&mut *self.awaited.lock());
         if awaited.has_route {
-            self.remove_interest(&all_topics(), now);
+            self.sets.remove_interest(&all_topics(), now);
         }
         if !awaited.names.is_empty() {
             self.transport.announce(AWAITED, String::new());

@@ -18,11 +18,12 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::wire::{CustodyMessage, CustodyQuestion};
-use super::{Copies, KeptCopy};
+use super::Copies;
 use crate::backlog::UnusedBlock;
-use crate::cluster::membership::DECLINED;
-use crate::cluster::{Cluster, wakeups};
+use crate::cluster::host::KeptCopy;
+use crate::cluster::wakeups;
+use crate::cluster::wire::DECLINED;
+use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::custody::QUIET_ROUNDS;
 use crate::machine::clock;
 
@@ -58,8 +59,8 @@ struct Exchange {
 }
 
 /// Fetches the missing blocks, until the node stops.
-pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
-    let (blocks, mut source, mut searches) = (cluster.context.blocks(), None, JoinSet::new());
+pub(in crate::cluster) async fn fetch_blocks(copies: Arc<Copies>) {
+    let (blocks, mut source, mut searches) = (copies.context.blocks(), None, JoinSet::new());
     let (mut under_way, mut denied_since) = (HashMap::<u64, usize>::new(), HashMap::<u64, Instant>::new());
     loop {
         while under_way.len() < WINDOW.0
@@ -70,7 +71,7 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
                 sleep(CHECK_EVERY / 10).await;
             }
             if under_way.insert(name, blocks.size_of(name)).is_none() {
-                searches.spawn(search(cluster.clone(), name, source.clone()));
+                searches.spawn(search(copies.clone(), name, source.clone()));
             }
         }
         if under_way.is_empty() {
@@ -93,7 +94,7 @@ pub(in crate::cluster) async fn fetch(cluster: Arc<Cluster>) {
         let is_repeated = denied_since.contains_key(&name);
         let since = denied_since.entry(name).or_insert(clock::now());
         *since = if have_all_answered { *since } else { clock::now() };
-        if clock::since(*since) >= LOST_AFTER || have_all_answered && cluster.transport.is_cluster_of_one() {
+        if clock::since(*since) >= LOST_AFTER || have_all_answered && copies.transport.is_cluster_of_one() {
             blocks.give_up(name);
             continue;
         }
@@ -116,20 +117,19 @@ enum Found {
 }
 
 /// Asks one node after the other for a block, `first` before the others.
-async fn search(cluster: Arc<Cluster>, name: u64, first: Option<ReplicaId>) -> (u64, Found) {
+async fn search(copies: Arc<Copies>, name: u64, first: Option<ReplicaId>) -> (u64, Found) {
     // A node that has announced its end still serves its blocks.
-    let mut nodes: Vec<_> =
-        cluster.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
-    nodes.retain(|node| cluster.context.answers(node));
-    nodes.sort_by_key(|node| (Some(node) != first.as_ref(), cluster.context.is_far(&node.name)));
+    let mut nodes: Vec<_> = copies.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
+    nodes.retain(|node| copies.context.answers(node));
+    nodes.sort_by_key(|node| (Some(node) != first.as_ref(), copies.context.is_far(&node.name)));
     // A node that has just started has all its blocks, and its return may wait for this one.
     // So may `forget`, which is why a member that is to be forgotten is not awaited.
-    let is_given_up = |name: &NodeName| cluster.copies.given_up.lock().get(name, clock::now()).is_some();
-    let mut have_all_answered = cluster.reaches_all_members(is_given_up);
+    let is_given_up = |name: &NodeName| copies.given_up.lock().get(name, clock::now()).is_some();
+    let mut have_all_answered = copies.reaches_all_members(is_given_up);
     for node in nodes {
-        have_all_answered &= cluster.ask_for_block(&node, name).await;
-        cluster.copies.blocks.0.lock().asked.remove(&(name, node.clone()));
-        if !cluster.context.blocks().is_missing(name) {
+        have_all_answered &= copies.ask_for_block(&node, name).await;
+        copies.blocks.0.lock().asked.remove(&(name, node.clone()));
+        if !copies.context.blocks().is_missing(name) {
             return (name, Found::At(node));
         }
     }
@@ -137,27 +137,26 @@ async fn search(cluster: Arc<Cluster>, name: u64, first: Option<ReplicaId>) -> (
 }
 
 /// Deletes the blocks that no node needs any more, until the node stops.
-pub(in crate::cluster) async fn collect(cluster: Arc<Cluster>) {
-    let (blocks, mut asked_at) = (cluster.context.blocks(), clock::now());
+pub(in crate::cluster) async fn collect_blocks(copies: Arc<Copies>) {
+    let (blocks, mut asked_at) = (copies.context.blocks(), clock::now());
     loop {
         wakeups::sleep(COLLECT_EVERY).await;
         let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
             blocks.unused().into_iter().partition(|it| it.is_shared);
         blocks.delete(own.iter().map(|block| block.name));
-        if shared.is_empty() || cluster.context.has_sites() && clock::since(asked_at) < ASK_SITES_EVERY {
+        if shared.is_empty() || copies.context.has_sites() && clock::since(asked_at) < ASK_SITES_EVERY {
             continue;
         }
         asked_at = clock::now();
         // A member that is away, or has just started, may have a run, and lack its block.
-        let reaches_all = cluster.reaches_all_members(|_| false) && !cluster.sets.has_returning();
+        let reaches_all = copies.reaches_all_members(|_| false) && !copies.sets.has_returning();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
             for _ in 0..QUIET_ROUNDS {
-                let answers =
-                    cluster.ask_all(&CustodyQuestion::Blocks(names.iter().copied().collect())).await;
+                let answers = copies.ask_all(&CustodyQuestion::Blocks(names.iter().copied().collect())).await;
                 blocks.lend(answers.held.needs.iter().copied());
-                if !answers.are_from(&cluster.other_members()) {
+                if !answers.are_from(&copies.sets.other_members()) {
                     part.iter().filter(|block| block.is_lent).for_each(|block| _ = names.remove(&block.name));
                 }
                 names.retain(|name| answers.has_all && !answers.held.needs.contains(name));
@@ -176,19 +175,17 @@ impl Copies {
         let asked = self.blocks.0.lock().asked.remove(&(name, from.clone()));
         asked.into_iter().for_each(|answered| _ = answered.send(()));
     }
-}
 
-impl Cluster {
     /// Returns whether the node is past its start, and every member answers, `except` for these.
     fn reaches_all_members(&self, except: impl Fn(&NodeName) -> bool) -> bool {
-        let is_there = |name| except(name) || self.member_answers(name) != Some(false);
-        self.transport.is_ready() && self.other_members().iter().all(is_there)
+        let is_there = |name| except(name) || self.sets.member_answers(name) != Some(false);
+        self.transport.is_ready() && self.sets.other_members().iter().all(is_there)
     }
 
     /// Asks a node for a block. Returns whether it has answered.
     async fn ask_for_block(&self, node: &ReplicaId, name: u64) -> bool {
         let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
-        self.copies.blocks.0.lock().asked.insert((name, node.clone()), answered);
+        self.blocks.0.lock().asked.insert((name, node.clone()), answered);
         let (mut due, slowness) =
             (Duration::ZERO, if self.context.is_far(&node.name) { LINE_SLOWNESS } else { 1 });
         while self.context.is_understood(node)
@@ -209,16 +206,16 @@ impl Cluster {
 
     /// Sends a block to a node that has asked for it.
     pub(super) fn serve_block(self: &Arc<Self>, to: &ReplicaId, name: u64) {
-        let Some(answer) = self.handovers.enter_answer() else { return };
-        let (cluster, to) = (self.clone(), to.clone());
+        let Some(answer) = self.context.enter_answer() else { return };
+        let (copies, to) = (self.clone(), to.clone());
         tokio::spawn(async move {
-            let blocks = cluster.context.blocks();
+            let blocks = copies.context.blocks();
             let bytes = blocks.read_here(name).await;
             // Silence says that the block is here, and cannot be read just now.
             if bytes.is_some() || !blocks.has(name) {
-                cluster.context.wait_for_room(&to).await;
-                bytes.iter().for_each(|_| cluster.copies.blocks.0.lock().served_at = Some(clock::now()));
-                cluster.context.tell(&to, &CustodyMessage::Block(name, bytes.map(|bytes| bytes.to_vec())));
+                copies.context.wait_for_room(&to).await;
+                bytes.iter().for_each(|_| copies.blocks.0.lock().served_at = Some(clock::now()));
+                copies.context.tell(&to, &CustodyMessage::Block(name, bytes.map(|bytes| bytes.to_vec())));
             }
             drop(answer);
         });
@@ -237,7 +234,7 @@ impl Cluster {
             let question = CustodyQuestion::Blocks(part.to_vec());
             loop {
                 let is_needed = !self.ask_all(&question).await.held.needs.is_empty();
-                let served_at = self.copies.blocks.0.lock().served_at.unwrap_or(began).max(began);
+                let served_at = self.blocks.0.lock().served_at.unwrap_or(began).max(began);
                 if !is_needed || clock::now() >= deadline.unwrap_or(served_at + ARRIVES_WITHIN) {
                     break;
                 }
@@ -257,8 +254,7 @@ impl Cluster {
 
     /// Returns whether this node's keeper has declined any of its blocks.
     pub fn has_declined_blocks(&self) -> bool {
-        let declined =
-            self.copies.whole_keeper().map(|keeper| self.context.members.published_by(&keeper).declined);
+        let declined = self.whole_keeper().map(|keeper| self.context.members.published_by(&keeper).declined);
         declined.is_some_and(|names| names.iter().any(|name| name == self.context.name_of_node().as_str()))
     }
 }

@@ -6,8 +6,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::lost_sessions::announce_node;
-use super::wire::CustodyMessage;
-use crate::cluster::ClusterContext;
+use crate::cluster::context::ClusterContext;
+use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{CopyEnd, CopyEvidence};
 
 /// This node's knowledge of gaps in the states of members.

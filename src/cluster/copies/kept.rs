@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, ReplicaId};
 
-use super::wire::{CustodyMessage, DiskState};
-use super::{Copies, CopyId, CopyScope, CopyStage, KeptCopy, Outdated};
-use crate::cluster::Cluster;
+use super::Copies;
+use super::own::CopyScope;
+use crate::cluster::host::{CopyStage, KeptCopy};
 use crate::cluster::observe::Work;
+use crate::cluster::wire::custody::{CopyId, CustodyMessage, DiskState, Outdated};
 
 /// The keeper delivers the streams of a node that is away for this time.
 const STREAMS_AFTER: Duration = Duration::from_secs(2);
@@ -57,62 +58,6 @@ pub(super) struct Watch {
     pub is_wanted: bool,
 }
 
-/// Handles the copies on this node. Called periodically. Returns whether a takeover has run out of time.
-pub(in crate::cluster) fn tick(cluster: &Cluster, now: Instant) -> bool {
-    let copies = cluster.context.host.copies();
-    cluster.announce_declined(&copies);
-    let is_any_away = copies.iter().any(|copy| !cluster.context.answers(&copy.head.of));
-    let is_minority = (is_any_away || !cluster.context.reaches_all()) && cluster.is_minority(now);
-    let mut mates = cluster
-        .context
-        .peers
-        .all()
-        .into_iter()
-        .filter(|it| !it.is_far() && it.name() != cluster.context.name_of_node());
-    let is_apart = mates.any(|mate| !mate.is_reachable());
-    let (waits, last_tick) = {
-        let mut watches = cluster.copies.watches.lock();
-        watches.copies.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
-        watches.minority_since = is_minority.then(|| watches.minority_since.unwrap_or(now));
-        let waits =
-            watches.minority_since.is_some_and(|since| now < since + cluster.context.config.minority_wait);
-        if let Some(since) = watches.minority_since.filter(|_| waits) {
-            watches.cut_off = Some(since..now + TOLD_WITHIN);
-        }
-        if is_apart {
-            let since = watches.apart.take().filter(|time| now < time.end).map_or(now, |time| time.start);
-            watches.apart = Some(since..now + TOLD_WITHIN);
-        }
-        (waits, watches.last_tick.replace(now))
-    };
-    let (mut untaken, mut is_cut_short) = (0, false);
-    for copy in &copies {
-        // The silence of another site is no sign that its nodes are lost.
-        if cluster.review_copy(copy, waits || cluster.context.is_far(&copy.head.of.name), now) {
-            untaken += copy.sessions;
-            is_cut_short |= cluster.take_over(copy, now);
-        }
-    }
-    let settled = std::mem::take(&mut cluster.copies.watches.lock().settled_early);
-    for start in settled.iter().filter(|start| cluster.copies.admit_settled(start)) {
-        cluster.with_replication(now, |it| it.node.handle_settled(start, now));
-    }
-    cluster.context.work.note(Work::Takeover, untaken, now);
-    cluster
-        .copies
-        .incoming
-        .retain(|from| copies.iter().any(|copy| copy.head.of == *from) || cluster.context.has_way_to(from));
-    let wants_copy = cluster.copies.own.lock().scope == Some(CopyScope::Sessions);
-    if wants_copy
-        && cluster.copies.whole_keeper().is_none()
-        && (cluster.has_site_mates() || cluster.context.site().copies_across)
-    {
-        let time = now.saturating_duration_since(last_tick.unwrap_or(now));
-        cluster.context.counters.single_copy_seconds.inc_by(time.as_secs_f64());
-    }
-    is_cut_short
-}
-
 impl Copies {
     /// Notes that a start has settled. Returns whether the routes of its earlier starts may go now. The sessions in a copy
     /// here need them until they are taken over.
@@ -135,14 +80,71 @@ impl Copies {
     pub fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
         self.watches.lock().cut_off.as_ref().is_some_and(|time| heard <= time.start && now < time.end)
     }
-}
 
-impl Cluster {
+    /// Returns whether a copy was compared with the disk of its node's next start.
+    pub(in crate::cluster) fn is_judged(&self, copy: CopyId) -> bool {
+        self.watches.lock().copies.get(&copy).is_some_and(|it| it.outdates.is_some())
+    }
+
+    /// Handles the copies on this node. Called periodically. Returns whether a takeover has run out of time.
+    pub(in crate::cluster) fn handle_tick(&self, now: Instant) -> bool {
+        let copies = self.context.host.copies();
+        self.announce_declined(&copies);
+        let is_any_away = copies.iter().any(|copy| !self.context.answers(&copy.head.of));
+        let is_minority = (is_any_away || !self.context.reaches_all()) && self.is_minority(now);
+        let mut mates = self
+            .context
+            .peers
+            .all()
+            .into_iter()
+            .filter(|it| !it.is_far() && it.name() != self.context.name_of_node());
+        let is_apart = mates.any(|mate| !mate.is_reachable());
+        let (waits, last_tick) = {
+            let mut watches = self.watches.lock();
+            watches.copies.retain(|id, _| copies.iter().any(|copy| copy.id == *id));
+            watches.minority_since = is_minority.then(|| watches.minority_since.unwrap_or(now));
+            let waits =
+                watches.minority_since.is_some_and(|since| now < since + self.context.config.minority_wait);
+            if let Some(since) = watches.minority_since.filter(|_| waits) {
+                watches.cut_off = Some(since..now + TOLD_WITHIN);
+            }
+            if is_apart {
+                let since = watches.apart.take().filter(|time| now < time.end).map_or(now, |time| time.start);
+                watches.apart = Some(since..now + TOLD_WITHIN);
+            }
+            (waits, watches.last_tick.replace(now))
+        };
+        let (mut untaken, mut is_cut_short) = (0, false);
+        for copy in &copies {
+            // The silence of another site is no sign that its nodes are lost.
+            if self.review_copy(copy, waits || self.context.is_far(&copy.head.of.name), now) {
+                untaken += copy.sessions;
+                is_cut_short |= self.take_over(copy, now);
+            }
+        }
+        let settled = std::mem::take(&mut self.watches.lock().settled_early);
+        for start in settled.iter().filter(|start| self.admit_settled(start)) {
+            self.sets.with_replication(now, |it| it.node.handle_settled(start, now));
+        }
+        self.context.work.note(Work::Takeover, untaken, now);
+        self.incoming
+            .retain(|from| copies.iter().any(|copy| copy.head.of == *from) || self.context.has_way_to(from));
+        let wants_copy = self.own.lock().scope == Some(CopyScope::Sessions);
+        if wants_copy
+            && self.whole_keeper().is_none()
+            && (self.has_site_mates() || self.context.site().copies_across)
+        {
+            let time = now.saturating_duration_since(last_tick.unwrap_or(now));
+            self.context.counters.single_copy_seconds.inc_by(time.as_secs_f64());
+        }
+        is_cut_short
+    }
+
     /// Returns whether a keeper may be about to say that it has taken over this node's state: after a start, or a long split.
     pub fn awaits_notice(&self, now: Instant) -> bool {
         let is_long = |time: &Range<Instant>| now < time.end && time.end >= time.start + TAKE_AFTER;
-        let was_apart = self.copies.watches.lock().apart.as_ref().is_some_and(is_long);
-        self.copies.is_returning() || was_apart && self.sets.has_met_lately(now)
+        let was_apart = self.watches.lock().apart.as_ref().is_some_and(is_long);
+        self.context.is_returning() || was_apart && self.sets.has_met_lately(now)
     }
 
     /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.
@@ -155,7 +157,7 @@ impl Cluster {
 
     /// Returns whether this node answers for a copy: no keeper that has passed it on does. A keeper that stops does not.
     pub(super) fn answers_for(&self, copy: &KeptCopy) -> bool {
-        let me = self.sets.me();
+        let me = self.context.me();
         let is_away = |node: &ReplicaId| {
             *node != me && !(self.context.answers(node) && self.context.is_reachable(node))
         };
@@ -169,7 +171,7 @@ impl Cluster {
         let is_alone =
             !head.is_arriving && copy.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
         // A node that stops takes no further batch, and ends its links.
-        if !self.copies.is_stopping() {
+        if !self.is_stopping() {
             host.note_silent(copy.id, is_alone);
         }
         host.pass_on(copy.id, is_alone);
@@ -177,16 +179,16 @@ impl Cluster {
             host.retire_copy(copy.id);
             return false;
         }
-        if head.parent.is_none() && head.of == self.sets.me() {
+        if head.parent.is_none() && head.of == self.context.me() {
             host.forget_copy(copy.id);
             return false;
         }
-        if !self.answers_for(copy) || self.copies.is_stopping() {
-            self.copies.watches.lock().copies.remove(&copy.id);
+        if !self.answers_for(copy) || self.is_stopping() {
+            self.watches.lock().copies.remove(&copy.id);
             return false;
         }
         let present = match head.of.name == *self.context.name_of_node() {
-            true => Some(self.sets.me()),
+            true => Some(self.context.me()),
             false => self.context.peers.destination(head.of.name.as_str()),
         };
         let watch = self.note_presence(copy, present.as_ref().is_some_and(|it| *it != head.of), waits, now);
@@ -248,7 +250,7 @@ impl Cluster {
     }
 
     pub(super) fn change_watch<T>(&self, copy: CopyId, change: impl FnOnce(&mut Watch) -> T) -> T {
-        change(self.copies.watches.lock().copies.entry(copy).or_default())
+        change(self.watches.lock().copies.entry(copy).or_default())
     }
 
     /// Tells or asks the present incarnation of a copy's node what is due. Returns whether anything was.

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 
-use super::wire::{Accounted, CustodyMessage};
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
+use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::Streams;
-use crate::cluster::{ClusterContext, Sets};
+use crate::cluster::sets::Sets;
+use crate::cluster::wire::custody::{Accounted, CustodyMessage};
 
 /// The most claims in one message.
 const CLAIMS_MAX: usize = 100;
@@ -55,7 +56,7 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
     for origin in context.reachable().iter().filter(|it| context.protocol_of(it) >= Some(6)) {
         context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
     }
-    announce_kept(sets, streams, of, &sets.me());
+    announce_kept(sets, streams, of, &context.me());
 }
 
 /// Announces the messages for such a node, if a start of it other than `teller` has had a lasting session.
@@ -78,7 +79,7 @@ pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[Repli
             by_owner.entry(claim.owner).or_default().push((client, lost));
         }
     }
-    let own = by_owner.remove(&sets.me()).unwrap_or_default();
+    let own = by_owner.remove(&context.me()).unwrap_or_default();
     for (owner, claims) in by_owner.iter().filter(|(owner, _)| context.protocol_of(owner) >= Some(6)) {
         for part in claims.chunks(CLAIMS_MAX) {
             context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));

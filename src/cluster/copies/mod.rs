@@ -19,15 +19,14 @@
 mod awaited_keepers;
 mod blocks;
 mod gaps;
-mod host;
 mod kept;
 mod lost_sessions;
 mod own;
 mod questions;
 mod receiving;
 mod returning;
+mod successors;
 mod takeover;
-pub mod wire;
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -38,22 +37,27 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::watch;
 
-pub(super) use blocks::{collect as collect_blocks, fetch as fetch_blocks};
-pub use host::{Copied, CopyHead, CopyHost, CopyId, CopyStage, KeptCopy, Outdated, PublishedWill};
+use crate::cluster::context::ClusterContext;
+use crate::cluster::forward::Streams;
+use crate::cluster::founding::ClusterAge;
+use crate::cluster::handover::Handovers;
+use crate::cluster::heirs::Heirs;
+use crate::cluster::readers::Readers;
+use crate::cluster::sets::{ROUTES, Sets};
+use crate::cluster::shared::SharedCopies;
+use crate::cluster::transport::ClusterTransport;
+use crate::cluster::wire::custody::{CopyMessage, CustodyMessage};
+use crate::cluster::wire::{PROCESS, RETURNING};
+use crate::custody::Settlement;
+use crate::expiring_map::{ExpiringMap, WhenFull};
+use crate::machine::clock;
+pub(super) use blocks::{collect_blocks, fetch_blocks};
 use kept::Watches;
-pub(super) use kept::tick;
 use own::OwnCopy;
 pub use own::{CopyAnswer, CopyScope, CopyTarget, Keeper};
 use questions::OpenQuestions;
 use receiving::IncomingCopies;
-use wire::{CopyMessage, CustodyMessage};
-
-use super::membership::{PROCESS, RETURNING};
-use super::sets::ROUTES;
-use super::{Cluster, ClusterContext};
-use crate::custody::Settlement;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
+pub use successors::await_successors;
 
 /// The most members that are being forgotten at one time. A cluster has fewer.
 const GIVEN_UP_MAX: usize = 1000;
@@ -61,6 +65,14 @@ const GIVEN_UP_MAX: usize = 1000;
 /// The copy of this node's state, and those of other nodes. No other lock of the cluster is taken under these.
 pub struct Copies {
     context: Arc<ClusterContext>,
+    transport: Arc<ClusterTransport>,
+    age: Arc<ClusterAge>,
+    streams: Arc<Streams>,
+    sets: Arc<Sets>,
+    shared: Arc<SharedCopies>,
+    readers: Arc<Readers>,
+    heirs: Arc<Heirs>,
+    handovers: Arc<Handovers>,
     own: Mutex<OwnCopy>,
     /// The last series, and how many of its pieces the keeper has.
     acknowledged: watch::Sender<(u64, u64)>,
@@ -75,8 +87,6 @@ pub struct Copies {
     process: u64,
     /// Whether the node has found its sessions on its disk.
     is_restored: AtomicBool,
-    /// See [`Copies::is_returning`].
-    is_returning: AtomicBool,
     /// Whether a keeper's copy [outdates](Outdated::Sessions) the sessions that the node has found on its disk.
     is_outdated: AtomicBool,
     /// The earlier starts of this node whose copies were taken over.
@@ -91,9 +101,28 @@ pub struct Copies {
 }
 
 impl Copies {
-    pub(super) fn new(context: Arc<ClusterContext>) -> Copies {
+    #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
+    pub(super) fn new(
+        context: Arc<ClusterContext>,
+        transport: Arc<ClusterTransport>,
+        age: Arc<ClusterAge>,
+        streams: Arc<Streams>,
+        sets: Arc<Sets>,
+        shared: Arc<SharedCopies>,
+        readers: Arc<Readers>,
+        heirs: Arc<Heirs>,
+        handovers: Arc<Handovers>,
+    ) -> Copies {
         Copies {
             context,
+            transport,
+            age,
+            streams,
+            sets,
+            shared,
+            readers,
+            heirs,
+            handovers,
             own: Mutex::default(),
             acknowledged: watch::Sender::new((0, 0)),
             incoming: IncomingCopies::default(),
@@ -104,7 +133,6 @@ impl Copies {
             given_up: Mutex::new(ExpiringMap::new(GIVEN_UP_MAX, WhenFull::ReplaceEarliest)),
             process: getrandom::u64().unwrap_or_default(),
             is_restored: AtomicBool::new(false),
-            is_returning: AtomicBool::new(false),
             is_outdated: AtomicBool::new(false),
             taken_starts: Mutex::default(),
             lost_at: OnceLock::new(),
@@ -124,13 +152,7 @@ impl Copies {
     /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
     pub fn note_restored(&self) {
         self.is_restored.store(true, Ordering::Relaxed);
-        self.is_returning.store(true, Ordering::Relaxed);
-    }
-
-    /// Returns whether the node has found a state on its disk, and has still to learn what keepers have done with their
-    /// copies of it.
-    pub fn is_returning(&self) -> bool {
-        self.is_returning.load(Ordering::Relaxed)
+        self.context.set_returning(true);
     }
 
     /// Notes that the node stops or leaves.
@@ -159,50 +181,48 @@ impl Copies {
             CopyMessage::Ack(series, pieces, lacks) => self.handle_ack(series, pieces, lacks),
         }
     }
-}
 
-impl Cluster {
     /// Handles a peer's message about custody.
     pub(super) fn handle_custody(self: &Arc<Self>, from: &ReplicaId, message: CustodyMessage) {
         let now = clock::now();
         match message {
-            CustodyMessage::Refused(series) => self.copies.handle_refused(series),
+            CustodyMessage::Refused(series) => self.handle_refused(series),
             CustodyMessage::Complete(series) => self.context.members.note_copied(from, series),
             CustodyMessage::AskReturned => self.tell_returned(from),
             CustodyMessage::Ask(number, question) => {
                 self.context.tell(from, &CustodyMessage::Held(number, self.answer_custody(from, &question)));
             }
-            CustodyMessage::Held(number, held) => self.copies.questions.handle_answer(number, from, held),
-            CustodyMessage::Settled => self.with_replication(now, |it| it.node.handle_settled(from, now)),
-            CustodyMessage::Taken(notice) => self.context.tell(from, &self.handle_taken(notice)),
-            CustodyMessage::TakenAck(copy, wills, is_whole) => {
-                self.copies.handle_told(copy, &wills, is_whole)
+            CustodyMessage::Held(number, held) => self.questions.handle_answer(number, from, held),
+            CustodyMessage::Settled => {
+                self.sets.with_replication(now, |it| it.node.handle_settled(from, now))
             }
+            CustodyMessage::Taken(notice) => self.context.tell(from, &self.handle_taken(notice)),
+            CustodyMessage::TakenAck(copy, wills, is_whole) => self.handle_told(copy, &wills, is_whole),
             CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
             CustodyMessage::WantBlock(name) => self.serve_block(from, name),
-            CustodyMessage::Block(name, bytes) => self.copies.handle_block(from, name, bytes),
-            CustodyMessage::Reading(message) => self.handle_read_message(from, message),
+            CustodyMessage::Block(name, bytes) => self.handle_block(from, name, bytes),
+            CustodyMessage::Reading(message) => self.readers.handle_read_message(from, message),
             CustodyMessage::AskRoutes => {
-                let has_all = self.copies.settlement() == Settlement::Done && !self.streams.are_held();
+                let has_all = self.settlement() == Settlement::Done && !self.streams.are_held();
                 self.context
                     .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES))));
             }
-            CustodyMessage::Routes(routes) => self.handle_routes(from, routes),
+            CustodyMessage::Routes(routes) => self.streams.handle_routes(from, routes),
             CustodyMessage::Accounted(found) => {
                 lost_sessions::announce_before(&self.context, &self.sets, from, &found)
             }
             CustodyMessage::LostClaims(claims) => {
                 _ = lost_sessions::announce_replaced(&self.context, &claims)
             }
-            CustodyMessage::Evidence(of, evidence) => self.copies.gaps.note(of, evidence),
+            CustodyMessage::Evidence(of, evidence) => self.gaps.note(of, evidence),
             CustodyMessage::SessionsLost(of) => {
                 let mut lost = lost_sessions::starts_of(&self.sets, &of);
                 lost.retain(|start| start != from);
-                if self.copies.gaps.is_news(&lost) {
+                if self.gaps.is_news(&lost) {
                     lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)
                 }
             }
-            CustodyMessage::Heir(message) => self.handle_heir(from, message),
+            CustodyMessage::Heir(message) => self.heirs.handle_heir(from, message),
         }
     }
 }

@@ -6,10 +6,9 @@ use rumormq_gossip::{MemberState, ReplicaId};
 use tokio::sync::watch;
 
 use super::Copies;
-use super::wire::{CopyMessage, CustodyMessage, Piece};
-use crate::cluster::Cluster;
 use crate::cluster::handover::{DrainTarget, preferred_node};
-use crate::cluster::membership::{COPIED, FORMER_KEEPER, KEEPER, WILLS_KEEPER};
+use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
+use crate::cluster::wire::{COPIED, FORMER_KEEPER, KEEPER, WILLS_KEEPER};
 use crate::custody::saver::{CopyPiece, KeeperWay};
 use crate::machine::clock;
 
@@ -199,15 +198,13 @@ impl Copies {
         let mut alone = copies.iter().filter(|copy| !copy.head.is_arriving && !copy.is_passed_on);
         (is_there(&keeper) && alone.all(|copy| copy.nodes.last().is_some_and(is_there))).then_some(keeper)
     }
-}
 
-impl Cluster {
     /// Returns the state of the node that keeps the copy. If that is gone or silent, or another one is better, chooses
     /// another one. Returns `None` if no other node can keep the copy.
     pub fn keeper(&self, scope: CopyScope) -> Option<Keeper> {
         let now = clock::now();
         let (present, silent, may_resume) = {
-            let mut own = self.copies.own.lock();
+            let mut own = self.own.lock();
             own.scope = Some(scope);
             (own.keeper.clone(), own.silent.clone(), own.may_resume)
         };
@@ -216,7 +213,7 @@ impl Cluster {
         };
         let working = present.as_ref().filter(works);
         if working.is_some() {
-            let mut own = self.copies.own.lock();
+            let mut own = self.own.lock();
             if own.reviewed_at.is_some_and(|reviewed_at| now < reviewed_at + REVIEW_EVERY) {
                 return Some(Keeper::Working);
             }
@@ -256,15 +253,15 @@ impl Cluster {
     }
 
     fn begin_copy(&self, scope: CopyScope, keeper: Option<ReplicaId>, had_keeper: bool) -> Option<Keeper> {
-        self.copies.begin_copy_anew();
+        self.begin_copy_anew();
         self.withdraw_keeper();
         if had_keeper || keeper.is_some() {
             self.transport.announce(scope.key(), String::new());
         }
-        let (keeper, me) = (keeper?, self.sets.me());
+        let (keeper, me) = (keeper?, self.context.me());
         let may_resume = self.context.is_understood(&keeper);
         tracing::debug!(%keeper, "a copy begins");
-        let mut own = self.copies.own.lock();
+        let mut own = self.own.lock();
         own.silent.take_if(|(silent, _)| *silent == keeper);
         (own.keeper, own.series, own.may_resume) = (Some(keeper), own.series + 1, may_resume);
         if !own.incarnations.contains(&me) {
@@ -284,19 +281,18 @@ impl Cluster {
 
     /// Notes that this node leaves. If no other node of its site is there, one of another site gets all that it has.
     pub fn note_leaving(&self) {
-        self.copies.own.lock().is_leaving = true;
+        self.own.lock().is_leaving = true;
     }
 
     /// Returns whether this node may leave only when another one has its copy. Other sites would never learn of a loss.
     pub fn must_hand_over(&self) -> bool {
-        self.copies.own.lock().scope == Some(CopyScope::Sessions)
-            && !self.context.peers.far_nodes().is_empty()
+        self.own.lock().scope == Some(CopyScope::Sessions) && !self.context.peers.far_nodes().is_empty()
     }
 
     /// Returns the nodes that can keep a copy.
     fn able_keepers(&self) -> Vec<DrainTarget> {
         let mut able = self.handovers.drain_targets();
-        let is_leaving = self.copies.own.lock().is_leaving;
+        let is_leaving = self.own.lock().is_leaving;
         let may_cross = is_leaving || self.context.site().copies_across && !self.has_site_mates();
         able.retain(|target| may_cross || !self.context.is_far(&target.replica.name));
         able.retain(|target| self.context.is_understood(&target.replica));
@@ -306,7 +302,7 @@ impl Cluster {
     /// Announces the current keeper to all nodes, because it has everything.
     pub fn name_keeper(&self, scope: CopyScope) {
         let (keeper, series) = {
-            let own = self.copies.own.lock();
+            let own = self.own.lock();
             (own.keeper.clone(), own.series)
         };
         let Some(keeper) = keeper else { return };
@@ -318,38 +314,18 @@ impl Cluster {
 
     /// Returns whether all that this node answers for is in two places, or there is no node to copy it to.
     pub fn is_whole(&self) -> bool {
-        self.copies.whole_keeper().is_some()
+        self.whole_keeper().is_some()
             || !self.able_keepers().iter().any(|it| self.context.answers(&it.replica))
     }
 
     /// Returns the name of the node that has a copy of all that `replica` answers for, as far as is known here.
     pub fn copy_of(&self, replica: &ReplicaId) -> Option<String> {
-        if *replica != self.sets.me() {
+        if *replica != self.context.me() {
             return self.context.members.published_by(replica).keeper;
         }
-        let has_sessions = self.copies.own.lock().scope == Some(CopyScope::Sessions);
-        self.copies
-            .whole_keeper()
-            .filter(|_| has_sessions && !self.copies.awaits_keeper())
+        let has_sessions = self.own.lock().scope == Some(CopyScope::Sessions);
+        self.whole_keeper()
+            .filter(|_| has_sessions && !self.awaits_keeper())
             .map(|keeper| keeper.name.to_string())
-    }
-
-    /// Returns the node that keeps the copy of `replica`. The announcement may not have arrived. Then the
-    /// result is this node if it has a copy, or else the one that `replica` would choose now.
-    pub(in crate::cluster) fn keeper_of(&self, replica: &ReplicaId) -> Option<ReplicaId> {
-        let published = self.context.members.published_by(replica);
-        if published.keeper.is_none() && published.wills_keeper.is_none() {
-            if self.context.host.copies().iter().any(|copy| copy.head.of == *replica) {
-                return Some(self.sets.me());
-            }
-            let mut able = self.handovers.drain_targets();
-            able.retain(|it| self.context.site_of(&it.replica.name) == self.context.site_of(&replica.name));
-            return preferred_node(&able, replica.name.as_str()).map(|target| target.replica.clone());
-        }
-        let name = published.keeper?;
-        if name == self.context.name_of_node().as_str() {
-            return Some(self.sets.me());
-        }
-        self.context.peers.destination(&name)
     }
 }

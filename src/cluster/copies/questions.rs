@@ -7,10 +7,11 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, Observation, ReplicaId, Status};
 use tokio::time::sleep;
 
-use super::wire::{CustodyMessage, CustodyQuestion, Held};
-use super::{CopyStage, KeptCopy, lost_sessions};
+use super::{Copies, lost_sessions};
+use crate::cluster::host::{CopyStage, KeptCopy};
 use crate::cluster::wakeups::wait_while;
-use crate::cluster::{Cluster, origin_of};
+use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion, Held};
+use crate::cluster::wire::origin_of;
 use crate::custody::{Patience, QUIET_ROUNDS, Settlement};
 use crate::machine::clock;
 
@@ -59,10 +60,10 @@ pub(super) async fn pause(began: Instant) {
     sleep((clock::since(began) / 8).clamp(PAUSE_MAX / 100, PAUSE_MAX)).await;
 }
 
-impl Cluster {
+impl Copies {
     /// Asks these nodes. Returns the answers of those that are not silent.
     async fn ask(&self, asked: &[ReplicaId], question: &CustodyQuestion) -> BTreeMap<ReplicaId, Held> {
-        let (number, open) = (self.handovers.number(), &self.copies.questions.0);
+        let (number, open) = (self.context.number(), &self.questions.0);
         let link_to = |to: &ReplicaId| self.context.peers.link_to(&to.name).and(self.context.way_to(to));
         let links: Vec<_> = asked.iter().map(link_to).collect();
         open.lock().insert(number, BTreeMap::new());
@@ -89,7 +90,7 @@ impl Cluster {
 
     /// Asks all nodes that can be reached. A stop concerns only the own site.
     pub(super) async fn ask_all(&self, question: &CustodyQuestion) -> Answers {
-        let (mut reachable, me) = (self.context.reachable(), self.sets.me());
+        let (mut reachable, me) = (self.context.reachable(), self.context.me());
         reachable.retain(|it| !matches!(question, CustodyQuestion::Stops) || !self.context.is_far(&it.name));
         let answers = self.ask(&reachable, question).await;
         let mut held = self.answer_custody(&me, question);
@@ -128,15 +129,18 @@ impl Cluster {
             CustodyQuestion::Stops => {
                 // The sessions of this node's last start may still need the sender's streams.
                 // Without a further member it cannot settle, so only its reads and moves count then.
-                let may_need =
-                    || !self.context.reachable().is_empty() || !self.readers.is_empty() || self.has_moves();
+                let may_need = || {
+                    !self.context.reachable().is_empty()
+                        || !self.readers.is_empty()
+                        || self.handovers.has_moves()
+                };
                 held.is_busy =
-                    self.copies.settlement() == Settlement::Asking && *asker != self.sets.me() && may_need();
+                    self.settlement() == Settlement::Asking && *asker != self.context.me() && may_need();
                 return held;
             }
             CustodyQuestion::Blocks(names) => {
                 held.needs =
-                    if *asker == self.sets.me() { BTreeSet::new() } else { self.needed_blocks(names) };
+                    if *asker == self.context.me() { BTreeSet::new() } else { self.needed_blocks(names) };
                 return held;
             }
             CustodyQuestion::Heirs => {
@@ -156,10 +160,10 @@ impl Cluster {
                 return held;
             }
             CustodyQuestion::Returned(disk) => {
-                if *asker != self.sets.me() {
+                if *asker != self.context.me() {
                     self.ask_for_all_topics();
                     held.reaches = self.context.reachable().len();
-                    held.unknown = self.unknown_members(clock::now());
+                    held.unknown = self.sets.unknown_members(clock::now());
                     held.is_whole &= !self.sets.node().withholds_from(asker);
                 }
                 if !held.unknown.is_empty() {
@@ -179,14 +183,14 @@ impl Cluster {
                 }
                 // Lines carry no routes back to their site.
                 if self.context.is_far(&asker.name) {
-                    let absent = self.absent_members_near(&asker.name);
+                    let absent = self.sets.absent_members_near(&asker.name);
                     held.groups.extend(absent.iter().flat_map(|it| self.sets.groups_of(&it.name)));
                     held.unknown.extend(absent);
                 }
                 (&asker.name, &|of| of.name == asker.name && of != asker)
             }
             CustodyQuestion::Needs(name) => {
-                self.meet_origins([origin_of(asker)]);
+                self.readers.meet_origins([origin_of(asker)]);
                 // A session of a node that starts may be only in its copy.
                 (held.reaches, held.is_busy) = (
                     self.context.reachable().len(),
@@ -196,7 +200,7 @@ impl Cluster {
             }
             CustodyQuestion::TakeOver(name) => {
                 let now = clock::now();
-                self.copies.given_up.lock().insert(
+                self.given_up.lock().insert(
                     name.clone(),
                     (),
                     now + 2 * (ANSWER_MAX + PAUSE_MAX + 4 * self.context.sites.round_trip()),
@@ -210,7 +214,7 @@ impl Cluster {
         {
             // A node that stops leaves the copy to its own keeper. It may have none, so `forget` waits for its next start.
             let is_forgotten = matches!(question, CustodyQuestion::TakeOver(name) if *name != asker.name);
-            let is_left = self.copies.is_stopping() && held.is_whole && !is_forgotten;
+            let is_left = self.is_stopping() && held.is_whole && !is_forgotten;
             held.is_busy |= copy.head.stage < CopyStage::Taken && !is_left;
             match question {
                 CustodyQuestion::Returned(disk) => {
@@ -221,14 +225,15 @@ impl Cluster {
                 _ => self.change_watch(copy.id, |watch| watch.is_wanted = true),
             }
         }
-        held.is_busy |= matches!(question, CustodyQuestion::Returned(_)) && self.hands_back_to(asker);
+        held.is_busy |=
+            matches!(question, CustodyQuestion::Returned(_)) && self.handovers.hands_back_to(asker);
         if !held.is_busy {
             held.needs = self.readers.needed_origins(about);
         }
         let earlier: Vec<ReplicaId> =
             self.sets.node().replicas().filter(|it| is_meant(it)).cloned().collect();
-        if self.copies.have_sessions() && !matches!(question, CustodyQuestion::Needs(_)) {
-            self.copies.gaps.tell(&self.context, asker, about, &earlier);
+        if self.have_sessions() && !matches!(question, CustodyQuestion::Needs(_)) {
+            self.gaps.tell(&self.context, asker, about, &earlier);
         }
         for published in earlier.iter().map(|earlier| self.context.members.published_by(earlier)) {
             held.has_awaited |= !published.awaited.is_empty();
@@ -249,7 +254,7 @@ impl Cluster {
         (has_all && !held.is_busy && held.reaches <= reachable.len()).then_some(held.needs)
     }
 
-    /// Like [`Cluster::ask_needs`], for the streams to this node, as far as members can be reached.
+    /// Like [`Copies::ask_needs`], for the streams to this node, as far as members can be reached.
     pub(in crate::cluster) async fn ask_own_needs(&self) -> Option<BTreeSet<u64>> {
         let Answers { held, has_all, lags, .. } =
             self.ask_all(&CustodyQuestion::Returned(self.disk_state())).await;
@@ -259,7 +264,7 @@ impl Cluster {
     /// Returns the members that may have inherited the streams of an origin that has ended: those of its site, unless its
     /// keeper may have been in another one. Returns `None` if one of them cannot be asked.
     pub(in crate::cluster) fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<ReplicaId>> {
-        let mut names = self.member_names(clock::now());
+        let mut names = self.sets.member_names(clock::now());
         // After a restart, this node knows neither the site of a former member nor that it has left.
         let stays = origin.filter(|name| {
             (names.contains(*name) || *name == self.context.name_of_node()) && !self.sets.has_left(name)
@@ -279,9 +284,9 @@ impl Cluster {
     /// Returns the origins of which one of these members or this node is an heir that gossip has not told of. Returns
     /// `None` if a member has not answered, or may still become an heir.
     pub(in crate::cluster) async fn ask_unannounced(&self, members: &[ReplicaId]) -> Option<BTreeSet<u64>> {
-        let (mut answers, me) = (self.ask(members, &CustodyQuestion::Heirs).await, self.sets.me());
+        let (mut answers, me) = (self.ask(members, &CustodyQuestion::Heirs).await, self.context.me());
         answers.insert(me.clone(), self.answer_custody(&me, &CustodyQuestion::Heirs));
-        let known = self.presence(clock::now()).heirs;
+        let known = self.sets.presence(clock::now()).heirs;
         let named =
             answers.iter().flat_map(|(heir, held)| held.needs.iter().map(move |origin| (*origin, heir)));
         let unannounced =
@@ -318,24 +323,16 @@ impl Cluster {
         }
     }
 
-    /// Returns whether the member with this name answers, or `None` if there is no such member.
-    pub fn member_answers(&self, name: &NodeName) -> Option<bool> {
-        let replicas: Vec<_> = self.sets.node().replicas().filter(|it| it.name == *name).cloned().collect();
-        let is_member = !replicas.is_empty() || self.transport.recent_members(clock::now()).contains(name);
-        let is_me = name == self.context.name_of_node();
-        (is_me || is_member).then(|| is_me || replicas.iter().any(|replica| self.context.answers(replica)))
-    }
-
     /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over
     /// first. Any member that is away may be that keeper, so this waits until each is back or is to be forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
-        if self.possible_keepers(name).iter().any(|it| self.member_answers(it) == Some(false)) {
+        if self.possible_keepers(name).iter().any(|it| self.sets.member_answers(it) == Some(false)) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and say it again if this node restarts before");
         }
         let (mut began, mut quiet, mut had_copy) = (clock::now(), 0, false);
-        while self.member_answers(name) == Some(false) {
+        while self.sets.member_answers(name) == Some(false) {
             if quiet == QUIET_ROUNDS {
-                self.announce_forgotten(name, had_copy && self.copies.have_sessions());
+                self.announce_forgotten(name, had_copy && self.have_sessions());
                 self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
                 return;
             }
@@ -353,7 +350,7 @@ impl Cluster {
 
     /// Announces what is lost with a member that is forgotten. `had_copy` says whether a keeper has just taken its sessions.
     fn announce_forgotten(&self, name: &NodeName, had_copy: bool) {
-        let Cluster { context, sets, .. } = self;
+        let Copies { context, sets, .. } = self;
         let starts = lost_sessions::starts_of(sets, name);
         // A keeper that was away lacks the newest sessions. It has claimed all others by now.
         let is_known = !had_copy || sets.node().converged();
@@ -365,26 +362,12 @@ impl Cluster {
                 lost_sessions::tell_origins(context, sets, &self.streams, name);
             }
         }
-        self.copies.gaps.announce(context, name, None);
-    }
-
-    /// Returns the members that were met lately or are in the replicated sets.
-    pub(super) fn member_names(&self, now: Instant) -> BTreeSet<NodeName> {
-        let mut members = self.transport.recent_members(now);
-        members.extend(self.sets.node().replicas().map(|replica| replica.name.clone()));
-        members
-    }
-
-    /// Returns the members other than this node that have not left.
-    pub(super) fn other_members(&self) -> BTreeSet<NodeName> {
-        let mut members = self.member_names(clock::now());
-        members.retain(|name| name != self.context.name_of_node() && !self.sets.has_left(name));
-        members
+        self.gaps.announce(context, name, None);
     }
 
     /// Returns the other members that may have a copy of a node, and are not to be forgotten themselves.
     fn possible_keepers(&self, of: &NodeName) -> BTreeSet<NodeName> {
-        let (now, mut members) = (clock::now(), self.other_members());
+        let (now, mut members) = (clock::now(), self.sets.other_members());
         // A keeper is in the site of its node, unless that has named one elsewhere.
         let starts: Vec<_> = self.sets.node().replicas().filter(|it| it.name == *of).cloned().collect();
         let named: Vec<_> =
@@ -393,16 +376,16 @@ impl Cluster {
             self.context.site_of(name) == self.context.site_of(of)
                 || named.iter().any(|it| it == name.as_str())
         });
-        members.retain(|name| name != of && self.copies.given_up.lock().get(name, now).is_none());
+        members.retain(|name| name != of && self.given_up.lock().get(name, now).is_none());
         members
     }
 
     fn end_membership(&self, name: &NodeName) {
-        if self.member_answers(name) != Some(false) {
+        if self.sets.member_answers(name) != Some(false) {
             return;
         }
         let now = clock::now();
-        self.with_replication(now, |replication| {
+        self.sets.with_replication(now, |replication| {
             let last = replication.node.replicas().filter(|replica| replica.name == *name).last().cloned();
             if let Some(replica) = last {
                 let left = Observation { replica, alive: false, status: Status::Left, heads: Vec::new() };

@@ -6,8 +6,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
 use super::Copies;
-use super::wire::{CopyMessage, CustodyMessage, Piece};
-use crate::cluster::transport::SESSION_MAX;
+use crate::cluster::context::SESSION_MAX;
+use crate::cluster::wire::custody::{CopyMessage, CustodyMessage, Piece};
 
 /// The progress of the copies that nodes send here.
 #[derive(Default)]

@@ -8,18 +8,18 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 use tokio::sync::oneshot;
 
-use super::lost_sessions;
 use super::questions::{Answers, pause};
-use super::wire::{Accounted, CustodyMessage, CustodyQuestion, DiskState};
-use crate::cluster::membership::{LAST_FOUND, RESUMED, RETURNING};
-use crate::cluster::{Cluster, origin_of, wakeups};
+use super::{Copies, lost_sessions};
+use crate::cluster::wakeups;
+use crate::cluster::wire::custody::{Accounted, CustodyMessage, CustodyQuestion, DiskState};
+use crate::cluster::wire::{LAST_FOUND, RESUMED, RETURNING, origin_of};
 use crate::custody::{Return, ReturnStep, Round, Settlement};
 use crate::machine::clock;
 
 /// The time between two checks whether a node that is alone has met another one.
 const CHECK_EVERY: Duration = Duration::from_millis(500);
 
-impl Cluster {
+impl Copies {
     /// Waits until the sessions of this node's earlier starts are accounted for, and all copies are whole again, at most
     /// for `join_grace` without progress. After that, another node can be stopped. Call this when the node has the state of its peers.
     pub async fn await_return(self: &Arc<Self>) {
@@ -39,26 +39,25 @@ impl Cluster {
         let is_restart = !self.context.config.known.is_empty();
         wakeups::wait_while(deadline, || is_restart && self.context.lacks_announcements()).await;
         let now = clock::now();
-        self.route_to_unknown(&self.unknown_members(now), now);
+        self.sets.route_to_unknown(&self.sets.unknown_members(now), now);
         let (mut members, awaited) = (self.transport.known_peers(), self.sets.with_routes_to_come(now));
         members.retain(|member| awaited.contains(&member.name));
-        self.route_to_unknown(&members, now);
-        let settlement = self.copies.settlement.lock();
+        self.sets.route_to_unknown(&members, now);
+        let settlement = self.settlement.lock();
         if *settlement != Settlement::Done && !self.context.peers.all().is_empty() {
-            self.route_to_earlier_starts();
+            self.sets.route_to_earlier_starts();
         }
         drop(settlement);
-        let was_emptied =
-            !self.copies.is_restored.load(Ordering::Relaxed) && !self.copies.taken_starts.lock().is_empty();
+        let was_emptied = !self.is_restored.load(Ordering::Relaxed) && !self.taken_starts.lock().is_empty();
         self.age.begin_serving(was_emptied, &self.context, &self.transport);
-        self.copies.is_returning.store(false, Ordering::Relaxed);
+        self.context.set_returning(false);
     }
 
     /// Begins the return anew, because the members that it has asked were not its cluster. Sessions of its earlier starts
     /// may still turn up, and members may be away of which it has never heard.
     pub(in crate::cluster) fn return_again(self: &Arc<Self>) {
-        let mut settlement = self.copies.settlement.lock();
-        self.route_to_earlier_starts();
+        let mut settlement = self.settlement.lock();
+        self.sets.route_to_earlier_starts();
         if *settlement == Settlement::Done {
             *settlement = Settlement::Asking;
             self.transport.spawn(run(self.clone(), None));
@@ -67,7 +66,7 @@ impl Cluster {
 
     /// Returns whether the node belongs to a cluster, and has reached no member of it since its start.
     pub fn awaits_first_peer(&self) -> bool {
-        self.copies.settlement() == Settlement::Alone
+        self.settlement() == Settlement::Alone
             && !self.context.has_links()
             && !self.transport.is_cluster_of_one()
     }
@@ -75,9 +74,9 @@ impl Cluster {
     /// Returns whether clients may count on sessions that this node has had, and knows nothing of. One that has given up its
     /// CONNECT while the node started must not be told with the next one that its session is present.
     pub fn may_lack_sessions(&self, now: Instant) -> bool {
-        match self.copies.settlement() {
+        match self.settlement() {
             Settlement::Done => {
-                self.copies.lost_at.get().is_some_and(|at| now < *at + self.context.config.join_grace)
+                self.lost_at.get().is_some_and(|at| now < *at + self.context.config.join_grace)
             }
             _ => self.awaits_first_peer() || self.sets.is_unknown(self.context.name_of_node()),
         }
@@ -85,10 +84,10 @@ impl Cluster {
 
     /// Returns what this node has of its earlier starts.
     pub(super) fn disk_state(&self) -> DiskState {
-        let (me, mut batches) = (self.sets.me(), self.context.host.restored_batches());
-        let earlier = self.copies.own.lock().incarnations.clone().into_iter().filter(|it| *it != me);
+        let (me, mut batches) = (self.context.me(), self.context.host.restored_batches());
+        let earlier = self.own.lock().incarnations.clone().into_iter().filter(|it| *it != me);
         batches.extend(earlier.map(|earlier| (earlier, u64::MAX)));
-        DiskState { is_restored: self.copies.is_restored.load(Ordering::Relaxed), batches }
+        DiskState { is_restored: self.is_restored.load(Ordering::Relaxed), batches }
     }
 
     /// Tells a keeper that asks for it what this node has of its earlier starts.
@@ -103,9 +102,7 @@ impl Cluster {
     pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &ReplicaId) {
         let mut lost = lost_sessions::starts_of(&self.sets, &settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
-        if self.copies.gaps.is_news(&lost)
-            && lost.iter().any(|it| !self.sets.lasting_sessions_of(it).is_empty())
-        {
+        if self.gaps.is_news(&lost) && lost.iter().any(|it| !self.sets.lasting_sessions_of(it).is_empty()) {
             lost_sessions::announce_node(&self.context, &settled.name);
             self.streams.announce_kept_for(&settled.name);
         }
@@ -113,10 +110,10 @@ impl Cluster {
 
     /// Returns the members that are away, and may have a copy of this node.
     fn unheard_keepers(&self, rounds: &Return, reachable: &[ReplicaId], now: Instant) -> BTreeSet<NodeName> {
-        let is_restored = self.copies.is_restored.load(Ordering::Relaxed);
+        let is_restored = self.is_restored.load(Ordering::Relaxed);
         let is_likely =
             |name| is_restored && (self.context.site().copies_across || !self.context.is_far(name));
-        let members = self.member_names(now);
+        let members = self.sets.member_names(now);
         // Gossip may not have told of the keeper yet.
         let named = rounds
             .keepers()
@@ -141,39 +138,39 @@ impl Cluster {
     }
 }
 
-async fn run(cluster: Arc<Cluster>, mut ready: Option<oneshot::Sender<()>>) {
-    while cluster.context.reachable().is_empty() {
+async fn run(copies: Arc<Copies>, mut ready: Option<oneshot::Sender<()>>) {
+    while copies.context.reachable().is_empty() {
         wakeups::sleep(CHECK_EVERY).await;
     }
-    *cluster.copies.settlement.lock() = Settlement::Asking;
+    *copies.settlement.lock() = Settlement::Asking;
     let began = clock::now();
     let mut rounds = Return::new(began);
     loop {
         // The keeper had offered all its sessions before this round of questions.
-        let is_outdated = cluster.copies.is_outdated.load(Ordering::Relaxed);
-        let (mut round, reachable) = ask(&cluster, &mut rounds, began).await;
+        let is_outdated = copies.is_outdated.load(Ordering::Relaxed);
+        let (mut round, reachable) = ask(&copies, &mut rounds, began).await;
         ready.take_if(|it| it.is_closed());
-        round.is_quiet &= ready.is_none() || !cluster.has_moves();
+        round.is_quiet &= ready.is_none() || !copies.handovers.has_moves();
         let has_routes = |of: &ReplicaId| {
-            !cluster.sets.is_unknown(&of.name) || cluster.sets.knows_routes_of(&of.name, clock::now())
+            !copies.sets.is_unknown(&of.name) || copies.sets.knows_routes_of(&of.name, clock::now())
         };
         let mut is_released = false;
         for step in rounds.handle_round(round, clock::now()) {
             match step {
-                ReturnStep::Resume => resume(&cluster, is_outdated),
-                ReturnStep::Settle => settle(&cluster, &reachable, rounds.has_earlier_start()),
+                ReturnStep::Resume => resume(&copies, is_outdated),
+                ReturnStep::Settle => settle(&copies, &reachable, rounds.has_earlier_start()),
                 ReturnStep::Admit => {
                     let lacks_earlier = |to: &ReplicaId| {
-                        cluster.streams.is_paused(&to.name) && cluster.context.is_awaited(&to.name)
+                        copies.streams.is_paused(&to.name) && copies.context.is_awaited(&to.name)
                     };
                     ready.take_if(|_| !reachable.iter().any(lacks_earlier)).map(|ready| ready.send(()));
                 }
                 // The routes that are on their way may tell of groups that need the own stream.
                 ReturnStep::Release(_) if !reachable.iter().all(has_routes) => {}
                 ReturnStep::Release(needs) => {
-                    cluster.streams.inbound().release(&needs);
-                    if !needs.contains(&cluster.streams.number()) {
-                        cluster.unroute_earlier_starts();
+                    copies.streams.inbound().release(&needs);
+                    if !needs.contains(&copies.streams.number()) {
+                        copies.sets.unroute_earlier_starts();
                     }
                     is_released = needs.is_empty();
                 }
@@ -188,29 +185,29 @@ async fn run(cluster: Arc<Cluster>, mut ready: Option<oneshot::Sender<()>>) {
 }
 
 /// Asks a round of questions. Also returns the nodes that can be reached after it.
-async fn ask(cluster: &Cluster, rounds: &mut Return, began: Instant) -> (Round, Vec<ReplicaId>) {
-    let joins_late = cluster.age.has_to_ask();
+async fn ask(copies: &Copies, rounds: &mut Return, began: Instant) -> (Round, Vec<ReplicaId>) {
+    let joins_late = copies.age.has_to_ask();
     let Answers { held, from, is_quiet, has_all, .. } =
-        cluster.ask_all(&CustodyQuestion::Returned(cluster.disk_state())).await;
-    let (now, reachable) = (clock::now(), cluster.context.reachable());
-    cluster.sets.note_former_groups(held.groups);
-    cluster.route_to_unknown(&held.unknown, now);
+        copies.ask_all(&CustodyQuestion::Returned(copies.disk_state())).await;
+    let (now, reachable) = (clock::now(), copies.context.reachable());
+    copies.sets.note_former_groups(held.groups);
+    copies.sets.route_to_unknown(&held.unknown, now);
     if joins_late && has_all && !from.is_empty() {
-        cluster.age.handle_answered();
+        copies.age.handle_answered();
     }
-    if now >= began + cluster.context.config.gossip.forget_after {
+    if now >= began + copies.context.config.gossip.forget_after {
         rounds.handle_forgotten();
     }
     let names = |told: Vec<String>| told.iter().filter_map(|name| NodeName::parse(name).ok()).collect();
     rounds.handle_answers(from, held.keepers.map(names));
-    let unheard = cluster.unheard_keepers(rounds, &reachable, now);
+    let unheard = copies.unheard_keepers(rounds, &reachable, now);
     let awaits_keeper = !unheard.is_empty();
-    if awaits_keeper && cluster.copies.settlement() == Settlement::Asking {
-        if held.has_awaited || !cluster.copies.is_restored.load(Ordering::Relaxed) {
-            cluster.await_keepers(unheard);
+    if awaits_keeper && copies.settlement() == Settlement::Asking {
+        if held.has_awaited || !copies.is_restored.load(Ordering::Relaxed) {
+            copies.await_keepers(unheard);
         }
         if held.has_awaited {
-            cluster.ask_for_all_topics();
+            copies.ask_for_all_topics();
         }
     }
     let round = Round {
@@ -219,55 +216,54 @@ async fn ask(cluster: &Cluster, rounds: &mut Return, began: Instant) -> (Round, 
         reached: reachable.len(),
         peers_reach: held.reaches,
         needs: held.needs,
-        away: cluster.away_origins(&reachable),
+        away: copies.away_origins(&reachable),
         awaits_keeper,
-        has_stranded: cluster.has_stranded_sessions(),
+        has_stranded: copies.has_stranded_sessions(),
     };
     (round, reachable)
 }
 
-fn resume(cluster: &Cluster, is_outdated: bool) {
-    if cluster.copies.is_restored.load(Ordering::Relaxed) && cluster.copies.settlement() == Settlement::Asking
-    {
-        cluster.transport.announce(RETURNING, RESUMED.to_owned());
+fn resume(copies: &Copies, is_outdated: bool) {
+    if copies.is_restored.load(Ordering::Relaxed) && copies.settlement() == Settlement::Asking {
+        copies.transport.announce(RETURNING, RESUMED.to_owned());
     }
     if is_outdated {
-        cluster.copies.is_outdated.store(false, Ordering::Relaxed);
-        cluster.context.host.end_restored_sessions();
+        copies.is_outdated.store(false, Ordering::Relaxed);
+        copies.context.host.end_restored_sessions();
     }
-    if cluster.copies.is_returning() {
-        cluster.context.host.drop_restored_shares(&cluster.context.live_origins());
-        cluster.copies.is_returning.store(false, Ordering::Relaxed);
+    if copies.context.is_returning() {
+        copies.context.host.drop_restored_shares(&copies.context.live_origins());
+        copies.context.set_returning(false);
     }
 }
 
-fn settle(cluster: &Cluster, reachable: &[ReplicaId], has_earlier_start: bool) {
-    *cluster.copies.settlement.lock() = Settlement::Done;
+fn settle(copies: &Copies, reachable: &[ReplicaId], has_earlier_start: bool) {
+    *copies.settlement.lock() = Settlement::Done;
     tracing::debug!("the earlier starts of this node are settled");
-    announce_lost_sessions(cluster, reachable, has_earlier_start);
-    cluster.end_wait_for_keepers(clock::now());
-    cluster.streams.inbound().note_settled(&cluster.sets.me(), reachable.iter().map(origin_of).collect());
-    cluster.context.tell_all(&CustodyMessage::Settled);
-    cluster.transport.announce(RETURNING, String::new());
+    announce_lost_sessions(copies, reachable, has_earlier_start);
+    copies.end_wait_for_keepers(clock::now());
+    copies.streams.inbound().note_settled(&copies.context.me(), reachable.iter().map(origin_of).collect());
+    copies.context.tell_all(&CustodyMessage::Settled);
+    copies.transport.announce(RETURNING, String::new());
 }
 
 /// Has a peer announce the sessions that no disk and no keeper has brought back, because lines carry no claims back to their site.
-fn announce_lost_sessions(cluster: &Cluster, reachable: &[ReplicaId], has_earlier_start: bool) {
-    let (me, Cluster { context, sets, copies, .. }) = (cluster.sets.me(), cluster);
+fn announce_lost_sessions(copies: &Copies, reachable: &[ReplicaId], has_earlier_start: bool) {
+    let (me, Copies { context, sets, .. }) = (copies.context.me(), copies);
     let found = Accounted {
         is_restored: copies.is_restored.load(Ordering::Relaxed),
-        stored: cluster.disk_state().batches.into_iter().map(|(start, _)| start).max(),
+        stored: copies.disk_state().batches.into_iter().map(|(start, _)| start).max(),
         taken: if copies.have_sessions() { copies.taken_starts.lock().clone() } else { BTreeSet::new() },
     };
     copies.gaps.announce(context, &me.name, found.stored.as_ref().map(|start| start.incarnation));
     if let Some(stored) = found.stored.as_ref().filter(|_| !has_earlier_start) {
         let last = found.taken.iter().fold(stored, Ord::max);
-        cluster.transport.announce(LAST_FOUND, last.incarnation.0.to_string());
+        copies.transport.announce(LAST_FOUND, last.incarnation.0.to_string());
     }
     if has_earlier_start && found.is_empty() {
         copies.lost_at.get_or_init(clock::now);
-        cluster.transport.announce(LAST_FOUND, 0.to_string());
-        lost_sessions::tell_origins(context, sets, &cluster.streams, &me.name);
+        copies.transport.announce(LAST_FOUND, 0.to_string());
+        lost_sessions::tell_origins(context, sets, &copies.streams, &me.name);
     }
     match reachable.iter().filter(|it| context.protocol_of(it) >= Some(6)).min_by_key(|it| it.incarnation) {
         Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found)),

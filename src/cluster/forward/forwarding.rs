@@ -8,14 +8,13 @@ use std::time::Instant;
 use rumormq_gossip::ReplicaId;
 
 use super::inherited::StreamName;
-use super::limits::ForwardOverflow;
 use super::loss_alarms::Loss;
-use super::wire::Publication;
+use super::streams::Streams;
 use crate::backlog::{LossReason, Publishes};
-use crate::cluster::Streams;
-use crate::cluster::forward::Destinations;
 use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::membership::Peer;
+use crate::cluster::membership::{Destinations, Peer};
+use crate::cluster::stream::ForwardOverflow;
+use crate::cluster::wire::forward::Publication;
 use crate::message::Message;
 use crate::router::PeerSet;
 

@@ -1,81 +1,20 @@
-//! Delivers [inherited streams](super::inherited), and takes those of other heirs.
-//!
-//! | message | from, to |
-//! |---|---|
-//! | `Forwards`, one batch at a time | heir, destination |
-//! | `Ack`, with the positions of [`ForwardAck`](super::wire::ForwardAck) | destination, heir |
-//!
-//! Sessions that have moved from a destination [read](crate::cluster::readers) an heir like the origin itself.
+//! The [inherited streams](super::inherited) of this node.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rumormq_gossip::{NodeName, ReplicaId};
-use serde::{Deserialize, Serialize};
 
 use super::inherited::StreamName;
-use super::wire::{Addressees, Publication};
-use super::{Forwards, SavedForward, origin_of};
+use super::streams::Streams;
 use crate::backlog::{BacklogSize, Exit, LossReason, Publishes, Receiver, Run};
-use crate::cluster::copies::wire::CustodyMessage;
 use crate::cluster::host::confirm_all;
-use crate::cluster::link::HeldAck;
-use crate::cluster::membership::{HEIR_OF, write_origins};
-use crate::cluster::{Cluster, Peer, Streams, protocol_5};
-use crate::custody::ReadStream;
+use crate::cluster::membership::Peer;
+use crate::cluster::stream::{Forwards, SavedForward};
+use crate::cluster::wire::custody::HeirMessage;
+use crate::cluster::wire::{HEIR_OF, origin_of, write_origins};
 use crate::machine::clock;
-use crate::message::{PortableMessage, PublishId, ShareOutcome, TokenOrigin};
-
-/// The time between two checks whether subscribers have taken a batch.
-const CHECK_EVERY: Duration = Duration::from_millis(5);
-
-/// A message between an heir and another node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum HeirMessage {
-    /// The next forwards of an origin's stream to the receiver. No earlier ones will come.
-    Forwards(ReplicaId, Vec<HeirForward>),
-    /// The receiver has accepted, and has released, the forwards of this origin up to these.
-    Ack(ReplicaId, u64, u64),
-    /// Only to and from nodes with link protocol 5: asks for the publishes that an origin had for the former owners of a session.
-    Replay {
-        /// The client identifier.
-        client: Box<str>,
-        /// The origin, as in [`PublishId::origin`].
-        origin: u64,
-        /// The lowest number of a publish that is wanted.
-        from: u64,
-        /// The streams to search.
-        streams: Vec<ReadStream>,
-    },
-    /// The answer to [`HeirMessage::Replay`], which repeats its first three fields.
-    Replayed {
-        /// The client identifier.
-        client: Box<str>,
-        /// The origin.
-        origin: u64,
-        /// The number that was asked for.
-        from: u64,
-        /// The number to ask for next, if there are more publishes.
-        next: Option<u64>,
-        /// The publishes, by number.
-        publishes: Vec<(u64, PortableMessage)>,
-    },
-}
-
-/// A forward with its position in its stream.
-pub type HeirForward = (u64, Publication, PortableMessage);
-
-/// An origin whose forwards come from an heir. None of them is for a shared subscription, so there are no reports.
-struct Inherited(ReplicaId);
-
-impl TokenOrigin for Inherited {
-    fn report(&self, _copy: u64, _outcome: ShareOutcome) {}
-
-    fn replica(&self) -> &ReplicaId {
-        &self.0
-    }
-}
+use crate::message::PortableMessage;
 
 impl Streams {
     /// Takes over a stored forward of an origin. Without a forward, its stored entry is deleted. `is_stored` says
@@ -253,91 +192,51 @@ impl Streams {
         let resumed = former.difference(&paused).filter_map(|name| self.context.peers.find(name));
         resumed.for_each(|peer| peer.pause_stream(false, now));
     }
-}
 
-impl Cluster {
-    /// Handles a message of an heir, or for this node as an heir. The sender may be this node.
-    pub(in crate::cluster) fn handle_heir(self: &Arc<Self>, from: &ReplicaId, message: HeirMessage) {
-        match message {
-            HeirMessage::Forwards(origin, forwards) => self.take_from_heir(from, origin, forwards),
-            HeirMessage::Ack(origin, sequence, released) => {
-                let name = StreamName { origin, to: from.name.clone() };
-                if let Some(stream) = self.streams.inherited.lock().streams.get_mut(&name) {
-                    stream.handle_ack(from, sequence, released, clock::now());
-                }
-                self.send_inherited(&name, from, clock::now());
-                self.streams.keep_order(&self.sets.me(), clock::now());
-            }
-            HeirMessage::Replay { client, origin, from: number, streams } => {
-                protocol_5::answer_as_heir(self, from, client, (origin, number), streams);
-            }
-            HeirMessage::Replayed { client, next, publishes, .. } => {
-                self.open_replays.handle_replayed(&client, (next, publishes))
-            }
+    /// Handles the positions that the destination of an inherited stream has accepted and released.
+    pub(crate) fn handle_heir_ack(&self, name: &StreamName, from: &ReplicaId, accepted: u64, released: u64) {
+        if let Some(stream) = self.inherited.lock().streams.get_mut(name) {
+            stream.handle_ack(from, accepted, released, clock::now());
         }
     }
 
-    /// Sends a message to an heir or a destination, which may be this node.
-    pub(in crate::cluster) fn tell_heir(self: &Arc<Self>, to: &ReplicaId, message: HeirMessage) {
-        if to.name != *self.context.name_of_node() {
-            return self.context.tell(to, &CustodyMessage::Heir(message));
-        }
-        let (cluster, me) = (self.clone(), to.clone());
-        tokio::spawn(async move { cluster.handle_heir(&me, message) });
+    /// Returns the names of all inherited streams.
+    pub(crate) fn inherited_names(&self) -> Vec<StreamName> {
+        self.inherited.lock().streams.keys().cloned().collect()
     }
 
-    fn take_from_heir(self: &Arc<Self>, heir: &ReplicaId, origin: ReplicaId, forwards: Vec<HeirForward>) {
-        let Some(answer) = self.handovers.enter_answer() else { return };
-        if !self.readers.knows(origin_of(&origin)) {
-            self.sets.note_uncertain([origin.clone()]);
-            self.meet_origins([origin_of(&origin)]);
-        }
-        let (received, now) = (self.streams.inbound.stream(&origin), clock::now());
-        let mut inbound = self.context.host.open_inbound(Arc::new(Inherited(origin.clone())));
-        inbound.begin(now);
-        inbound.expect_late();
-        for (sequence, Publication { number, retained }, message) in forwards {
-            let mut received = received.lock();
-            if received.admit_from_heir(sequence, number)
-                && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
-            {
-                let (publish, to) =
-                    (PublishId { origin: origin_of(&origin), number }, Addressees::plain(sequence));
-                message.with_application(|application| inbound.deliver(publish, application, retained, to));
-            }
-        }
-        inbound.finish();
-        let (cluster, heir) = (self.clone(), heir.clone());
-        tokio::spawn(async move {
-            let mut held = HeldAck::default();
-            while !held.may_send(inbound.crowd(), clock::now()) {
-                tokio::time::sleep(CHECK_EVERY).await;
-            }
-            let (accepted, released) =
-                received.lock().acknowledgement_for_heir(&cluster.streams.floors(), origin_of(&origin));
-            cluster.tell_heir(&heir, HeirMessage::Ack(origin, accepted, released));
-            drop(answer);
+    /// Seals long inherited streams, and removes those that are empty on the disk, too.
+    pub(crate) fn tidy_inherited(&self) {
+        let is_saved = self.saved_forwards.is_on();
+        self.inherited.lock().streams.retain(|_, stream| {
+            stream.tend(self.context.blocks());
+            !stream.log.is_empty() || is_saved && stream.unsaved() > 0
         });
     }
 
-    pub(super) fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
+    /// Returns the next batch of an inherited stream, if one is due. `load` is given a run that has to be read for a later one.
+    pub(crate) fn poll_inherited(
+        &self,
+        name: &StreamName,
+        to: &ReplicaId,
+        load: impl FnOnce(Run),
+        now: Instant,
+    ) -> Option<HeirMessage> {
         let sieve =
             self.context.peers.find(&to.name).map(|peer| peer.stream().sieve.clone()).unwrap_or_default();
         if sieve.is_closed_for(Some(to)) {
-            return;
+            return None;
         }
         let window = self.context.blocks().budget().window_bytes();
-        if let Some(run) =
-            self.streams.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_load(to, window))
+        if let Some(run) = self.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_load(to, window))
         {
-            tokio::spawn(self.clone().load_inherited(name.clone(), to.clone(), run));
+            load(run);
         }
         let line = self.context.is_far(&to.name).then(|| self.context.sites.round_trip_to(to));
-        let batch = self.streams.inherited.lock().streams.get_mut(name).and_then(|stream| {
+        let batch = self.inherited.lock().streams.get_mut(name).and_then(|stream| {
             stream.line = line;
             stream.poll_send(to, now)
-        });
-        let Some(batch) = batch else { return };
+        })?;
         let last = batch.last().map(|(sequence, _)| *sequence);
         let portable = |(sequence, forward): (u64, SavedForward)| {
             let message = match sieve.drops(forward.message.topic()) {
@@ -348,19 +247,16 @@ impl Cluster {
             };
             Some((sequence, forward.publication, message))
         };
-        self.tell_heir(
-            to,
-            HeirMessage::Forwards(name.origin.clone(), batch.into_iter().filter_map(portable).collect()),
-        );
+        Some(HeirMessage::Forwards(name.origin.clone(), batch.into_iter().filter_map(portable).collect()))
     }
 
     /// Drops the forwards of a stream whose destination cannot be reached, if they are too old.
-    fn age_inherited(&self, name: &StreamName, now: Instant) {
+    pub(crate) fn age_inherited(&self, name: &StreamName, started: Instant, now: Instant) {
         // Stored forwards have their age by the wall clock, which may have been wrong at the start.
-        if now < self.sets.started() + self.context.config.forward.age {
+        if now < started + self.context.config.forward.age {
             return;
         }
-        let mut inherited = self.streams.inherited.lock();
+        let mut inherited = self.inherited.lock();
         let Some(stream) = inherited.streams.get_mut(name) else { return };
         let last = stream.log.last_older_than(0, self.context.config.forward.age, now);
         let lost = last.map(|last| stream.give_up(last)).unwrap_or_default();
@@ -371,32 +267,5 @@ impl Cluster {
             Receiver::Node(name.to.as_str()),
             || lost,
         );
-    }
-}
-
-/// Sends what is due of the inherited streams. Called periodically.
-pub fn tick(cluster: &Arc<Cluster>, now: Instant) {
-    let (streams, me) = (&cluster.streams, cluster.sets.me());
-    let names: Vec<StreamName> = streams.inherited.lock().streams.keys().cloned().collect();
-    for name in &names {
-        let peer = cluster.context.peers.find(&name.to).filter(|peer| peer.is_reachable());
-        match peer.and_then(|peer| peer.destination()) {
-            _ if name.to == me.name => cluster.send_inherited(name, &me, now),
-            // If the origin is this node, the destination has left, and its name is that of a new member now.
-            Some(to) if name.origin != me && cluster.context.is_understood(&to) => {
-                cluster.send_inherited(name, &to, now)
-            }
-            _ => cluster.age_inherited(name, now),
-        }
-    }
-    if !names.is_empty() {
-        let is_saved = streams.saved_forwards.is_on();
-        streams.inherited.lock().streams.retain(|_, stream| {
-            stream.tend(cluster.context.blocks());
-            !stream.log.is_empty() || is_saved && stream.unsaved() > 0
-        });
-        streams.keep_order(&me, now);
-        let (key, value) = streams.published_key();
-        cluster.transport.announce(&key, value);
     }
 }

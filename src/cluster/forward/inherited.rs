@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{NodeName, ReplicaId};
 use serde::{Deserialize, Serialize};
 
-use super::log::{Forward, ForwardLog, SavedForward};
 use crate::backlog::{BacklogSize, Blocks, Entry, Publishes, Run};
+use crate::cluster::stream::{Forward, ForwardLog, SavedForward};
 
 /// The most forwards that are sent at once. Subscribers have room for them.
 const BATCH_MAX: usize = 256;
@@ -192,7 +192,7 @@ mod tests {
     use rumormq_gossip::Incarnation;
 
     use super::*;
-    use crate::cluster::forward::wire::Publication;
+    use crate::cluster::wire::forward::Publication;
     use crate::message::Message;
     use crate::topic::Topic;
 

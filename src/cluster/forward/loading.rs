@@ -2,27 +2,15 @@
 
 use std::sync::Arc;
 
-use rumormq_gossip::{NodeName, ReplicaId};
+use rumormq_gossip::NodeName;
 
 use super::inherited::StreamName;
-use super::log::Forward;
+use super::streams::Streams;
 use crate::backlog::{Blocks, ClockSteps, Exit, LossReason, Publishes, Receiver, Run};
 use crate::cluster::host::confirm_all;
-use crate::cluster::{Cluster, Peer, Streams};
+use crate::cluster::membership::Peer;
+use crate::cluster::stream::Forward;
 use crate::machine::clock::{self, Clocks};
-
-/// Loads runs for this node's own streams, until the node stops.
-pub async fn run(cluster: Arc<Cluster>) {
-    loop {
-        cluster.context.peers.budget().load_wanted().await;
-        for peer in cluster.context.peers.all().into_iter().filter(|peer| peer.destination().is_some()) {
-            let run = peer.stream().poll_load();
-            run.into_iter().for_each(|run| {
-                drop(tokio::spawn(load_own(cluster.context.blocks().clone(), peer.clone(), run)))
-            });
-        }
-    }
-}
 
 async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(Clocks::read());
@@ -31,21 +19,31 @@ async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
     }
 }
 
-impl Cluster {
+impl Streams {
     /// Loads a run of an inherited stream, and goes on sending.
-    pub(super) async fn load_inherited(self: Arc<Self>, name: StreamName, to: ReplicaId, run: Run) {
+    pub(crate) async fn load_inherited(&self, name: &StreamName, run: Run) {
         let blocks = self.context.blocks();
         let (forwards, lost) = blocks.load(run.clone()).await.entries::<Forward>(Clocks::read());
-        if let Some(stream) = self.streams.inherited.lock().streams.get_mut(&name)
+        if let Some(stream) = self.inherited.lock().streams.get_mut(name)
             && stream.log.backlog.handle_loaded(&run, forwards)
         {
             blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Node(name.to.as_str()), || lost);
         }
-        self.send_inherited(&name, &to, clock::now());
     }
-}
 
-impl Streams {
+    /// Loads runs for this node's own streams, until the node stops.
+    pub async fn load_runs(self: Arc<Self>) {
+        loop {
+            self.context.peers.budget().load_wanted().await;
+            for peer in self.context.peers.all().into_iter().filter(|peer| peer.destination().is_some()) {
+                let run = peer.stream().poll_load();
+                run.into_iter().for_each(|run| {
+                    drop(tokio::spawn(load_own(self.context.blocks().clone(), peer.clone(), run)))
+                });
+            }
+        }
+    }
+
     /// Drops the runs whose messages have all expired.
     pub fn purge_runs(&self, clocks: Clocks, steps: &ClockSteps) {
         self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks, steps));

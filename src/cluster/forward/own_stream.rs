@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::Destinations;
-use crate::cluster::{Cluster, Peer};
+use super::streams::Streams;
+use crate::cluster::membership::{Destinations, Peer};
 
-impl Cluster {
+impl Streams {
     /// Adds this node to the destinations of a publish that a session has passed over.
     #[cold]
     pub fn add_own_stream(&self, destinations: &mut Destinations) {
@@ -18,7 +18,7 @@ impl Cluster {
 
     pub(in crate::cluster) fn open_own_stream(&self) -> Arc<Peer> {
         // The sessions of this start get the publishes directly, and must not get them from an heir.
-        self.streams.inbound.stream(&self.sets.me()).lock().skip(u64::MAX / 2);
+        self.inbound.stream(&self.context.me()).lock().skip(u64::MAX / 2);
         self.context.peers.find_or_insert(self.context.name_of_node())
     }
 
@@ -29,12 +29,12 @@ impl Cluster {
             return;
         }
         // A session sets its pin before the publish enters the stream.
-        let floors = self.streams.floors();
-        let unneeded = (floors.of(self.streams.number()).is_none() && !peers.has_routes(name))
-            .then(|| peers.remove(name));
+        let floors = self.floors();
+        let unneeded =
+            (floors.of(self.number()).is_none() && !peers.has_routes(name)).then(|| peers.remove(name));
         drop(floors);
         if let Some(peer) = unneeded.flatten() {
-            self.streams.drop_buffer(&peer, now);
+            self.drop_buffer(&peer, now);
         }
     }
 }

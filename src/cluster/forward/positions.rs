@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::ReplicaId;
 
-use crate::cluster::Streams;
-use crate::cluster::{Peer, origin_of};
+use super::streams::Streams;
+use crate::cluster::membership::Peer;
+use crate::cluster::wire::origin_of;
 use crate::custody::StreamPosition;
 
 impl Streams {

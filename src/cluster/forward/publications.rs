@@ -4,8 +4,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use rumormq_gossip::ReplicaId;
 
-use super::wire::Publication;
-use crate::cluster::{Retained, Streams};
+use super::streams::Streams;
+use crate::cluster::host::Retained;
+use crate::cluster::wire::forward::Publication;
+use crate::cluster::wire::origin_of;
 use crate::message::PublishId;
 
 /// The numbers of this node's publishes.
@@ -49,10 +51,4 @@ impl Streams {
     pub(crate) fn begin_incarnation(&self, me: &ReplicaId) {
         self.publications.origin.store(origin_of(me), Ordering::Relaxed);
     }
-}
-
-/// Returns the number of a replica in the names of publishes. It is the same on all nodes (FNV-1a).
-pub fn origin_of(replica: &ReplicaId) -> u64 {
-    let bytes = replica.name.as_str().bytes().chain(replica.incarnation.0.to_le_bytes());
-    bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
 }

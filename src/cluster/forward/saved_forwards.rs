@@ -8,12 +8,12 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::inherited::StreamName;
-use super::log::SavedForward;
-use super::wire::Publication;
+use super::streams::Streams;
 use crate::backlog::{Run, RunChanges};
-use crate::cluster::Streams;
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
+use crate::cluster::stream::SavedForward;
+use crate::cluster::wire::forward::Publication;
 use crate::machine::clock;
 
 /// How far the streams to other nodes are stored when a batch is.

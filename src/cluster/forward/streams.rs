@@ -4,24 +4,20 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
-use smallvec::SmallVec;
 
-use super::inbound::InboundStreams;
 use super::inherited::InheritedStreams;
 use super::loss_alarms::LossAlarms;
 use super::publications::Publications;
 use super::saved_forwards::SavedForwards;
 use super::sieve::Sieves;
-use super::wire::{Share, Shares};
-use crate::cluster::Peer;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::sets::Retained;
+use crate::cluster::host::Retained;
+use crate::cluster::membership::{Destinations, Peer};
+use crate::cluster::stream::InboundStreams;
+use crate::cluster::wire::forward::{Share, Shares};
 use crate::custody::Floors;
 use crate::message::ApplicationMessage;
 use crate::router::PeerSet;
-
-/// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
-pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<Shares>>); 4]>;
 
 /// Publishes on their way from and to other nodes.
 pub struct Streams {

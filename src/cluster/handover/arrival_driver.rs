@@ -9,21 +9,23 @@ use tokio::time::{sleep, timeout, timeout_at};
 
 use super::arrival::{Arrival, ArrivalOutcome, ArrivalStep, Failed};
 use super::arrivals::Beginning;
-use super::wire::{self, HandoverMessage};
-use super::{CHECK_EVERY, Holder, INBOX_MAX, SESSION_MAX};
+use super::{Handovers, Holder, INBOX_MAX};
+use crate::cluster::context::SESSION_MAX;
+use crate::cluster::fences::CHECK_EVERY;
 use crate::cluster::host::{Arriving, ClientAwareness, FinishArrival};
 use crate::cluster::observe::Move;
+use crate::cluster::stream::grace_period;
 use crate::cluster::wakeups::wait_while;
-use crate::cluster::{Cluster, forward};
+use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::machine::clock;
 
 /// Fetches a session from the node that has it.
-pub(super) async fn run(cluster: Arc<Cluster>, beginning: Beginning) {
+pub(super) async fn run(handovers: Arc<Handovers>, beginning: Beginning) {
     let Beginning { id, former, discards, settled, finish } = beginning;
     // A new session does not wait until the old one has ended in another site.
-    let former = former.filter(|it| !discards || cluster.context.is_awaited(&it.name));
-    let deadline = tokio::time::Instant::now() + cluster.handovers.timeout_with(former.as_ref());
-    let mut driver = Driver { cluster: &cluster, id: &id, former, settled, deadline, transfer: None };
+    let former = former.filter(|it| !discards || handovers.context.is_awaited(&it.name));
+    let deadline = tokio::time::Instant::now() + handovers.context.move_timeout_with(former.as_ref());
+    let mut driver = Driver { handovers: &handovers, id: &id, former, settled, deadline, transfer: None };
     let (mut arrival, mut step) = Arrival::new(discards);
     let mut others = loop {
         match step {
@@ -31,29 +33,29 @@ pub(super) async fn run(cluster: Arc<Cluster>, beginning: Beginning) {
             next => step = arrival.handle(driver.carry_out(next).await),
         }
     };
-    if !discards && cluster.context.host.session_claim(&id).is_some() {
+    if !discards && handovers.context.host.session_claim(&id).is_some() {
         driver.merge_others(std::mem::take(&mut others)).await;
     }
     drop(driver);
-    let late = cluster.handovers.arrivals.finish(&id, &finish);
-    cluster.forget_arrival(&id, None);
+    let late = handovers.arrivals.finish(&id, &finish);
+    handovers.forget_arrival(&id, None);
     if discards {
         return;
     }
     for holder in others.into_iter().chain(late) {
-        cluster.handovers.begin_merge(id.clone(), holder);
+        handovers.begin_merge(id.clone(), holder);
     }
 }
 
 /// Waits until another node's claim counts.
-async fn superseded(cluster: &Cluster, id: &str) {
-    while cluster.sets.owner_elsewhere(id).is_none() {
+async fn superseded(handovers: &Handovers, id: &str) {
+    while handovers.sets.owner_elsewhere(id).is_none() {
         sleep(CHECK_EVERY).await;
     }
 }
 
 struct Driver<'a> {
-    cluster: &'a Arc<Cluster>,
+    handovers: &'a Arc<Handovers>,
     id: &'a str,
     /// The former owner, if that is another node.
     former: Option<ReplicaId>,
@@ -83,21 +85,21 @@ struct Subscribed {
 
 impl<'a> Driver<'a> {
     async fn carry_out(&mut self, step: ArrivalStep) -> ArrivalOutcome {
-        let (cluster, id, deadline) = (self.cluster, self.id, self.deadline);
+        let (handovers, id, deadline) = (self.handovers, self.id, self.deadline);
         match step {
             ArrivalStep::Ask => tokio::select! {
-                answered = timeout_at(deadline, ask_former(cluster, id, self.former.as_ref())) => {
+                answered = timeout_at(deadline, ask_former(handovers, id, self.former.as_ref())) => {
                     answered.map_or(ArrivalOutcome::Interrupted, ArrivalOutcome::Answered)
                 }
-                () = superseded(cluster, id) => ArrivalOutcome::Interrupted,
+                () = superseded(handovers, id) => ArrivalOutcome::Interrupted,
             },
             ArrivalStep::AwaitAll => tokio::select! {
                 _ = timeout_at(deadline, self.hear_all_holders()) => ArrivalOutcome::Done,
-                () = superseded(cluster, id) => ArrivalOutcome::Interrupted,
+                () = superseded(handovers, id) => ArrivalOutcome::Interrupted,
             },
             ArrivalStep::ListHolders => ArrivalOutcome::Listed(self.take_newer_holders()),
             ArrivalStep::Take(ref holder) => {
-                let offer = Offer::new(cluster, id, holder.clone());
+                let offer = Offer::new(handovers, id, holder.clone());
                 self.transfer =
                     Some(Transfer { offer, began: clock::now(), received: Vec::new(), subscribed: None });
                 self.take(step).await
@@ -116,7 +118,7 @@ impl<'a> Driver<'a> {
     /// Carries out a step with the session that is being taken, unless another node has claimed it. That node may be
     /// waiting for this one, and the holder serves only that node.
     async fn take(&mut self, step: ArrivalStep) -> ArrivalOutcome {
-        let (cluster, id) = (self.cluster, self.id);
+        let (handovers, id) = (self.handovers, self.id);
         let Some(transfer) = &mut self.transfer else { return ArrivalOutcome::Failed(Failed::Unwanted) };
         let work = async {
             match step {
@@ -128,7 +130,7 @@ impl<'a> Driver<'a> {
         };
         let done = tokio::select! {
             biased;
-            () = superseded(cluster, id) => Err(Failed::Unwanted),
+            () = superseded(handovers, id) => Err(Failed::Unwanted),
             done = work => done,
         };
         done.map_or_else(ArrivalOutcome::Failed, |()| ArrivalOutcome::Done)
@@ -136,7 +138,7 @@ impl<'a> Driver<'a> {
 
     /// Returns the holders whose sessions are not older than one that is here already. Older ones are merged into that.
     fn take_newer_holders(&self) -> Vec<Holder> {
-        let (host, handovers) = (&self.cluster.context.host, &self.cluster.handovers);
+        let (host, handovers) = (&self.handovers.context.host, self.handovers);
         let departs = handovers.departures.lock().contains_key(self.id);
         let stays = !departs && host.client_awareness(self.id) == ClientAwareness::Known;
         let own = host.session_claim(self.id).filter(|own| stays && own.0 < u64::MAX);
@@ -150,74 +152,75 @@ impl<'a> Driver<'a> {
         // The answer to a further question comes after the offer. If nobody had the session, there is none.
         if self.former.is_some() {
             // The session may have gone on to another site, which has not acknowledged the claim.
-            self.cluster.fence(None, None, self.cluster.handovers.timeout() / 4, true).await;
+            self.handovers.fences.fence(None, None, self.handovers.context.move_timeout() / 4, true).await;
         }
     }
 
     /// Merges the sessions of further holders before the client is let in. One of them may be newer, such as the copy
     /// of a node that has restarted with an older state.
     async fn merge_others(&mut self, mut holders: Vec<Holder>) {
-        let (cluster, id) = (self.cluster, self.id);
-        let deadline = clock::now() + cluster.handovers.timeout() / 2;
-        if cluster.sets.has_returning() {
+        let (handovers, id) = (self.handovers, self.id);
+        let deadline = clock::now() + handovers.context.move_timeout() / 2;
+        if handovers.sets.has_returning() {
             let _ = timeout_at(deadline.into(), self.hear_all_holders()).await;
         }
-        holders.extend(cluster.handovers.arrivals.take_holders(id, Stamp::default()));
+        holders.extend(handovers.arrivals.take_holders(id, Stamp::default()));
         if !holders.is_empty() {
-            holders.into_iter().for_each(|holder| cluster.handovers.begin_merge(id.into(), holder));
-            wait_while(deadline, || cluster.handovers.merging.contains(id)).await;
+            holders.into_iter().for_each(|holder| handovers.begin_merge(id.into(), holder));
+            wait_while(deadline, || handovers.merging.contains(id)).await;
         }
     }
 
     fn decline(&mut self, failed: Failed) {
         if failed == Failed::Silent {
-            self.deadline = self.deadline.max((clock::now() + self.cluster.handovers.timeout() / 2).into());
+            self.deadline =
+                self.deadline.max((clock::now() + self.handovers.context.move_timeout() / 2).into());
         }
         // The expected session is gone before its holder hears of it.
         let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
         if failed != Failed::Unknown {
-            self.cluster.context.counters.takeovers_failed.inc();
-            self.cluster.context.events.note_move(Move::Failed, self.id, &offer.holder.replica.name);
+            self.handovers.context.counters.takeovers_failed.inc();
+            self.handovers.context.events.note_move(Move::Failed, self.id, &offer.holder.replica.name);
         }
         tracing::debug!(client = self.id, from = %offer.holder.replica, ?failed, "session not taken over");
-        offer.send_step(wire::OfferMessage::Declined);
+        offer.send_step(OfferMessage::Declined);
     }
 }
 
 /// Waits for the answer of the former owner. Returns whether it offers the session. If that node cannot be reached, the
 /// node with the copy of its sessions is asked.
-async fn ask_former(cluster: &Cluster, id: &str, former: Option<&ReplicaId>) -> bool {
+async fn ask_former(handovers: &Handovers, id: &str, former: Option<&ReplicaId>) -> bool {
     let Some(former) = former else { return false };
-    if let Some(offered) = ask(cluster, id, former).await {
+    if let Some(offered) = ask(handovers, id, former).await {
         return offered;
     }
     // The session is here now if this node has a copy, so no other node has to offer it.
-    cluster.revive(id);
+    handovers.revive(id);
     // A node that has just started may not know the keeper. Its own copy then tells who has passed it on.
-    let passers = cluster.context.host.copied(id).into_iter().flat_map(|copied| copied.nodes);
-    let mut keepers = cluster.keeper_of(former).into_iter().chain(passers);
-    if let Some(keeper) = keepers.find(|it| *it != cluster.sets.me() && cluster.context.answers(it)) {
-        cluster.handovers.arrivals.ask_instead(id, &keeper);
-        if ask(cluster, id, &keeper).await == Some(true) {
+    let passers = handovers.context.host.copied(id).into_iter().flat_map(|copied| copied.nodes);
+    let mut keepers = handovers.keeper_of(former).into_iter().chain(passers);
+    if let Some(keeper) = keepers.find(|it| *it != handovers.context.me() && handovers.context.answers(it)) {
+        handovers.arrivals.ask_instead(id, &keeper);
+        if ask(handovers, id, &keeper).await == Some(true) {
             return true;
         }
     }
     // The keeper may have changed just now, or may have passed the copy on.
-    cluster.revive(id);
-    for replica in cluster.context.peers.all().iter().filter_map(|peer| peer.destination()) {
-        cluster.context.send(&replica, &HandoverMessage::Ask { id: id.into() });
+    handovers.revive(id);
+    for replica in handovers.context.peers.all().iter().filter_map(|peer| peer.destination()) {
+        handovers.context.send(&replica, &HandoverMessage::Ask { id: id.into() });
     }
     false
 }
 
 /// Asks for the session repeatedly, because a node does not answer while the session is about to end. Returns `None` if
 /// the node is silent.
-async fn ask(cluster: &Cluster, id: &str, former: &ReplicaId) -> Option<bool> {
-    while cluster.context.answers(former) {
-        cluster.context.send(former, &HandoverMessage::Ask { id: id.into() });
+async fn ask(handovers: &Handovers, id: &str, former: &ReplicaId) -> Option<bool> {
+    while handovers.context.answers(former) {
+        handovers.context.send(former, &HandoverMessage::Ask { id: id.into() });
         if let Ok(offered) = timeout(
-            CHECK_EVERY + 2 * cluster.context.sites.round_trip_to(former),
-            cluster.handovers.arrivals.is_offered(id),
+            CHECK_EVERY + 2 * handovers.context.sites.round_trip_to(former),
+            handovers.arrivals.is_offered(id),
         )
         .await
         {
@@ -229,58 +232,62 @@ async fn ask(cluster: &Cluster, id: &str, former: &ReplicaId) -> Option<bool> {
 
 impl Transfer<'_> {
     async fn receive_subscriptions(&mut self) -> Result<(), Failed> {
-        self.offer.send_step(wire::OfferMessage::Take { complete: true });
+        self.offer.send_step(OfferMessage::Take { complete: true });
         self.received = self
             .offer
-            .receive(self.offer.cluster.handovers.timeout_with(Some(&self.offer.holder.replica)))
+            .receive(self.offer.handovers.context.move_timeout_with(Some(&self.offer.holder.replica)))
             .await?;
         Ok(())
     }
 
     async fn subscribe(&mut self) -> Result<(), Failed> {
         let record = std::mem::take(&mut self.received);
-        self.subscribed = Some(subscribe(self.offer.cluster, self.offer.id, &record).await?);
+        self.subscribed = Some(subscribe(self.offer.handovers, self.offer.id, &record).await?);
         Ok(())
     }
 
     async fn receive_snapshot(&mut self) -> Result<(), Failed> {
-        let cluster = self.offer.cluster;
-        let peer = cluster.context.peers.find(&self.offer.holder.replica.name).ok_or(Failed::Silent)?;
+        let handovers = self.offer.handovers;
+        let peer = handovers.context.peers.find(&self.offer.holder.replica.name).ok_or(Failed::Silent)?;
         let Subscribed { arriving, next_from, .. } = self.subscribed.as_ref().ok_or(Failed::Gone)?;
         let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
-        self.offer.send_step(wire::OfferMessage::ShipAfter { sequence, routes, next_from });
+        self.offer.send_step(OfferMessage::ShipAfter { sequence, routes, next_from });
         // The holder's preparations may take the whole timeout. If its link is lost, this ends earlier.
-        self.received =
-            self.offer.receive(2 * cluster.handovers.timeout_with(Some(&self.offer.holder.replica))).await?;
+        self.received = self
+            .offer
+            .receive(2 * handovers.context.move_timeout_with(Some(&self.offer.holder.replica)))
+            .await?;
         Ok(())
     }
 
     async fn install(&mut self) -> Result<(), Failed> {
-        let (cluster, id) = (self.offer.cluster, self.offer.id);
+        let (handovers, id) = (self.offer.handovers, self.offer.id);
         // Some publishes are both in the snapshot and on their way here. The session has to note which ones it has
         // until they have arrived. If no client waits, it is cheaper to wait for them first.
-        let is_urgent = cluster.handovers.arrivals.is_waited_for(id);
+        let is_urgent = handovers.arrivals.is_waited_for(id);
         let missing = match is_urgent {
-            true => cluster.sets.present_replicas().into_keys().chain([cluster.streams.number()]).collect(),
-            false => await_sent(cluster).await,
+            true => {
+                handovers.sets.present_replicas().into_keys().chain([handovers.streams.number()]).collect()
+            }
+            false => await_sent(handovers).await,
         };
         let Subscribed { arriving, claim, .. } = self.subscribed.take().ok_or(Failed::Gone)?;
         let finish = arriving.finish(&self.received, claim, &missing).map_err(|_| Failed::Malformed)?;
         match is_urgent {
             true => {
-                if cluster.context.host.origins(id).is_none_or(|(_, is_behind)| is_behind) {
-                    cluster.readers.watch(id);
+                if handovers.context.host.origins(id).is_none_or(|(_, is_behind)| is_behind) {
+                    handovers.readers.watch(id);
                 }
-                tokio::spawn(finish_noting(cluster.clone(), id.into(), finish));
+                tokio::spawn(finish_noting(handovers.clone(), id.into(), finish));
             }
-            false => cluster.readers.watch(id),
+            false => handovers.readers.watch(id),
         }
         let holder = &self.offer.holder;
         self.offer.confirm();
-        cluster.handovers.arrivals.handle_arrived(id, &holder.replica);
-        cluster.context.counters.takeovers_arrived.inc();
-        cluster.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
-        cluster.context.events.note_move(Move::Arrived, id, &holder.replica.name);
+        handovers.arrivals.handle_arrived(id, &holder.replica);
+        handovers.context.counters.takeovers_arrived.inc();
+        handovers.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
+        handovers.context.events.note_move(Move::Arrived, id, &holder.replica.name);
         tracing::debug!(client = id, from = %holder.replica, "session taken over");
         Ok(())
     }
@@ -288,62 +295,68 @@ impl Transfer<'_> {
 
 /// Waits until everything has arrived that other nodes have sent here by now. Returns the origins that could not be
 /// reached.
-async fn await_sent(cluster: &Arc<Cluster>) -> Vec<u64> {
-    cluster.fence(None, None, cluster.handovers.timeout() / 4, false).await.missing.into_iter().collect()
+async fn await_sent(handovers: &Arc<Handovers>) -> Vec<u64> {
+    handovers
+        .fences
+        .fence(None, None, handovers.context.move_timeout() / 4, false)
+        .await
+        .missing
+        .into_iter()
+        .collect()
 }
 
 /// Lets a session that has arrived forget which publishes it has, as soon as these cannot arrive again.
-async fn finish_noting(cluster: Arc<Cluster>, id: Box<str>, finish: FinishArrival) {
-    finish(&await_sent(&cluster).await);
-    cluster.readers.watch(&id);
+async fn finish_noting(handovers: Arc<Handovers>, id: Box<str>, finish: FinishArrival) {
+    finish(&await_sent(&handovers).await);
+    handovers.readers.watch(&id);
 }
 
 /// Subscribes a session here, as its record says.
-async fn subscribe(cluster: &Cluster, id: &str, record: &[u8]) -> Result<Subscribed, Failed> {
-    let claim = cluster.handovers.arrivals.claim(id).ok_or(Failed::Unwanted)?;
+async fn subscribe(handovers: &Handovers, id: &str, record: &[u8]) -> Result<Subscribed, Failed> {
+    let claim = handovers.arrivals.claim(id).ok_or(Failed::Unwanted)?;
     // Publishes of this node from here on may be matched with the routes that are added now.
-    let next_from = cluster.streams.publish_count();
-    let arriving = cluster.context.host.admit(id, record).map_err(|_| Failed::Malformed)?;
-    if arriving.is_unknown() && cluster.handovers.arrivals.is_waited_for(id) {
+    let next_from = handovers.streams.publish_count();
+    let arriving = handovers.context.host.admit(id, record).map_err(|_| Failed::Malformed)?;
+    if arriving.is_unknown() && handovers.arrivals.is_waited_for(id) {
         return Err(Failed::Unknown);
     }
-    cluster.await_routed(arriving.routed_by()).await;
-    forward::wait().await;
+    handovers.await_routed(arriving.routed_by()).await;
+    grace_period::wait().await;
     Ok(Subscribed { arriving, claim, next_from })
 }
 
 /// An offer of a holder, while messages about it are exchanged.
 pub(super) struct Offer<'a> {
-    cluster: &'a Arc<Cluster>,
+    handovers: &'a Arc<Handovers>,
     id: &'a str,
     holder: Holder,
-    steps: mpsc::Receiver<wire::OfferMessage>,
+    steps: mpsc::Receiver<OfferMessage>,
     /// The way to the holder when it was last checked.
     way: Option<(u64, u64)>,
 }
 
 impl<'a> Offer<'a> {
-    pub(super) fn new(cluster: &'a Arc<Cluster>, id: &'a str, holder: Holder) -> Offer<'a> {
+    pub(super) fn new(handovers: &'a Arc<Handovers>, id: &'a str, holder: Holder) -> Offer<'a> {
         let (to_task, steps) = mpsc::channel(INBOX_MAX);
-        cluster.handovers.offers.lock().insert((holder.replica.clone(), holder.offer), to_task);
-        let way = cluster.context.way_to(&holder.replica);
-        Offer { cluster, id, holder, steps, way }
+        handovers.offers.lock().insert((holder.replica.clone(), holder.offer), to_task);
+        let way = handovers.context.way_to(&holder.replica);
+        Offer { handovers, id, holder, steps, way }
     }
 
-    pub(super) fn send_step(&self, step: wire::OfferMessage) {
-        self.cluster.context.send_step(&self.holder.replica, self.id, self.holder.offer, step);
+    pub(super) fn send_step(&self, step: OfferMessage) {
+        self.handovers.context.send_step(&self.holder.replica, self.id, self.holder.offer, step);
     }
 
     /// Tells the holder that the session is here, as soon as it is stored. The holder keeps it until then, so that it
     /// outlives this node.
     pub(super) fn confirm(&self) {
-        let (cluster, id, holder) = (self.cluster.clone(), self.id.to_owned(), self.holder.clone());
+        let (handovers, id, holder) = (self.handovers.clone(), self.id.to_owned(), self.holder.clone());
         // Until the holder has the receipt, it may offer the session again.
-        cluster.handovers.confirming.add(&id);
-        self.cluster.context.host.when_stored(Box::new(move || {
-            cluster.handovers.note_possible_stale_session(&id, clock::now());
-            cluster.handovers.confirming.remove(&id);
-            cluster.context.send_step(&holder.replica, &id, holder.offer, wire::OfferMessage::Installed);
+        handovers.confirming.add(&id);
+        self.handovers.context.host.when_stored(Box::new(move || {
+            handovers.note_possible_stale_session(&id, clock::now());
+            handovers.confirming.remove(&id);
+            handovers.context.send_step(&holder.replica, &id, holder.offer, OfferMessage::Installed);
         }));
     }
 
@@ -353,7 +366,7 @@ impl<'a> Offer<'a> {
         let mut deadline = clock::now() + patience;
         loop {
             match timeout(CHECK_EVERY, self.steps.recv()).await {
-                Ok(Some(wire::OfferMessage::NumberedPiece { number, bytes, last })) => {
+                Ok(Some(OfferMessage::NumberedPiece { number, bytes, last })) => {
                     if pieces.next() != Some(number) {
                         return Err(Failed::Silent); // One before it was lost on its way through a third node.
                     }
@@ -368,14 +381,15 @@ impl<'a> Offer<'a> {
                 }
                 Ok(_) => return Err(Failed::Gone),
                 Err(_)
-                    if clock::now() > deadline || !self.cluster.context.has_way_to(&self.holder.replica) =>
+                    if clock::now() > deadline
+                        || !self.handovers.context.has_way_to(&self.holder.replica) =>
                 {
                     return Err(Failed::Silent);
                 }
                 Err(_) => {
-                    let way = self.cluster.context.way_to(&self.holder.replica);
+                    let way = self.handovers.context.way_to(&self.holder.replica);
                     if std::mem::replace(&mut self.way, way) != way {
-                        deadline = deadline.min(clock::now() + self.cluster.handovers.timeout());
+                        deadline = deadline.min(clock::now() + self.handovers.context.move_timeout());
                     }
                 }
             }
@@ -385,6 +399,6 @@ impl<'a> Offer<'a> {
 
 impl Drop for Offer<'_> {
     fn drop(&mut self) {
-        self.cluster.handovers.offers.lock().remove(&(self.holder.replica.clone(), self.holder.offer));
+        self.handovers.offers.lock().remove(&(self.holder.replica.clone(), self.holder.offer));
     }
 }

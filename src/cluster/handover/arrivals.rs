@@ -9,11 +9,9 @@ use rumormq_gossip::{ReplicaId, Stamp, Written};
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
-use super::claims::{Claim, Claimed};
-use super::wire::OfferMessage;
-use super::{Holder, INBOX_MAX, Job};
-use crate::cluster::sets::{ROUTES, SESSIONS};
-use crate::cluster::{Cluster, Handovers, Sets};
+use super::{Handovers, Holder, INBOX_MAX, Job};
+use crate::cluster::sets::{Claimed, ROUTES, SESSIONS};
+use crate::cluster::wire::handover::OfferMessage;
 use crate::machine::clock;
 
 /// Sessions that are on their way here, by client identifier. No other lock is taken while this one is held.
@@ -188,22 +186,22 @@ impl Arrivals {
     }
 }
 
-impl Cluster {
+impl Handovers {
     /// Forgets an arrival for which no connection waits. A session that has arrived stays, but a claim without a
     /// session is taken back. `gone` is a connection that has stopped waiting.
     pub(super) fn forget_arrival(&self, id: &str, gone: Option<u64>) {
-        if let Some(claimed) = self.handovers.arrivals.take_forsaken(id, gone)
+        if let Some(claimed) = self.arrivals.take_forsaken(id, gone)
             && self.context.host.session_claim(id) != Some(claimed.stamp)
         {
             // Other nodes keep the session, or stale ones.
-            self.retire_claim(id, claimed.stamp, Stamp::default(), clock::now());
+            self.sets.retire_claim(id, claimed.stamp, Stamp::default(), clock::now());
         }
     }
 
     /// Waits until every reachable node knows this route of this node.
     pub(super) async fn await_routed(&self, sequence: u64) {
-        let mut routed = self.settled(ROUTES, sequence, clock::now());
-        let _ = timeout(2 * self.handovers.timeout(), routed.changed()).await;
+        let mut routed = self.sets.settled(ROUTES, sequence, clock::now());
+        let _ = timeout(2 * self.context.move_timeout(), routed.changed()).await;
     }
 
     /// Takes a session from a node that is about to leave. Nothing happens if a reachable node has claimed the session
@@ -214,13 +212,10 @@ impl Cluster {
             .sets
             .session_owner(id)
             .is_none_or(|claim| claim.owner == *from || !self.context.has_way_to(&claim.owner));
-        if !is_free
-            || self.context.host.session_claim(id).is_some()
-            || self.handovers.arrivals.claim(id).is_some()
-        {
+        if !is_free || self.context.host.session_claim(id).is_some() || self.arrivals.claim(id).is_some() {
             return;
         }
-        self.begin_arrival(id, None, false, Some(from.clone()), || self.write_next_claim(id, now), now);
+        self.begin_arrival(id, None, false, Some(from.clone()), || self.sets.write_next_claim(id, now), now);
     }
 
     /// Claims a session and begins to fetch it, unless that has already begun. `holder` is asked for it if no other
@@ -234,7 +229,7 @@ impl Cluster {
         claim: impl FnOnce() -> Written,
         now: Instant,
     ) -> watch::Receiver<bool> {
-        let arrivals = &self.handovers.arrivals;
+        let arrivals = &self.arrivals;
         let (finish, finished) = watch::channel(false);
         let entry = Entry {
             claim: Stamp(0),
@@ -257,31 +252,25 @@ impl Cluster {
         };
         let Written { seq, stamp, replaced } = claim();
         let former =
-            replaced.map(|winner| winner.replica).filter(|former| *former != self.sets.me()).or(holder);
+            replaced.map(|winner| winner.replica).filter(|former| *former != self.context.me()).or(holder);
         if let Some(entry) = arrivals.entries.lock().get_mut(id) {
             entry.claim = stamp;
             entry.asked.extend(former.clone());
         }
-        let settled = self.settled(SESSIONS, seq, now);
-        self.handovers.begin(Job::Arrive(Beginning { id: id.into(), former, discards, settled, finish }));
+        let settled = self.sets.settled(SESSIONS, seq, now);
+        self.begin(Job::Arrive(Beginning { id: id.into(), former, discards, settled, finish }));
         finished
     }
-}
 
-impl Sets {
-    /// Returns the claim that counts, if it is another node's.
-    pub(crate) fn owner_elsewhere(&self, id: &str) -> Option<Claim> {
-        let me = self.me();
-        self.session_owner(id).filter(|claim| claim.owner != me)
-    }
-}
-
-impl Handovers {
     /// Postpones merging a stale session. Its holder offers it again.
     pub(super) fn put_off_merge(&self, id: &str, holder: &Holder) {
         // A holder that misses the answer waits for its whole time first.
         let now = clock::now();
-        self.stale_sessions.insert_due(id, now + 2 * self.timeout_with(Some(&holder.replica)), now);
+        self.stale_sessions.insert_due(
+            id,
+            now + 2 * self.context.move_timeout_with(Some(&holder.replica)),
+            now,
+        );
         self.context.send_step(&holder.replica, id, holder.offer, OfferMessage::Declined);
     }
 }

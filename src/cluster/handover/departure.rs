@@ -18,9 +18,9 @@ use std::time::Duration;
 
 use rumormq_gossip::Stamp;
 
-use super::claims::Claim;
-use super::wire;
 use crate::cluster::host::{Portion, Purpose};
+use crate::cluster::sets::Claim;
+use crate::cluster::wire::handover::OfferMessage;
 
 /// A session that another node has claimed.
 #[derive(Debug)]
@@ -89,7 +89,7 @@ pub enum DepartureStep {
     End,
 }
 
-/// The routes of a new owner, and its position when it had subscribed. See [`wire::OfferMessage::ShipAfter`].
+/// The routes of a new owner, and its position when it had subscribed. See [`OfferMessage::ShipAfter`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NewRoutes {
     /// The last forward in the new owner's own stream to this node.
@@ -108,7 +108,7 @@ pub enum DepartureOutcome {
     /// Whether there is a session to hand over.
     Released(bool),
     /// A message of the new owner about the offer with this number.
-    Received(u64, wire::OfferMessage),
+    Received(u64, OfferMessage),
     /// The step is done.
     Done,
     /// The new owner does not answer, cannot be reached, or does not own the session any more.
@@ -184,15 +184,15 @@ impl Departure {
             (State::Releasing, _) => (State::Over, DepartureStep::Deny),
             (State::Offering, _) => (State::Offered, self.receive(None, 1)),
             (State::Offered, DepartureOutcome::Received(offer, message)) => match message {
-                wire::OfferMessage::Take { complete: true } => {
+                OfferMessage::Take { complete: true } => {
                     (State::SendingRecord(offer), DepartureStep::SendRecord(offer))
                 }
-                wire::OfferMessage::Take { complete: false } => {
+                OfferMessage::Take { complete: false } => {
                     (State::Fencing(offer, Portion::StaleSession), DepartureStep::Fence(None))
                 }
-                wire::OfferMessage::Installed => (State::Over, DepartureStep::Forget),
+                OfferMessage::Installed => (State::Over, DepartureStep::Forget),
                 // The new owner may have declined before its client's connection was open.
-                wire::OfferMessage::Declined => (State::Pausing, DepartureStep::Keep),
+                OfferMessage::Declined => (State::Pausing, DepartureStep::Keep),
                 _ => (State::Offered, self.receive(None, 1)),
             },
             (State::SendingRecord(offer), DepartureOutcome::Done) => {
@@ -201,7 +201,7 @@ impl Departure {
             }
             (
                 State::AwaitingRoutes(offer),
-                DepartureOutcome::Received(_, wire::OfferMessage::ShipAfter { sequence, routes, next_from }),
+                DepartureOutcome::Received(_, OfferMessage::ShipAfter { sequence, routes, next_from }),
             ) => {
                 let routes = NewRoutes { sequence, routes, next_from };
                 (State::Fencing(offer, Portion::Whole), DepartureStep::Fence(Some(routes)))
@@ -217,7 +217,7 @@ impl Departure {
                     DepartureStep::Receive { offer: Some(offer), patience, patience_if_superseded },
                 )
             }
-            (State::AwaitingEnd, DepartureOutcome::Received(_, wire::OfferMessage::Installed)) => {
+            (State::AwaitingEnd, DepartureOutcome::Received(_, OfferMessage::Installed)) => {
                 (State::Over, DepartureStep::Forget)
             }
             (State::ReadingClaims | State::Over, _) => (State::Over, DepartureStep::End),

@@ -8,15 +8,16 @@ use rumormq_gossip::ReplicaId;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
-use super::claims::Claim;
 use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, SessionClaims};
-use super::fence::{FenceResult, Fenced};
-use super::wire::{self, HandoverMessage};
-use super::{CHECK_EVERY, FromOwner, INBOX_MAX, STALE_SESSION_PATIENCE};
+use super::lost_holders::IsJudged;
+use super::{FromOwner, Handovers, INBOX_MAX, STALE_SESSION_PATIENCE};
+use crate::cluster::fences::{CHECK_EVERY, FenceResult, Fenced};
 use crate::cluster::host::{Departing, Portion};
+use crate::cluster::membership::Peer;
 use crate::cluster::observe::Move;
+use crate::cluster::sets::Claim;
 use crate::cluster::wakeups::wait_while;
-use crate::cluster::{Cluster, Peer};
+use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::custody::PinId;
 use crate::machine::clock;
 
@@ -29,57 +30,65 @@ const LINKS_WITHIN: Duration = Duration::from_secs(1);
 
 /// Hands a session over to the node whose claim counts. Returns when that node has the session, or when this node owns
 /// it again.
-pub(super) async fn run(cluster: Arc<Cluster>, id: Box<str>, messages: mpsc::Receiver<FromOwner>) {
+pub(super) async fn run(
+    handovers: Arc<Handovers>,
+    is_judged: IsJudged,
+    id: Box<str>,
+    messages: mpsc::Receiver<FromOwner>,
+) {
     // The session may still be on its way here.
-    cluster.handovers.arrivals.finished(&id).await;
+    handovers.arrivals.finished(&id).await;
     // Peers drop what is relayed to them from a node that they have not met yet, and the next try takes seconds.
     let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
-    let lacks_link = || cluster.copies.is_returning() && cluster.context.peers.all().iter().any(is_relayed);
-    wait_while(clock::now() + LINKS_WITHIN, || lacks_link() || cluster.awaits_announcements(clock::now()))
-        .await;
+    let lacks_link =
+        || handovers.context.is_returning() && handovers.context.peers.all().iter().any(is_relayed);
+    wait_while(clock::now() + LINKS_WITHIN, || {
+        lacks_link() || handovers.sets.awaits_announcements(clock::now())
+    })
+    .await;
     // The session has to leave with all origins.
-    if cluster.sets.has_met_lately(clock::now()) {
-        cluster.review_heirs();
+    if handovers.sets.has_met_lately(clock::now()) {
+        handovers.sets.review_heirs();
     }
-    wait_while(clock::now() + JUDGED_WITHIN, || cluster.may_be_obsolete(&id)).await;
-    cluster.revive(&id);
+    wait_while(clock::now() + JUDGED_WITHIN, || handovers.may_be_obsolete(&id, &is_judged)).await;
+    handovers.revive(&id);
     let mut driver = Driver {
-        cluster: &cluster,
+        handovers: &handovers,
         id: &id,
         messages,
         later: VecDeque::new(),
-        owner: cluster.sets.me(),
+        owner: handovers.context.me(),
         session: None,
         began: clock::now(),
         fence: FenceResult::default(),
         pins: Vec::new(),
     };
     let (mut departure, mut step) = Departure::new(
-        cluster.handovers.timeout_with(cluster.sets.owner_elsewhere(&id).map(|it| it.owner).as_ref()),
+        handovers.context.move_timeout_with(handovers.sets.owner_elsewhere(&id).map(|it| it.owner).as_ref()),
     );
     while step != DepartureStep::End {
         step = departure.handle(driver.carry_out(step).await);
     }
     let Driver { mut messages, mut later, pins, .. } = driver;
-    cluster.release_pins(&pins);
-    cluster.handovers.departures.lock().remove(&id);
+    handovers.pins.release_pins(&pins);
+    handovers.departures.lock().remove(&id);
     while let Ok(message) = messages.try_recv() {
         later.push_back(message);
     }
     for FromOwner { owner, offer, step } in later {
-        if matches!(step, wire::OfferMessage::Take { .. }) {
-            cluster.context.send_step(&owner, &id, offer, wire::OfferMessage::Gone);
+        if matches!(step, OfferMessage::Take { .. }) {
+            handovers.context.send_step(&owner, &id, offer, OfferMessage::Gone);
         }
     }
     // The session may have returned and moved away again in the meantime.
-    if cluster.sets.owner_elsewhere(&id).is_some() && cluster.context.host.session_claim(&id).is_some() {
+    if handovers.sets.owner_elsewhere(&id).is_some() && handovers.context.host.session_claim(&id).is_some() {
         sleep(Duration::from_millis(1)).await;
-        cluster.handovers.begin_departure(&id);
+        handovers.begin_departure(&id);
     }
 }
 
 struct Driver<'a> {
-    cluster: &'a Arc<Cluster>,
+    handovers: &'a Arc<Handovers>,
     id: &'a str,
     messages: mpsc::Receiver<FromOwner>,
     /// Messages of other nodes that arrived while one node was served.
@@ -96,44 +105,45 @@ struct Driver<'a> {
 
 impl Driver<'_> {
     async fn carry_out(&mut self, step: DepartureStep) -> DepartureOutcome {
-        let (cluster, id) = (self.cluster, self.id);
+        let (handovers, id) = (self.handovers, self.id);
         match step {
             DepartureStep::ReadClaims => DepartureOutcome::Claims(self.read_claims().await),
             DepartureStep::Reclaim(own, connected) => {
-                let claim = cluster.reclaim(id, own, connected, clock::now());
+                let claim = handovers.sets.reclaim(id, own, connected, clock::now());
                 tracing::debug!(client = id, ?claim, "session claimed again");
-                cluster.context.host.set_claim(id, claim);
+                handovers.context.host.set_claim(id, claim);
                 DepartureOutcome::Done
             }
             DepartureStep::Release(claim, purpose) => {
-                self.session = cluster.context.host.release(id, claim.stamp, purpose);
+                self.session = handovers.context.host.release(id, claim.stamp, purpose);
                 self.owner = claim.owner;
                 DepartureOutcome::Released(self.session.is_some())
             }
             DepartureStep::Deny => {
-                cluster.settle_publishes().await;
-                if cluster.context.host.session_claim(id).is_none() {
-                    cluster.context.send(&self.owner, &HandoverMessage::Nothing { id: id.into() });
+                handovers.fences.settle_publishes().await;
+                if handovers.context.host.session_claim(id).is_none() {
+                    handovers.context.send(&self.owner, &HandoverMessage::Nothing { id: id.into() });
                 }
                 DepartureOutcome::Done
             }
             DepartureStep::Offer { is_known } => {
-                if let Some(claim) = cluster.context.host.session_claim(id).filter(|_| !is_known) {
-                    let offer = cluster.handovers.number();
+                if let Some(claim) = handovers.context.host.session_claim(id).filter(|_| !is_known) {
+                    let offer = handovers.context.number();
                     let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
-                    cluster.context.send(&self.owner, &holding);
+                    handovers.context.send(&self.owner, &holding);
                 }
-                cluster.settle_publishes().await;
+                handovers.fences.settle_publishes().await;
                 DepartureOutcome::Done
             }
             DepartureStep::Receive { offer, mut patience, patience_if_superseded } => {
                 // Another site drops the offer of a node that it has not heard of yet, so the first ones are repeated soon.
                 if offer.is_none() {
-                    let first =
-                        match cluster.copies.is_returning() && cluster.context.is_far(&self.owner.name) {
-                            true => OFFER_AGAIN + 2 * cluster.context.sites.round_trip_to(&self.owner),
-                            false => cluster.handovers.timeout(),
-                        };
+                    let first = match handovers.context.is_returning()
+                        && handovers.context.is_far(&self.owner.name)
+                    {
+                        true => OFFER_AGAIN + 2 * handovers.context.sites.round_trip_to(&self.owner),
+                        false => handovers.context.move_timeout(),
+                    };
                     patience = patience.min(first + clock::since(self.began));
                 }
                 match self.receive(offer, patience, patience_if_superseded).await {
@@ -149,17 +159,17 @@ impl Driver<'_> {
             DepartureStep::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
             DepartureStep::Forget => {
                 let filters = self.session.as_ref().map(|session| session.filters()).unwrap_or_default();
-                cluster.keep_routes(id, &std::mem::take(&mut self.pins), filters);
-                cluster.context.counters.takeovers_departed.inc();
-                cluster.context.events.note_move(Move::Departed, id, &self.owner.name);
+                handovers.pins.keep_routes(id, &std::mem::take(&mut self.pins), filters);
+                handovers.context.counters.takeovers_departed.inc();
+                handovers.context.events.note_move(Move::Departed, id, &self.owner.name);
                 tracing::debug!(client = id, to = %self.owner, "session handed over");
                 self.session.take().inspect(|session| session.forget());
                 DepartureOutcome::Done
             }
             DepartureStep::Keep => {
                 // The receipt for the last snapshot may still come.
-                if !cluster.context.answers(&self.owner) {
-                    cluster.release_pins(&std::mem::take(&mut self.pins));
+                if !handovers.context.answers(&self.owner) {
+                    handovers.pins.release_pins(&std::mem::take(&mut self.pins));
                 }
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
@@ -172,25 +182,25 @@ impl Driver<'_> {
 
     /// Returns a quarter of the time that a connect waits for a session. The preparations take no longer each.
     fn short(&self) -> Duration {
-        self.cluster.handovers.timeout() / 4
+        self.handovers.context.move_timeout() / 4
     }
 
     async fn read_claims(&self) -> SessionClaims {
         // The packets that the client has sent here are handled first, above all a DISCONNECT.
-        if let Some(handled) = self.cluster.context.host.finish_received(self.id) {
+        if let Some(handled) = self.handovers.context.host.finish_received(self.id) {
             let _ = timeout(self.short(), handled).await;
         }
-        let owner = self.cluster.sets.owner_elsewhere(self.id);
-        let own = self.cluster.context.host.session_claim(self.id);
-        let end = own.filter(|_| owner.is_none()).and_then(|own| self.cluster.sets.end_of(self.id, own));
-        let (connected, is_connected) = self.cluster.context.host.connection(self.id).unwrap_or_default();
-        let lacks_claim = self.cluster.sets.lacks_claim(self.id, self.cluster.context.has_sites());
+        let owner = self.handovers.sets.owner_elsewhere(self.id);
+        let own = self.handovers.context.host.session_claim(self.id);
+        let end = own.filter(|_| owner.is_none()).and_then(|own| self.handovers.sets.end_of(self.id, own));
+        let (connected, is_connected) = self.handovers.context.host.connection(self.id).unwrap_or_default();
+        let lacks_claim = self.handovers.sets.lacks_claim(self.id, self.handovers.context.has_sites());
         SessionClaims { owner, own, connected, is_connected, end, lacks_claim }
     }
 
     async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
-        let (cluster, session) = (self.cluster, self.session.as_deref());
-        let settled = clock::now() + cluster.handovers.timeout() / 2;
+        let (handovers, session) = (self.handovers, self.session.as_deref());
+        let settled = clock::now() + handovers.context.move_timeout() / 2;
         while session.is_some_and(|session| !session.is_acknowledged()) && clock::now() < settled {
             sleep(Duration::from_millis(1)).await;
         }
@@ -198,8 +208,8 @@ impl Driver<'_> {
         // This node may learn of the new owner's routes through a third node, and so only after this message.
         if let Some((owner, routes)) = &to {
             let learns = timeout(
-                cluster.handovers.timeout_with(Some(owner)) / 4,
-                cluster.sets.learns_routes(owner, *routes),
+                handovers.context.move_timeout_with(Some(owner)) / 4,
+                handovers.sets.learns_routes(owner, *routes),
             );
             let knows = tokio::select! {
                 knows = learns => knows.unwrap_or(false),
@@ -209,20 +219,20 @@ impl Driver<'_> {
                 return DepartureOutcome::Failed;
             }
         }
-        let own = cluster.streams.publish_count();
+        let own = handovers.streams.publish_count();
         let asked = after.map(|NewRoutes { sequence, next_from, .. }| {
             (self.owner.clone(), Fenced { sequence, publishes: next_from })
         });
         let patience = if after.is_some() { self.short() } else { STALE_SESSION_PATIENCE };
         let fence = tokio::select! {
-            fence = cluster.fence(asked, to, patience, false) => fence,
+            fence = handovers.fences.fence(asked, to, patience, false) => fence,
             // A node that has claimed the session since must not wait for the fence.
             () = self.superseded() => return DepartureOutcome::Failed,
         };
         // The new owner takes it that the session knows of all origins in the fence.
-        cluster.meet_present_origins();
+        handovers.readers.meet_present_origins();
         self.fence = fence;
-        self.fence.received.push((cluster.streams.number(), own));
+        self.fence.received.push((handovers.streams.number(), own));
         DepartureOutcome::Done
     }
 
@@ -231,9 +241,9 @@ impl Driver<'_> {
         let frozen = self
             .session
             .as_ref()
-            .and_then(|session| self.cluster.freeze(self.id, &**session, fence, portion, &self.owner));
+            .and_then(|session| self.handovers.pins.freeze(self.id, &**session, fence, portion, &self.owner));
         let Some((state, pins)) = frozen else {
-            self.cluster.context.send_step(&self.owner, self.id, offer, wire::OfferMessage::Gone);
+            self.handovers.context.send_step(&self.owner, self.id, offer, OfferMessage::Gone);
             return DepartureOutcome::Failed;
         };
         let new: Vec<_> = pins.into_iter().filter(|pin| !self.pins.contains(pin)).collect();
@@ -244,14 +254,14 @@ impl Driver<'_> {
     /// Waits until the claim of the new owner does not count any more.
     async fn superseded(&self) {
         let is_owner = |claim: Claim| claim.owner == self.owner;
-        while self.cluster.sets.owner_elsewhere(self.id).is_some_and(is_owner) {
+        while self.handovers.sets.owner_elsewhere(self.id).is_some_and(is_owner) {
             sleep(CHECK_EVERY).await;
         }
     }
 
     async fn ship(&self, offer: u64, bytes: &[u8]) -> DepartureOutcome {
-        let is_sent = self.cluster.context.send_pieces(&self.owner, bytes, |number, bytes, last| {
-            let step = wire::OfferMessage::NumberedPiece { number, bytes: bytes.to_vec(), last };
+        let is_sent = self.handovers.context.send_pieces(&self.owner, bytes, |number, bytes, last| {
+            let step = OfferMessage::NumberedPiece { number, bytes: bytes.to_vec(), last };
             HandoverMessage::Session { id: self.id.into(), offer, step }
         });
         if is_sent.await { DepartureOutcome::Done } else { DepartureOutcome::Failed }
@@ -264,7 +274,7 @@ impl Driver<'_> {
         offer: Option<u64>,
         patience: Duration,
         patience_if_superseded: Duration,
-    ) -> Option<(u64, wire::OfferMessage)> {
+    ) -> Option<(u64, OfferMessage)> {
         let owner = self.owner.clone();
         let wanted =
             |message: &FromOwner| message.owner == owner && offer.is_none_or(|offer| offer == message.offer);
@@ -274,13 +284,13 @@ impl Driver<'_> {
             return Some((message.offer, message.step));
         }
         let (mut deadline, mut is_superseded) = (clock::now() + patience, false);
-        let way = self.cluster.context.way_to(&owner);
-        while self.cluster.context.has_way_to(&owner) {
-            if self.cluster.context.way_to(&owner) != way {
-                deadline = deadline.min(clock::now() + self.cluster.handovers.timeout());
+        let way = self.handovers.context.way_to(&owner);
+        while self.handovers.context.has_way_to(&owner) {
+            if self.handovers.context.way_to(&owner) != way {
+                deadline = deadline.min(clock::now() + self.handovers.context.move_timeout());
             }
             if !is_superseded
-                && self.cluster.sets.owner_elsewhere(self.id).is_some_and(|it| it.owner != owner)
+                && self.handovers.sets.owner_elsewhere(self.id).is_some_and(|it| it.owner != owner)
             {
                 is_superseded = true;
                 deadline = deadline.min(clock::now() + patience_if_superseded);

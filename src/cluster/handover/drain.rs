@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use rumormq_gossip::ReplicaId;
 
-use super::wire::HandoverMessage;
+use super::Handovers;
 use crate::cluster::wakeups::wait_while;
-use crate::cluster::{Cluster, Handovers};
+use crate::cluster::wire::handover::HandoverMessage;
 use crate::machine::clock;
 
 /// How long to wait at most until the other nodes have everything that this node has to send.
@@ -62,22 +62,20 @@ impl Handovers {
     pub fn offer_session(&self, to: &DrainTarget, id: &str) {
         self.context.send(&to.replica, &HandoverMessage::Adopt { id: id.into() });
     }
-}
 
-impl Cluster {
     /// Returns whether a session is on its way from or to another node that can be reached.
     pub(in crate::cluster) fn has_moves(&self) -> bool {
         let departs =
             |id: &str| self.sets.owner_elsewhere(id).is_some_and(|it| self.context.answers(&it.owner));
-        self.handovers.departing().iter().any(|id| departs(id)) || !self.handovers.arrivals.is_empty()
+        self.departing().iter().any(|id| departs(id)) || !self.arrivals.is_empty()
     }
 
     /// Answers a node that has started, and asks in rounds whether sessions are on their way to it. A move counts from
     /// the second round that meets it, because busy clients would let no round be quiet. Two quiet rounds still outlast it.
     pub(in crate::cluster) fn hands_back_to(&self, asker: &ReplicaId) -> bool {
-        let mut ids = self.handovers.departing();
+        let mut ids = self.departing();
         ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *asker));
-        let mut met = self.handovers.met_by_rounds.lock();
+        let mut met = self.met_by_rounds.lock();
         let former = met.get(&asker.name).filter(|(start, _)| start == asker);
         let is_busy = ids.iter().any(|id| former.is_none_or(|(_, former)| former.contains(id)));
         met.insert(asker.name.clone(), (asker.clone(), ids.into_iter().collect()));
@@ -89,7 +87,7 @@ impl Cluster {
     pub async fn flush(&self) {
         let deadline = clock::now() + FLUSH_MAX;
         if !self.streams.floors().is_empty() {
-            tokio::time::sleep(self.handovers.timeout()).await;
+            tokio::time::sleep(self.context.move_timeout()).await;
         }
         wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.is_followed()).await;
         // A thin line takes as long as it takes.

@@ -9,9 +9,11 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, Stamp};
 
-use super::claims::Claim;
-use crate::cluster::copies::wire::CustodyMessage;
-use crate::cluster::{Cluster, Handovers, Peer, RetainAt, wall_clock_ms, wall_clock_stamp};
+use super::Handovers;
+use crate::cluster::membership::Peer;
+use crate::cluster::sets::{Claim, RetainAt};
+use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
+use crate::cluster::wire::custody::CustodyMessage;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// The most wills that are remembered. If there are more, the oldest is forgotten.
@@ -31,7 +33,7 @@ impl Default for LateWills {
     }
 }
 
-impl Cluster {
+impl Handovers {
     /// Returns the place among retained messages for the will of the connection with the claim `connected`. Returns
     /// `None` if the will is not to be published, because its client has long been connected to another node.
     pub fn place_will(&self, id: &str, connected: Stamp, now: Instant) -> Option<RetainAt> {
@@ -39,7 +41,8 @@ impl Cluster {
             self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
         {
             let age = Duration::from_millis(wall_clock_ms().saturating_sub(later.ms()));
-            return (age < TAKEOVER_TIMEOUTS * self.handovers.timeout()).then_some(RetainAt::Before(later));
+            return (age < TAKEOVER_TIMEOUTS * self.context.move_timeout())
+                .then_some(RetainAt::Before(later));
         }
         // A way through a third node may rest on what that has said before this node was paused.
         let is_silent = |peer: &&Arc<Peer>| {
@@ -58,12 +61,10 @@ impl Cluster {
             });
         }
         let until = now + self.context.config.gossip.forget_after;
-        self.handovers.late_wills.0.lock().insert(id.into(), (wall_clock_stamp(), silent), until, now);
+        self.late_wills.0.lock().insert(id.into(), (wall_clock_stamp(), silent), until, now);
         Some(RetainAt::Next(connected))
     }
-}
 
-impl Handovers {
     /// Tells the node with a new claim if a will of its client was published here after that had connected there.
     pub(super) fn tell_late_will(&self, id: &str, claim: &Claim) {
         let Some((at, silent)) = self.late_wills.0.lock().remove(id) else { return };

@@ -37,81 +37,72 @@
 mod arrival;
 mod arrival_driver;
 mod arrivals;
-mod claims;
 mod departure;
 mod departure_driver;
 mod drain;
-mod fence;
 mod late_wills;
+mod lost_holders;
 mod pending_session;
-mod pins;
 mod stale_sessions;
 #[cfg(test)]
 mod tests;
-pub mod wire;
 
-use crate::cluster::{Cluster, ClusterContext, protocol_5};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId, Stamp, Winner};
-use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::sync::{Semaphore, mpsc};
 use tokio::task::JoinSet;
 
-use super::transport::SESSION_MAX;
+use crate::cluster::context::ClusterContext;
+use crate::cluster::fences::{Fenced, Fences};
+use crate::cluster::forward::Streams;
+use crate::cluster::pins::Pins;
+use crate::cluster::readers::{Readers, answer_as_origin};
+use crate::cluster::sets::{Claim, Sets};
+use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use arrivals::{Arrivals, Beginning};
-pub use claims::{Claim, Claimed, Wanted};
 pub use drain::{DrainTarget, preferred_node};
-use fence::Fenced;
 use late_wills::LateWills;
+use lost_holders::IsJudged;
 pub use pending_session::{PendingSession, Superseded};
-use pins::PinnedRoutes;
 use stale_sessions::StaleSessions;
-use wire::{HandoverMessage, OfferMessage};
 
-/// How many questions of other nodes are answered at the same time. Further questions are ignored.
-const ANSWERS_MAX: usize = 4096;
 /// How many messages of one handover may wait for its task.
 const INBOX_MAX: usize = 1024;
 /// How long a stale session waits for publishes that other nodes have buffered for it.
 const STALE_SESSION_PATIENCE: Duration = Duration::from_secs(10);
-/// The time for which a step of a move may wait in the buffers of a thin line.
-const BUSY_LINE: Duration = Duration::from_secs(15);
 /// How many stale sessions are merged at the same time. Others have to wait.
 const MERGES_MAX: usize = 1024;
 /// How many sessions of connecting clients move here at the same time. With a whole fleet at once, each move would take
 /// longer than its timeout, and the clients would get new sessions.
 const MOVES_MAX: usize = 128;
 
-/// The time between two checks whether a link is still up, and whether a claim still counts.
-const CHECK_EVERY: Duration = Duration::from_millis(50);
-
 /// Sessions that are moving here or away. Its locks are held only for look-ups.
 pub struct Handovers {
     context: Arc<ClusterContext>,
+    streams: Arc<Streams>,
+    sets: Arc<Sets>,
+    fences: Arc<Fences>,
+    pins: Arc<Pins>,
+    readers: Arc<Readers>,
     arrivals: Arrivals,
     /// The permits for [`MOVES_MAX`] moves.
     moves: Arc<Semaphore>,
     /// The tasks that handle messages of new owners, by client identifier.
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
-    /// The departures that the last round of questions of each node has met, see [`Cluster::hands_back_to`].
+    /// The departures that the last round of questions of each node has met, see [`Handovers::hands_back_to`].
     met_by_rounds: Mutex<HashMap<NodeName, (ReplicaId, ClientIds)>>,
     /// The tasks that handle messages of holders, by holder and offer.
     offers: Mutex<HashMap<(ReplicaId, u64), mpsc::Sender<OfferMessage>>>,
-    fences: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
     late_wills: LateWills,
-    pinned_routes: PinnedRoutes,
     stale_sessions: StaleSessions,
-    /// Counts the questions of other nodes that are being answered.
-    answers: Arc<()>,
     /// For each client, how many stale sessions are being merged or wait for that.
     merging: Tally,
     /// For each client, how many holders wait for their receipts.
     confirming: Tally,
-    numbers: AtomicU64,
     jobs: mpsc::UnboundedSender<Job>,
     waiting_jobs: Mutex<Option<mpsc::UnboundedReceiver<Job>>>,
 }
@@ -165,7 +156,14 @@ struct Holder {
 
 impl Handovers {
     /// Creates the state of a node on which nothing moves.
-    pub fn new(context: Arc<ClusterContext>) -> Handovers {
+    pub fn new(
+        context: Arc<ClusterContext>,
+        streams: Arc<Streams>,
+        sets: Arc<Sets>,
+        fences: Arc<Fences>,
+        pins: Arc<Pins>,
+        readers: Arc<Readers>,
+    ) -> Handovers {
         let (jobs, waiting_jobs) = mpsc::unbounded_channel();
         Handovers {
             arrivals: Arrivals::default(),
@@ -173,39 +171,19 @@ impl Handovers {
             departures: Mutex::default(),
             met_by_rounds: Mutex::default(),
             offers: Mutex::default(),
-            fences: Mutex::default(),
             late_wills: LateWills::default(),
-            pinned_routes: PinnedRoutes::default(),
             stale_sessions: StaleSessions::default(),
-            answers: Arc::default(),
             merging: Tally::default(),
             confirming: Tally::default(),
-            numbers: AtomicU64::new(1),
             jobs,
             waiting_jobs: Mutex::new(Some(waiting_jobs)),
             context,
+            streams,
+            sets,
+            fences,
+            pins,
+            readers,
         }
-    }
-
-    /// Returns the longest time for which a connect waits for a silent node. A move takes several round trips.
-    fn timeout(&self) -> Duration {
-        self.context.config.takeover_timeout + 8 * self.context.sites.round_trip()
-    }
-
-    /// Returns that time for a move from or to this node. A busy line is slow, and says by itself when it is dead.
-    fn timeout_with(&self, other: Option<&ReplicaId>) -> Duration {
-        let is_far = other.is_some_and(|other| self.context.is_far(&other.name));
-        self.timeout() + if is_far { BUSY_LINE } else { Duration::ZERO }
-    }
-
-    pub(super) fn number(&self) -> u64 {
-        self.numbers.fetch_add(1, Ordering::Relaxed)
-    }
-
-    /// Makes room for the answer to another node's question, until the returned value is dropped. Returns `None` if too
-    /// many questions are being answered. The other node then asks again, or continues without an answer.
-    pub(super) fn enter_answer(&self) -> Option<Arc<()>> {
-        Some(self.answers.clone()).filter(|answers| Arc::strong_count(answers) <= ANSWERS_MAX)
     }
 
     fn begin(&self, job: Job) {
@@ -232,7 +210,7 @@ impl Handovers {
         }
         tracing::debug!(client = id, ?own, claimed = ?claim.stamp, by = %claim.owner, "session claimed elsewhere");
         if own >= claim.value.discard_below {
-            let offer = HandoverMessage::Holding { id: id.into(), offer: self.number(), claim: own };
+            let offer = HandoverMessage::Holding { id: id.into(), offer: self.context.number(), claim: own };
             self.context.send(&claim.owner, &offer);
         }
         self.begin_departure(id);
@@ -265,77 +243,78 @@ impl Handovers {
         self.begin(Job::Depart { id: id.into(), messages });
         true
     }
-}
 
-/// Runs the handovers until the node stops.
-pub(super) async fn run(cluster: Arc<Cluster>) {
-    let Some(mut jobs) = cluster.handovers.waiting_jobs.lock().take() else { return };
-    let (mut tasks, mut merges) = (JoinSet::new(), JoinSet::new());
-    loop {
-        tokio::select! {
-            job = jobs.recv() => match job {
-                None => return,
-                Some(Job::Arrive(beginning)) => {
-                    tasks.spawn(arrival_driver::run(cluster.clone(), beginning));
-                }
-                Some(Job::Depart { id, messages }) => {
-                    tasks.spawn(departure_driver::run(cluster.clone(), id, messages));
-                }
-                Some(Job::Merge { id, holder }) if merges.len() < MERGES_MAX => {
-                    merges.spawn(stale_sessions::merge(cluster.clone(), id, holder));
-                }
-                Some(Job::Merge { id, holder }) => {
-                    cluster.handovers.merging.remove(&id);
-                    cluster.handovers.put_off_merge(&id, &holder);
-                }
-            },
-            Some(_) = tasks.join_next() => {}
-            Some(_) = merges.join_next() => {}
+    /// Runs the handovers until the node stops.
+    pub(super) async fn run(self: Arc<Self>, is_judged: IsJudged) {
+        let Some(mut jobs) = self.waiting_jobs.lock().take() else { return };
+        let (mut tasks, mut merges) = (JoinSet::new(), JoinSet::new());
+        loop {
+            tokio::select! {
+                job = jobs.recv() => match job {
+                    None => return,
+                    Some(Job::Arrive(beginning)) => {
+                        tasks.spawn(arrival_driver::run(self.clone(), beginning));
+                    }
+                    Some(Job::Depart { id, messages }) => {
+                        tasks.spawn(departure_driver::run(self.clone(), is_judged.clone(), id, messages));
+                    }
+                    Some(Job::Merge { id, holder }) if merges.len() < MERGES_MAX => {
+                        merges.spawn(stale_sessions::merge(self.clone(), id, holder));
+                    }
+                    Some(Job::Merge { id, holder }) => {
+                        self.merging.remove(&id);
+                        self.put_off_merge(&id, &holder);
+                    }
+                },
+                Some(_) = tasks.join_next() => {}
+                Some(_) = merges.join_next() => {}
+            }
         }
     }
-}
 
-/// Does the periodic work of sessions that have moved.
-pub(super) fn tick(cluster: &Arc<Cluster>, now: Instant) {
-    pins::tick(cluster, now);
-    stale_sessions::tick(cluster, now);
-}
+    /// Does the periodic work of sessions that have moved.
+    pub(super) fn handle_tick(self: &Arc<Self>, now: Instant) {
+        self.pins.handle_tick(
+            |id| self.departures.lock().contains_key(id),
+            |origin| self.readers.knows(origin),
+            now,
+        );
+        stale_sessions::tick(self, now);
+    }
 
-impl Cluster {
     /// Handles a peer's message about a session or about streams.
     pub(super) fn handle_handover(self: &Arc<Self>, from: &ReplicaId, message: HandoverMessage) {
-        let handovers = &self.handovers;
         match message {
             HandoverMessage::Holding { id, offer, claim } => {
                 let holder = Holder { replica: from.clone(), offer, claim };
-                if let Some(holder) = handovers.arrivals.handle_holding(&id, holder) {
-                    handovers.begin_merge(id, holder);
+                if let Some(holder) = self.arrivals.handle_holding(&id, holder) {
+                    self.begin_merge(id, holder);
                 }
             }
             // A node that has the session offers it when the claim arrives, or has already done so. If the session ends
             // because of the claim, the departure task answers.
             HandoverMessage::Ask { id } => {
                 if self.context.host.session_claim(&id).is_none()
-                    && handovers.arrivals.claim(&id).is_none()
-                    && !handovers.departures.lock().contains_key(&id)
+                    && self.arrivals.claim(&id).is_none()
+                    && !self.departures.lock().contains_key(&id)
                 {
                     match self.context.copy_of_lost(&id) {
                         Some(copied) => self.offer_to_owner(&id, copied.claim),
                         // Otherwise this node may soon notice that the session's node cannot be reached.
                         None if self.context.host.copied(&id).iter().all(|it| it.nodes.contains(from)) => {
-                            self.answer_nothing(from.clone(), id)
+                            self.fences.answer_nothing(from.clone(), id)
                         }
                         None => {}
                     }
                 }
             }
-            HandoverMessage::Nothing { id } => handovers.arrivals.handle_nothing(&id, from),
+            HandoverMessage::Nothing { id } => self.arrivals.handle_nothing(&id, from),
             HandoverMessage::Session { id, offer, step } => match step {
                 OfferMessage::Take { .. }
                 | OfferMessage::ShipAfter { .. }
                 | OfferMessage::Installed
                 | OfferMessage::Declined => {
-                    let task = handovers.departures.lock().get(&id).cloned();
+                    let task = self.departures.lock().get(&id).cloned();
                     let message = FromOwner { owner: from.clone(), offer, step };
                     // If the task cannot take the message, it is lost as on a broken link.
                     if task.is_none_or(|task| task.try_send(message).is_err()) {
@@ -343,37 +322,36 @@ impl Cluster {
                     }
                 }
                 OfferMessage::NumberedPiece { .. } | OfferMessage::Gone => {
-                    let task = handovers.offers.lock().get(&(from.clone(), offer)).cloned();
+                    let task = self.offers.lock().get(&(from.clone(), offer)).cloned();
                     let _ = task.map(|task| task.try_send(step));
                 }
                 OfferMessage::Unused1 | OfferMessage::Unused2 => {}
             },
             HandoverMessage::Adopt { id } => self.adopt(from, &id),
             HandoverMessage::Delayed { due_ms, message } => self.context.host.delay(due_ms, message),
-            HandoverMessage::Fence { token } => self.answer_fence(from.clone(), token, None),
+            HandoverMessage::Fence { token } => self.fences.answer_fence(from.clone(), token, None),
             HandoverMessage::Fenced { token, sequence } => {
-                self.handovers.handle_fenced(token, Fenced { sequence, publishes: 0 });
+                self.fences.handle_fenced(token, Fenced { sequence, publishes: 0 });
             }
             HandoverMessage::FenceAfter { token, owner, routes } => {
-                self.answer_fence(from.clone(), token, Some((owner, routes.into_iter().max().unwrap_or(0))));
+                self.fences.answer_fence(
+                    from.clone(),
+                    token,
+                    Some((owner, routes.into_iter().max().unwrap_or(0))),
+                );
             }
             HandoverMessage::FencedAfter { token, sequence, publishes, .. } => {
-                self.handovers.handle_fenced(token, Fenced { sequence, publishes });
+                self.fences.handle_fenced(token, Fenced { sequence, publishes });
             }
             HandoverMessage::Unused1 | HandoverMessage::Unused2 => {}
             HandoverMessage::Replay { client, request, routes, streams } => {
-                protocol_5::answer_as_origin(self, from, client, (request, routes), streams);
+                answer_as_origin(&self.readers, from, client, (request, routes), streams);
             }
-            HandoverMessage::AskNeeded { pins } => self.answer_needs(from.name.as_str(), pins),
-            HandoverMessage::NotNeeded { pins } => self.release_pins(&pins),
+            HandoverMessage::AskNeeded { pins } => {
+                self.pins.answer_needs(from.name.as_str(), pins, |origin| self.readers.knows(origin))
+            }
+            HandoverMessage::NotNeeded { pins } => self.pins.release_pins(&pins),
         }
-    }
-}
-
-impl ClusterContext {
-    /// Sends a step of a handover.
-    fn send_step(&self, to: &ReplicaId, id: &str, offer: u64, step: OfferMessage) {
-        self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
     }
 }
 

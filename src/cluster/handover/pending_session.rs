@@ -3,10 +3,13 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_gossip::{Stamp, Written};
 use tokio::sync::watch;
 
-use super::Wanted;
-use crate::cluster::{Cluster, Peer};
+use super::Handovers;
+use crate::cluster::membership::Peer;
+use crate::cluster::sets::{Claimed, Wanted};
+use crate::cluster::wire::handover::HandoverMessage;
 
 /// The error for a connection whose client has opened a newer one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,7 +17,7 @@ pub struct Superseded;
 
 /// A connection's wait for its session.
 pub struct PendingSession {
-    cluster: Arc<Cluster>,
+    handovers: Arc<Handovers>,
     id: Box<str>,
     waiter: u64,
     finished: watch::Receiver<bool>,
@@ -24,8 +27,8 @@ impl PendingSession {
     /// Waits until the session is here, or until this node stops looking for it.
     pub async fn wait(&mut self) -> Result<(), Superseded> {
         let _ = self.finished.wait_for(|finished| *finished).await;
-        let is_last = self.cluster.handovers.arrivals.is_last(&self.id, self.waiter);
-        match is_last && self.cluster.sets.owner_elsewhere(&self.id).is_none() {
+        let is_last = self.handovers.arrivals.is_last(&self.id, self.waiter);
+        match is_last && self.handovers.sets.owner_elsewhere(&self.id).is_none() {
             true => Ok(()),
             false => Err(Superseded),
         }
@@ -34,16 +37,16 @@ impl PendingSession {
 
 impl Drop for PendingSession {
     fn drop(&mut self) {
-        self.cluster.forget_arrival(&self.id, Some(self.waiter));
+        self.handovers.forget_arrival(&self.id, Some(self.waiter));
     }
 }
 
-impl Cluster {
+impl Handovers {
     /// Returns the wait for a permit to [ask for a session](Cluster::ask_for_session), if another node of this site owns it.
     /// A move over a line mostly waits, and would hold its permit for long.
     pub fn move_permit(&self, id: &str) -> Option<impl Future<Output = impl Send + use<>> + use<>> {
         let owner = self.sets.owner_elsewhere(id)?.owner;
-        (!self.context.is_far(&owner.name)).then(|| self.handovers.moves.clone().acquire_owned())
+        (!self.context.is_far(&owner.name)).then(|| self.moves.clone().acquire_owned())
     }
 
     /// Fetches a client's session from any node, for a connection that resumes it. With `discard`, only the end of the
@@ -70,16 +73,16 @@ impl Cluster {
         }
         let is_elsewhere =
             || self.sets.owner_elsewhere(id).is_some_and(|claim| self.context.has_way_to(&claim.owner));
-        if discard && !self.handovers.arrivals.is_awaited(id) && !is_elsewhere() {
+        if discard && !self.arrivals.is_awaited(id) && !is_elsewhere() {
             return None;
         }
-        let waiter = self.handovers.number();
-        let has_begun = self.handovers.arrivals.claim(id).is_some();
-        let is_own = self.sets.session_owner(id).is_some_and(|claim| claim.owner == self.sets.me());
+        let waiter = self.context.number();
+        let has_begun = self.arrivals.claim(id).is_some();
+        let is_own = self.sets.session_owner(id).is_some_and(|claim| claim.owner == self.context.me());
         if !has_begun && is_own && self.context.host.session_claim(id).is_some() {
             return None;
         }
-        let claim = || self.write_claim(id, wanted, true, now);
+        let claim = || self.sets.write_claim(id, wanted, true, now);
         // The copy of a new session may be here before its claim.
         let copies = (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.copied(id));
         let holder = copies.into_iter().flatten().find_map(|copied| copied.nodes.into_iter().next());
@@ -87,10 +90,38 @@ impl Cluster {
             id,
             Some(waiter),
             discard,
-            holder.filter(|it| *it != self.sets.me()),
+            holder.filter(|it| *it != self.context.me()),
             claim,
             now,
         );
-        Some(PendingSession { cluster: self.clone(), id: id.into(), waiter, finished })
+        Some(PendingSession { handovers: self.clone(), id: id.into(), waiter, finished })
+    }
+
+    /// Makes this node the owner of a session that it has already, or that no other node needs to be asked for.
+    pub fn claim_session(&self, id: &str, wanted: Wanted, now: Instant) -> Claimed {
+        let (me, discard) = (self.context.me(), wanted.discard);
+        match self.arrivals.take_claim(id, discard) {
+            // The claim does not count any more if the session that arrived belonged to another user.
+            Some(claimed) if self.sets.session_owner(id).is_some() => claimed,
+            _ => {
+                let Written { stamp, replaced, .. } = self.sets.write_claim(id, wanted, false, now);
+                let expects_stale_session = !discard && replaced.is_some_and(|winner| winner.replica != me);
+                Claimed { stamp, expects_stale_session }
+            }
+        }
+    }
+
+    /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is
+    /// here that was not when the claim arrived: the session is new, or this node has a copy of it, which the handover
+    /// [continues](crate::cluster::copies::CopyHost::revive).
+    pub fn offer_to_owner(&self, id: &str, own: Stamp) {
+        if let Some(claim) = self.sets.owner_elsewhere(id)
+            && self.begin_departure(id)
+            && !claim.discards(own)
+        {
+            let offer = self.context.number();
+            let holding = HandoverMessage::Holding { id: id.into(), offer, claim: own };
+            self.context.send(&claim.owner, &holding);
+        }
     }
 }

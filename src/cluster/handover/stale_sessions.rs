@@ -9,12 +9,10 @@ use parking_lot::Mutex;
 
 use super::arrival::Failed;
 use super::arrival_driver::Offer;
-use super::wire::OfferMessage;
-use super::{Holder, STALE_SESSION_PATIENCE};
+use super::{Handovers, Holder, STALE_SESSION_PATIENCE};
 use crate::cluster::host::{ClientAwareness, Merged};
 use crate::cluster::observe::Move;
-use crate::cluster::wall_clock_ms;
-use crate::cluster::{Cluster, ClusterContext, Handovers};
+use crate::cluster::wire::handover::OfferMessage;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 
@@ -25,8 +23,6 @@ const ENDS_A_ROUND: usize = 4000;
 
 /// Every node has to be reachable for this time. Within it, a link that has just broken is noticed.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// The time after its return in which a node that was forgotten merges the sessions that others had taken.
-const FORGOTTEN_FOR: Duration = Duration::from_secs(120);
 
 /// The sessions. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
@@ -103,95 +99,88 @@ impl Handovers {
     }
 }
 
-impl Cluster {
-    /// Returns whether this node has lately gone on as a new incarnation. Origins had then dropped its routes, and
-    /// their messages are only in the stale sessions.
-    pub fn was_forgotten_lately(&self) -> bool {
-        let (first, present) = (self.context.config.replica.incarnation, self.sets.me().incarnation);
-        present != first && wall_clock_ms() < present.0.saturating_add(FORGOTTEN_FOR.as_millis() as u64)
-    }
-}
-
-impl ClusterContext {
-    /// Returns whether every node that has not left can be reached, directly or through others.
-    pub fn reaches_all(&self) -> bool {
-        self.peers.all().iter().all(|peer| peer.is_reachable() || peer.name() == self.name_of_node())
-    }
-}
-
 /// Merges a stale session into the session here: the messages that the client may not have, and subscriptions
 /// that it assumes to have.
-pub(super) async fn merge(cluster: Arc<Cluster>, id: Box<str>, holder: Holder) {
-    try_merge(&cluster, &id, &holder).await;
+pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: Holder) {
+    try_merge(&handovers, &id, &holder).await;
     // There may be more stale sessions, because their holders may have had no link when the session was claimed.
-    cluster.handovers.merging.remove(&id);
+    handovers.merging.remove(&id);
 }
 
-async fn try_merge(cluster: &Arc<Cluster>, id: &str, holder: &Holder) {
-    let mut offer = Offer::new(cluster, id, holder.clone());
-    let is_here = cluster.context.host.session_claim(id).is_some();
+async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
+    let mut offer = Offer::new(handovers, id, holder.clone());
+    let is_here = handovers.context.host.session_claim(id).is_some();
     // A node that starts may have claimed a session again while it gave it to the keeper.
-    let is_missing = !is_here && cluster.copies.is_returning() && cluster.sets.session_owner(id).is_some();
-    if cluster.sets.owner_elsewhere(id).is_some() || !is_here && !is_missing {
+    let is_missing =
+        !is_here && handovers.context.is_returning() && handovers.sets.session_owner(id).is_some();
+    if handovers.sets.owner_elsewhere(id).is_some() || !is_here && !is_missing {
         return offer.send_step(OfferMessage::Declined);
     }
-    match if is_missing { ClientAwareness::Unknown } else { cluster.context.host.client_awareness(id) } {
+    match if is_missing { ClientAwareness::Unknown } else { handovers.context.host.client_awareness(id) } {
         ClientAwareness::Known => {}
         // The client may still learn of the session here and subscribe in it. Then the messages of the stale session
         // have a subscription that they belong to.
         ClientAwareness::Recent => {
-            return cluster.handovers.put_off_merge(id, holder);
+            return handovers.put_off_merge(id, holder);
         }
         // The client knows only the stale session, so this node claims that one.
         ClientAwareness::Unknown => {
             let (now, holder) = (clock::now(), Some(holder.replica.clone()));
-            cluster.begin_arrival(id, None, false, holder, || cluster.write_next_claim(id, now), now);
+            handovers.begin_arrival(
+                id,
+                None,
+                false,
+                holder,
+                || handovers.sets.write_next_claim(id, now),
+                now,
+            );
             return;
         }
     }
     offer.send_step(OfferMessage::Take { complete: false });
     tracing::debug!(client = id, from = %holder.replica, "taking a stale session");
-    let received = offer.receive(STALE_SESSION_PATIENCE + cluster.handovers.timeout()).await;
-    match received.map(|state| cluster.context.host.merge(id, &state)) {
+    let received = offer.receive(STALE_SESSION_PATIENCE + handovers.context.move_timeout()).await;
+    match received.map(|state| handovers.context.host.merge(id, &state)) {
         Ok(Ok(Merged::Subscriptions { routed_by })) => {
             // Messages that arrive until then are in the stale session, and are offered again.
-            cluster.readers.watch(id);
-            cluster.await_routed(routed_by).await;
-            cluster.handovers.put_off_merge(id, holder);
+            handovers.readers.watch(id);
+            handovers.await_routed(routed_by).await;
+            handovers.put_off_merge(id, holder);
         }
         Ok(Ok(Merged::All)) => {
-            cluster.readers.watch(id);
-            cluster.context.counters.takeovers_merged.inc();
-            cluster.context.events.note_move(Move::Merged, id, &holder.replica.name);
+            handovers.readers.watch(id);
+            handovers.context.counters.takeovers_merged.inc();
+            handovers.context.events.note_move(Move::Merged, id, &holder.replica.name);
             offer.confirm();
         }
         // Another node has taken the session from this holder.
         Err(Failed::Gone) => {}
         _ => {
-            cluster.context.counters.takeovers_failed.inc();
-            cluster.context.events.note_move(Move::Failed, id, &holder.replica.name);
-            cluster.handovers.put_off_merge(id, holder);
+            handovers.context.counters.takeovers_failed.inc();
+            handovers.context.events.note_move(Move::Failed, id, &holder.replica.name);
+            handovers.put_off_merge(id, holder);
         }
     }
 }
 
 /// Tells the broker for which sessions no older one is expected any more.
-pub(super) fn tick(cluster: &Cluster, now: Instant) {
+pub(super) fn tick(handovers: &Handovers, now: Instant) {
     // A node that starts offers its stale sessions before its earlier starts end.
     let is_returning =
-        cluster.streams.are_held() && cluster.context.has_links() || cluster.sets.has_returning();
-    let is_calm = cluster.context.reaches_all() && !is_returning;
-    let (mut clients, have_all_ended) = cluster.handovers.stale_sessions.take_finished(is_calm, now);
+        handovers.streams.are_held() && handovers.context.has_links() || handovers.sets.has_returning();
+    let is_calm = handovers.context.reaches_all() && !is_returning;
+    let (mut clients, have_all_ended) = handovers.stale_sessions.take_finished(is_calm, now);
     if have_all_ended {
-        clients.extend(cluster.context.host.sessions_with_notes());
+        clients.extend(handovers.context.host.sessions_with_notes());
     }
     for client in clients {
-        let Handovers { merging, confirming, .. } = &cluster.handovers;
-        match merging.contains(&client) || confirming.contains(&client) || cluster.readers.contains(&client) {
+        let Handovers { merging, confirming, .. } = handovers;
+        match merging.contains(&client) || confirming.contains(&client) || handovers.readers.contains(&client)
+        {
             true => {
-                cluster.handovers.stale_sessions.insert(&client, now);
+                handovers.stale_sessions.insert(&client, now);
             }
-            false => cluster.context.host.expects_no_stale_session(&client),
+            false => handovers.context.host.expects_no_stale_session(&client),
         }
     }
 }

@@ -3,15 +3,16 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use proptest::prelude::*;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId, Stamp};
 
 use super::Holder;
 use super::arrival::{self, Arrival, Failed};
-use super::claims::{Claim, ClaimValue};
 use super::departure::{self, Departure, NewRoutes, SessionClaims};
-use super::wire;
 use crate::cluster::host::{Portion, Purpose};
+use crate::cluster::sets::{Claim, ClaimValue};
+use crate::cluster::wire::handover::OfferMessage;
+
+use proptest::prelude::*;
 
 const TIMEOUT: Duration = Duration::from_secs(4);
 
@@ -112,8 +113,8 @@ fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
 /// A session that moves from one node to another, over links that lose messages.
 #[derive(Default)]
 struct World {
-    to_owner: VecDeque<wire::OfferMessage>,
-    to_holder: VecDeque<wire::OfferMessage>,
+    to_owner: VecDeque<OfferMessage>,
+    to_holder: VecDeque<OfferMessage>,
     /// Whether the holder has the session.
     is_held: bool,
     /// Whether the owner has continued with it.
@@ -130,15 +131,11 @@ impl World {
 
     fn send_piece(&mut self) {
         if !self.fails() {
-            self.to_owner.push_back(wire::OfferMessage::NumberedPiece {
-                number: 0,
-                bytes: Vec::new(),
-                last: true,
-            });
+            self.to_owner.push_back(OfferMessage::NumberedPiece { number: 0, bytes: Vec::new(), last: true });
         }
     }
 
-    fn send_to_holder(&mut self, step: wire::OfferMessage) {
+    fn send_to_holder(&mut self, step: OfferMessage) {
         if !self.fails() {
             self.to_holder.push_back(step);
         }
@@ -205,11 +202,11 @@ impl World {
             Step::Subscribe => Some(Outcome::Done),
             Step::Install => {
                 self.is_installed = true;
-                self.send_to_holder(wire::OfferMessage::Installed);
+                self.send_to_holder(OfferMessage::Installed);
                 Some(Outcome::Done)
             }
             Step::Decline(_) => {
-                self.send_to_holder(wire::OfferMessage::Declined);
+                self.send_to_holder(OfferMessage::Declined);
                 Some(Outcome::Done)
             }
             Step::Finish(_) => None,
@@ -219,9 +216,9 @@ impl World {
     /// Sends the message with which the owner begins a step.
     fn owner_begins(&mut self, step: &arrival::ArrivalStep) {
         let message = match step {
-            arrival::ArrivalStep::Take(_) => wire::OfferMessage::Take { complete: true },
+            arrival::ArrivalStep::Take(_) => OfferMessage::Take { complete: true },
             arrival::ArrivalStep::TakeSnapshot => {
-                wire::OfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 }
+                OfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 }
             }
             _ => return,
         };
@@ -259,7 +256,7 @@ proptest! {
             if matches!(owner_step, arrival::ArrivalStep::Finish(_)) {
                 if world.is_installed {
                     // An offer of a session that was taken is answered at once.
-                    world.to_holder.push_back(wire::OfferMessage::Installed);
+                    world.to_holder.push_back(OfferMessage::Installed);
                 } else {
                     // The next connection of the client begins anew.
                     (arrival, owner_step) = Arrival::new(false);

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use zstd::stream::raw::{DParameter, Decoder, Operation};
 use zstd::stream::write::Encoder;
 
-use super::MalformedLine;
+use crate::cluster::link::MalformedLine;
 
 /// The level of compression, and the bits of the distance over which it finds repetitions.
 const LEVEL: i32 = 3;

@@ -4,15 +4,13 @@
 //! frames of all nodes -> queue -> records -> three streams in chunks -> zstd -> cookie or TLS
 //! ```
 //! `queue` lets acknowledgements overtake, and gives origins equal shares. `records` sends a message once for all nodes
-//! that get it. `chunks` lets urgent records and moving sessions overtake a long message. These three do no I/O. `writer` and `reader` run them.
+//! that get it. `chunks` lets urgent records and moving sessions overtake a long message. These three do no I/O. `writer` runs them.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod chunks;
-mod driver;
 mod queue;
-mod reader;
 mod records;
 #[cfg(test)]
 mod tests;
@@ -22,14 +20,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-pub(super) use driver::{Opening, run};
 use parking_lot::Mutex;
-use queue::LineQueue;
-use records::Control;
 use rumormq_gossip::Message;
 
-use super::membership::Link;
-use super::sites::{LineEntry, RoutedHead, SiteName};
+use crate::cluster::membership::Link;
+use crate::cluster::sites::{LineEntry, SiteName};
+use crate::cluster::wire::relay::RoutedHead;
+pub use chunks::ChunkReader;
+use queue::LineQueue;
+pub use records::{Control, Decoded, Decoder};
+pub use writer::{PING_EVERY, PollSets, Writer};
 
 /// The longest time for which frames are gathered.
 const GATHER_MAX: Duration = Duration::from_millis(100);
@@ -44,7 +44,8 @@ pub struct Line {
     pub id: u64,
     /// No other lock is taken while this is held.
     queue: Mutex<LineQueue>,
-    counters: Arc<LineCounters>,
+    /// The counters of all lines to that site.
+    pub counters: Arc<LineCounters>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
     told_ms: AtomicU32,
 }
@@ -70,12 +71,12 @@ pub struct LineCounters {
     pub round_trip_micros: AtomicU64,
 }
 
-/// The error for bytes that no line carries.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the peer sent a malformed record on its line")]
-pub struct MalformedLine;
-
 impl Line {
+    /// Creates a line with an empty queue.
+    pub fn new(link: Arc<Link>, site: SiteName, id: u64, counters: Arc<LineCounters>) -> Line {
+        Line { link, site, id, queue: Default::default(), counters, told_ms: 0.into() }
+    }
+
     /// Sends whole frames of one node to another.
     pub fn send(&self, head: &RoutedHead, frames: &[u8], now: Instant) {
         let dropped = self.queue.lock().push(head, frames, now);
@@ -88,7 +89,7 @@ impl Line {
         self.send_control(Control::Gossip(message));
     }
 
-    fn send_control(&self, control: Control) {
+    pub(super) fn send_control(&self, control: Control) {
         self.queue.lock().push_control(control);
         self.link.wake.notify_one();
     }
@@ -106,7 +107,7 @@ impl Line {
     }
 
     /// Returns the smoothed round trip, with the time that pings wait in buffers.
-    fn round_trip(&self) -> Duration {
+    pub(super) fn round_trip(&self) -> Duration {
         Duration::from_micros(self.counters.round_trip_micros.load(Ordering::Relaxed))
     }
 
@@ -115,7 +116,7 @@ impl Line {
         self.link.round_trip()
     }
 
-    fn note_round_trip(&self, round_trip: Duration) {
+    pub(super) fn note_round_trip(&self, round_trip: Duration) {
         let micros = round_trip.min(Duration::from_secs(60)).as_micros() as u64;
         let smoothed = (self.round_trip().as_micros() as u64 + micros).div_ceil(2);
         self.counters.round_trip_micros.store(smoothed, Ordering::Relaxed);

@@ -8,10 +8,9 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::records::Control;
-use crate::cluster::link::frame::Frame;
-use crate::cluster::link::kind;
-use crate::cluster::origin_of;
-use crate::cluster::sites::RoutedHead;
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::relay::RoutedHead;
+use crate::cluster::wire::{kind, origin_of};
 
 /// The most bytes that wait, and of these the most with QoS 0. Streams keep far less in flight, and repeat what is dropped.
 const BYTES_MAX: usize = 64 << 20;

@@ -8,10 +8,10 @@ use bytes::Bytes;
 use rumormq_gossip::Message;
 use serde::{Deserialize, Serialize};
 
-use super::MalformedLine;
-use crate::cluster::link::frame::{self, Frame};
-use crate::cluster::link::kind;
-use crate::cluster::sites::RoutedHead;
+use crate::cluster::link::MalformedLine;
+use crate::cluster::wire::frame::{self, Frame};
+use crate::cluster::wire::kind;
+use crate::cluster::wire::relay::RoutedHead;
 
 /// The bytes of the messages that are remembered. The last one is, whatever its size.
 const REMEMBERED: usize = 2 << 20;

@@ -2,14 +2,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use proptest::collection::vec;
-use proptest::prelude::*;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::chunks::{ChunkReader, ChunkWriter};
 use super::queue::LineQueue;
 use super::records::{Decoded, Decoder, Encoder};
-use crate::cluster::link::{frame, kind};
-use crate::cluster::sites::RoutedHead;
+use crate::cluster::wire::relay::RoutedHead;
+use crate::cluster::wire::{frame, kind};
+
+use proptest::prelude::*;
 
 fn way(from: u8, to: u8) -> Arc<RoutedHead> {
     let replica =

@@ -11,11 +11,9 @@ use tokio::time::{sleep_until, timeout_at};
 use super::Line;
 use super::chunks::ChunkWriter;
 use super::records::{Control, Encoder};
-use crate::cluster::Cluster;
-use crate::cluster::link::frame::Frame;
 use crate::cluster::link::{LinkError, RecordSealer, WriteHalf};
-use crate::cluster::relay::wire;
-use crate::cluster::sites::RoutedHead;
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::relay::{self, RoutedHead};
 use crate::machine::clock;
 use crate::machine::socket::SocketControl;
 
@@ -29,9 +27,12 @@ const WRITE_TAKES: Duration = Duration::from_millis(100);
 /// The bytes of the heads of a packet, and the most that it carries.
 const PACKET: (usize, usize) = (66, 1400);
 
+/// Returns the next message of the replicated sets for a line. The flag asks for an urgent one.
+pub type PollSets = Box<dyn Fn(&Arc<Line>, bool, Instant) -> Option<rumormq_gossip::Message> + Send + Sync>;
+
 /// The writing end of a line.
 pub struct Writer {
-    cluster: Arc<Cluster>,
+    poll_sets: PollSets,
     line: Arc<Line>,
     write: WriteHalf,
     sealer: Option<RecordSealer>,
@@ -53,7 +54,7 @@ pub struct Writer {
 
 impl Writer {
     pub fn new(
-        cluster: Arc<Cluster>,
+        poll_sets: PollSets,
         line: Arc<Line>,
         (write, sealer, socket): (WriteHalf, Option<RecordSealer>, SocketControl),
         is_compressed: bool,
@@ -64,7 +65,7 @@ impl Writer {
         let (urgent, bulk, next_ping) = (Encoder::default(), Encoder::default(), pings.then_some(now));
         let (part, frames_owed, packets) = (PART_MIN, 0, (0, 0, now));
         Ok(Writer {
-            cluster,
+            poll_sets,
             line,
             write,
             sealer,
@@ -142,7 +143,7 @@ impl Writer {
         link.carried.take(link.id, &mut own, now);
         let mut rest = &own[..];
         while let Ok(Some((frame, length))) = Frame::parse(rest) {
-            if let Some((head, frames)) = wire::read::<RoutedHead>(frame.body) {
+            if let Some((head, frames)) = relay::read::<RoutedHead>(frame.body) {
                 let dropped = self.line.queue.lock().push(&head, frames, now);
                 self.line.counters.dropped.fetch_add(dropped, Ordering::Relaxed);
             }
@@ -153,7 +154,7 @@ impl Writer {
 
     /// Encodes the next change of the sets that are not urgent. Returns whether there is one.
     fn encode_sets(&mut self, now: Instant) -> bool {
-        let message = self.cluster.sets.poll_line(&self.line, false, now);
+        let message = (self.poll_sets)(&self.line, false, now);
         let bytes = message.map(|message| self.bulk.encode_control(Control::Gossip(message)));
         self.line.counters.plain.fetch_add(bytes.unwrap_or_default() as u64, Ordering::Relaxed);
         self.frames_owed = bytes.unwrap_or(self.part);
@@ -168,7 +169,7 @@ impl Writer {
             let round_trip = self.line.round_trip().as_micros() as u64;
             plain += self.urgent.encode_control(Control::Ping(micros, round_trip));
         }
-        while let Some(message) = self.cluster.sets.poll_line(&self.line, true, now) {
+        while let Some(message) = (self.poll_sets)(&self.line, true, now) {
             plain += self.urgent.encode_control(Control::Gossip(message));
         }
         let (controls, frames) = self.line.queue.lock().take_urgent();

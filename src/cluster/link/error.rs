@@ -4,10 +4,10 @@ use std::io;
 
 use rumormq_gossip::{MessageError, ReplicaId};
 
-use super::frame::FrameError;
 use super::handshake::HandshakeError;
 use super::secure::SecureError;
-use crate::cluster::forward::wire::MalformedForward;
+use crate::cluster::wire::forward::MalformedForward;
+use crate::cluster::wire::frame::{Frame, FrameError};
 
 /// The reason why a link ended.
 #[derive(Debug, thiserror::Error)]
@@ -56,7 +56,7 @@ pub enum LinkError {
     MalformedFrame(u8),
     /// A record of a line cannot be decoded.
     #[error(transparent)]
-    Line(#[from] crate::cluster::line::MalformedLine),
+    Line(#[from] MalformedLine),
     /// The peer is in another site, and has no lines.
     #[error(
         "the peer is in another site, and its version knows no sites: upgrade all nodes before any gets a --site"
@@ -101,3 +101,13 @@ impl LinkError {
         }
     }
 }
+
+/// Decodes the body of a small frame.
+pub fn read_body<T: serde::de::DeserializeOwned>(frame: Frame<'_>) -> Result<T, LinkError> {
+    postcard::from_bytes(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))
+}
+
+/// The error for bytes that no line carries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the peer sent a malformed record on its line")]
+pub struct MalformedLine;

@@ -8,11 +8,10 @@ use std::sync::Arc;
 
 use rumormq_gossip::{Digest, Message};
 
-use super::error::LinkError;
-use super::frame::Frame;
-use super::kind;
-use crate::cluster::forward::wire;
-use crate::cluster::transport::read_body;
+use super::error::{LinkError, read_body};
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::kind;
 
 /// Most bytes of a digest that a link keeps. This is enough for a full mesh of nodes with the longest names.
 const KEPT_MAX: usize = 32 << 10;
@@ -40,11 +39,11 @@ pub struct GossipDecoder {
 impl GossipEncoder {
     /// Appends the frame of a message.
     pub fn append(&mut self, message: &Message, out: &mut Vec<u8>) {
-        let Message::Digest(digest) = message else { return wire::append_small(out, kind::GOSSIP, message) };
+        let Message::Digest(digest) = message else { return append_small(out, kind::GOSSIP, message) };
         self.last.take_if(|last| !Arc::ptr_eq(&last.digest, digest));
         let known = self.last.get_or_insert_with(|| {
             let mut bytes = Vec::new();
-            wire::append_small(&mut bytes, kind::GOSSIP, message);
+            append_small(&mut bytes, kind::GOSSIP, message);
             Known { digest: digest.clone(), bytes }
         });
         out.extend_from_slice(&known.bytes);

@@ -9,15 +9,15 @@ use rumormq_gossip::seal::LinkPsk;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio_rustls::rustls;
 
-use super::frame::{self, Frame, FrameError};
 use super::hello::{self, Hello, HelloError};
 use super::identity::NodeIdentity;
-use super::kind;
 use super::preamble::{Preamble, PreambleError};
 use super::secure::{
     self, HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, SecureError, respond,
 };
 use super::tls::{LinkStream, LinkTls};
+use crate::cluster::wire::frame::{self, Frame, FrameError};
+use crate::cluster::wire::kind;
 use crate::pki::revocation::CertificateId;
 
 /// The credentials that both ends must have in common.

@@ -7,9 +7,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::cluster::sites::SiteGreeting;
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
+
+use crate::cluster::sites::SiteGreeting;
 
 /// Longest HELLO, in bytes. The version vectors of 500 members take a tenth of it.
 pub const MAX_LEN: usize = 1024 * 1024;

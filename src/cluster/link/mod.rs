@@ -3,38 +3,32 @@
 //! ```text
 //! preamble | (TLS) | (noise handshake) | frames: HELLO, then anything
 //! ```
-//! [`frame`], `hello`, `preamble` and `secure` do no I/O. Whatever bytes a peer sends, they do not panic, and
-//! they allocate no more than a stated limit. They know HELLO, but not the content of other frames. `handshake` and
-//! `driver` run them on a stream; `held` decides when to acknowledge delayed forwards. `gossip` encodes the
+//! `hello`, `preamble` and `secure` do no I/O. Whatever bytes a peer sends, they do not panic, and
+//! they allocate no more than a stated limit. They know HELLO, but not the content of other frames. `handshake`
+//! runs them on a stream; `held` decides when to acknowledge delayed forwards. `gossip` encodes the
 //! messages of the replicated sets. `tls` is an alternative to the records of `secure`, and `identity` reads the
 //! names in its certificates.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
-mod driver;
 mod error;
-pub mod frame;
 mod gossip;
 mod handshake;
 mod held;
 mod hello;
 mod identity;
-pub mod kind;
 mod loss_probes;
 mod preamble;
 mod secure;
 mod tls;
 
-pub(super) use driver::run;
-pub(super) use error::LinkError;
-pub(super) use gossip::GossipEncoder;
-pub use handshake::{Established, HandshakeError, LinkCredentials, shake_hands};
-pub(super) use handshake::{open_into, read_hello};
-pub(super) use held::HeldAck;
+pub use error::{LinkError, MalformedLine, read_body};
+pub use gossip::{GossipDecoder, GossipEncoder};
+pub use handshake::{Established, HandshakeError, LinkCredentials, open_into, read_hello, shake_hands};
+pub use held::HeldAck;
 pub use hello::{Addresses, Hello, ProtocolRange, SPOKEN};
+pub use loss_probes::LossProbes;
 pub use preamble::Preamble;
-pub use secure::{HANDSHAKE_LEN, Initiator, SecureChannel, prologue};
-pub(super) use secure::{RecordOpener, RecordSealer};
-pub use tls::{LinkTls, LinkTlsError, LinkTlsFiles};
-pub(super) use tls::{ReadHalf, WriteHalf};
+pub use secure::{HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, prologue};
+pub use tls::{LinkTls, LinkTlsError, LinkTlsFiles, ReadHalf, WriteHalf};

@@ -10,10 +10,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
+use crate::cluster::sites::MEMBERS_MAX;
 use crate::store::KnownPeer;
 
 /// Most members in the list, as many as a cluster may have. Beyond that, the one that was met longest ago is removed.
-const MAX_PEERS: usize = crate::cluster::sites::MEMBERS_MAX;
+const MAX_PEERS: usize = MEMBERS_MAX;
 
 /// The members that were met.
 #[derive(Debug)]

@@ -2,23 +2,18 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
-use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
-use rumormq_gossip::{Head, Incarnation, NodeName, Observation, ReplicaId, SetId, Status};
+use rumormq_gossip::chitchat::{self, Liveness};
+use rumormq_gossip::{NodeName, ReplicaId, Status};
 use tokio::sync::mpsc;
 
-use super::STATUS;
-use super::announced::{
-    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
-    LAST_FOUND, PROCESS, PROTOCOL, RESUMED, RETURNING, WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins,
-};
-use crate::cluster::Cluster;
 use crate::cluster::link::{Addresses, Hello};
-use crate::cluster::sets::SETS;
-use crate::machine::clock;
+use crate::cluster::wire::{
+    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
+    PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
+};
 
 /// The other members by incarnation. Membership limits their number.
 #[derive(Debug, Default)]
@@ -129,7 +124,7 @@ impl Members {
         replicas.map(look_up).collect()
     }
 
-    fn note(&self, observation: &chitchat::Observation) {
+    pub(crate) fn note(&self, observation: &chitchat::Observation) {
         let mut known = self.known.lock();
         if observation.liveness == Liveness::Forgotten || status(observation) == Status::Left {
             known.remove(&observation.replica);
@@ -229,79 +224,11 @@ impl Members {
 /// The events of the membership protocol.
 pub type Observations = mpsc::Receiver<chitchat::Observation>;
 
-/// Passes on the events of the membership protocol. Restarts the protocol when the node has a new incarnation.
-pub async fn run(cluster: Arc<Cluster>, socket: Arc<dyn Datagrams>, mut observations: Observations) {
-    loop {
-        tokio::select! {
-            () = observe(&cluster, &mut observations) => return,
-            () = cluster.sets.restarted() => {}
-        }
-        match cluster.start_membership(socket.clone()).await {
-            Ok(present) => observations = present,
-            Err(error) => {
-                return tracing::error!(%error, "the membership protocol cannot be started again: restart the node");
-            }
-        }
-    }
-}
-
-fn status(observation: &chitchat::Observation) -> Status {
+pub(crate) fn status(observation: &chitchat::Observation) -> Status {
     match observation.keys.get(STATUS).map(String::as_str) {
         Some("stopped") => Status::Stopped,
         Some("left") => Status::Left,
         _ => Status::Running,
-    }
-}
-
-async fn observe(cluster: &Cluster, observations: &mut Observations) {
-    while let Some(observation) = observations.recv().await {
-        let replica = &observation.replica;
-        let is_newest = || cluster.sets.node().replicas().all(|it| it.name != replica.name || it <= replica);
-        if observation.liveness == Liveness::Alive && (!cluster.context.is_far(&replica.name) || is_newest())
-        {
-            cluster.context.peers.note_site(&replica.name, None);
-        }
-        cluster.handle_observed(observation, clock::now());
-    }
-}
-
-impl Cluster {
-    /// Handles news of a member: from membership gossip, or for another site from the set of sites.
-    pub(in crate::cluster) fn handle_observed(
-        &self,
-        observation: chitchat::Observation,
-        now: std::time::Instant,
-    ) {
-        // Heartbeats of a member can still arrive after it has left.
-        if !self.sets.node().has_left(&observation.replica) {
-            self.context.members.note(&observation);
-        }
-        if observation.conflict {
-            tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
-        }
-        let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
-            let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
-            Some((SetId(at as u8), head))
-        });
-        let keys = &observation.keys;
-        let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
-        let settled =
-            has_settled.then(|| observation.replica.clone()).filter(|it| self.copies.admit_settled(it));
-        if let Some((start, found)) =
-            settled.as_ref().zip(keys.get(LAST_FOUND).and_then(|it| it.parse().ok()))
-        {
-            self.announce_starts_between(Incarnation(found), start);
-        }
-        let observation = Observation {
-            alive: observation.liveness == Liveness::Alive,
-            status: status(&observation),
-            heads: heads.collect(),
-            replica: observation.replica,
-        };
-        self.with_replication(now, |replication| {
-            replication.node.handle_observation(observation, now);
-            settled.inspect(|replica| replication.node.handle_settled(replica, now));
-        });
     }
 }
 

@@ -13,29 +13,30 @@ mod link;
 mod relayed;
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{NodeName, ReplicaId};
+use smallvec::SmallVec;
 
+use super::way::WayChooser;
 use crate::backlog::{BacklogSize, LossReason, Run};
-use crate::cluster::forward::Forward;
-use crate::cluster::forward::Sieve;
-use crate::cluster::forward::wire::{self, ForwardAck, Publication, Shares};
-use crate::cluster::forward::{ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing};
 use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::link::{frame, kind};
 use crate::cluster::observe::ForwardCounters;
-use crate::cluster::relay::WayChooser;
-use crate::cluster::shared::{ShareReportAck, ShareReports};
 use crate::cluster::sites::WaitFor;
+use crate::cluster::stream::{
+    Forward, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, Outgoing, Sieve,
+};
+use crate::cluster::wire::forward::{
+    self, ForwardAck, ForwardSkip, Publication, Shares, StreamPosition, append_small,
+};
+use crate::cluster::wire::{ShareReportAck, ShareReports, frame, kind};
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
 pub use far::FarWay;
 pub use link::{Carried, Link};
 use relayed::Relay;
-use std::sync::atomic::AtomicBool;
 
 /// Most bytes of frames that wait for a link's writer. Beyond that, QoS 0 messages to this peer are dropped.
 const QUEUE_MAX: usize = 8 << 20;
@@ -43,6 +44,9 @@ const QUEUE_MAX: usize = 8 << 20;
 const ANSWER_MAX: Duration = Duration::from_millis(1200);
 /// Frames of QoS 1 and 2 enter the queue only while it is shorter than this. The others stay in the stream of forwards.
 const FILL_MAX: usize = 1 << 20;
+
+/// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
+pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<Shares>>); 4]>;
 
 /// Another node. It outlives its links and incarnations, because streams of forwards are addressed to names.
 #[derive(Debug)]
@@ -176,8 +180,8 @@ impl Peer {
         }
         let PeerState { relay, queue, .. } = &mut *state;
         let queue = relay.as_mut().map_or(queue, |relay| &mut relay.at_most_once);
-        let place = wire::StreamPosition { sequence: 0, publication };
-        if queue.len() > QUEUE_MAX || wire::append(queue, place, application, shares, now).is_err() {
+        let place = StreamPosition { sequence: 0, publication };
+        if queue.len() > QUEUE_MAX || forward::append(queue, place, application, shares, now).is_err() {
             return self.counters.dropped_link_full.inc();
         }
         if relay.is_some() {
@@ -481,7 +485,7 @@ impl Peer {
         while queue.len() < FILL_MAX
             && let Some(report) = state.share_reports.poll_send(is_relayed)
         {
-            wire::append_small(queue, kind::SHARE_REPORT, &report);
+            append_small(queue, kind::SHARE_REPORT, &report);
             state.told_at = now;
         }
         while queue.len() < FILL_MAX
@@ -492,13 +496,13 @@ impl Peer {
             match state.stream.poll_send(now) {
                 None => break,
                 Some(Outgoing::Skip(to)) => {
-                    wire::append_small(queue, kind::FORWARD_SKIP, &wire::ForwardSkip { to, after });
+                    append_small(queue, kind::FORWARD_SKIP, &ForwardSkip { to, after });
                 }
                 Some(Outgoing::Forward(forwarding)) => {
                     let Forwarding { place, message, shares, again, late } = forwarding;
                     let start = queue.len();
                     // A message within the packet limit fits a frame.
-                    let _ = message.with_application(|it| wire::append(queue, place, it, shares, now));
+                    let _ = message.with_application(|it| forward::append(queue, place, it, shares, now));
                     if late {
                         frame::mark_late(&mut queue[start..]);
                     }

@@ -3,18 +3,17 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::RwLock;
 use rumormq_gossip::{NodeName, ReplicaId};
 
-use super::peer::{Link, Peer};
-use crate::cluster::ClusterConfig;
-use crate::cluster::forward::Destinations;
-use crate::cluster::forward::{ForwardBudget, ForwardLimits, Newcomers};
+use super::newcomers::Newcomers;
+use super::peer::{Destinations, Link, Peer};
+use crate::cluster::config::ClusterConfig;
 use crate::cluster::sites::{DEFAULT_SITE, SiteName, WaitFor};
+use crate::cluster::stream::{ForwardBudget, ForwardLimits};
 use crate::router::{PeerIndex, PeerSet};
-use std::sync::atomic::AtomicBool;
 
 /// The table of peers. Its locks are only held for look-ups.
 #[derive(Debug)]

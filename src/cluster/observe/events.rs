@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 use tokio::sync::watch;
 
-use crate::cluster::wall_clock_ms;
+use crate::cluster::stamps::wall_clock_ms;
 
 /// Number of events that are kept.
 pub const KEPT: usize = 256;

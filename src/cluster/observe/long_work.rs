@@ -4,9 +4,6 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::NodeName;
-
-use crate::cluster::ClusterContext;
 
 /// The time after which work is shown. Its pace is known by then.
 const SHOWN_AFTER: Duration = Duration::from_secs(2);
@@ -59,17 +56,6 @@ impl LongWork {
     /// Returns the work that has lasted for a while.
     pub fn shown(&self, now: Instant) -> Vec<(Work, WorkProgress)> {
         self.0.lock().clone().into_iter().filter(|(_, it)| now >= it.began + SHOWN_AFTER).collect()
-    }
-}
-
-impl ClusterContext {
-    /// Returns the [awaited](LongWork::awaited) work of the site, for a [`Patience`](crate::custody::Patience).
-    pub fn work_left(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
-        let others =
-            self.reachable().into_iter().map(|it| (self.members.published_by(&it).work_left, it.name));
-        let all = others.chain([(self.work.awaited(), self.name_of_node().clone())]);
-        all.flat_map(|(left, node)| [0, 1].map(|kind| ((node.clone(), kind), left[kind])))
-            .filter(|(_, left)| *left > 0)
     }
 }
 

@@ -8,9 +8,11 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::ReplicaId;
 use tokio::task::coop::consume_budget;
 
-use super::{ReadMessage, StepReply};
+use super::{Readers, old_sources};
+use crate::cluster::host::StepReply;
 use crate::cluster::sets::{Presence, ROUTES};
-use crate::cluster::{Cluster, protocol_5, wakeups};
+use crate::cluster::wire::custody::ReadMessage;
+use crate::cluster::{protocol_5, wakeups};
 use crate::custody::{Action, OwnStream, Read, Reader, Reply, Sources, Step};
 use crate::machine::clock;
 use crate::message::Message;
@@ -21,8 +23,8 @@ const REVIEW_EVERY: Duration = Duration::from_millis(100);
 const SWEEP: usize = 100;
 
 struct Driver {
-    cluster: Arc<Cluster>,
-    readers: BTreeMap<u64, Origin>,
+    readers: Arc<Readers>,
+    origins: BTreeMap<u64, Origin>,
     /// The clients whose sessions were on their way to another node when they were looked at.
     departing: BTreeSet<Box<str>>,
     /// The last client that a review has checked.
@@ -41,17 +43,17 @@ struct Origin {
 }
 
 /// Reads for the sessions that are behind, until the node stops.
-pub async fn run(cluster: Arc<Cluster>) {
+pub async fn keep_reading(readers: Arc<Readers>) {
     let mut driver = Driver {
-        cluster: cluster.clone(),
-        readers: BTreeMap::new(),
+        readers: readers.clone(),
+        origins: BTreeMap::new(),
         departing: BTreeSet::new(),
         swept: None,
     };
     let mut next_review = clock::now();
     loop {
         let (changed, answers) = {
-            let mut table = cluster.readers.table.lock();
+            let mut table = readers.table.lock();
             (std::mem::take(&mut table.changed), std::mem::take(&mut table.answers))
         };
         let mut due = BTreeSet::new();
@@ -61,7 +63,7 @@ pub async fn run(cluster: Arc<Cluster>) {
         }
         // A part ends with its last origin, so it must have all of which this node has heard.
         if !answers.is_empty() {
-            cluster.meet_present_origins();
+            readers.meet_present_origins();
         }
         for (origin, token, reply) in answers {
             driver.handle_answer(origin, token, reply).await;
@@ -71,11 +73,11 @@ pub async fn run(cluster: Arc<Cluster>) {
             next_review = wakeups::next(clock::now(), REVIEW_EVERY);
             std::mem::take(&mut driver.departing).into_iter().for_each(|client| drop(driver.look_at(client)));
             driver.sweep();
-            due.extend(driver.readers.keys());
+            due.extend(driver.origins.keys());
         }
         driver.drive(&due, clock::now());
-        let woken = cluster.readers.wake.notified();
-        let is_idle = driver.readers.is_empty() && cluster.readers.table.lock().clients.is_empty();
+        let woken = readers.wake.notified();
+        let is_idle = driver.origins.is_empty() && readers.table.lock().clients.is_empty();
         match is_idle {
             true => woken.await,
             false => drop(tokio::time::timeout_at(next_review.into(), woken).await),
@@ -86,13 +88,13 @@ pub async fn run(cluster: Arc<Cluster>) {
 impl Driver {
     /// Tells the readers of a session's positions. Returns their origins.
     fn look_at(&mut self, client: Box<str>) -> Vec<u64> {
-        let Some((origins, _)) = self.cluster.context.host.origins(&client) else {
+        let Some((origins, _)) = self.readers.context.host.origins(&client) else {
             self.departing.insert(client);
             return Vec::new();
         };
         origins
             .iter()
-            .for_each(|origin| self.readers.entry(*origin).or_default().reader.handle_behind(&client));
+            .for_each(|origin| self.origins.entry(*origin).or_default().reader.handle_behind(&client));
         if origins.is_empty() {
             self.forget(&client);
         }
@@ -101,24 +103,24 @@ impl Driver {
 
     /// Forgets a client if its session is not here any more, or is with its node in all streams.
     fn forget_if_done(&mut self, client: &str) {
-        if self.cluster.context.host.origins(client).is_some_and(|(origins, _)| origins.is_empty()) {
+        if self.readers.context.host.origins(client).is_some_and(|(origins, _)| origins.is_empty()) {
             self.forget(client);
         }
     }
 
     fn forget(&mut self, client: &str) {
-        let mut table = self.cluster.readers.table.lock();
+        let mut table = self.readers.table.lock();
         if !table.changed.contains(client) && table.clients.remove(client) {
             drop(table);
-            self.readers.values_mut().for_each(|origin| origin.reader.handle_gone(client));
-            self.cluster.context.host.expects_no_stale_session(client);
+            self.origins.values_mut().for_each(|origin| origin.reader.handle_gone(client));
+            self.readers.context.host.expects_no_stale_session(client);
         }
     }
 
     fn sweep(&mut self) {
         let next: Vec<Box<str>> = {
             let from = self.swept.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
-            let table = self.cluster.readers.table.lock();
+            let table = self.readers.table.lock();
             table.clients.range::<str, _>((from, Bound::Unbounded)).take(SWEEP).cloned().collect()
         };
         self.swept = next.get(SWEEP - 1).cloned();
@@ -126,19 +128,19 @@ impl Driver {
     }
 
     async fn handle_answer(&mut self, origin: u64, token: u64, reply: Option<Reply<Arc<Message>>>) {
-        let (cluster, Some(Origin { reader, round_trip, .. })) =
-            (&self.cluster, self.readers.get_mut(&origin))
+        let (readers, Some(Origin { reader, round_trip, .. })) =
+            (&self.readers, self.origins.get_mut(&origin))
         else {
             return;
         };
         let Some(reply) = reply else { return reader.handle_lost(token) };
         let Some((step, is_last_source)) = reader.step(token) else { return };
-        let own = OwnStream { node: cluster.context.name_of_node().as_str(), sequence: step.received };
+        let own = OwnStream { node: readers.context.name_of_node().as_str(), sequence: step.received };
         let (taken, mut progress) =
             (StepReply { read: &step.read, own, reply: &reply, is_last_source }, Vec::new());
         for client in &step.clients {
-            let (made, not_needed) = cluster.context.host.take_reply(client, &taken);
-            cluster.tell_not_needed(client, not_needed);
+            let (made, not_needed) = readers.context.host.take_reply(client, &taken);
+            readers.pins.tell_not_needed(client, not_needed);
             progress.push(made);
             consume_budget().await;
         }
@@ -150,18 +152,18 @@ impl Driver {
         if origins.is_empty() {
             return;
         }
-        let (cluster, presence) = (self.cluster.clone(), self.cluster.presence(now));
-        cluster.sets.want_heirs(&presence, origins.iter().copied());
-        for (number, origin) in self.readers.iter_mut().filter(|(number, _)| origins.contains(number)) {
-            let me = (*number == cluster.streams.number()).then(|| cluster.sets.me());
+        let (readers, presence) = (self.readers.clone(), self.readers.sets.presence(now));
+        readers.sets.want_heirs(&presence, origins.iter().copied());
+        for (number, origin) in self.origins.iter_mut().filter(|(number, _)| origins.contains(number)) {
+            let me = (*number == readers.streams.number()).then(|| readers.context.me());
             origin.replica = me.or_else(|| presence.replicas.get(number).cloned());
-            origin.reader.handle_sources(sources(&cluster, &presence, *number, origin.replica.as_ref()));
+            origin.reader.handle_sources(sources(&readers, &presence, *number, origin.replica.as_ref()));
         }
         for number in origins {
             self.drive_one(*number, now);
         }
-        let mut table = cluster.readers.table.lock();
-        self.readers.retain(|_, origin| {
+        let mut table = readers.table.lock();
+        self.origins.retain(|_, origin| {
             if origin.reader.is_empty() {
                 table.asked.remove(&origin.token);
             }
@@ -170,8 +172,8 @@ impl Driver {
     }
 
     fn drive_one(&mut self, number: u64, now: Instant) {
-        let cluster = self.cluster.clone();
-        let Some(replica) = self.readers.get(&number).map(|origin| origin.replica.clone()) else { return };
+        let readers = self.readers.clone();
+        let Some(replica) = self.origins.get(&number).map(|origin| origin.replica.clone()) else { return };
         // An origin's later stream waits for its earlier ones.
         let is_earlier = |other: &Origin| {
             other
@@ -180,16 +182,16 @@ impl Driver {
                 .zip(replica.as_ref())
                 .is_some_and(|(other, own)| other.name == own.name && other < own)
         };
-        let waits = self.readers.values().any(|other| is_earlier(other) && other.reader.is_busy());
-        let mut may_ask = !waits && !cluster.context.blocks().is_congested();
+        let waits = self.origins.values().any(|other| is_earlier(other) && other.reader.is_busy());
+        let mut may_ask = !waits && !readers.context.blocks().is_congested();
         // This node gives its own publishes to its sessions directly.
         let received = match replica {
-            _ if number == cluster.streams.number() => u64::MAX,
+            _ if number == readers.streams.number() => u64::MAX,
             replica => replica
-                .and_then(|it| cluster.streams.inbound().find(&it))
+                .and_then(|it| readers.streams.inbound().find(&it))
                 .map_or(0, |it| it.lock().sequence()),
         };
-        while let Some(origin) = self.readers.get_mut(&number) {
+        while let Some(origin) = self.origins.get_mut(&number) {
             let action = origin.reader.poll(received, may_ask, origin.round_trip, now);
             if std::mem::replace(&mut origin.state, origin.reader.state()) != origin.state {
                 tracing::trace!(target: "rumormq::custody", machine = "reader", state = origin.state, origin = number);
@@ -197,20 +199,20 @@ impl Driver {
             let (clients, gives_up) = match action {
                 None => return,
                 Some(Action::Probe(source, token)) => {
-                    cluster.probe(&source, token);
+                    readers.probe(&source, token);
                     continue;
                 }
                 Some(Action::Ask(source, bytes, clients)) => {
                     let read = Read {
                         origin: number,
-                        routes: cluster.sets.last_change(ROUTES),
+                        routes: readers.sets.last_change(ROUTES),
                         bytes,
                         streams: Vec::new(),
                     };
-                    let step = ask(&cluster, &source, read, received, clients);
-                    cluster.readers.table.lock().asked.remove(&origin.token);
+                    let step = ask(&readers, &source, read, received, clients);
+                    readers.table.lock().asked.remove(&origin.token);
                     origin.token = step.as_ref().map_or(0, |step| step.token);
-                    (origin.round_trip, may_ask) = (cluster.context.sites.round_trip_to(&source), false);
+                    (origin.round_trip, may_ask) = (readers.context.sites.round_trip_to(&source), false);
                     origin.reader.handle_asked(step, now);
                     continue;
                 }
@@ -219,8 +221,8 @@ impl Driver {
             };
             let is_enough = clients.len() == Action::ENDS_MAX;
             for client in clients {
-                cluster.tell_not_needed(&client, cluster.context.host.rejoin(&client, number, gives_up));
-                match cluster.context.host.origins(&client) {
+                readers.pins.tell_not_needed(&client, readers.context.host.rejoin(&client, number, gives_up));
+                match readers.context.host.origins(&client) {
                     Some((origins, _)) if origins.is_empty() => self.forget(&client),
                     Some((origins, _)) if !origins.contains(&number) => {}
                     _ => drop(self.departing.insert(client)),
@@ -235,18 +237,18 @@ impl Driver {
 
 /// Sends a read for those of the clients that fit into it. Returns `None` if there is none.
 fn ask(
-    cluster: &Arc<Cluster>,
+    readers: &Arc<Readers>,
     source: &ReplicaId,
     mut read: Read,
     received: u64,
     mut clients: Vec<Box<str>>,
 ) -> Option<Step> {
-    let own = OwnStream { node: cluster.context.name_of_node().as_str(), sequence: received };
-    let is_old = protocol_5::is_spoken_by(&cluster.context, source);
+    let own = OwnStream { node: readers.context.name_of_node().as_str(), sequence: received };
+    let is_old = protocol_5::is_spoken_by(&readers.context, source);
     let (mut is_full, mut used) = (false, 0);
     clients.retain(|client| {
-        let wanted = (!is_full).then(|| cluster.context.host.wants(client, read.origin, own)).flatten();
-        let Some(wanted) = wanted.filter(|it| !is_old || protocol_5::may_share(&read, it, own.node)) else {
+        let wanted = (!is_full).then(|| readers.context.host.wants(client, read.origin, own)).flatten();
+        let Some(wanted) = wanted.filter(|it| !is_old || old_sources::may_share(&read, it, own.node)) else {
             return false;
         };
         is_full = !read.add(wanted, &mut used);
@@ -255,20 +257,20 @@ fn ask(
     if clients.is_empty() {
         return None;
     }
-    let token = cluster.handovers.number();
-    cluster.readers.table.lock().asked.insert(token, read.origin);
+    let token = readers.context.number();
+    readers.table.lock().asked.insert(token, read.origin);
     match is_old {
-        true => protocol_5::read(cluster, source, token, read.clone()),
-        false => cluster.tell_reader(source, ReadMessage::Read(token, read.clone())),
+        true => old_sources::read(readers, source, token, read.clone()),
+        false => readers.tell_reader(source, ReadMessage::Read(token, read.clone())),
     }
     Some(Step { token, read, received, clients })
 }
 
 /// Returns the nodes that have an origin's streams.
-fn sources(cluster: &Cluster, presence: &Presence, origin: u64, replica: Option<&ReplicaId>) -> Sources {
-    let me = cluster.sets.me();
+fn sources(readers: &Readers, presence: &Presence, origin: u64, replica: Option<&ReplicaId>) -> Sources {
+    let me = readers.context.me();
     let is_there = |node: &ReplicaId| {
-        *node == me || cluster.context.has_way_to(node) && cluster.context.is_understood(node)
+        *node == me || readers.context.has_way_to(node) && readers.context.is_understood(node)
     };
     let Some(replica) = replica else {
         return if presence.is_gone(origin) { Sources::Gone } else { Sources::Away };
@@ -281,7 +283,7 @@ fn sources(cluster: &Cluster, presence: &Presence, origin: u64, replica: Option<
     let next = if replica.name == me.name {
         Some(me.clone())
     } else {
-        cluster.context.peers.destination(replica.name.as_str())
+        readers.context.peers.destination(replica.name.as_str())
     };
     let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect();
     match heirs.is_empty() {

@@ -7,51 +7,46 @@
 //! | `Probe` | owner, source | no reply has come for a while |
 //! | `Lost` | source, owner | the source does not work on that read. Its reply, if any, came before |
 //!
-//! [`Reader`](crate::custody::Reader) decides, `driver` carries that out, and `source` answers. `successors` ends the streams
-//! that are only kept for readers.
+//! [`Reader`](crate::custody::Reader) decides, `driver` carries that out, and `source` answers. `old_owners` and
+//! `old_sources` translate for [link protocol 5](super::protocol_5).
 
 mod driver;
-mod host;
+mod old_owners;
+mod old_sources;
 mod source;
-mod successors;
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
-use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
-use super::{Cluster, ClusterContext, origin_of};
-use crate::custody::{Read, Reply};
+use crate::cluster::context::ClusterContext;
+use crate::cluster::fences::Fences;
+use crate::cluster::forward::Streams;
+use crate::cluster::pins::Pins;
+use crate::cluster::sets::Sets;
+use crate::cluster::wire::origin_of;
+use crate::custody::Reply;
 use crate::message::{Message, PortableMessage, PublishId};
-pub(super) use driver::run;
-pub use host::{ReaderHost, StepReply};
-pub(super) use source::{knows_routes_of, scan};
-pub(super) use successors::run as await_successors;
+pub use driver::keep_reading;
+pub use old_owners::{answer_as_heir, answer_as_origin};
+use old_sources::OpenReplays;
 
 /// With more known origins than this, those that have ended are forgotten.
 const KNOWN_MAX: usize = 10_000;
 
-/// A message between the owner of sessions and a node that has an origin's streams. The number names the read.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ReadMessage {
-    /// Asks for the next entries.
-    Read(u64, Read),
-    /// The answer. A last one also has the origins of its site that the sender reaches.
-    Reply(u64, Reply<PortableMessage>, Vec<u64>),
-    /// Asks whether the receiver still works on a read.
-    Probe(u64),
-    /// Says that it does not.
-    Lost(u64),
-}
-
 /// The sessions for which this node reads. No other lock is taken under its own.
 pub struct Readers {
     context: Arc<ClusterContext>,
+    streams: Arc<Streams>,
+    sets: Arc<Sets>,
+    fences: Arc<Fences>,
+    pins: Arc<Pins>,
     table: Mutex<Table>,
     wake: Notify,
+    open_replays: OpenReplays,
 }
 
 /// The origin and the token of a read, and its reply. Without one, the read is lost.
@@ -73,8 +68,23 @@ struct Table {
 }
 
 impl Readers {
-    pub(super) fn new(context: Arc<ClusterContext>) -> Readers {
-        Readers { context, table: Mutex::default(), wake: Notify::new() }
+    pub(super) fn new(
+        context: Arc<ClusterContext>,
+        streams: Arc<Streams>,
+        sets: Arc<Sets>,
+        fences: Arc<Fences>,
+        pins: Arc<Pins>,
+    ) -> Readers {
+        Readers {
+            context,
+            streams,
+            sets,
+            fences,
+            pins,
+            table: Mutex::default(),
+            wake: Notify::new(),
+            open_replays: Default::default(),
+        }
     }
 
     /// Notes that a session here may have new positions.
@@ -122,14 +132,12 @@ impl Readers {
         self.table.lock().answers.push((origin, token, reply));
         self.wake.notify_one();
     }
-}
 
-impl Cluster {
     /// Notes origins of which this node has heard. Sessions that are behind, here or after they have left, also read a new
     /// one from its beginning: it may have sent to their former owners.
     pub(super) fn meet_origins(&self, origins: impl IntoIterator<Item = u64>) {
         let (new, clients) = {
-            let table = &mut *self.readers.table.lock();
+            let table = &mut *self.table.lock();
             let new: Vec<u64> = origins.into_iter().filter(|origin| !table.known.contains(origin)).collect();
             if new.is_empty() {
                 return;
@@ -139,32 +147,15 @@ impl Cluster {
         new.iter().for_each(|origin| self.streams.floors().meet(*origin));
         for client in &clients {
             self.context.host.meet_origins(client, &new);
-            self.readers.watch(client);
+            self.watch(client);
         }
-        self.readers.table.lock().known.extend(new);
+        self.table.lock().known.extend(new);
     }
 
-    /// Returns the origins of which a session's former owner had not heard: the starts of another node after the last one that
-    /// it has named, and those with an heir that it has not named.
-    pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
-        let mut starts: BTreeSet<_> =
-            self.streams.inbound().all().into_iter().map(|(start, _)| start).collect();
-        starts.extend(self.sets.present_replicas().into_values());
-        let is_named = |start: &&ReplicaId| named.contains(&origin_of(start));
-        let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect();
-        let is_unheard = |start: &&ReplicaId| {
-            start.name != *self.context.name_of_node()
-                && last.get(&start.name).is_none_or(|last| last < start)
-        };
-        let mut unheard = &self.sets.origins_with_heirs() - named;
-        unheard.extend(starts.iter().filter(is_unheard).map(origin_of));
-        unheard.into_iter().collect()
-    }
-
-    /// Like [`Cluster::meet_origins`], for all that are present. Called periodically.
+    /// Like [`Readers::meet_origins`], for all that are present. Called periodically.
     pub(super) fn meet_present_origins(&self) {
         let present = self.sets.present_replicas();
-        let mut table = self.readers.table.lock();
+        let mut table = self.table.lock();
         if table.known.len() > KNOWN_MAX {
             table.known.retain(|origin| present.contains_key(origin));
         }

@@ -9,8 +9,9 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
+use super::Sets;
 use super::interest::ACCESS;
-use crate::cluster::{Cluster, Sets, wall_clock_ms};
+use crate::cluster::stamps::wall_clock_ms;
 
 /// Longest time that an operator waits for a decision to reach other nodes.
 const SPREAD_MAX: Duration = Duration::from_secs(3);
@@ -22,11 +23,11 @@ pub struct AccessWatermark {
     sequence: u64,
 }
 
-impl Cluster {
+impl Sets {
     /// Waits until every live node that can be reached has the decisions that this node has written so far, or has not
     /// confirmed them in time. Returns their watermark.
     pub async fn spread_access(&self) -> AccessWatermark {
-        let watermark = AccessWatermark { origin: self.sets.me(), sequence: self.sets.last_change(ACCESS) };
+        let watermark = AccessWatermark { origin: self.context.me(), sequence: self.last_change(ACCESS) };
         // The watermark shows which nodes were too late.
         let _ = tokio::time::timeout(SPREAD_MAX, self.settle_own(ACCESS)).await;
         watermark
@@ -71,9 +72,7 @@ impl Cluster {
             }
         });
     }
-}
 
-impl Sets {
     /// Returns whether the broker has been shown all decisions up to a watermark.
     pub fn has_access_up_to(&self, watermark: &AccessWatermark) -> bool {
         let applied = self.node().applied(ACCESS, &watermark.origin);

@@ -8,14 +8,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{MemberState, NodeName, ReplicaId};
 
-use super::LOCAL_ROUTES;
-use super::interest::{ROUTES, SESSIONS, filter_of, is_transient};
+use super::Sets;
+use super::claims::Claim;
+use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of, is_transient};
 use super::replication::Replication;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::cluster::context::ClusterContext;
-use crate::cluster::handover::Claim;
 use crate::cluster::membership::Peer;
-use crate::cluster::{Cluster, Sets};
 use crate::topic::TopicFilter;
 
 /// The time between two searches for the sessions of an awaited member.
@@ -121,13 +120,11 @@ impl Sets {
     pub(in crate::cluster) fn started(&self) -> Instant {
         self.started
     }
-}
 
-impl Cluster {
     /// Forgets or awaits the members that have been away for long. Called periodically.
     pub(in crate::cluster) fn review_awaited_members(&self, now: Instant) {
-        let unheard = self.sets.unheard_members();
-        let is_in_time = now < self.sets.started + self.context.config.forward.age;
+        let unheard = self.unheard_members();
+        let is_in_time = now < self.started + self.context.config.forward.age;
         let awaited = self.with_replication(now, |replication| {
             replication.forget_overdue(&self.context, now);
             let node = &replication.node;
@@ -150,14 +147,14 @@ impl Cluster {
     /// Removes the nodes that have left from the peers, and from the members that the next start waits for. One may have
     /// left before this start, or a last link may have brought it back. Called periodically.
     pub(in crate::cluster) fn remove_left_peers(&self, now: Instant) {
-        for name in self.transport.recent_members(now).iter().filter(|name| self.sets.has_left(name)) {
+        for name in self.transport.recent_members(now).iter().filter(|name| self.has_left(name)) {
             self.transport.forget_member(name);
         }
         let peers = &self.context.peers;
         let is_left = |peer: &&Arc<Peer>| {
             !peer.is_reached()
                 && peer.destination().is_none()
-                && self.sets.has_left(peer.name())
+                && self.has_left(peer.name())
                 && !peers.has_routes(peer.name())
         };
         for peer in peers.all().iter().filter(is_left).filter_map(|peer| peers.remove(peer.name())) {
@@ -168,8 +165,8 @@ impl Cluster {
     /// Ends the stream to a node that has left or is forgotten. That is a loss if the node was awaited. Otherwise its sessions
     /// may be elsewhere, and read on.
     pub(super) fn abandon_buffer(&self, peer: &Arc<Peer>, has_left: bool, now: Instant) {
-        let is_lost = self.sets.replication.lock().awaited.names.remove(peer.name()) && !has_left;
-        let dropped = self.streams.abandon_buffer(&self.sets.me(), peer, (has_left, !is_lost), now);
+        let is_lost = self.replication.lock().awaited.names.remove(peer.name()) && !has_left;
+        let dropped = self.streams.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);
         if is_lost {
             let receiver = Receiver::Node(peer.name().as_str());
             self.context.blocks().note_exit(Exit::Loss(LossReason::Abandoned), receiver, || dropped);

@@ -5,8 +5,12 @@
 
 mod access;
 mod awaited_members;
+mod claims;
 mod exclusive;
+mod health_watch;
 mod interest;
+mod introductions;
+mod own_routes;
 mod presence;
 mod replication;
 mod retained;
@@ -18,29 +22,34 @@ mod status;
 mod unknown_members;
 
 use std::ops::Deref;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
-use rumormq_gossip::{Node, ReplicaId, SetId};
+use rumormq_gossip::{Node, ReplicaId, SetId, Winner};
 use tokio::sync::Notify;
 
-use super::context::ClusterContext;
-use super::line::Line;
-use super::membership::head_key;
-pub use access::AccessWatermark;
-pub(super) use interest::{ACCESS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, SESSIONS, SITES};
-pub use interest::{ROUTES, SETS, crosses_lines, is_shown};
-use presence::EndedOrigins;
-pub(super) use presence::{Doubts, Presence};
-pub(super) use replication::Replication;
-use unknown_members::Unknown;
-
+use crate::cluster::context::ClusterContext;
+use crate::cluster::forward::Streams;
+use crate::cluster::line::Line;
+use crate::cluster::transport::ClusterTransport;
+use crate::cluster::wire::head_key;
 use crate::machine::clock;
-pub use replication::state_label;
-pub use retained::{RetainAt, Retained};
+pub use access::AccessWatermark;
+pub use claims::{Claim, ClaimValue, Claimed, Wanted};
+pub use health_watch::{HEALTH_EVERY, HealthWatch};
+use interest::LOCAL;
+pub use interest::{
+    ACCESS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_lines, is_shown,
+};
+pub use introductions::{Introduced, Introduction};
+use presence::EndedOrigins;
+pub(crate) use presence::{Doubts, Presence};
+pub use replication::{Replication, state_label};
+pub use retained::RetainAt;
 pub use status::ClusterStatus;
+use unknown_members::Unknown;
 
 /// How long a node waits for the routes that it is asked about. After that it does not answer.
 const ROUTES_PATIENCE: Duration = Duration::from_secs(2);
@@ -50,11 +59,12 @@ const CHECK_EVERY: Duration = Duration::from_millis(2);
 /// The replicated sets.
 pub struct Sets {
     context: Arc<ClusterContext>,
+    transport: Arc<ClusterTransport>,
+    streams: Arc<Streams>,
+    watcher: Weak<dyn SetWatcher>,
     /// The replicated sets, and everything that must change together with them. While this is locked, a peer's lock or
     /// a shard of the router may be taken, but never a client's lock.
     replication: Mutex<Replication>,
-    /// The incarnation of the sets, for tasks that must not wait for a large merge.
-    me: Mutex<ReplicaId>,
     /// Wakes the task for periodic work when work is due earlier than planned.
     due_earlier: Notify,
     /// Whether routes are known to be missing.
@@ -69,10 +79,14 @@ pub struct Sets {
 }
 
 impl Sets {
-    pub(super) fn new(context: Arc<ClusterContext>) -> Sets {
+    pub(super) fn new(
+        context: Arc<ClusterContext>,
+        transport: Arc<ClusterTransport>,
+        streams: Arc<Streams>,
+        watcher: Weak<dyn SetWatcher>,
+    ) -> Sets {
         Sets {
             replication: Mutex::new(Replication::new(&context.config, clock::now())),
-            me: Mutex::new(context.config.replica.clone()),
             due_earlier: Notify::new(),
             lacks_routes: AtomicBool::new(false),
             restarted: Notify::new(),
@@ -80,6 +94,9 @@ impl Sets {
             unknown: Mutex::default(),
             started: clock::now(),
             context,
+            transport,
+            streams,
+            watcher,
         }
     }
 
@@ -87,11 +104,6 @@ impl Sets {
     /// after its greeting.
     pub fn lacks_routes(&self) -> bool {
         self.lacks_routes.load(Ordering::Acquire)
-    }
-
-    /// Returns the current incarnation of this node.
-    pub fn me(&self) -> ReplicaId {
-        self.me.lock().clone()
     }
 
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
@@ -108,7 +120,7 @@ impl Sets {
     }
 
     /// Locks the sets, the membership and the link graph for reading. Changes go through
-    /// [`Cluster::with_replication`](super::Cluster::with_replication). Do not call this while a client is locked.
+    /// [`Sets::with_replication`](super::Cluster::with_replication). Do not call this while a client is locked.
     pub(super) fn node(&self) -> impl Deref<Target = Node> + '_ {
         MutexGuard::map(self.replication.lock(), |replication| &mut replication.node)
     }
@@ -157,4 +169,17 @@ impl Sets {
         let node = self.node();
         node.applied(set, node.me()).map_or(0, |head| head.seq)
     }
+}
+
+/// Hears of changes that cannot wait for the next round. Claims are reported under the lock of the sets, so that a holder
+/// offers its session before it acknowledges the claim.
+pub(crate) trait SetWatcher: Send + Sync {
+    /// Handles a claim of another node that is the newest one for its session.
+    fn handle_claim(&self, winner: &Winner);
+
+    /// Handles the end of the newest claim for a session.
+    fn handle_claim_ended(&self, latest: &Winner);
+
+    /// Handles the beginning of a new incarnation of this node.
+    fn handle_incarnation(&self);
 }

@@ -6,7 +6,12 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
 
-use crate::cluster::{Cluster, Sets, origin_of};
+use super::Sets;
+use crate::cluster::membership::Link;
+use crate::cluster::protocol_5::is_spoken_by;
+use crate::cluster::wire::origin_of;
+use crate::custody::StreamPosition;
+use crate::machine::clock;
 
 /// The time in which gossip brings the changes of a member that this node has just met.
 const CHANGES_WITHIN: Duration = Duration::from_secs(5);
@@ -184,17 +189,75 @@ impl Sets {
         self.context.peers.link_to(&holder.name).is_some_and(|link| link.replica != *holder)
             || !self.node().member_state(holder).is_some_and(MemberState::is_live)
     }
-}
 
-impl Cluster {
+    /// Returns the members whose last start speaks no later protocol.
+    pub fn members_of_protocol_5(&self) -> BTreeSet<NodeName> {
+        let starts: Vec<ReplicaId> = self.node().replicas().cloned().collect();
+        let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[ReplicaId]>::last);
+        last.filter(|it| is_spoken_by(&self.context, it)).map(|it| it.name.clone()).collect()
+    }
+
+    /// Returns the origins of which a session's former owner had not heard: the starts of another node after the last one that
+    /// it has named, and those with an heir that it has not named.
+    pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
+        let mut starts: BTreeSet<_> =
+            self.streams.inbound().all().into_iter().map(|(start, _)| start).collect();
+        starts.extend(self.present_replicas().into_values());
+        let is_named = |start: &&ReplicaId| named.contains(&origin_of(start));
+        let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect();
+        let is_unheard = |start: &&ReplicaId| {
+            start.name != *self.context.name_of_node()
+                && last.get(&start.name).is_none_or(|last| last < start)
+        };
+        let mut unheard = &self.origins_with_heirs() - named;
+        unheard.extend(starts.iter().filter(is_unheard).map(origin_of));
+        unheard.into_iter().collect()
+    }
+
+    /// Returns the positions of a node's sessions in the streams of all origins, including this one. `positions` has
+    /// those that the node had named. For other origins, the position is zero.
+    pub fn origins_after(
+        &self,
+        positions: &BTreeMap<ReplicaId, StreamPosition>,
+        of: &ReplicaId,
+    ) -> BTreeMap<u64, StreamPosition> {
+        // A node that has just started may not know yet which of the named origins have heirs.
+        let named = positions.keys().map(|replica| (origin_of(replica), replica.clone()));
+        let others = self.present_replicas().into_iter().chain(named).filter(|(_, replica)| replica != of);
+        let all = others.chain([(self.streams.number(), self.context.me())]);
+        all.map(|(origin, replica)| (origin, positions.get(&replica).copied().unwrap_or_default())).collect()
+    }
+
+    /// Returns whether the member with this name answers, or `None` if there is no such member.
+    pub fn member_answers(&self, name: &NodeName) -> Option<bool> {
+        let replicas: Vec<_> = self.node().replicas().filter(|it| it.name == *name).cloned().collect();
+        let is_member = !replicas.is_empty() || self.transport.recent_members(clock::now()).contains(name);
+        let is_me = name == self.context.name_of_node();
+        (is_me || is_member).then(|| is_me || replicas.iter().any(|replica| self.context.answers(replica)))
+    }
+
+    /// Returns the members that were met lately or are in the replicated sets.
+    pub(crate) fn member_names(&self, now: Instant) -> BTreeSet<NodeName> {
+        let mut members = self.transport.recent_members(now);
+        members.extend(self.node().replicas().map(|replica| replica.name.clone()));
+        members
+    }
+
+    /// Returns the members other than this node that have not left.
+    pub(crate) fn other_members(&self) -> BTreeSet<NodeName> {
+        let mut members = self.member_names(clock::now());
+        members.retain(|name| name != self.context.name_of_node() && !self.has_left(name));
+        members
+    }
+
     /// Returns the origins that are present.
     pub(crate) fn presence(&self, now: Instant) -> Presence {
-        let replicas = self.sets.present_replicas();
-        let members: HashSet<ReplicaId> = self.sets.node().replicas().cloned().collect();
+        let replicas = self.present_replicas();
+        let members: HashSet<ReplicaId> = self.node().replicas().cloned().collect();
         let names: HashSet<&NodeName> = members.iter().map(|replica| &replica.name).collect();
         let knows_all = self.transport.is_ready()
             && self.transport.recent_members(now).iter().all(|name| names.contains(name));
-        let origins = self.sets.ended.lock();
+        let origins = self.ended.lock();
         let is_complete = knows_all && now >= origins.met + CHANGES_WITHIN;
         let mut heirs = BTreeMap::<_, Vec<_>>::new();
         origins
@@ -208,13 +271,13 @@ impl Cluster {
 
     /// Returns whether a member that this node has just met may be the heir of origins that are not present yet.
     pub(crate) fn awaits_announcements(&self, now: Instant) -> bool {
-        self.sets.has_met_lately(now) && self.context.lacks_announcements()
+        self.has_met_lately(now) && self.context.lacks_announcements()
     }
 
     /// Returns the origins whose heirs this node has to ask for.
     pub(crate) fn doubts(&self) -> Doubts {
-        let members: HashSet<u64> = self.sets.node().replicas().map(origin_of).collect();
-        let mut ended = self.sets.ended.lock();
+        let members: HashSet<u64> = self.node().replicas().map(origin_of).collect();
+        let mut ended = self.ended.lock();
         ended.named.retain(|origin| !members.contains(origin));
         ended.uncertain.retain(|origin| !members.contains(&origin_of(origin)));
         let numbers = ended.uncertain.iter().map(origin_of).chain(ended.named.iter().copied());
@@ -223,7 +286,7 @@ impl Cluster {
         drop(ended);
         if !doubts.origins.is_empty() {
             let had = self.streams.inbound().all().into_iter().map(|(origin, _)| origin);
-            for replica in had.chain(self.sets.present_replicas().into_values()) {
+            for replica in had.chain(self.present_replicas().into_values()) {
                 doubts.origins.entry(origin_of(&replica)).and_modify(|name| *name = Some(replica.name));
             }
         }
@@ -232,12 +295,12 @@ impl Cluster {
 
     /// Notes that a replica is no member any more.
     pub(super) fn note_ended(&self, replica: ReplicaId, now: Instant) {
-        let mut ended = self.sets.ended.lock();
+        let mut ended = self.ended.lock();
         ended.uncertain.insert(replica);
         ended.begin_epoch();
         ended.last = Some(now);
         drop(ended);
-        let present = self.sets.present_replicas();
+        let present = self.present_replicas();
         self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
     }
 
@@ -245,16 +308,34 @@ impl Cluster {
     pub(crate) fn review_heirs(&self) {
         let mut heirs = self.context.members.heirs();
         if !heirs.is_empty() {
-            let node = self.sets.node();
+            let node = self.node();
             heirs.retain(|(_, heir)| node.is_member(heir));
         }
-        heirs.extend(self.streams.inherited_origins().into_iter().map(|origin| (origin, self.sets.me())));
-        let mut ended = self.sets.ended.lock();
+        heirs.extend(self.streams.inherited_origins().into_iter().map(|origin| (origin, self.context.me())));
+        let mut ended = self.ended.lock();
         // An heir that ends has heirs itself.
         for (origin, heir) in std::mem::replace(&mut ended.heirs, heirs) {
             if ended.uncertain.contains(&heir) {
                 ended.uncertain.insert(origin);
             }
         }
+    }
+
+    /// Looks for relays to the live members that need one.
+    pub(crate) fn review_ways(&self, now: Instant) {
+        let ways = self.context.ways(&self.node(), now);
+        if !ways.is_empty() {
+            self.context.take_ways(&ways, now);
+        }
+    }
+
+    /// Handles the end of a link. The frames that it relayed need another way.
+    pub(crate) fn handle_carrier_down(&self, link: &Link, now: Instant) {
+        let carried = link.carried.peers();
+        for peer in &carried {
+            peer.handle_relay_down(link.id);
+        }
+        self.review_ways(now);
+        carried.iter().for_each(|peer| peer.confirm_unreachable(now));
     }
 }

@@ -1,9 +1,9 @@
 //! Connects the replicated sets with the cluster: local changes go to the peers, and changes from peers go to the
 //! broker.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{
@@ -13,23 +13,24 @@ use rumormq_gossip::{
 use tokio::sync::watch;
 
 use super::awaited_members::AwaitedMembers;
-use super::interest::{ACCESS, EXCLUSIVE, Interest, RETAINED, ROUTES, SESSIONS, SETS};
-use super::interest::{LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, SITES};
+use super::interest::{
+    ACCESS, EXCLUSIVE, Interest, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, ROUTES, SESSIONS, SETS, SITES,
+};
 use super::retained_waiters::RetainedWaiters;
 use super::route_changes::apply_to_routes;
+use super::{SetWatcher, Sets};
 use crate::cluster::config::ClusterConfig;
-use crate::cluster::forward::wire::append_small;
-use crate::cluster::handover::Handovers;
+use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
 use crate::cluster::link::GossipEncoder;
-use crate::cluster::link::kind;
 use crate::cluster::membership::{Peer, Peers};
 use crate::cluster::observe::{EventSubject, News};
 use crate::cluster::sites::WaitFor;
-use crate::cluster::{Cluster, ClusterContext, wall_clock_ms};
+use crate::cluster::stamps::wall_clock_ms;
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::kind;
 use crate::machine::clock;
 use crate::topic::{SubscriptionFilter, TopicFilter};
-use std::collections::BTreeSet;
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
 /// of peers that did not confirm it in time.
@@ -39,7 +40,7 @@ pub type WhenSettled = Box<dyn FnOnce(usize) + Send>;
 pub struct Replication {
     /// The sets, the membership and the link graph.
     pub node: Node,
-    interest: Interest,
+    pub(super) interest: Interest,
     pub(super) awaited: AwaitedMembers,
     /// Publishers that wait until other nodes have their retained messages: all nodes, and those of this site.
     pub(super) retained_waiters: [RetainedWaiters; 2],
@@ -132,7 +133,7 @@ impl Replication {
     }
 
     /// Updates the members of a group. Members have joined, left, connected or disconnected.
-    fn refresh_group(&mut self, share: &SubscriptionFilter, host: &dyn Host, now: Instant) {
+    pub(super) fn refresh_group(&mut self, share: &SubscriptionFilter, host: &dyn Host, now: Instant) {
         self.interest.set_members(&mut self.node, share, host.own_members(share), now);
     }
 
@@ -234,14 +235,14 @@ impl Replication {
     }
 
     /// Sends pending messages of the sets, and turns their events into routes and effects.
-    fn drain(&mut self, context: &ClusterContext, handovers: &Handovers, now: Instant) -> Effects {
+    fn drain(&mut self, context: &ClusterContext, watcher: &Weak<dyn SetWatcher>, now: Instant) -> Effects {
         let ClusterContext { peers, counters, .. } = context;
         let mut effects = Effects::default();
         let mut encoder = GossipEncoder::default();
         loop {
             // A peer is told that this node has its routes only after they are in the trie.
             while let Some(event) = self.node.poll_event() {
-                self.handle_event(event, context, handovers, &mut effects, now);
+                self.handle_event(event, context, watcher, &mut effects, now);
             }
             let Some((to, message)) = self.node.poll_transmit() else { break };
             if let Some(line) = context.has_sites().then(|| context.sites.line_to(&to)).flatten() {
@@ -280,7 +281,7 @@ impl Replication {
         &mut self,
         event: Event,
         context: &ClusterContext,
-        handovers: &Handovers,
+        watcher: &Weak<dyn SetWatcher>,
         effects: &mut Effects,
         now: Instant,
     ) {
@@ -383,11 +384,11 @@ impl Replication {
                 host.hide_retained(key, self.node.latest(RETAINED, key).map(|latest| latest.entry.stamp()));
             }
             Event::Won { set: SESSIONS, winner, .. } if winner.replica != *self.node.me() => {
-                handovers.handle_won(&winner);
+                watcher.upgrade().inspect(|it| it.handle_claim(&winner));
             }
             Event::Cleared { set: SESSIONS, replaced } => {
                 if let Some(latest) = self.node.latest(SESSIONS, replaced.entry.key()) {
-                    handovers.handle_cleared(&latest);
+                    watcher.upgrade().inspect(|it| it.handle_claim_ended(&latest));
                 }
             }
             Event::Won { set: ACCESS, winner, .. } => host.show_access(&winner.entry),
@@ -405,70 +406,8 @@ impl Replication {
     }
 }
 
-impl Cluster {
-    /// Adds the routes for a subscriber of this node with the filters `granted`. Those in `new` it did not have before.
-    /// `lasts` says whether its session outlives its connection. Returns the sequence number for [`Cluster::when_routed`].
-    pub fn add_interest(
-        &self,
-        new: &[SubscriptionFilter],
-        granted: &[SubscriptionFilter],
-        lasts: bool,
-        now: Instant,
-    ) -> u64 {
-        self.with_replication(now, |replication| {
-            for filter in new {
-                match filter.share {
-                    None => replication.interest.add(&mut replication.node, &filter.filter, lasts, now),
-                    Some(_) => {
-                        self.context.peers.newcomers.note_groups([filter]);
-                        replication.refresh_group(filter, &*self.context.host, now);
-                    }
-                }
-            }
-            let routes =
-                granted.iter().filter_map(|filter| replication.interest.route(&replication.node, filter));
-            routes.fold(0, |all, one| (all & !LOCAL).max(one & !LOCAL) | (all | one) & LOCAL)
-        })
-    }
-
-    /// Notes that the session of a subscriber with these filters outlives its connection from now on.
-    pub fn let_interest_last(&self, filters: &[SubscriptionFilter], now: Instant) {
-        self.add_interest(filters, &[], true, now);
-        self.remove_interest(filters, now);
-    }
-
-    /// Removes a subscriber of these filters.
-    pub fn remove_interest<'a>(
-        &self,
-        filters: impl IntoIterator<Item = &'a SubscriptionFilter>,
-        now: Instant,
-    ) {
-        self.with_replication(now, |replication| {
-            for filter in filters {
-                match filter.share {
-                    None => replication.interest.remove(&mut replication.node, &filter.filter, now),
-                    Some(_) => replication.refresh_group(filter, &*self.context.host, now),
-                }
-            }
-        });
-    }
-
-    /// Updates these shared subscriptions, because members have connected or disconnected.
-    pub fn refresh_groups(&self, shares: &[SubscriptionFilter], now: Instant) {
-        self.with_replication(now, |replication| {
-            for share in shares {
-                replication.refresh_group(share, &*self.context.host, now);
-            }
-        });
-    }
-
-    /// Calls `then` when every live peer that can be reached has applied the route `sequence`, or the wait has timed
-    /// out. The argument is the number of peers that have not.
-    pub fn when_routed(&self, sequence: u64, now: Instant, then: WhenSettled) {
-        self.with_replication(now, |replication| replication.when_settled(ROUTES, sequence, now, then));
-    }
-
-    /// Like [`Cluster::when_routed`], for a change of any set. The returned channel is closed when the wait is over.
+impl Sets {
+    /// Like [`Sets::when_routed`], for a change of any set. The returned channel is closed when the wait is over.
     pub(crate) fn settled(&self, set: SetId, sequence: u64, now: Instant) -> watch::Receiver<()> {
         let (waiting, settled) = watch::channel(());
         let then = Box::new(move |_| drop(waiting));
@@ -478,17 +417,17 @@ impl Cluster {
 
     /// Changes the replicated sets. Then sends their messages, and handles the effects of the change.
     pub(crate) fn with_replication<R>(&self, now: Instant, change: impl FnOnce(&mut Replication) -> R) -> R {
-        let mut replication = self.sets.replication.lock();
+        let mut replication = self.replication.lock();
         let result = change(&mut replication);
-        let effects = replication.drain(&self.context, &self.handovers, now);
+        let effects = replication.drain(&self.context, &self.watcher, now);
         if effects.restarted.is_some() {
-            *self.sets.me.lock() = replication.node.me().clone();
+            self.context.set_me(replication.node.me().clone());
         }
         if replication.is_due_earlier() {
-            self.sets.due_earlier.notify_one();
+            self.due_earlier.notify_one();
         }
         let lacks_routes = replication.lacks_routes(now);
-        let lacked_routes = self.sets.lacks_routes.swap(lacks_routes, Ordering::AcqRel);
+        let lacked_routes = self.lacks_routes.swap(lacks_routes, Ordering::AcqRel);
         drop(replication);
         if lacked_routes && !lacks_routes {
             self.context.host.handle_caught_up();
@@ -500,7 +439,7 @@ impl Cluster {
     /// Resolves when every live node that can be reached has all that this node has written to a set so far, or has
     /// not confirmed them in time.
     pub(crate) async fn settle_own(&self, set: SetId) {
-        let last = self.sets.last_change(set);
+        let last = self.last_change(set);
         if last > 0 {
             let _ = self.settled(set, last, clock::now()).changed().await;
         }
@@ -509,38 +448,38 @@ impl Cluster {
 
 impl Effects {
     /// Does the work. No lock of the cluster is held.
-    pub fn run(self, cluster: &Cluster, now: Instant) {
+    pub fn run(self, sets: &Sets, now: Instant) {
         if !self.news.is_empty() {
-            cluster.context.events.note_all(self.news);
+            sets.context.events.note_all(self.news);
         }
         for (then, missed) in self.routed {
             then(missed);
         }
         confirm_all(self.confirmed, now);
         if self.has_met {
-            cluster.sets.ended.lock().note_met(now);
+            sets.ended.lock().note_met(now);
         }
         for peer in self.abandoned {
             // A later start of the node may have left while this one was cut off.
-            let has_left = self.left.contains(peer.name()) || cluster.sets.has_left(peer.name());
-            cluster.abandon_buffer(&peer, has_left, now);
+            let has_left = self.left.contains(peer.name()) || sets.has_left(peer.name());
+            sets.abandon_buffer(&peer, has_left, now);
         }
         for replica in self.gone {
-            cluster.context.members.forget(&replica);
-            cluster.note_ended(replica, now);
+            sets.context.members.forget(&replica);
+            sets.note_ended(replica, now);
         }
         for name in self.left {
-            cluster.transport.forget_member(&name);
+            sets.transport.forget_member(&name);
         }
         if let Some(former) = self.restarted {
-            cluster.streams.inherit_own(&former, now);
-            cluster.streams.begin_incarnation(&cluster.sets.me());
-            cluster.streams.keep_order(&cluster.sets.me(), now);
-            for link in cluster.context.connections() {
+            sets.streams.inherit_own(&former, now);
+            sets.streams.begin_incarnation(&sets.context.me());
+            sets.streams.keep_order(&sets.context.me(), now);
+            for link in sets.context.connections() {
                 link.closed.notify_one();
             }
-            cluster.copies.begin_copy_anew();
-            cluster.sets.restarted.notify_one();
+            sets.watcher.upgrade().inspect(|it| it.handle_incarnation());
+            sets.restarted.notify_one();
         }
     }
 }

@@ -6,23 +6,13 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Entry, Stamp, Winner};
+use rumormq_gossip::{Entry, SetId, Stamp, Winner};
 
-use super::interest::RETAINED;
-use super::interest::{LOCAL, LOCAL_RETAINED};
+use super::Sets;
+use super::interest::{LOCAL, LOCAL_RETAINED, RETAINED};
 use super::replication::Replication;
-use crate::cluster::host::{Host, HybridTime, Receipt, RetainedSource, confirm_all};
-use crate::cluster::{Cluster, Sets, wall_clock_ms, wall_clock_stamp};
-use rumormq_gossip::SetId;
-
-/// A retained message that was written to the set.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Retained {
-    /// The number to wait for with [`Cluster::when_retained`].
-    pub sequence: u64,
-    /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
-    pub stamp: Stamp,
-}
+use crate::cluster::host::{Host, HybridTime, Receipt, Retained, RetainedSource, confirm_all};
+use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
 
 /// The place of a retained message among the others of its topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,14 +26,7 @@ pub enum RetainAt {
     Before(Stamp),
 }
 
-impl HybridTime {
-    /// Returns the time that belongs to a stamp, whose clock may be ahead.
-    pub fn with_stamp(stamp: Stamp, now: Instant) -> HybridTime {
-        HybridTime { now, stamp_ms: wall_clock_ms().max(stamp.ms()) }
-    }
-}
-
-impl Cluster {
+impl Sets {
     /// Returns the set to which this node writes a topic's retained message, and the mark of its sequence numbers.
     fn retained_set(&self, topic: &[u8]) -> (SetId, u64) {
         let site = self.context.site();
@@ -71,7 +54,7 @@ impl Cluster {
         })
     }
 
-    /// Like [`Cluster::retain`], for a message with this place. Returns `None` if a later one is known.
+    /// Like [`Sets::retain`], for a message with this place. Returns `None` if a later one is known.
     pub fn retain_at(
         &self,
         topic: &str,
@@ -84,8 +67,7 @@ impl Cluster {
         let stamp = match at {
             RetainAt::Now => return Some(self.retain(topic, value, seen, now)),
             RetainAt::Next(at_least) => {
-                let latest =
-                    self.sets.replication.lock().latest_retained(key).map(|latest| latest.entry.stamp());
+                let latest = self.replication.lock().latest_retained(key).map(|latest| latest.entry.stamp());
                 Stamp(latest.unwrap_or_default().max(seen).max(at_least).0.saturating_add(1))
             }
             RetainAt::Before(stamp) => {
@@ -150,9 +132,7 @@ impl Cluster {
             }
         });
     }
-}
 
-impl Sets {
     /// Returns the retained message of a topic as it is in the set, and its writer.
     pub fn retained(&self, topic: &str) -> Option<Winner> {
         self.replication

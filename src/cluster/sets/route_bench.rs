@@ -2,11 +2,11 @@
 
 use rumormq_gossip::{Config, Incarnation, Node, NodeName, ReplicaId};
 
+use super::Sets;
 use super::interest::{ROUTES, SETS};
-use crate::cluster::Cluster;
 use crate::machine::clock;
 
-impl Cluster {
+impl Sets {
     /// Adds a peer with this name and merges its routes. No messages are sent to it.
     pub fn merge_peer(&self, name: &str, routes: impl Iterator<Item = String>) {
         let now = clock::now();
@@ -17,8 +17,8 @@ impl Cluster {
             peer.insert(ROUTES, route.as_bytes(), b"", now);
         }
         self.context.peers.find_or_insert(&replica.name);
-        let me = self.sets.me();
-        let hello = self.sets.replication.lock().node.hello(now);
+        let me = self.context.me();
+        let hello = self.replication.lock().node.hello(now);
         peer.handle_link_up(me.clone(), hello, now);
         self.with_replication(now, |replication| {
             replication.node.handle_link_up(replica.clone(), peer.hello(now), now);

@@ -6,7 +6,7 @@ use rumormq_gossip::{Change, ReplicaId};
 
 use super::interest::{filter_of, members_of};
 use crate::cluster::host::Host;
-use crate::cluster::shared::identity_of;
+use crate::cluster::wire::identity_of;
 use crate::router::{PeerIndex, PeerMembers};
 
 /// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.

@@ -8,9 +8,9 @@ use rumormq_gossip::{
     Counters, Head, LinkState, MemberState, MemberStatus, NodeName, ReplicaId, SetHash, SetId,
 };
 
-use super::LOCAL_ROUTES;
-use super::interest::{ROUTES, member_count};
-use crate::cluster::{Sets, wall_clock_ms};
+use super::Sets;
+use super::interest::{LOCAL_ROUTES, ROUTES, member_count};
+use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::clock;
 use crate::router::PeerIndex;
 

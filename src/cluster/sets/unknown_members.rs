@@ -7,11 +7,9 @@ use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId, SetId};
 
+use super::Sets;
 use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of};
-use crate::cluster::forward::review_newcomers;
-use crate::cluster::membership::KNOWS_ALL;
-use crate::cluster::shared::identity_of;
-use crate::cluster::{Cluster, Sets};
+use crate::cluster::wire::{KNOWS_ALL, identity_of};
 use crate::machine::clock;
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::store::KnownPeer;
@@ -63,7 +61,7 @@ impl Sets {
 
     /// Returns the lanes of routes and claims that arrive in pieces, each with a number that falls with each piece. A node that
     /// remembers its cluster keeps the messages for other sites, and does not wait for their lanes.
-    pub(in crate::cluster) fn arriving_lanes(&self) -> Vec<((SetId, ReplicaId), u64)> {
+    pub(crate) fn arriving_lanes(&self) -> Vec<((SetId, ReplicaId), u64)> {
         let node = self.node();
         let awaited = node.replicas().filter(|it| self.context.config.known.is_empty() || !node.is_far(it));
         let lanes = awaited.flat_map(|it| [ROUTES, LOCAL_ROUTES, SESSIONS].map(|set| (set, it)));
@@ -140,9 +138,12 @@ impl Sets {
         self.context.peers.release_index(&stand_in(name));
         true
     }
-}
 
-impl Cluster {
+    /// Serves the members that have come while this node was down. Called periodically.
+    pub(crate) fn review_newcomers(&self, now: Instant) {
+        self.streams.review_newcomers(|name| self.is_unknown(name) || self.knows_routes_of(name, now), now);
+    }
+
     /// Returns the members whose routes are not known.
     pub(crate) fn unknown_members(&self, now: Instant) -> Vec<KnownPeer> {
         let (former, forget_after) = (&self.context.config.known, self.context.config.gossip.forget_after);
@@ -155,7 +156,7 @@ impl Cluster {
                 .iter()
                 .any(|it| it.name == *name && it.last_seen_ms >= last_ms.saturating_sub(forget_after))
         };
-        let (told, recent) = (self.sets.unknown.lock().nodes.clone(), self.transport.recent_members(now));
+        let (told, recent) = (self.unknown.lock().nodes.clone(), self.transport.recent_members(now));
         let mut members = self.transport.known_peers();
         members.retain(|KnownPeer { name, .. }| {
             (told.contains_key(name) || !are_known && was_member(name))
@@ -172,7 +173,7 @@ impl Cluster {
             name != node
                 && self.context.site_of(name) == self.context.site_of(node)
                 && reachable.iter().all(|it| it.name != *name)
-                && self.sets.node().replicas().any(|it| it.name == *name)
+                && self.node().replicas().any(|it| it.name == *name)
         });
         members
     }
@@ -184,8 +185,8 @@ impl Cluster {
 
     fn lacks_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         name != self.context.name_of_node()
-            && !self.sets.knows_all_routes_of(name, now)
-            && !self.sets.has_left(name)
+            && !self.knows_all_routes_of(name, now)
+            && !self.has_left(name)
             && !self.transport.has_forgotten(name)
     }
 
@@ -193,8 +194,8 @@ impl Cluster {
     pub(crate) fn route_to_unknown(&self, members: &[KnownPeer], now: Instant) {
         for member in members.iter().filter(|member| self.lacks_routes_of(&member.name, now)) {
             self.transport.note_member(member, now);
-            if self.sets.route_all_to(&member.name) {
-                self.close_sieve(&member.name, now);
+            if self.route_all_to(&member.name) {
+                self.streams.close_sieve(&member.name, now);
                 tracing::info!(member = %member.name, "the member's routes are not known, so all messages wait for it; `rumormq forget` ends that");
             }
         }
@@ -202,25 +203,24 @@ impl Cluster {
 
     /// Keeps this node's publishes for the sessions of its earlier starts. They read them when they turn up.
     pub(crate) fn route_to_earlier_starts(&self) {
-        let own = self.open_own_stream();
+        let own = self.streams.open_own_stream();
         if self.lacks_routes_of_site(clock::now()) {
             self.context.peers.newcomers.begin(&own);
         }
-        self.sets.route_all_to(self.context.name_of_node());
+        self.route_all_to(self.context.name_of_node());
     }
 
     /// Keeps no further publishes for the sessions of this node's earlier starts.
     pub(crate) fn unroute_earlier_starts(&self) {
-        review_newcomers(self, clock::now());
+        self.review_newcomers(clock::now());
         self.context.peers.newcomers.end();
-        self.sets.unroute_all_to(self.context.name_of_node());
+        self.unroute_all_to(self.context.name_of_node());
     }
 
     /// Removes the routes for members that are known by now, have left or are forgotten. Called periodically.
     pub(crate) fn review_unknown_members(&self, now: Instant) {
-        let unknown = self.sets.unknown.lock().nodes.clone();
-        let has_run =
-            now.saturating_duration_since(self.sets.started) > self.context.config.gossip.forget_after;
+        let unknown = self.unknown.lock().nodes.clone();
+        let has_run = now.saturating_duration_since(self.started) > self.context.config.gossip.forget_after;
         if has_run && !self.transport.has_announced(KNOWS_ALL) {
             self.transport.announce(KNOWS_ALL, "yes".to_owned());
         }
@@ -228,13 +228,13 @@ impl Cluster {
             self.unroute_earlier_starts();
         }
         for name in unknown.keys().filter(|name| *name != self.context.name_of_node()) {
-            let has_left = self.sets.has_left(name);
+            let has_left = self.has_left(name);
             let is_gone = has_left || !self.transport.recent_members(now).contains(name);
-            if !is_gone && (!self.sets.knows_all_routes_of(name, now) || self.sets.has_returning()) {
+            if !is_gone && (!self.knows_all_routes_of(name, now) || self.has_returning()) {
                 continue;
             }
-            self.sets.unroute_all_to(name);
-            let is_member = self.sets.node().replicas().any(|replica| replica.name == *name);
+            self.unroute_all_to(name);
+            let is_member = self.node().replicas().any(|replica| replica.name == *name);
             if let Some(peer) = (!is_member).then(|| self.context.peers.remove(name)).flatten() {
                 self.abandon_buffer(&peer, has_left, now);
             }

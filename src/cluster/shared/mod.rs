@@ -4,18 +4,11 @@
 //! member if that one is lost. Messages for which no member has room wait there in the group's [backlog](crate::backlog).
 //! The broker chooses the members; this folder knows only nodes.
 
-mod message;
-mod share_reports;
 mod shares;
 #[cfg(test)]
 mod tests;
 mod unacknowledged_shares;
 mod waiting_shares;
 
-pub use message::{GroupEntry, SharedMessage};
-pub use share_reports::ShareReport;
-pub(super) use share_reports::{ShareReportAck, ShareReports};
-pub(super) use shares::identity_of;
 pub use shares::{KeptShare, SharedCopies};
-pub use unacknowledged_shares::GroupLoad;
 pub use waiting_shares::{ShareChange, StoredGroup, WaitingShares};

@@ -10,42 +10,21 @@ use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 use tokio::sync::Notify;
 
-use super::share_reports::ShareReport;
 use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
-use super::{SharedMessage, WaitingShares};
+use super::waiting_shares::WaitingShares;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver, UNLIMITED};
-use crate::cluster::membership::{Peer, PeerOrigin};
-use crate::cluster::{Cluster, ClusterContext, origin_of};
+use crate::cluster::context::ClusterContext;
+use crate::cluster::host::SharedMessage;
+use crate::cluster::membership::PeerOrigin;
+use crate::cluster::sets::Sets;
+use crate::cluster::wire::{ShareReport, origin_of};
 use crate::message::{DeliveryToken, PortableToken, PublishId, ShareOutcome, TokenOrigin};
-use crate::router::{Choice, PeerIndex};
 use crate::topic::SubscriptionFilter;
-
-impl ClusterContext {
-    /// Returns the number that stands for this node's name, as
-    /// [`PeerMembers::identity`](crate::router::PeerMembers::identity) does for other nodes.
-    pub fn identity(&self) -> u64 {
-        self.identity
-    }
-
-    /// Returns the replica that an index in a match stands for, with its peer, if it can be reached now.
-    pub fn reached(&self, index: PeerIndex) -> Option<(ReplicaId, Arc<Peer>)> {
-        self.peers.entry(index).filter(|(replica, peer)| peer.is_reachable_as(replica))
-    }
-
-    /// Returns whether an index in a match stands for a node that is known to be in this site.
-    pub fn is_near(&self, index: PeerIndex) -> bool {
-        self.peers.entry(index).is_some_and(|(_, peer)| peer.is_near())
-    }
-
-    /// Returns whether [`ClusterContext::reached`] would return a replica.
-    pub fn reaches(&self, index: PeerIndex) -> bool {
-        self.peers.reaches(index)
-    }
-}
 
 /// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
 pub struct SharedCopies {
     context: Arc<ClusterContext>,
+    sets: Arc<Sets>,
     /// Only the locks of blocks and of the store's changes are taken while this is held.
     table: Mutex<Table>,
     /// The bytes of the copies and the number of waiting messages, for a publish that need not take the lock.
@@ -78,11 +57,11 @@ pub struct KeptShare {
 }
 
 impl SharedCopies {
-    pub(crate) fn new(context: Arc<ClusterContext>) -> SharedCopies {
+    pub(crate) fn new(context: Arc<ClusterContext>, sets: Arc<Sets>) -> SharedCopies {
         let waiting = WaitingShares::new(context.blocks().clone(), context.config.replica.incarnation.0);
         let table =
             Mutex::new(Table { held: UnacknowledgedShares::default(), waiting, due: BTreeSet::new() });
-        SharedCopies { context, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
+        SharedCopies { context, sets, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
     }
 
     /// Keeps a copy of a message that `holder` gets for one of its members, or adds it to its group's backlog.
@@ -245,15 +224,15 @@ impl Table {
     }
 }
 
-impl Cluster {
+impl SharedCopies {
     /// Accepts the delivery token of a message that has arrived from another node with its session. The origin of the
     /// message is told that this node has it now.
     pub fn accept_token(&self, portable: PortableToken) -> DeliveryToken {
         let share = Arc::new(portable.share);
         let Some((replica, copy)) = portable.copy else { return DeliveryToken::local(share) };
-        if replica == self.sets.me() {
+        if replica == self.context.me() {
             // The message came from this node, and the session that has arrived contains it. No copy is needed.
-            self.shared.change(|table| table.held.take(copy));
+            self.change(|table| table.held.take(copy));
             return DeliveryToken::local(share);
         }
         match self.context.peers.find(&replica.name) {
@@ -270,28 +249,28 @@ impl Cluster {
     /// when the holder is gone, and one in another site learns so late of it that it may fail before.
     pub fn origins_that_share_again(&self, holder: &ReplicaId) -> Vec<u64> {
         let mut origins = self.context.reachable();
-        origins.push(self.sets.me());
+        origins.push(self.context.me());
         origins.retain(|origin| !self.context.is_far(&origin.name) && self.sets.is_gone(holder));
         origins.iter().map(origin_of).collect()
     }
 
     /// Chooses other members for messages whose node is gone.
     pub(crate) fn share_again(&self, now: Instant) {
-        let holders: Vec<ReplicaId> = self.shared.change(|Table { held, waiting, .. }| {
+        let holders: Vec<ReplicaId> = self.change(|Table { held, waiting, .. }| {
             waiting.forget_idle(|share| held.loads(share).next().is_some());
             held.holders().cloned().collect()
         });
         for holder in holders {
             // The holder has written these, so the next start of this node must not send them again.
             let written = self.context.peers.find(&holder.name).map(|peer| peer.stream().take_handed_on());
-            self.shared.change(|table| {
+            self.change(|table| {
                 for copy in written.into_iter().flatten() {
                     table.held.get_mut(copy).into_iter().for_each(|kept| kept.entry.on_disk = None);
                 }
             });
             let kept = match self.sets.is_gone(&holder) {
                 true => {
-                    let held = self.shared.change(|table| table.held.take_held(&holder));
+                    let held = self.change(|table| table.held.take_held(&holder));
                     if let Some(peer) = self.context.peers.find(&holder.name) {
                         peer.stream().revoke(|copy| held.contains_key(&copy));
                     }
@@ -299,7 +278,7 @@ impl Cluster {
                 }
                 false => match self.context.peers.find(&holder.name).map(|peer| peer.stream().take_lost()) {
                     Some(lost) if !lost.is_empty() => {
-                        self.shared.change(|table| table.held.take_copies(&holder, &lost))
+                        self.change(|table| table.held.take_copies(&holder, &lost))
                     }
                     _ => continue,
                 },
@@ -310,9 +289,4 @@ impl Cluster {
             }
         }
     }
-}
-
-/// Returns the number that stands for a node's name in [`Choice`]s.
-pub fn identity_of(name: &str) -> u64 {
-    Choice::key_of(name)
 }

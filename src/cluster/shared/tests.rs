@@ -3,12 +3,14 @@ use std::sync::Arc;
 
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
-use super::unacknowledged_shares::UnacknowledgedShares;
-use super::*;
+use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
 use crate::backlog::{Blocks, Budget, Entry, Run};
+use crate::cluster::host::{GroupEntry, SharedMessage};
 use crate::machine::clock::Clocks;
 use crate::message::{Message, ShareOutcome};
 use crate::topic::{SubscriptionFilter, Topic};
+
+use super::*;
 
 fn replica(name: &str) -> ReplicaId {
     ReplicaId { name: NodeName::parse(name).expect("a name"), incarnation: Incarnation(1) }

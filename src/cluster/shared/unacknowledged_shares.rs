@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use rumormq_gossip::ReplicaId;
 
-use super::SharedMessage;
 use crate::backlog::Entry;
+use crate::cluster::host::SharedMessage;
 use crate::message::{PublishId, ShareOutcome};
 use crate::topic::SubscriptionFilter;
 

@@ -7,10 +7,10 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::message::{DiskPlace, GroupEntry, SharedMessage};
 use crate::backlog::{
     Backlog, Blocks, Exit, Item, LossReason, Publishes, Receiver, Run, RunChanges, SavedRuns, interleave,
 };
+use crate::cluster::host::{DiskPlace, GroupEntry, SharedMessage};
 use crate::machine::clock::Clocks;
 use crate::message::{OnDisk, StoredJob, Unneeded};
 use crate::topic::SubscriptionFilter;

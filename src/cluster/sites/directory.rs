@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
-use super::{SiteGreeting, SiteName};
+use super::config::{SiteGreeting, SiteName};
 
 /// The entries of all nodes that have written one.
 pub type Directory = BTreeMap<ReplicaId, NodeEntry>;

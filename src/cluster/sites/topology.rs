@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use rumormq_gossip::{NodeName, ReplicaId};
 
-use super::SiteName;
+use super::config::SiteName;
 use super::directory::{Directory, LineEntry, NodeEntry, Seen};
 
 /// The way to a member of another site.

@@ -10,7 +10,7 @@ use tokio::time::timeout_at;
 
 use super::ClusterTransport;
 use crate::cluster::link::{LinkCredentials, read_hello};
-use crate::cluster::wall_clock_ms;
+use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::{clock, socket};
 
 /// A downtime, or a difference between clocks, of less than this is not looked into.

@@ -1,25 +1,22 @@
-//! Dials seeds, and members to which there is no working link.
+//! Decides which seeds and members to dial, and when.
 
 mod attempts;
 mod connect;
-mod host;
-
-pub(in crate::cluster) use host::dial_site;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::Spell;
-use rumormq_gossip::{MemberState, NodeName, ReplicaId};
+use rumormq_gossip::{MemberState, Node, NodeName, ReplicaId};
 
-use self::attempts::{Attempts, TargetStatus, Urgency};
-use self::connect::CONNECT_MAX;
-use self::host::{DialOutcome, dial_address, dial_host};
-use crate::cluster::{Cluster, ClusterContext, ClusterTransport, wakeups};
+use super::ClusterTransport;
 use crate::machine::clock;
+pub use attempts::TargetStatus;
+use attempts::{Attempts, Urgency};
+use connect::CONNECT_MAX;
+pub use connect::{connect, connect_far};
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const COURTESY: Duration = Duration::from_millis(500);
@@ -37,6 +34,17 @@ const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
 /// After this time without any other site, the seeds are dialled again. One may be the only address that leads there.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
 
+/// The result of an attempt.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DialOutcome {
+    /// It led to a link, which has ended or was not needed any more.
+    Linked,
+    /// It led back to this node.
+    Itself,
+    /// It did not lead to a link, for this reason.
+    Failed(String),
+}
+
 /// The nodes to dial, and when to try again. Limited by the number of seeds and members.
 #[derive(Debug)]
 pub struct Dialer {
@@ -46,13 +54,13 @@ pub struct Dialer {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Target {
+pub(crate) enum Target {
     Seed(String),
     Member(NodeName),
 }
 
 /// How seeds are dialled: at once, whatever is known about them.
-const SEED: TargetStatus =
+pub(crate) const SEED: TargetStatus =
     TargetStatus { urgency: Urgency::Seed, heard: false, held: false, courtesy: Duration::ZERO };
 
 impl Dialer {
@@ -80,13 +88,13 @@ impl Dialer {
     }
 
     /// Begins an attempt if it is time for one. Returns the number of earlier attempts.
-    fn begin(&self, target: &Target, status: TargetStatus, now: Instant) -> Option<usize> {
+    pub(crate) fn begin(&self, target: &Target, status: TargetStatus, now: Instant) -> Option<usize> {
         let mut targets = self.targets.lock();
         let attempts = targets.entry(target.clone()).or_insert_with(|| Attempts::new(status, now));
         attempts.begin(status, CONNECT_MAX, now)
     }
 
-    fn end(&self, target: &Target, lasted: Duration, itself: bool) {
+    pub(crate) fn end(&self, target: &Target, lasted: Duration, itself: bool) {
         let random = f64::from(getrandom::u32().unwrap_or(u32::MAX / 2)) / f64::from(u32::MAX);
         if let Some(attempts) = self.targets.lock().get_mut(target) {
             attempts.end(lasted, itself, 0.75 + random / 2.0, clock::now());
@@ -94,7 +102,7 @@ impl Dialer {
     }
 
     /// Stops trying seeds that are not in this list any more.
-    fn retain_seeds(&self, seeds: &[String]) {
+    pub(crate) fn retain_seeds(&self, seeds: &[String]) {
         self.outcomes.lock().retain(|seed, _| seeds.contains(seed));
         self.targets.lock().retain(|target, attempts| match target {
             Target::Seed(seed) => attempts.is_running() || seeds.contains(seed),
@@ -103,94 +111,46 @@ impl Dialer {
     }
 
     /// Forgets members that do not need to be dialled. If they need it again later, their attempts start from zero.
-    fn forget(&self, keep: impl Fn(&NodeName) -> bool) {
+    pub(crate) fn forget(&self, keep: impl Fn(&NodeName) -> bool) {
         self.targets.lock().retain(|target, attempts| match target {
             Target::Seed(_) => true,
             Target::Member(name) => attempts.is_running() || keep(name),
         });
     }
-}
 
-/// Dials until the task is dropped.
-pub async fn run(cluster: Arc<Cluster>) {
-    let mut reached_at = clock::now();
-    while !cluster.transport.has_ended() {
-        let now = clock::now();
-        cluster.review_links(now);
-        let members = cluster.members_to_dial(now);
-        cluster.transport.dialer.forget(|name| members.contains_key(name));
-        for (name, (address, status)) in members {
-            dial_member(&cluster, name, address, status, now);
-        }
-        // A node with any link hears of the other members by gossip. A node without links keeps trying its seeds and
-        // the members that it knew.
-        if !cluster.context.sites.round_trip().is_zero() || !cluster.context.sites.lines().is_empty() {
-            reached_at = now;
-        }
-        if let Some(seeds) = cluster.seeds_to_dial(now.saturating_duration_since(reached_at)) {
-            cluster.transport.dialer.retain_seeds(&seeds);
-            for seed in seeds {
-                dial_seed(&cluster, seed, now);
-            }
-        }
-        wakeups::sleep(cluster.round()).await;
+    /// Notes how the last attempt for a seed has ended.
+    pub fn note_outcome(&self, seed: String, outcome: DialOutcome) {
+        self.outcomes.lock().insert(seed, outcome);
     }
 }
 
-fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
-    let target = Target::Seed(seed.clone());
-    let Some(turn) = cluster.transport.dialer.begin(&target, SEED, now) else { return };
-    let cluster = cluster.clone();
-    tokio::spawn(async move {
-        let outcome = dial_host(&cluster, &seed, turn).await;
-        let itself = outcome == DialOutcome::Itself;
-        cluster.transport.dialer.outcomes.lock().insert(seed, outcome);
-        cluster.transport.dialer.end(&target, clock::since(now), itself);
-    });
-}
-
-fn dial_member(
-    cluster: &Arc<Cluster>,
-    name: NodeName,
-    address: SocketAddr,
-    status: TargetStatus,
-    now: Instant,
-) {
-    let target = Target::Member(name.clone());
-    if cluster.transport.dialer.begin(&target, status, now).is_none() {
-        return;
-    }
-    let cluster = cluster.clone();
-    tokio::spawn(async move {
-        let outcome = dial_address(&cluster, address, || !cluster.context.is_answered(&name, now)).await;
-        cluster.transport.dialer.end(&target, clock::since(now), outcome == DialOutcome::Itself);
-    });
-}
-
-impl Cluster {
+impl ClusterTransport {
     /// Returns the seeds to dial, if any. This node has reached no other site for this time.
-    fn seeds_to_dial(&self, cut_off_for: Duration) -> Option<Vec<String>> {
+    pub(crate) fn seeds_to_dial(&self, cut_off_for: Duration) -> Option<Vec<String>> {
         let (context, has_links) = (&self.context, self.context.has_links());
         if !context.has_sites() {
-            return (!has_links).then(|| self.transport.seeds());
+            return (!has_links).then(|| self.seeds());
         }
         // A seed may be in another site, and a new line would replace the one that this site has.
-        let (near, knows_sites) = (self.transport.gossip_seeds(), !context.peers.far_nodes().is_empty());
+        let (near, knows_sites) = (self.gossip_seeds(), !context.peers.far_nodes().is_empty());
         let is_due =
             !knows_sites || cut_off_for > if near.is_empty() { Duration::ZERO } else { CUT_OFF_AFTER };
         match (has_links, is_due) {
             (true, _) => (is_due && cut_off_for > COURTESY).then(|| context.config.seeds.clone()),
-            (false, true) => Some(self.transport.seeds()),
+            (false, true) => Some(self.seeds()),
             (false, false) => Some(near),
         }
     }
 
     /// Returns the members to which this node should have a link, or a better one than it has.
-    fn members_to_dial(&self, now: Instant) -> BTreeMap<NodeName, (SocketAddr, TargetStatus)> {
+    pub(crate) fn members_to_dial(
+        &self,
+        node: &Node,
+        now: Instant,
+    ) -> BTreeMap<NodeName, (SocketAddr, TargetStatus)> {
         let mut members = BTreeMap::new();
-        let me = self.sets.me();
+        let me = self.context.me();
         let addresses = self.context.members.addresses();
-        let node = self.sets.node();
         for (replica, address, beats) in addresses {
             let vouched = node.vouches_for(&replica, now);
             let status = match node.member_state(&replica) {
@@ -199,11 +159,11 @@ impl Cluster {
                 Some(MemberState::Stopped | MemberState::Left) => None,
                 // Dead members have no place in the link grid. Any node that reaches them again brings them back.
                 Some(MemberState::Alive | MemberState::Suspect)
-                    if !node.wants_link(&replica.name) && !self.transport.demand.is_for(&replica.name) =>
+                    if !node.wants_link(&replica.name) && !self.demand.is_for(&replica.name) =>
                 {
                     None
                 }
-                _ => self.transport.target_status(&replica, address, beats, vouched, now),
+                _ => self.target_status(&replica, address, beats, vouched, now),
             };
             // The newest incarnation comes last.
             match status {
@@ -213,9 +173,12 @@ impl Cluster {
         }
         members
     }
-}
 
-impl ClusterTransport {
+    /// Returns the attempts to dial.
+    pub(crate) fn dialer(&self) -> &Dialer {
+        &self.dialer
+    }
+
     fn target_status(
         &self,
         replica: &ReplicaId,
@@ -240,14 +203,6 @@ impl ClusterTransport {
             held: link.is_some_and(|link| link.dialled_by == *me),
             courtesy: if *me > replica.name { COURTESY } else { Duration::ZERO },
         })
-    }
-}
-
-impl ClusterContext {
-    /// Returns whether the present link to a member has worked again since another one was dialled.
-    fn is_answered(&self, name: &NodeName, since: Instant) -> bool {
-        let link = self.peers.link_to(name);
-        link.is_some_and(|link| link.answered() > since)
     }
 }
 

@@ -8,22 +8,27 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{Datagrams, Membership, MembershipConfig, StartError};
-use rumormq_gossip::{LinkState, MemberState, MemberStatus, Node, ReplicaId};
+use rumormq_gossip::{LinkState, MemberState, MemberStatus, Node, ReplicaId, SetId};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
-use crate::cluster::link::{frame, kind};
-use crate::cluster::membership::STATUS;
-use crate::cluster::membership::{DRAINING, Observations};
+use super::ClusterTransport;
+use crate::cluster::membership::Observations;
 use crate::cluster::sites::DEFAULT_SITE;
 use crate::cluster::wakeups::while_progressing;
-use crate::cluster::{Cluster, ClusterTransport, Sets};
+use crate::cluster::wire::{DRAINING, STATUS, frame, kind};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
 const SOON: Duration = Duration::from_secs(1);
 /// Longest time that a starting node waits for links to all members that its first peer can reach. One of them may
 /// never be reachable.
 const MEET_MAX: Duration = Duration::from_secs(2);
+
+/// Time between two rounds.
+pub(crate) const ROUND: Duration = Duration::from_millis(100);
+
+/// Time between two rounds of a node that is a cluster of one. It has only to notice new members.
+const ROUND_ALONE: Duration = Duration::from_millis(500);
 
 /// How far a node is in its life.
 #[derive(Debug, Default)]
@@ -53,45 +58,48 @@ pub struct NameTaken {
     pub address: SocketAddr,
 }
 
-impl Cluster {
+impl ClusterTransport {
     /// Joins the membership as the current incarnation, in place of an earlier one.
     pub(crate) async fn start_membership(
         &self,
         socket: Arc<dyn Datagrams>,
+        keys: impl FnOnce() -> Vec<(String, String)>,
     ) -> Result<Observations, StartError> {
-        self.transport.stop_membership().await;
+        self.stop_membership().await;
         // Each site gossips for itself.
         let name = match &**self.context.site().name() {
             DEFAULT_SITE => self.context.config.cluster.clone(),
             site => format!("{} {site}", self.context.config.cluster),
         };
         let settings = MembershipConfig {
-            seeds: self.transport.gossip_seeds(),
+            seeds: self.gossip_seeds(),
             gossip_interval: self.context.config.gossip_interval,
             phi: self.context.config.phi,
             initial_interval: self.context.config.gossip_interval,
             forget_after: self.context.config.gossip.forget_after,
             silent: true,
-            keys: self.transport.secrets.read().keys.clone(),
-            ..MembershipConfig::new(name, self.sets.me(), self.context.config.advertise_socket, socket)
+            keys: self.secrets.read().keys.clone(),
+            ..MembershipConfig::new(name, self.context.me(), self.context.config.advertise_socket, socket)
         };
         let (membership, observations) = Membership::start(settings).await?;
-        let keys = self.context.config.published_keys().into_iter().chain([self.streams.published_key()]);
-        *self.transport.membership.write() = Some(membership);
-        self.transport.announced.lock().clear();
-        keys.chain(self.copies.published_keys())
-            .for_each(|(key, value)| self.transport.announce(&key, value));
-        self.transport.use_present_keys();
-        if self.transport.life.speaks.load(Ordering::Acquire) {
-            self.transport.speak();
-        } else if self.transport.is_ready() {
-            self.transport.listen();
+        let keys = self.context.config.published_keys().into_iter().chain(keys());
+        *self.membership.write() = Some(membership);
+        self.announced.lock().clear();
+        keys.for_each(|(key, value)| self.announce(&key, value));
+        self.use_present_keys();
+        if self.life.speaks.load(Ordering::Acquire) {
+            self.speak();
+        } else if self.is_ready() {
+            self.listen();
         }
         Ok(observations)
     }
-}
 
-impl ClusterTransport {
+    /// Returns the time until the next round of periodic work.
+    pub(crate) fn round(&self) -> Duration {
+        if self.is_cluster_of_one() { ROUND_ALONE } else { ROUND }
+    }
+
     /// Returns whether clients may be let in.
     pub(crate) fn is_ready(&self) -> bool {
         *self.life.ready.borrow()
@@ -209,13 +217,16 @@ impl ClusterTransport {
     ///
     /// # Errors
     /// Another node has this name.
-    pub async fn ready(&self, sets: &Sets) -> Result<(), NameTaken> {
+    pub async fn ready(
+        &self,
+        arriving: impl Fn() -> Vec<((SetId, ReplicaId), u64)>,
+    ) -> Result<(), NameTaken> {
         let mut ready = self.life.ready.subscribe();
         let joined = async {
             let _ = ready.wait_for(|ready| *ready).await;
         };
         tokio::select! {
-            _ = while_progressing(self.context.config.join_grace, || sets.arriving_lanes(), joined) => {}
+            _ = while_progressing(self.context.config.join_grace, arriving, joined) => {}
             never = self.tell_who_is_awaited() => match never {},
         }
         self.life.ready.send_replace(true);

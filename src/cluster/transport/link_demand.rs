@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::NodeName;
+use rumormq_gossip::{Node, NodeName};
 
-use crate::cluster::Cluster;
+use super::ClusterTransport;
 
 /// A link that is only needed for publishes is kept for this long after the last one.
 const KEPT: Duration = Duration::from_secs(60);
@@ -58,29 +58,26 @@ impl Demand {
     }
 }
 
-impl Cluster {
+impl ClusterTransport {
     /// Finds out which links are needed for publishes, and closes those that are not needed at all.
-    pub(super) fn review_links(&self, now: Instant) {
-        self.with_replication(now, |replication| {
-            let node = &mut replication.node;
-            node.review_links(now);
-            if node.is_full_mesh() {
-                return;
+    pub(crate) fn review_links(&self, node: &mut Node, now: Instant) {
+        node.review_links(now);
+        if node.is_full_mesh() {
+            return;
+        }
+        // Links of the grid are kept anyway, so their forwards need not be counted.
+        let mut others = self.context.peers.all();
+        others.retain(|peer| !node.wants_link(peer.name()));
+        self.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
+        for peer in others {
+            let Some(link) = peer.link() else { continue };
+            let in_use = self.demand.is_for(peer.name());
+            node.use_link(&link.replica, in_use);
+            if !in_use && peer.is_drained() && node.is_spare(&link.replica, now) {
+                tracing::debug!(peer = %link.replica, "link closed because it is not needed");
+                link.closed.notify_one();
             }
-            // Links of the grid are kept anyway, so their forwards need not be counted.
-            let mut others = self.context.peers.all();
-            others.retain(|peer| !node.wants_link(peer.name()));
-            self.transport.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
-            for peer in others {
-                let Some(link) = peer.link() else { continue };
-                let in_use = self.transport.demand.is_for(peer.name());
-                node.use_link(&link.replica, in_use);
-                if !in_use && peer.is_drained() && node.is_spare(&link.replica, now) {
-                    tracing::debug!(peer = %link.replica, "link closed because it is not needed");
-                    link.closed.notify_one();
-                }
-            }
-        });
+        }
     }
 }
 

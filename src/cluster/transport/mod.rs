@@ -1,17 +1,14 @@
-//! Finds the other nodes, keeps links to them, and passes their frames to the parts that they are for.
+//! This node's means to reach others: its secrets, its membership gossip, the members that it has met, and when to dial
+//! them.
 //!
-//! Two nodes have at most one link, and both ends agree which one. The folder does not know what the frames mean.
+//! The folder knows neither frames nor the replicated sets.
 
+mod admission;
 mod clock_check;
-mod deferred_acks;
 mod dialer;
-mod endpoint;
-mod frame_handler;
 mod handshakes;
 mod life;
 mod link_demand;
-mod link_events;
-mod pieces;
 mod refusal_log;
 mod secrets;
 
@@ -26,23 +23,22 @@ use rumormq_gossip::seal::ClusterKeys;
 use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::Notify;
 
-use super::context::ClusterContext;
-use super::link::LinkTls;
-use super::membership::KnownPeers;
-use super::sites::DEFAULT_SITE;
-use super::wall_clock_ms;
+use crate::cluster::context::ClusterContext;
+use crate::cluster::link::LinkTls;
+use crate::cluster::membership::KnownPeers;
+use crate::cluster::sites::DEFAULT_SITE;
+use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::clock;
 use crate::store::KnownPeer;
 pub use clock_check::Downtime;
 use dialer::Dialer;
-pub(super) use dialer::dial_site;
-pub use endpoint::Endpoint;
-pub(super) use frame_handler::{FrameHandler, read_body};
+pub use dialer::{DialOutcome, TargetStatus, connect, connect_far};
+pub(crate) use dialer::{SEED, Target};
 pub use handshakes::Handshakes;
 use life::Life;
 pub use life::NameTaken;
+pub(crate) use life::ROUND;
 use link_demand::Demand;
-pub(super) use pieces::SESSION_MAX;
 use refusal_log::RefusalLog;
 use secrets::Secrets;
 pub use secrets::SecretsError;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use rumormq_gossip::seal::ClusterKeys;
 
-use crate::cluster::ClusterTransport;
+use super::ClusterTransport;
 use crate::cluster::link::{LinkCredentials, LinkTls};
 use crate::cluster::membership::Link;
 
@@ -60,7 +60,7 @@ impl ClusterTransport {
     }
 
     /// Ends a link if the certificate of its peer is revoked.
-    pub(super) fn end_if_revoked(&self, link: &Link) {
+    pub(crate) fn end_if_revoked(&self, link: &Link) {
         let credentials = self.credentials();
         if credentials.tls.as_ref().is_some_and(|tls| tls.revoked.has_any(&link.certificates)) {
             tracing::warn!(

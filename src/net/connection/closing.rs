@@ -10,9 +10,9 @@ use tokio::io::ReadBuf;
 use super::{
     CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, SHORT_READ, try_write, wake_after_others,
 };
-use crate::broker::batch::Batch;
 use crate::broker::client::{Close, write_out};
 use crate::broker::connection::{ClientConnection, End};
+use crate::broker::context::Batch;
 use crate::broker::{DisconnectReason, Disconnected, Ending};
 use crate::codec;
 use crate::codec::packet::{ConnAck, Disconnect, Packet, Properties, PropertySet, ReasonCode};
@@ -107,9 +107,9 @@ impl<T: Transport> Connection<T> {
                     ?stop,
                     "connection ends"
                 );
-                self.broker.disconnect(client, *epoch, ending, batch);
+                self.broker.connector.disconnect(client, *epoch, ending, batch);
                 let closing = self.signal.closing().map(DisconnectReason::of_close);
-                self.broker.note_disconnected(&Disconnected {
+                self.broker.intake.note_disconnected(&Disconnected {
                     reason: closing.unwrap_or_else(|| stop.disconnect_reason()),
                     client: client.id(),
                     peer,
@@ -121,7 +121,7 @@ impl<T: Transport> Connection<T> {
                     if let Some(refusal) = stop.refusal() {
                         let (id, peer) = (pending.client_id(), self.transport.peer());
                         self.broker.context.trace_refused(id, refusal.reason, peer);
-                        self.broker.note_refused(id, peer, refusal.reason);
+                        self.broker.context.note_refused(id, peer, refusal.reason);
                     }
                     rest = pending.outbox().take(); // An AUTH that is half written must be completed.
                 }

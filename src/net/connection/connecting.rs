@@ -6,9 +6,9 @@ use std::task::{Context, Poll};
 use tokio::io::ReadBuf;
 
 use super::{Connection, NEVER, Open, Phase, READ, try_write};
-use crate::broker::batch::Batch;
 use crate::broker::client::{Attachment, write_out};
 use crate::broker::connection::ClientConnection;
+use crate::broker::context::Batch;
 use crate::broker::{ConnectProgress, Connected, Refused, Request};
 use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
@@ -35,7 +35,7 @@ impl<T: Transport> Connection<T> {
         let result = self.begin_connect(connect, frame, batch);
         if let Some(refusal) = result.as_ref().err().and_then(Stop::refusal) {
             self.broker.context.trace_refused(connect.client_id, refusal.reason, peer);
-            self.broker.note_refused(connect.client_id, peer, refusal.reason);
+            self.broker.context.note_refused(connect.client_id, peer, refusal.reason);
         }
         result
     }
@@ -48,7 +48,7 @@ impl<T: Transport> Connection<T> {
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
         let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
         let is_going = self.broker.intake.sends_elsewhere() || self.broker.context.is_stopping();
-        if self.permit.admits_consumer && self.broker.has_backlog(connect.client_id) {
+        if self.permit.admits_consumer && self.broker.sessions.has_backlog(connect.client_id) {
             self.permit.open();
         }
         if !self.permit.is_open || is_going && !self.transport.is_internal() {
@@ -67,7 +67,7 @@ impl<T: Transport> Connection<T> {
         let certificate = certificate.as_ref().and_then(|certificate| certificate.name.as_deref());
         let internal = self.transport.is_internal();
         let request = Request { connect, frame, attachment, certificate, internal };
-        match self.broker.connect(request, batch) {
+        match self.broker.connector.connect(request, batch) {
             Ok(ConnectProgress::Open(connected)) => self.open(version, connected, batch),
             Ok(ConnectProgress::Pending(pending)) => self.phase = Phase::Pending(pending),
             Err(Refused(reason)) => return Err(refused(reason)),
@@ -82,7 +82,7 @@ impl<T: Transport> Connection<T> {
         // A node that stops has closed its clients' connections, and soon stores nothing any more.
         let progress = match self.broker.context.is_stopping() {
             true => Poll::Ready(Err(Refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)))),
-            false => self.broker.poll_connect(pending, cx, batch),
+            false => self.broker.connector.poll_connect(pending, cx, batch),
         };
         match progress {
             Poll::Ready(Ok(connected)) => {

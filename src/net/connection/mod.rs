@@ -20,9 +20,9 @@ use super::pace::Pace;
 use super::progress::PacketProgress;
 use super::stop::Stop;
 use super::transport::Transport;
-use crate::broker::batch::Batch;
 use crate::broker::client::{Client, OutputSource, Signal};
 use crate::broker::connection::{ClientConnection, End, Hold};
+use crate::broker::context::Batch;
 use crate::broker::{Broker, DisconnectReason, Ending, Limits, PendingConnect};
 use crate::codec::packet::{ProtocolVersion, ReasonCode};
 use crate::machine::clock;
@@ -384,7 +384,7 @@ impl<T> Drop for Connection<T> {
         if let Phase::Open(open) = &self.phase {
             let mut batch = Batch::new(clock::now());
             let ending = Ending { publish_will: true, expiry_secs: None, cause: "shutdown" };
-            self.broker.disconnect(&open.client.client, open.client.epoch, ending, &mut batch);
+            self.broker.connector.disconnect(&open.client.client, open.client.epoch, ending, &mut batch);
             batch.flush();
             self.broker.context.count_disconnect(DisconnectReason::ShuttingDown);
         } else if !matches!(self.phase, Phase::Closing { .. }) {

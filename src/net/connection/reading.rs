@@ -9,7 +9,7 @@ use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncReadExt, ReadBuf};
 
 use super::{Connection, Phase, READ, READ_BUFFER, SHORT_READ};
-use crate::broker::batch::Batch;
+use crate::broker::context::Batch;
 use crate::broker::{PendingConnect, Refused};
 use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
 use crate::codec::{self, DecodeError, PlainAck};
@@ -259,6 +259,7 @@ impl<T: Transport> Connection<T> {
                 match codec::decode(frame, version).map_err(|error| refuse(error.reason_code()))? {
                     Packet::Auth(auth) => self
                         .broker
+                        .connector
                         .handle_connect_auth(pending, &auth)
                         .map_err(|Refused(reason)| refuse(reason)),
                     Packet::Disconnect(_) => Err(Stop::Lost),

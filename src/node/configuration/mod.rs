@@ -171,7 +171,7 @@ impl Configuration {
             self.broker.permissions.replace_access(access);
         }
         self.in_force.send_replace(next);
-        if has_other_rules && let ended @ 1.. = self.broker.apply_rules() {
+        if has_other_rules && let ended @ 1.. = self.broker.subscriptions.apply_rules() {
             tracing::info!(ended, "subscriptions that the rules do not allow any more have ended");
         }
     }

@@ -44,7 +44,7 @@ impl Node {
         changes.extend(self.view.tls_files.lock().changes(&files));
         self.view.tls_files.lock().adopt(files);
         let (broker, revoked) = (self.broker.clone(), self.tls.revoked());
-        let ended = spawn_blocking(move || broker.replace_revoked(revoked));
+        let ended = spawn_blocking(move || broker.permissions.replace_revoked(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;
         preflight::warn_of_doubts(&next, &self.broker);
         for advice in in_force.doubts_about_reload(config) {

@@ -76,14 +76,14 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
         incidents: broker.context.incidents.of(id).into_iter().map(incident).collect(),
         ..DiagnosisView::default()
     };
-    let (Some(client), Some(shown)) = (broker.sessions.client(id), &mut view.client) else { return view };
-    shown.copy = cluster.copy_of(&cluster.sets.me()).filter(|_| shown.session_expiry_secs > 0);
+    let (Some(client), Some(shown)) = (broker.sessions.find(id), &mut view.client) else { return view };
+    shown.copy = cluster.copies.copy_of(&cluster.context.me()).filter(|_| shown.session_expiry_secs > 0);
     let mut first = FirstEntries::of(&PageRange { after: None, limit: SUBSCRIPTIONS_MAX });
     client.for_each_subscription(|filter, options| {
         first.insert(filter.to_string(), (filter.clone(), options.qos))
     });
     for (filter, qos) in first.into_page().0 {
-        let denied = broker.restriction(&client, &filter, qos).map(|refusal| refusal.to_string());
+        let denied = broker.routing.restriction(&client, &filter, qos).map(|refusal| refusal.to_string());
         view.subscriptions.push(CheckedSubscription {
             filter: cut(&filter.to_string()),
             qos: qos as u8,
@@ -102,7 +102,7 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
 
 /// Returns the oldest messages of a session. It may read from the disk.
 pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
-    let Some(client) = broker.sessions.client(id) else { return Vec::new() };
+    let Some(client) = broker.sessions.find(id) else { return Vec::new() };
     let (state, clocks) = (client.lock(), Clocks::read());
     let backlog = state.session.backlog();
     let mut messages: Vec<QueuedMessage> =

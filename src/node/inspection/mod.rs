@@ -104,7 +104,7 @@ impl Inspection for Inspector {
     }
 
     fn system_topics(&self, asker: &str) -> Vec<(String, String)> {
-        self.node.broker.system_topics(asker == self.name(), clock::now())
+        self.node.broker.system.system_topics(asker == self.name(), clock::now())
     }
 
     fn explain(&self, attempt: &Attempt<'_>) -> Vec<DecisionView> {

@@ -14,7 +14,6 @@ use super::{Inspector, findings};
 use crate::admin::view::{
     DeclinedView, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats, WorkView,
 };
-use crate::cluster::protocol_5;
 use crate::machine::{clock, spawn_blocking};
 use crate::node::members::{sites, state_of};
 use crate::node::questions::NodeQuestion;
@@ -139,7 +138,7 @@ impl Inspector {
             stats,
             refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
             changes: cluster.sets.status(clock::now()).heads.first().map_or(0, |(_, head)| head.seq),
-            copy: cluster.copy_of(&cluster.sets.me()),
+            copy: cluster.copies.copy_of(&cluster.context.me()),
             declined: declined
                 .map(|it| DeclinedView {
                     node: it.node.to_string(),
@@ -216,7 +215,7 @@ impl Inspector {
             &self.node.broker.permissions.revisions(),
             &in_force.common.literal_secrets(),
             &cluster.nodes_kept_apart(),
-            &protocol_5::members(cluster),
+            &cluster.sets.members_of_protocol_5(),
         );
         view.summary = findings::summary(&view);
         view

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::admin::view::{LineView, SiteView, SitesView};
 use crate::cluster::Cluster;
-use crate::cluster::sites::SiteStatus;
+use crate::cluster::context::SiteStatus;
 use crate::node::questions::NodeQuestion;
 
 /// Returns the sites, with the numbers of all nodes of this one.
@@ -24,7 +24,7 @@ pub async fn of_site(cluster: &Cluster) -> SitesView {
 pub fn of_node(cluster: &Cluster) -> SitesView {
     SitesView {
         site: cluster.context.site().name().to_string(),
-        copies_across: cluster.context.site().copies_across && !cluster.has_site_mates(),
+        copies_across: cluster.context.site().copies_across && !cluster.copies.has_site_mates(),
         sites: cluster.context.sites.statuses().iter().map(site).collect(),
         distant: cluster.context.distant_peers().iter().map(|(name, _)| name.to_string()).collect(),
     }

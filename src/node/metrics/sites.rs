@@ -5,7 +5,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use rumormq_gossip::MemberState;
 
 use super::page::Page;
-use crate::cluster::sites::{LineCounters, SiteStatus};
+use crate::cluster::context::SiteStatus;
+use crate::cluster::line::LineCounters;
 use crate::cluster::{Cluster, ClusterStatus};
 
 type Gauge = fn(&SiteStatus) -> f64;

@@ -28,11 +28,11 @@ fn a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms() {
     let cluster =
         cluster_config(&config, &start, Addresses::default(), address, broker.context.blocks.clone())
             .expect("valid");
-    let cluster = Arc::new(Cluster::new(cluster, broker.cluster_host()));
+    let cluster = Cluster::new(cluster, broker.cluster_host());
     broker.join(cluster.clone());
     for peer in 0..PEERS {
         let routes = (0..ROUTES / PEERS).map(|n| format!("building/{peer}/room/{n}/temperature"));
-        cluster.merge_peer(&format!("peer{peer}@10.0.0.{peer}"), routes);
+        cluster.sets.merge_peer(&format!("peer{peer}@10.0.0.{peer}"), routes);
     }
     assert_eq!(broker.router.filter_count(), ROUTES);
 

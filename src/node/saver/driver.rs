@@ -175,7 +175,7 @@ impl Driver {
         let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
         let fills = self.saver.copy.as_ref().is_some_and(CopyWindow::may_fill);
         let full_sync = self.copy.as_mut().filter(|_| fills).map_or(&mut nothing, |(_, full_sync)| full_sync);
-        let saving = self.broker.take_unsaved(full_sync, &mut changes);
+        let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
         self.handle_batch(changes, saving);
     }
 
@@ -184,10 +184,10 @@ impl Driver {
         self.end_copying();
         self.cluster.copies.begin_copy_anew();
         let mut rest =
-            self.disk.as_ref().map(|_| self.broker.begin_full_sync(CopyScope::Sessions).with_disk());
+            self.disk.as_ref().map(|_| self.broker.storage.begin_full_sync(CopyScope::Sessions).with_disk());
         while let Some(full_sync) = &mut rest {
             let mut changes = Changes::default();
-            let saving = self.broker.take_unsaved(full_sync, &mut changes);
+            let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
             rest.take_if(|it| it.is_complete());
             self.handle_batch(changes, saving);
         }
@@ -269,14 +269,14 @@ impl Driver {
         if self.saver.copy.as_ref().is_some_and(CopyWindow::is_overflown) {
             self.cluster.copies.begin_copy_anew();
         }
-        match self.cluster.keeper(self.scope) {
+        match self.cluster.copies.keeper(self.scope) {
             None => self.end_copying(),
             Some(Keeper::Working) if self.copy.is_some() => {}
             Some(Keeper::Silent) => self.saver.copy.iter_mut().for_each(CopyWindow::handle_silence),
             Some(Keeper::New | Keeper::Working) => {
                 self.end_copying();
                 if let Some(target) = self.cluster.copies.target() {
-                    self.copy = Some((target, self.broker.begin_full_sync(self.scope)));
+                    self.copy = Some((target, self.broker.storage.begin_full_sync(self.scope)));
                     self.saver.handle_new_keeper(now);
                 }
             }
@@ -356,7 +356,7 @@ impl Driver {
             }
             self.broker.storage.wait_for_copy(is_awaited);
             if keeper.is_some_and(KeeperState::is_complete) {
-                self.cluster.name_keeper(self.scope);
+                self.cluster.copies.name_keeper(self.scope);
             }
             if is_silent {
                 self.broker.storage.gate.wake_writer(); // The next batch looks for another keeper.

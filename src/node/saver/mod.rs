@@ -94,7 +94,7 @@ impl Saver {
         let mut patience = Patience::new(deadline, STALL_MAX);
         loop {
             self.ask(Request::Flush).await;
-            if cluster.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
+            if cluster.copies.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
                 return;
             }
             tokio::time::sleep(CHECK_EVERY).await;

@@ -77,7 +77,7 @@ impl Target for Republisher {
         kept.content_type = kept.content_type.filter(|_| content.is_payload());
         kept.is_utf8 = kept.is_utf8.filter(|_| content.is_payload() && str::from_utf8(&payload).is_ok());
         let message = message(topic, &payload, *qos, &kept, row);
-        match self.broker.check_message(&message) {
+        match self.broker.publishing.check_message(&message) {
             Err(error @ Unpublished::TooLarge(_)) => Err(RuleFailure(error.to_string())),
             _ => Ok(Some((message, row.origin.clone()))),
         }
@@ -86,8 +86,8 @@ impl Target for Republisher {
     async fn send(&mut self, items: &[Self::Item], _: Purpose) -> Result<Sent, Failure> {
         let messages: Vec<_> = items.iter().take(TURN).map_while(Option::as_ref).collect();
         let Some((first, _)) = messages.first() else { return Ok(Sent { skipped: 1, ..Sent::all(1) }) };
-        self.broker.check_message(first).map_err(Away::because)?;
-        match self.broker.republish(messages).await {
+        self.broker.publishing.check_message(first).map_err(Away::because)?;
+        match self.broker.publishing.republish(messages).await {
             Ok(0) => Err(Away::because("the receivers have not confirmed the messages in time").into()),
             Ok(count) => Ok(Sent::all(count)),
             Err(NotPublished::Other(error @ (Unpublished::Topic | Unpublished::SystemTopic))) => {

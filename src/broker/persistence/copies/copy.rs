@@ -6,22 +6,24 @@ use std::sync::Arc;
 use rumormq_gossip::{ReplicaId, Stamp};
 use serde::de::DeserializeOwned;
 
-use super::super::batches::BATCHES;
-use super::super::bundles::{BUNDLES, additions, bundle_of};
-use super::super::entries::{read_both, read_number, write};
-use super::super::positions::POSITIONS;
-use super::super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS, read_queued, read_queued_key};
-use super::super::{Clocks, SavedMessage};
 use super::runs::CopiedRuns;
 use super::{ONLY_WILLS, place_of};
 use crate::backlog::{Blocks, Run};
-use crate::broker::handover::{SessionHead, SessionImage};
+use crate::broker::persistence::batches::BATCHES;
+use crate::broker::persistence::bundles::{BUNDLES, additions, bundle_of};
+use crate::broker::persistence::entries::{read_both, read_number, write};
 use crate::broker::persistence::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
-use crate::broker::persistence::sessions::RUNS;
+use crate::broker::persistence::positions::POSITIONS;
+use crate::broker::persistence::saved_message::SavedMessage;
+use crate::broker::persistence::sessions::{
+    MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_queued, read_queued_key,
+};
 use crate::broker::persistence::shares::SHARED_RUNS;
-use crate::broker::sessions::Ancestry;
-use crate::cluster::copies::{CopyHead, Outdated};
+use crate::broker::record::{Ancestry, SessionHead, SessionImage};
+use crate::cluster::host::CopyHead;
+use crate::cluster::wire::custody::Outdated;
 use crate::custody::StreamPosition;
+use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::session::image::{Accept, MessageImage, MessageProgress};
 use crate::session::version::Version;

@@ -10,18 +10,17 @@ use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::ReplicaId;
 
-use super::super::entries::write;
-use super::super::wills::WILLS;
-use super::BLOCKS;
 use super::copy::{Copy, ON_DISK, key_in};
-use super::{BATCHES, Change, FOLLOWED, KEPT, PUBLISHED, append, place_of};
+use super::{BLOCKS, Change, FOLLOWED, KEPT, PUBLISHED, append, place_of};
 use crate::backlog::{BlockRef, Blocks};
-use crate::broker::persistence::entries::read_number;
-use crate::cluster::copies::{Copied, CopyHead, CopyId, CopyStage, KeptCopy};
+use crate::broker::persistence::batches::BATCHES;
+use crate::broker::persistence::entries::{read_number, write};
+use crate::broker::persistence::wills::WILLS;
 use crate::cluster::host::MalformedSession;
+use crate::cluster::host::{Copied, CopyHead, CopyStage, KeptCopy};
 use crate::cluster::origin_of;
-use crate::store::Key;
-use crate::store::{Changes, PackedMap, StateFile, StoreError, Table};
+use crate::cluster::wire::custody::CopyId;
+use crate::store::{Changes, Key, PackedMap, StateFile, StoreError, Table};
 
 /// The bytes of copies that are passed on with one batch.
 const PASS_BYTES: usize = 1 << 20;

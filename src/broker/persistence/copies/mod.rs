@@ -17,17 +17,16 @@ use super::DELAYED;
 use super::batches::BATCHES;
 use super::bundles::BUNDLES;
 use super::entries::{write, write_after};
-use super::forwards::{BUFFERED, INHERITED};
-use super::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
+use super::forwards::{BUFFERED, BUFFERED_RUNS, INHERITED, INHERITED_RUNS};
 use super::positions::POSITIONS;
-use super::sessions::RUNS;
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, SESSIONS};
+use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS};
 use super::shares::{SHARED_RUNS, SHARES};
 use super::wills::{SavedWill, WILLS};
-use crate::broker::handover::SessionHead;
+use crate::broker::record::SessionHead;
 use crate::cluster::copies::CopyScope;
 use crate::store::{Changes, Table};
 pub(in crate::broker) use kept::CopiedStates;
+pub use kept::Kept;
 
 /// The copies on this node. The key is the number of the copy, which alone has its head as the value, followed by the
 /// index of a table in [`TABLES`] and a key in that.

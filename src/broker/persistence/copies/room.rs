@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::runs::backlog_of;
-use crate::broker::Storage;
+use crate::broker::persistence::Storage;
 use crate::store::Key;
 
 /// Copies keep this part of the budget, however large the keeper's own backlogs are.

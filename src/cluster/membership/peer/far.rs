@@ -4,9 +4,11 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use super::{Link, Peer, PeerState};
+use super::link::Link;
+use super::{Peer, PeerState};
 use crate::cluster::host::confirm_all;
-use crate::cluster::sites::{Convoy, RoutedHead};
+use crate::cluster::sites::Convoy;
+use crate::cluster::wire::relay::RoutedHead;
 
 /// The peer is asked again for its position if nothing comes back for this time and eight round trips. The time doubles with
 /// each further question, up to `1 << RETRIES_MAX` times this.

@@ -9,7 +9,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::Notify;
 
 use super::Peer;
-use crate::cluster::relay::LinkProof;
+use crate::cluster::membership::way::LinkProof;
 use crate::pki::revocation::CertificateId;
 
 /// A link that is up.

@@ -8,15 +8,15 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::ReplicaId;
 
-use super::FarWay;
-use super::{Link, Peer, PeerState, QUEUE_MAX};
-use crate::cluster::forward::wire;
+use super::far::FarWay;
+use super::link::Link;
+use super::{Peer, PeerState, QUEUE_MAX};
 use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::link::frame::Frame;
-use crate::cluster::link::kind;
-use crate::cluster::relay::wire::{AskPosition, Position, RelayHead};
-use crate::cluster::relay::{PeerStatus, WayDecision, wire as relay_wire};
-use crate::cluster::sites::RoutedHead;
+use crate::cluster::membership::way::{PeerStatus, WayDecision};
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::kind;
+use crate::cluster::wire::relay::{self, AskPosition, Position, RelayHead, RoutedHead, append_packed};
 
 /// Most bytes of other nodes' frames that wait for a link's writer. Beyond that, frames are dropped, and their origin
 /// sends them again.
@@ -54,7 +54,7 @@ impl Relay {
 
     pub fn ask(&mut self, token: u64) {
         self.tokens = *self.tokens.start()..=token;
-        wire::append_small(&mut self.queue, kind::ASK_POSITION, &AskPosition { token });
+        append_small(&mut self.queue, kind::ASK_POSITION, &AskPosition { token });
         self.via.wake.notify_one();
     }
 }
@@ -187,7 +187,7 @@ impl Peer {
             for (frames, best_effort) in [(&relay.queue, false), (&relay.at_most_once, true)] {
                 match &relay.far {
                     Some(way) => way.head.append(out, frames),
-                    None => relay_wire::append_packed(out, kind::RELAY, &relay.head(best_effort), frames),
+                    None => append_packed(out, kind::RELAY, &relay.head(best_effort), frames),
                 }
             }
             empty(&mut relay.queue);
@@ -221,7 +221,7 @@ impl Peer {
         let limit = if head.best_effort { PASSING_BEST_EFFORT_MAX } else { PASSING_MAX };
         let head = RelayHead { other: from.clone(), best_effort: head.best_effort };
         if state.passing.len() > limit
-            || relay_wire::append(&mut state.passing, kind::RELAYED, &head, frames).is_err()
+            || relay::append(&mut state.passing, kind::RELAYED, &head, frames).is_err()
         {
             return self.counters.passed_link_full.inc();
         }
@@ -342,7 +342,7 @@ fn empty(queue: &mut Vec<u8>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::link::frame;
+    use crate::cluster::wire::frame;
 
     #[test]
     fn frames_that_no_stream_repeats_move_to_the_next_way() {

@@ -1,0 +1,107 @@
+//! The backlogs of shared subscriptions in backups. Each part is a [`SavedPart`] whose client is a NUL and the node that
+//! has had the messages, and in which a message has its key in the place of a number.
+
+use std::collections::HashSet;
+use std::time::Duration;
+
+use super::{Imports, IncompleteBacklog, PART_BYTES, SavedPart, SessionsBackup};
+use crate::backlog::Run;
+use crate::broker::persistence::write;
+use crate::cluster::Cluster;
+use crate::cluster::host::{GroupEntry, SharedMessage};
+use crate::codec::packet::QoS;
+use crate::machine::clock::{self, Clocks};
+use crate::message::{DeliveryToken, QueuedMessage};
+use crate::session::saved::SavedQueued;
+use crate::topic::SubscriptionFilter;
+
+/// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
+const MEMBERS_FOLLOW: Duration = Duration::from_secs(24 * 3600);
+
+/// The groups and parts that were imported since the start of the node, so that a second import adds nothing.
+#[derive(Debug, Default)]
+pub(in crate::broker) struct ImportedGroups {
+    /// The groups that did not exist before, or have got a member.
+    pub groups: HashSet<SubscriptionFilter>,
+    /// The node and the first place of each part.
+    parts: HashSet<(String, u64)>,
+}
+
+impl SessionsBackup {
+    /// Adds the backlogs of groups from this group and place on, until the backup is about as large as a part. Returns
+    /// where the rest begins.
+    pub fn add_groups(
+        &mut self,
+        cluster: &Cluster,
+        from: Option<&(SubscriptionFilter, u64)>,
+    ) -> Result<Option<(SubscriptionFilter, u64)>, IncompleteBacklog> {
+        let (clocks, mut parts, mut bytes) = (Clocks::read(), Vec::new(), self.bytes());
+        let next = cluster.shared.with_backlogs(|waiting| {
+            for (share, backlog) in waiting.backlogs().filter(|it| from.is_none_or(|from| **it.0 >= from.0)) {
+                let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
+                let has_room = |run: &&Run| {
+                    bytes += run.bytes();
+                    bytes - run.bytes() < PART_BYTES
+                };
+                let runs: Vec<Run> = backlog.unloaded_from(first).take_while(has_room).cloned().collect();
+                let end = backlog.unloaded_from(first).nth(runs.len()).map(Run::first);
+                let loose =
+                    backlog.loose().iter().filter(|it| (first..end.unwrap_or(u64::MAX)).contains(&it.place));
+                parts.push((share.clone(), first, loose.cloned().collect::<Vec<_>>(), runs));
+                if let Some(end) = end {
+                    return Some((SubscriptionFilter::clone(share), end));
+                }
+            }
+            None
+        });
+        let mut entries = Vec::new();
+        for (share, first, mut loose, runs) in parts {
+            for run in runs {
+                let loaded = cluster.context.blocks().load_now(&run).ok_or(IncompleteBacklog)?;
+                loose.extend(
+                    loaded.entries::<GroupEntry>(clocks).0.into_iter().filter(|it| it.place >= first),
+                );
+            }
+            loose.sort_by_key(|entry| entry.place);
+            entries.push((share, loose));
+        }
+        for (share, entries) in entries {
+            let Some(first) = entries.first().map(|entry| entry.place) else { continue };
+            let token = DeliveryToken::local(share).into();
+            let save = |GroupEntry { message, key, .. }| {
+                let queued =
+                    QueuedMessage::new(message, QoS::AtLeastOnce, false, &[]).with_token(Some(&token));
+                (key, self.place(queued.message.clone(), clocks), SavedQueued::of(&queued))
+            };
+            let part: SavedPart =
+                (format!("\0{}", cluster.context.me()), first, entries.into_iter().map(save).collect(), None);
+            self.sessions.push((String::new(), write(&part)));
+        }
+        Ok(next)
+    }
+}
+
+impl Imports {
+    /// Appends a part of a group's backlog, unless the group is older than the import or has got this part.
+    pub(super) fn restore_group_part(
+        &self,
+        name: (String, u64),
+        messages: impl Iterator<Item = (u64, QueuedMessage)>,
+    ) {
+        let mut messages = messages.peekable();
+        let share = messages.peek().and_then(|(_, queued)| Some(queued.token.as_ref()?.share().clone()));
+        let Some((share, cluster)) = share.zip(self.context.cluster()) else { return };
+        let mut imported = self.groups.lock();
+        if self.shares.group(&share).is_none() {
+            imported.groups.insert(SubscriptionFilter::clone(&share));
+        }
+        if imported.groups.contains(&*share) && imported.parts.insert(name) {
+            cluster.shared.with_backlogs(|waiting| {
+                messages.for_each(|(key, it)| {
+                    _ = waiting.insert(SharedMessage::new(it.message, share.clone(), key))
+                });
+                waiting.await_member(&share, clock::now() + MEMBERS_FOLLOW);
+            });
+        }
+    }
+}

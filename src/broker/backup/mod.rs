@@ -1,0 +1,297 @@
+//! Backups: sessions and retained messages in a form that a node takes back later, or that another cluster takes over.
+//!
+//! Sessions are written as to the disk, but without their wills: these would be published when the backup is taken
+//! back. Messages that several sessions have are written once for each [`SessionsBackup`]. A long backlog goes on in
+//! further ones, as entries without a client identifier. The backlogs of shared subscriptions follow the last session,
+//! also as such entries.
+
+mod groups;
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use rumormq_gossip::{Entry, Stamp};
+
+use crate::backlog::{Blocks, Run};
+use crate::broker::client::Client;
+use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::handover::{ImageSource, Installer};
+use crate::broker::persistence::{SavedMessage, read_both, write};
+use crate::broker::record::{PortableRecord, SessionHead, SessionImage};
+use crate::broker::retained::{RetainedMessages, value};
+use crate::broker::sessions::Sessions;
+use crate::broker::shared::ShareGroups;
+use crate::cluster::RetainAt;
+use crate::cluster::host::MalformedSession;
+use crate::machine::clock::{self, Clocks};
+use crate::message::{Message, QueuedMessage};
+use crate::session::image::{MessageImage, MessageProgress};
+use crate::session::saved::SavedQueued;
+use crate::topic::discouraged_character;
+use groups::ImportedGroups;
+
+/// A session's record, its progress, and its messages. If its backlog goes on, the number of the next message follows.
+type SavedSession = (Vec<u8>, MessageProgress, SavedMessages);
+/// A further part of a backlog: the client, the number of its first message, its messages, and that of the next part.
+pub(super) type SavedPart = (String, u64, SavedMessages, Option<u64>);
+/// Messages, each with its number in the session, its index in the backup, and how the session has it.
+pub(super) type SavedMessages = Vec<(u64, usize, SavedQueued)>;
+
+/// The bytes of runs after which a part of a backlog ends.
+pub(super) const PART_BYTES: usize = 4 << 20;
+
+/// Some sessions, with the messages that they have.
+#[derive(Default)]
+pub struct SessionsBackup {
+    /// The sessions by client identifier.
+    pub sessions: Vec<(String, Vec<u8>)>,
+    /// The messages.
+    pub messages: Vec<Vec<u8>>,
+    /// The index of each message in `messages`. The references keep the addresses from being used again.
+    places: HashMap<*const Message, (usize, Arc<Message>)>,
+    bytes: usize,
+}
+
+/// The error for a session whose messages are still on their way from another node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct IncompleteBacklog;
+
+impl SessionsBackup {
+    /// Adds a client's session, unless it ends with its connection, or belongs to a part of the node such as a bridge.
+    /// With `from`, it adds only the part of its backlog that begins there. Returns where the next part begins.
+    pub fn add(
+        &mut self,
+        client: &Client,
+        from: Option<u64>,
+        blocks: &Blocks,
+    ) -> Result<Option<u64>, IncompleteBacklog> {
+        let clocks = Clocks::read();
+        let (record, mut image) = {
+            let state = client.lock();
+            let record = &state.record;
+            if !record.is_here() || record.expiry.is_zero() || record.identity.is_node() {
+                return Ok(None);
+            }
+            (PortableRecord::of(record).write(), state.session.image())
+        };
+        let (first, mut bytes) = (from.unwrap_or(0), 0);
+        image.runs.retain(|run| run.last() >= first);
+        let has_room = |run: &&Run| {
+            bytes += run.bytes();
+            bytes - run.bytes() < PART_BYTES
+        };
+        let count = image.runs.iter().take_while(has_room).count();
+        let next = image.runs.drain(count..).next().map(|run| run.first());
+        let MessageImage { progress, messages, .. } =
+            image.without_runs(blocks, clocks).ok_or(IncompleteBacklog)?;
+        let part =
+            messages.into_iter().filter(|(number, _)| (first..next.unwrap_or(u64::MAX)).contains(number));
+        let queued = part.map(|(number, queued)| {
+            let how = SavedQueued::of(&queued);
+            (number, self.place(queued.message, clocks), how)
+        });
+        let (id, queued): (_, SavedMessages) = (client.id().to_owned(), queued.collect());
+        let entry = match (from, next) {
+            (None, None) => (id, write(&(record, progress, queued))),
+            (None, next) => (id, write(&((record, progress, queued), next))),
+            (Some(from), next) => (String::new(), write(&(id, from, queued, next))),
+        };
+        self.bytes += entry.0.len() + entry.1.len();
+        self.sessions.push(entry);
+        Ok(next)
+    }
+
+    /// Returns the size of the backup so far.
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    pub(super) fn place(&mut self, message: Arc<Message>, clocks: Clocks) -> usize {
+        let (messages, bytes) = (&mut self.messages, &mut self.bytes);
+        let (place, _) = self.places.entry(Arc::as_ptr(&message)).or_insert_with(|| {
+            let saved = write(&SavedMessage::of(&message, clocks));
+            *bytes += saved.len();
+            messages.push(saved);
+            (messages.len() - 1, message)
+        });
+        *place
+    }
+}
+
+/// The messages of a [`SessionsBackup`]. `None` stands for an expired message.
+pub struct RestoredMessages(Vec<Option<Arc<Message>>>);
+
+impl RestoredMessages {
+    /// Returns those of a session's messages that have not expired, with their numbers in the backup.
+    pub(super) fn queued(&self, saved: SavedMessages) -> impl Iterator<Item = (u64, QueuedMessage)> {
+        saved.into_iter().filter_map(|(number, place, how)| {
+            Some((number, how.into_queued(0, self.0.get(place)?.clone()?)?))
+        })
+    }
+
+    /// Reads the messages.
+    ///
+    /// # Errors
+    /// A message cannot be read.
+    pub fn read<'a>(messages: impl Iterator<Item = &'a [u8]>) -> Result<RestoredMessages, MalformedSession> {
+        let clocks = Clocks::read();
+        let messages = messages.map(|bytes| {
+            let saved: SavedMessage = postcard::from_bytes(bytes).map_err(|_| MalformedSession)?;
+            Ok(saved.into_message(clocks).map(Arc::new))
+        });
+        Ok(RestoredMessages(messages.collect::<Result<_, _>>()?))
+    }
+}
+
+/// The reason why a session or a retained message is not taken from a backup.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NotRestored {
+    /// A node of the cluster already has a session of the client. That session stays.
+    #[error("the client has a session already")]
+    Exists,
+    /// The session cannot be read.
+    #[error("a session in the backup cannot be read: the backup is damaged, or from a newer version")]
+    Malformed,
+    /// The session has moved or ended before all of its backlog was back.
+    #[error(
+        "a client has gone to another node before all its messages were back: kick it, and import the backup again while it is away"
+    )]
+    Gone,
+    /// The node has as many sessions as the limit allows.
+    #[error("the node has as many sessions as max_sessions allows: raise it, and import the backup again")]
+    Full,
+    /// There is no room for another retained message.
+    #[error(
+        "there is no room for more retained messages: raise max_retained_messages and max_retained_bytes, and import the backup again"
+    )]
+    RetainedFull,
+}
+
+impl From<MalformedSession> for NotRestored {
+    fn from(_: MalformedSession) -> Self {
+        NotRestored::Malformed
+    }
+}
+
+/// Takes sessions, backlogs and retained messages from a backup.
+pub struct Imports {
+    context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
+    retained: Arc<RetainedMessages>,
+    shares: Arc<ShareGroups>,
+    installer: Arc<Installer>,
+    /// The clients whose backlogs go on in further parts, each with the number at which its next part begins.
+    next_parts: Mutex<HashMap<String, u64>>,
+    groups: Mutex<ImportedGroups>,
+}
+
+impl Imports {
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        sessions: Arc<Sessions>,
+        retained: Arc<RetainedMessages>,
+        shares: Arc<ShareGroups>,
+        installer: Arc<Installer>,
+    ) -> Imports {
+        Imports {
+            context,
+            sessions,
+            retained,
+            shares,
+            installer,
+            next_parts: Mutex::default(),
+            groups: Mutex::default(),
+        }
+    }
+
+    /// Creates a client's session from a backup. The session expires after its whole expiry interval, unless the client
+    /// connects.
+    ///
+    /// # Errors
+    /// The session is not created.
+    pub fn restore_backup(
+        &self,
+        id: &str,
+        session: &[u8],
+        messages: &RestoredMessages,
+    ) -> Result<(), NotRestored> {
+        let ((record, mut progress, queued), next): (SavedSession, Option<u64>) =
+            read_both(session).ok_or(NotRestored::Malformed)?;
+        if id.is_empty() || id.len() > usize::from(u16::MAX) || discouraged_character(id).is_some() {
+            return Err(NotRestored::Malformed);
+        }
+        let limits = self.context.limits();
+        if self.sessions.registry().len() >= limits.max_sessions {
+            return Err(NotRestored::Full);
+        }
+        progress.positions = None; // The origins of the earlier cluster owe this session nothing any more.
+        let body = MessageImage::new(progress, messages.queued(queued).collect());
+        let cluster = self.context.cluster().ok_or(NotRestored::Malformed)?;
+        // The record is checked before the claim, because other nodes learn of the claim.
+        let filters = PortableRecord::read(&record)?.into_record()?.subscriptions.into_keys();
+        let claim = cluster.sets.claim_missing(id, clock::now()).ok_or(NotRestored::Exists)?;
+        let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
+        let image = SessionImage { head, body, ancestry: Default::default() };
+        self.installer.create_from_image(image, claim, ImageSource::Backup)?;
+        self.groups.lock().groups.extend(filters.filter(|it| it.share.is_some()));
+        self.next_parts.lock().extend(next.map(|next| (id.to_owned(), next)));
+        Ok(())
+    }
+
+    /// Appends a further part of a backlog from a backup, if its session was taken from there and lacks this part.
+    ///
+    /// # Errors
+    /// The part cannot be read, or its session has moved or ended.
+    pub fn restore_backup_part(&self, part: &[u8], messages: &RestoredMessages) -> Result<(), NotRestored> {
+        let (id, from, queued, next): SavedPart =
+            postcard::from_bytes(part).map_err(|_| NotRestored::Malformed)?;
+        if id.starts_with('\0') {
+            self.restore_group_part((id, from), messages.queued(queued));
+            return Ok(());
+        }
+        let mut imports = self.next_parts.lock();
+        if imports.get(&id) != Some(&from) {
+            return Ok(());
+        }
+        imports.remove(&id);
+        let client = self.sessions.find(&id).ok_or(NotRestored::Gone)?;
+        let (mut batch, mut state) = (Batch::new(clock::now()), client.lock());
+        if !state.record.is_here() {
+            return Err(NotRestored::Gone);
+        }
+        state.session.append_imported(messages.queued(queued).map(|(_, queued)| queued), batch.now);
+        state.note_stored_form();
+        self.context.page_backlog(&client, &mut state);
+        batch.touch_locked(&client, &mut state);
+        drop(state);
+        batch.finish(&self.context.metrics);
+        imports.extend(next.map(|next| (id, next)));
+        Ok(())
+    }
+
+    /// Retains a message from a backup, unless the topic has a retained message or this one has expired. Returns
+    /// whether it is retained now. Subscribers are not told.
+    ///
+    /// # Errors
+    /// The message cannot be read, or there is no room for it.
+    pub fn restore_retained_backup(&self, topic: &str, saved: &[u8]) -> Result<bool, NotRestored> {
+        let (stamp, bytes) = saved.split_first_chunk().ok_or(NotRestored::Malformed)?;
+        let entry = Entry::new(topic.as_bytes(), Some(bytes), Stamp(u64::from_le_bytes(*stamp)));
+        let summary = value::summary(&entry).ok_or(NotRestored::Malformed)?;
+        let clocks = Clocks::read();
+        let ends_ms = summary.lifetime.map(|lifetime| summary.published_ms + lifetime.as_millis() as u64);
+        if self.retained.contains(summary.topic) || ends_ms.is_some_and(|ends_ms| ends_ms <= clocks.wall_ms) {
+            return Ok(false);
+        }
+        let expires_at = ends_ms.map(|ends_ms| clocks.to_instant(ends_ms));
+        let retained = value::with_application(&entry, expires_at, |message| {
+            self.retained.retain(message, None, RetainAt::Now, clocks.now)
+        });
+        match retained {
+            None => Err(NotRestored::Malformed),
+            Some(None) => Err(NotRestored::RetainedFull),
+            Some(Some(_)) => Ok(true),
+        }
+    }
+}

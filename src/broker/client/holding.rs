@@ -1,0 +1,136 @@
+//! The session as one of its holdings: its image, its rank, and whether its client knows of it.
+
+use std::time::Instant;
+
+use rumormq_gossip::Stamp;
+
+use super::{Client, ClientState};
+use crate::broker::record::{Ancestry, PortableRecord, PortableWill, SessionHead, SessionImage, TimerKey};
+use crate::cluster::host::ClientAwareness;
+use crate::cluster::wall_clock_ms;
+use crate::custody::SessionPart;
+use crate::machine::clock;
+use crate::session::version::{Dot, Rank};
+
+/// After this time on a connection, in milliseconds, a client has received its CONNACK.
+const HEARD_MS: u64 = 10_000;
+
+impl ClientState {
+    /// Returns the image of the session for another holding. See [`Session::export`](crate::session::Session::export).
+    pub(crate) fn export(
+        &mut self,
+        client: &Client,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+        now: Instant,
+    ) -> SessionImage {
+        self.record.lineage.advance(&mut self.session);
+        let ancestry = Ancestry::clone(&self.record.lineage.ancestry);
+        let own_ancestry = self.record.lineage.ancestry.allocate();
+        own_ancestry.version.fork();
+        own_ancestry.fresh = None;
+        let head = self.head(client, now);
+        SessionImage { head, body: self.session.export(own, reached), ancestry }
+    }
+
+    /// Returns the stamp of the claim with which the client has last connected.
+    pub(in crate::broker) fn connected(&self, client: &Client) -> Stamp {
+        let version = &self.record.lineage.ancestry.version;
+        if version.is_known() { Stamp(version.rank.connected) } else { client.last_claim() }
+    }
+
+    /// Notes that the will of the client's last connection is published. Returns the claim of that connection.
+    pub(in crate::broker) fn note_will_published(&mut self, client: &Client) -> Stamp {
+        let connected = self.connected(client);
+        // If the client is connected, the will is that of the connection before.
+        if let Some(ancestry) =
+            self.record.lineage.ancestry.if_allocated().filter(|_| self.attachment.is_none())
+        {
+            ancestry.notes.will_of = connected.0;
+            self.note_record_unsaved();
+        }
+        connected
+    }
+
+    /// Returns when the will is published. `None` while its client is connected.
+    pub(in crate::broker) fn will_due(&self) -> Option<Instant> {
+        self.record.timers.will.map(TimerKey::at).or(self.record.timers.will_due)
+    }
+
+    /// Returns the will with the rest of its delay, or with the whole delay while its client is connected.
+    pub(in crate::broker) fn portable_will(&self, now: Instant) -> Option<PortableWill> {
+        let will = self.record.will.as_ref()?;
+        let left = self.will_due().map_or(will.delay, |due| due.saturating_duration_since(now));
+        Some(PortableWill::of(will, left, now))
+    }
+
+    /// Returns the head of a session, without times on the wall clock: those of two nodes may differ.
+    pub fn head(&self, client: &Client, now: Instant) -> SessionHead {
+        SessionHead {
+            client: client.id().to_owned(),
+            claim: client.last_claim().0,
+            record: PortableRecord::of(&self.record).write(),
+            will: self.portable_will(now),
+            ..SessionHead::default()
+        }
+    }
+
+    /// Returns whether the client is connected, and the operator's limit leaves no room in its queue.
+    pub(crate) fn is_crowded(&self) -> bool {
+        self.attachment.is_some() && self.session.lacks_room_for(0)
+    }
+
+    /// Returns whether the client knows of this session.
+    pub(crate) fn awareness(&self) -> ClientAwareness {
+        let record = &self.record;
+        let is_new = record.is_unconfirmed() && record.subscriptions.is_empty();
+        match &self.attachment {
+            _ if !is_new => ClientAwareness::Known,
+            None => ClientAwareness::Unknown,
+            Some(_) if self.has_heard() => ClientAwareness::Known,
+            Some(_) => ClientAwareness::Recent,
+        }
+    }
+
+    /// Notes, before the current connection ends, whether the client has learned of the session on it.
+    pub(crate) fn note_heard(&mut self) {
+        if self.attachment.is_some() && self.has_heard() {
+            self.record.lineage.unconfirmed = false;
+        }
+    }
+
+    /// Returns whether the current connection has lasted long enough for the client to have received its CONNACK.
+    fn has_heard(&self) -> bool {
+        let opened_ms = self.record.connection.as_ref().map(|connection| connection.since_ms);
+        opened_ms.is_some_and(|opened_ms| wall_clock_ms().saturating_sub(opened_ms) >= HEARD_MS)
+    }
+
+    /// Returns the name of the last message that the session has got.
+    pub(crate) fn last_message(&mut self) -> Option<Dot> {
+        self.record.lineage.advance(&mut self.session);
+        let version = &self.record.lineage.ancestry.version;
+        version.dot(version.last())
+    }
+
+    /// Returns the rank of the session. It is the lowest if the client may not know of the session.
+    pub(crate) fn rank(&self) -> Rank {
+        match self.awareness() {
+            ClientAwareness::Unknown => Rank::default(),
+            _ => self.record.lineage.ancestry.version.rank,
+        }
+    }
+}
+
+/// Calls `work` with a session, and sends what follows from it. Returns `None` if the session has ended or is on its way
+/// to another node.
+pub(crate) fn with_session_here<T>(client: &Client, work: impl FnOnce(&mut ClientState) -> T) -> Option<T> {
+    let mut state = client.lock();
+    let done = state.record.is_here().then(|| work(&mut state))?;
+    // The next run may be another one now. The connection asks for it.
+    if let Some(attachment) = state.attachment.as_ref().filter(|_| state.session.backlog().has_runs()) {
+        attachment.signal.waker.wake();
+    }
+    drop(state);
+    client.flush_uncounted(clock::now());
+    Some(done)
+}

@@ -1,0 +1,229 @@
+//! The table of clients by identifier.
+
+use std::collections::HashSet;
+use std::hash::{BuildHasher, RandomState};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio::sync::futures::Notified;
+
+use super::Client;
+use crate::access::client_id::split_id;
+
+/// The clients with a session on this node.
+#[derive(Debug)]
+pub struct Registry {
+    /// By hash of the identifier. Each lock is held for one access, or while the few references of a shard are copied.
+    /// No other lock is taken while it is held.
+    shards: [Mutex<Shard>; SHARDS],
+    hasher: RandomState,
+    /// The number of clients in all shards. It changes under the lock of the changed shard.
+    len: AtomicUsize,
+    /// Notified when a client comes and there was none.
+    first_came: Notify,
+    /// Whether there has been a client whose identifier contains a mountpoint.
+    had_separate_ids: AtomicBool,
+}
+
+/// With this number, a task that looks at all sessions never blocks others for long.
+const SHARDS: usize = 64;
+
+#[derive(Debug, Default)]
+struct Shard {
+    all: HashSet<Key>,
+    /// Those of the clients whose sessions do not sleep.
+    awake: HashSet<Key>,
+}
+
+impl Shard {
+    /// Inserts a client, and returns the one that had its identifier.
+    fn replace(&mut self, client: &Arc<Client>) -> Option<Key> {
+        self.set_awake(client, !client.is_asleep());
+        self.all.replace(Key(client.clone()))
+    }
+
+    fn has(&self, client: &Arc<Client>) -> bool {
+        self.all.get(client.id()).is_some_and(|Key(current)| Arc::ptr_eq(current, client))
+    }
+
+    fn set_awake(&mut self, client: &Arc<Client>, is_awake: bool) {
+        if is_awake {
+            self.awake.replace(Key(client.clone()));
+        } else if self.awake.remove(client.id()) && self.awake.capacity() > 64 + 8 * self.awake.len() {
+            self.awake.shrink_to_fit();
+        }
+    }
+}
+
+/// A client that is its own key, so that its identifier is stored only once.
+#[derive(Debug)]
+struct Key(Arc<Client>);
+
+impl std::borrow::Borrow<str> for Key {
+    fn borrow(&self) -> &str {
+        self.0.id()
+    }
+}
+
+impl PartialEq for Key {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.id() == other.0.id()
+    }
+}
+
+impl Eq for Key {}
+
+impl std::hash::Hash for Key {
+    fn hash<H: std::hash::Hasher>(&self, state: &mut H) {
+        self.0.id().hash(state);
+    }
+}
+
+/// The greatest allowed number of sessions is reached.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RegistryFull;
+
+/// The client with this identifier cannot be replaced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct IdInUse;
+
+impl Default for Registry {
+    fn default() -> Registry {
+        let shards = std::array::from_fn(|_| Mutex::default());
+        Registry {
+            shards,
+            hasher: RandomState::new(),
+            len: AtomicUsize::new(0),
+            first_came: Notify::new(),
+            had_separate_ids: AtomicBool::new(false),
+        }
+    }
+}
+
+impl Registry {
+    /// Returns the client with this identifier. If there is none, `make` creates it.
+    pub fn find_or_insert(
+        &self,
+        id: &str,
+        maximum: usize,
+        make: impl FnOnce() -> Client,
+    ) -> Result<Arc<Client>, RegistryFull> {
+        let mut clients = self.shard(id).lock();
+        if let Some(Key(client)) = clients.all.get(id) {
+            return Ok(client.clone());
+        }
+        // It is counted before it is inserted, so that two clients cannot take the last place.
+        if self.count_one() >= maximum {
+            self.len.fetch_sub(1, Ordering::Relaxed);
+            return Err(RegistryFull);
+        }
+        self.note_id(id);
+        let client = Arc::new(make());
+        clients.replace(&client);
+        Ok(client)
+    }
+
+    /// Returns the client with this identifier, if there is one.
+    pub fn find(&self, id: &str) -> Option<Arc<Client>> {
+        self.shard(id).lock().all.get(id).map(|Key(client)| client.clone())
+    }
+
+    /// Inserts a client. If another one has its identifier, `may_go` decides whether that is replaced, and it is
+    /// returned.
+    pub fn replace_if(
+        &self,
+        client: Arc<Client>,
+        may_go: impl FnOnce(&Client) -> bool,
+    ) -> Result<Option<Arc<Client>>, IdInUse> {
+        let mut clients = self.shard(client.id()).lock();
+        if clients.all.get(client.id()).is_some_and(|Key(former)| !may_go(former)) {
+            return Err(IdInUse);
+        }
+        self.note_id(client.id());
+        let former = clients.replace(&client);
+        if former.is_none() {
+            self.count_one();
+        }
+        Ok(former.map(|Key(former)| former))
+    }
+
+    /// Returns whether at most one client has this identifier, as its whole or its own one. [`Registry::find`] then
+    /// finds that client.
+    pub fn is_unambiguous(&self, id: &str) -> bool {
+        split_id(id).is_some() || !self.had_separate_ids.load(Ordering::SeqCst)
+    }
+
+    fn note_id(&self, id: &str) {
+        if split_id(id).is_some() {
+            self.had_separate_ids.store(true, Ordering::SeqCst);
+        }
+    }
+
+    /// Returns whether there is a client with this identifier.
+    pub fn contains(&self, id: &str) -> bool {
+        self.shard(id).lock().all.contains(id)
+    }
+
+    /// Removes exactly this client. A newer one with the same identifier stays.
+    pub fn remove(&self, client: &Arc<Client>) {
+        let mut clients = self.shard(client.id()).lock();
+        if clients.has(client) {
+            clients.all.remove(client.id());
+            clients.set_awake(client, false);
+            self.len.fetch_sub(1, Ordering::Relaxed);
+        }
+    }
+
+    /// Counts a further client, and returns how many there were.
+    fn count_one(&self) -> usize {
+        let before = self.len.fetch_add(1, Ordering::Relaxed);
+        if before == 0 {
+            self.first_came.notify_waiters();
+        }
+        before
+    }
+
+    /// Waits until a client comes although there was none.
+    pub fn first_client(&self) -> Notified<'_> {
+        self.first_came.notified()
+    }
+
+    /// Returns the number of clients.
+    pub fn len(&self) -> usize {
+        self.len.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether there is no client.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Returns all clients, in no order. Clients that are added or removed meanwhile may be missing. The references are
+    /// copied in small parts.
+    pub fn clients(&self) -> impl Iterator<Item = Arc<Client>> {
+        self.shards.iter().flat_map(|shard| copy(&shard.lock().all))
+    }
+
+    /// Like [`Registry::clients`], without those whose sessions sleep.
+    pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
+        self.shards.iter().flat_map(|shard| copy(&shard.lock().awake))
+    }
+
+    /// Notes that a client's session has fallen asleep or has woken.
+    pub fn note_sleep(&self, client: &Arc<Client>) {
+        let mut clients = self.shard(client.id()).lock();
+        if clients.has(client) {
+            clients.set_awake(client, !client.is_asleep());
+        }
+    }
+
+    fn shard(&self, id: &str) -> &Mutex<Shard> {
+        &self.shards[self.hasher.hash_one(id) as usize % SHARDS]
+    }
+}
+
+fn copy<'a>(clients: impl IntoIterator<Item = &'a Key>) -> Vec<Arc<Client>> {
+    clients.into_iter().map(|Key(client)| client.clone()).collect()
+}

@@ -1,0 +1,104 @@
+//! Reports a client's events to its traces.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use super::{Client, ClientState};
+use crate::cluster::wall_clock_ms;
+use crate::observation::trace::{Happening, Tap, Trace, TraceEvent, message};
+use crate::session::Delivered;
+use crate::session::frames::Frames;
+use crate::session::outbox::Outbox;
+
+impl Client {
+    /// Returns whether the client may be traced.
+    #[inline]
+    pub fn is_traced(&self) -> bool {
+        self.traced.load(Ordering::Relaxed)
+    }
+
+    /// Adds a trace, and reports that the client already had a session.
+    pub(crate) fn trace(&self, trace: &Arc<Trace>) {
+        let mut state = self.lock();
+        if !state.record.is_here() {
+            return;
+        }
+        trace.push(wall_clock_ms(), |_| {
+            let connected = state.attachment.is_some();
+            state.describe(TraceEvent::of(Happening::Found, self.id()).with("connected", connected))
+        });
+        self.tap(&mut state, trace);
+    }
+
+    /// Adds a trace without reporting anything.
+    pub(crate) fn tap(&self, state: &mut ClientState, trace: &Arc<Trace>) {
+        let tap = Tap::midway(self.id(), state.session.outbound_aliases(), state.session.outbox().len());
+        state.tap.get_or_insert_with(|| Box::new(tap)).add(trace);
+        self.traced.store(true, Ordering::Relaxed);
+    }
+
+    /// Adds an event to the client's traces, if there are any.
+    pub fn tell(&self, make: impl Fn(usize) -> TraceEvent) {
+        if self.is_traced() {
+            self.tell_traced(make);
+        }
+    }
+
+    #[cold]
+    fn tell_traced(&self, make: impl Fn(usize) -> TraceEvent) {
+        let mut state = self.lock();
+        if state.tap.as_mut().is_none_or(|tap| tap.is_over()) {
+            state.tap = None;
+            self.traced.store(false, Ordering::Relaxed);
+        }
+        state.tell(make);
+    }
+}
+
+impl ClientState {
+    /// Adds an event to the client's traces, if there are any.
+    pub(crate) fn tell(&self, make: impl Fn(usize) -> TraceEvent) {
+        if let Some(tap) = &self.tap {
+            tap.tell(wall_clock_ms(), make);
+        }
+    }
+
+    /// Reports bytes that are about to be written.
+    #[cold]
+    pub fn trace_written(&mut self, bytes: &Outbox) {
+        if self.tap.as_mut().is_some_and(|tap| tap.is_over()) {
+            self.tap = None;
+        }
+        if let (Some(tap), Some(negotiated)) = (&mut self.tap, self.session.negotiated()) {
+            tap.handle_written(&bytes.to_vec(), negotiated.version, wall_clock_ms());
+        }
+    }
+
+    /// Reports a message for the client that was not sent at once.
+    #[cold]
+    pub(crate) fn trace_unsent(&self, id: &str, frames: &Frames<'_>, delivered: Delivered) {
+        let (event, why) = match delivered {
+            Delivered::Queued => (Happening::Queued, None),
+            Delivered::Dropped(reason) => (Happening::Dropped, Some(reason.label())),
+            Delivered::Sent | Delivered::Known | Delivered::PassedOver => return,
+        };
+        self.tell(|payload_max| {
+            message(event, Some(id), frames.application(), payload_max)
+                .with_some("why", why)
+                .with("queued", self.session.queued())
+                .with("inflight", self.session.inflight())
+        });
+    }
+
+    /// Adds details of the session and its connection to an event.
+    pub(crate) fn describe(&self, told: TraceEvent) -> TraceEvent {
+        let connection = self.record.connection.as_ref();
+        told.with_some("address", connection.and_then(|connection| connection.peer))
+            .with_some("listener", connection.and_then(|connection| connection.listener.as_deref()))
+            .with_some("username", self.record.identity.username())
+            .with("session_expiry", self.record.expiry.as_secs())
+            .with("subscriptions", self.record.subscriptions.len())
+            .with("queued", self.session.queued())
+            .with("inflight", self.session.inflight())
+    }
+}

@@ -1,0 +1,117 @@
+//! Checks the will of a CONNECT.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use super::Connector;
+use crate::access::Identity;
+use crate::access::acl::Refusal;
+use crate::access::actions::Actions;
+use crate::access::rules::Rules;
+use crate::broker::auth::{Operation, Refused};
+use crate::broker::naming::{Names, Rewritten};
+use crate::broker::record::PendingWill;
+use crate::codec::packet::{Connect, Properties, ProtocolVersion, ReasonCode, Will};
+use crate::topic::{Topic, discouraged_character};
+
+impl Connector {
+    /// Checks the client's will. Later it is published without a check.
+    pub(super) fn check_will(
+        &self,
+        connect: &Connect<'_>,
+        id: &str,
+        identity: &Identity,
+        peer: Option<SocketAddr>,
+    ) -> Result<(), Refused> {
+        let Some(will) = &connect.will else { return Ok(()) };
+        self.context.limits().capabilities.check_will(will).map_err(Refused)?;
+        let mut topics = [Some(will.topic), will.properties.response_topic].into_iter().flatten();
+        // 3.1.1 has no return code for this. Its client is accepted, and the will is refused when it is due.
+        if connect.version == ProtocolVersion::V500
+            && topics.any(|topic| discouraged_character(topic.as_str()).is_some())
+        {
+            return Err(Refused(ReasonCode::TopicNameInvalid));
+        }
+        let publish = Actions::publish(will.qos as u8, will.retain);
+        let check = |topic: Option<Topic<'_>>, _: Properties<'_>| {
+            let topic = topic.unwrap_or(will.topic);
+            self.check_will_topic(identity, id, topic, publish).map_err(|refusal| {
+                self.permissions.report_will_denied(id, identity, peer, topic.as_str(), refusal);
+                Refused(ReasonCode::NotAuthorized)
+            })
+        };
+        self.topics
+            .with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, check)
+            .unwrap_or(Err(Refused(ReasonCode::TopicNameInvalid)))
+    }
+
+    /// Returns the will of a CONNECT with its whole topic.
+    pub(super) fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
+        let will = connect.will.as_ref()?;
+        let pending = |topic: Option<Topic<'_>>, properties: Properties<'_>| {
+            let Will { payload, qos, retain, .. } = *will;
+            Some(PendingWill::of(&Will { topic: topic?, payload, qos, retain, properties }))
+        };
+        let pending =
+            self.topics.with_mounted(identity.mountpoint(), Some(will.topic), &will.properties, pending);
+        pending.ok().flatten().map(Box::new)
+    }
+
+    /// Checks that a client may have a will with this topic, published in this way. It is called when the client
+    /// connects. Rules that rename topics are applied first. The error is [`Refusal::NotAllowed`] if no valid topic
+    /// results.
+    pub(crate) fn check_will_topic(
+        &self,
+        identity: &Identity,
+        client_id: &str,
+        topic: Topic<'_>,
+        publish: Actions,
+    ) -> Result<(), Refusal> {
+        let check = |topic| self.permissions.check(identity, client_id, Operation::Publish(topic, publish));
+        let access = self.permissions.access_of(identity);
+        if Rules::of(access.acl().map(Arc::as_ref), identity).is_none() {
+            return Ok(());
+        }
+        let (topic, renamed) =
+            self.topics.rename_will(topic, Names { client_id, user_name: identity.username() });
+        match &renamed {
+            Rewritten::Same => check(topic),
+            Rewritten::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
+            Rewritten::Unfit => Err(Refusal::NotAllowed),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::access::acl::Acl;
+    use crate::access::{Access, AccessConfig};
+    use crate::broker::Broker;
+    use crate::broker::settings::{Extras, Limits};
+
+    #[test]
+    fn a_will_is_checked_by_its_final_topic() {
+        let rule = "action = 'publish'\nsource = 'old/#'\nregex = '^old/(.+)$'\ndestination = 'new/$1'\n";
+        let rewrite = vec![toml::from_str(rule).expect("a rule")];
+        let extras = Extras { rewrite, max_delayed_messages: 1, ..Extras::default() };
+        let acl = Some(Arc::new(Acl::parse("pattern write new/#\npattern deny new/shut").expect("rules")));
+        let access = Access::new(AccessConfig { acl, ..AccessConfig::default() });
+        let broker = Broker::with_access(Limits::default(), extras, access);
+        for (topic, expected) in [
+            ("new/a", true),
+            ("old/a", true),
+            ("old/shut", false),
+            ("$delayed/5/old/a", true),
+            ("$delayed/5/new/shut", false),
+            ("other", false),
+        ] {
+            let topic = Topic::new(topic).expect("a topic");
+            assert_eq!(
+                broker.connector.check_will_topic(&Identity::ANONYMOUS, "c", topic, Actions::PUBLISH).is_ok(),
+                expected,
+                "{topic:?}"
+            );
+        }
+    }
+}

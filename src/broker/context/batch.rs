@@ -1,0 +1,381 @@
+//! The collected effects of one turn of a task: the clients to flush, and counts for the metrics. The clock is read
+//! once in a turn.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::metrics::Metrics;
+use crate::broker::client::{
+    Client, ClientState, DurabilityGate, OutputSource, RunningTurn, StoredCopy, WaiterKind, Written,
+    delivery_time,
+};
+use crate::cluster::stream::grace_period::GraceGuard;
+use crate::codec::packet::QoS;
+use crate::observation::trace::{Happening, TraceEvent};
+use crate::session::{Delivered, DropReason, Sent};
+
+/// The current turn of a connection, a link or a timer.
+#[derive(Debug)]
+pub struct Batch {
+    /// When the turn began.
+    pub now: Instant,
+    /// While it runs, tasks that wait for publishes with the current routes wait for this turn.
+    reader: Option<GraceGuard>,
+    /// Clients with new output that this task has to flush.
+    pub touched: Vec<Arc<Client>>,
+    /// Clients to flush when other tasks that are ready have run, see [`Client::flush`].
+    pub postponed: Vec<Arc<Client>>,
+    /// The connection whose packets this turn handles, if it may postpone output.
+    source: OutputSource,
+    /// The work of this turn, in packets. Expensive packets count several times.
+    work: usize,
+    /// Whether to note clients that are connected and cannot take their messages at once.
+    pub notes_crowd: bool,
+    /// The noted clients.
+    pub crowd: Vec<Arc<Client>>,
+    /// Whether a queue was sealed, so that publishers may have to wait for the disk.
+    pub has_sealed: bool,
+    /// The position in its stream of the forward that is being delivered.
+    pub sequence: u64,
+    /// Whether a session has passed over the publish of this node that is being delivered.
+    pub keeps_own: bool,
+    /// Bytes that were read from the client.
+    pub bytes_in: u64,
+    bytes_out: u64,
+    packets_out: Sent,
+    packets_in: [u64; 16],
+    received: [u64; 3],
+    delivered: [u64; 3],
+    dropped: [u64; DROP_REASONS.len()],
+    expired: u64,
+    /// Set after this turn has changed stored state. The output of clients that reports the change must then wait for
+    /// the disk.
+    unsaved: Option<Arc<DurabilityGate>>,
+    /// The kind of the waiter for the deliveries that follow. A turn has at most one publisher or origin.
+    pub waiter: Option<WaiterKind>,
+    /// The deliveries to stored sessions for which that one waits.
+    turn: Option<RunningTurn>,
+    /// Whether to measure the delivery time of this turn's messages.
+    timed: bool,
+    /// The longest delivery time of messages that were written in this turn.
+    delay: Option<Duration>,
+}
+
+const DROP_REASONS: [DropReason; 4] =
+    [DropReason::Offline, DropReason::SlowConsumer, DropReason::QueueFull, DropReason::PacketTooLarge];
+
+/// The work after which a connection lets other tasks run. It takes about a tenth of a millisecond.
+const WORK_A_TURN: usize = 384;
+/// The work of changing a subscription or a retained message.
+const WORK_A_CHANGE: usize = 12;
+/// The number of such changes that use up a turn.
+pub(crate) const CHANGES_A_TURN: usize = WORK_A_TURN.div_ceil(WORK_A_CHANGE);
+/// Number of sockets that one turn writes to before other tasks get a chance to run.
+const FLUSHES_A_TURN: usize = 64;
+
+impl Batch {
+    /// Creates the batch of a turn that begins at `now`.
+    pub fn new(now: Instant) -> Batch {
+        let timed = delivery_time::is_due(now);
+        Batch { reader: Some(GraceGuard::begin()), timed, ..Batch::between_turns(now) }
+    }
+
+    /// Creates an empty batch for a task that uses it for several turns.
+    pub fn between_turns(now: Instant) -> Batch {
+        Batch {
+            now,
+            reader: None,
+            touched: Vec::new(),
+            postponed: Vec::new(),
+            source: OutputSource::NONE,
+            work: 0,
+            notes_crowd: false,
+            crowd: Vec::new(),
+            has_sealed: false,
+            sequence: 0,
+            keeps_own: false,
+            bytes_in: 0,
+            bytes_out: 0,
+            packets_out: Sent::default(),
+            packets_in: [0; 16],
+            received: [0; 3],
+            delivered: [0; 3],
+            dropped: [0; DROP_REASONS.len()],
+            expired: 0,
+            unsaved: None,
+            waiter: None,
+            turn: None,
+            timed: false,
+            delay: None,
+        }
+    }
+
+    /// Begins another turn.
+    pub fn begin_turn(&mut self, now: Instant) {
+        self.now = now;
+        self.timed = delivery_time::is_due(now);
+        self.unsaved = None;
+        self.work = 0;
+        self.reader = Some(GraceGuard::begin());
+    }
+
+    /// Takes over clients that an earlier turn has not flushed. Their messages cannot be timed any more.
+    pub fn take_on(&mut self, touched: Vec<Arc<Client>>) {
+        self.timed &= touched.is_empty();
+        self.touched = touched;
+    }
+
+    /// Ends the turn.
+    pub fn end_turn(&mut self) {
+        self.reader = None;
+        self.unsaved = None;
+        self.notes_crowd = false;
+    }
+
+    /// Notes that messages or packet identifiers of a session change. `state` is the locked state of its client.
+    #[inline]
+    pub fn note_unsaved(&mut self, state: &mut ClientState) {
+        if state.stored_copy.is_some() {
+            self.unsaved = state.note_unsaved().or(self.unsaved.take());
+        }
+    }
+
+    /// Notes that a session was given a QoS 1 or 2 message, which may have to be stored. `state` is the locked state of its
+    /// client. `is_new` says that the message was published just now, and joins the end of the session's messages.
+    pub fn note_delivered(
+        &mut self,
+        state: &mut ClientState,
+        (qos, is_shared): (QoS, bool),
+        delivered: Delivered,
+        is_new: bool,
+    ) {
+        let Some(StoredCopy { gate, .. }) = state.copy_for(is_shared) else { return };
+        if let Some(turn) = self.wait_at(gate) {
+            let may_wait =
+                is_new && qos == QoS::AtLeastOnce && matches!(delivered, Delivered::Sent | Delivered::Queued);
+            if may_wait && state.await_acknowledgement(&turn.shared) {
+                turn.deliveries += 1;
+            } else {
+                turn.needs_batch = true;
+                state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
+            }
+        } else {
+            state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
+        }
+        match (delivered, qos) {
+            (Delivered::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),
+            // A message from another source may have released others.
+            (Delivered::Sent | Delivered::Known, _) => state.note_sent(),
+            (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) if !is_new => {
+                state.note_sent()
+            }
+            (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) => {}
+        }
+    }
+
+    /// Like [`Batch::note_delivered`], for a session that sleeps.
+    pub fn note_queued(&mut self, gate: &Arc<DurabilityGate>) {
+        if let Some(turn) = self.wait_at(gate) {
+            turn.needs_batch = true;
+        }
+    }
+
+    /// Returns the turn of the publisher or origin that waits for a delivery. Without one, output waits at the gate.
+    #[inline(always)]
+    fn wait_at(&mut self, gate: &Arc<DurabilityGate>) -> Option<&mut RunningTurn> {
+        let waiter = self.waiter.filter(|kind| match kind {
+            WaiterKind::Publisher => gate.is_on(),
+            WaiterKind::Origin => gate.disk_works(),
+        });
+        if waiter.is_none() && self.unsaved.is_none() && gate.is_on() {
+            self.unsaved = Some(gate.clone());
+        }
+        let kind = waiter?;
+        Some(self.turn.get_or_insert_with(|| RunningTurn::new(kind, gate.clone(), self.now)))
+    }
+
+    /// Returns the deliveries to stored sessions, if there are any and their waiter is not known yet.
+    #[inline]
+    pub fn turn_without_waiter(&mut self) -> Option<&mut RunningTurn> {
+        self.turn.as_mut().filter(|turn| !turn.has_waiter())
+    }
+
+    /// Notes that the turn changes stored state that belongs to no session. Unless it is `only_here`, other nodes
+    /// have it anyway, and only a disk is waited for.
+    pub fn note_change(&mut self, gate: &Arc<DurabilityGate>, only_here: bool) {
+        if gate.disk_works() || only_here && gate.is_on() {
+            self.unsaved = Some(gate.clone());
+        }
+    }
+
+    /// Holds back the output of `client` if the turn has changed stored state. `state` is the client's locked state.
+    #[inline]
+    pub fn withhold(&self, client: &Arc<Client>, state: &mut ClientState) {
+        if let Some(gate) = &self.unsaved {
+            state.withhold(client, gate);
+        }
+    }
+
+    /// Notes that the client has new output, which this task will flush.
+    pub fn touch(&mut self, client: &Arc<Client>) {
+        self.touch_locked(client, &mut client.lock());
+    }
+
+    /// Like [`Batch::touch`], for callers that have the client's locked `state`.
+    #[inline(always)]
+    pub fn touch_locked(&mut self, client: &Arc<Client>, state: &mut ClientState) {
+        self.withhold(client, state);
+        let expired = state.session.take_expired();
+        if expired > 0 {
+            self.expired += expired;
+            state.tell(|_| TraceEvent::of(Happening::Expired, client.id()).with("messages", expired));
+        }
+        if state.touch() {
+            self.touched.push(client.clone());
+        }
+    }
+
+    /// Notes that messages wait for a client although it is connected. Only some of many such clients are noted.
+    pub fn note_crowded(&mut self, client: &Arc<Client>) {
+        const MAX: usize = 64;
+        if self.crowd.len() < MAX && !self.crowd.iter().any(|other| Arc::ptr_eq(other, client)) {
+            self.crowd.push(client.clone());
+        }
+    }
+
+    /// Counts a packet that arrived. `first` is the first byte of its frame.
+    #[inline]
+    pub fn count_packet(&mut self, first: u8) {
+        self.packets_in[usize::from(first >> 4)] += 1;
+        self.work += 1;
+    }
+
+    /// Counts a subscription or retained message that a client asks to change.
+    pub fn count_change(&mut self) {
+        self.work += WORK_A_CHANGE;
+    }
+
+    /// Returns whether further packets have to wait for the next turn, because other clients would wait for too long.
+    pub fn is_used_up(&self) -> bool {
+        self.work >= WORK_A_TURN
+    }
+
+    /// Counts a publish that arrived.
+    pub fn count_received(&mut self, qos: QoS) {
+        self.received[qos as usize] += 1;
+    }
+
+    /// Counts a message that was delivered to a subscriber, or dropped.
+    pub fn count_delivered(&mut self, delivered: Delivered, qos: QoS) {
+        match delivered {
+            Delivered::Sent | Delivered::Queued => self.delivered[qos as usize] += 1,
+            Delivered::Known | Delivered::PassedOver => {}
+            Delivered::Dropped(reason) => {
+                let at = DROP_REASONS.iter().position(|&other| other == reason).unwrap_or(0);
+                self.dropped[at] += 1;
+            }
+        }
+    }
+
+    /// Returns the numbers of copies that were delivered and dropped in this turn and are not reported yet.
+    pub fn outcome(&self) -> (u64, u64) {
+        (self.delivered.iter().sum(), self.dropped.iter().sum())
+    }
+
+    /// Allows the turn to postpone output that is caused by this connection.
+    pub fn set_source(&mut self, source: OutputSource) {
+        self.source = source;
+    }
+
+    /// Flushes a limited number of the touched clients, or postpones that. Returns `true` when none is left.
+    pub fn flush_some(&mut self) -> bool {
+        let from = self.touched.len().saturating_sub(FLUSHES_A_TURN);
+        let timed = self.timed && self.delivered != [0; 3];
+        let mut written_here = false;
+        for client in self.touched.drain(from..) {
+            let Some(written) = client.flush(self.now, timed, self.source) else {
+                self.postponed.push(client);
+                continue;
+            };
+            written_here |= written.all;
+            count(&written, &mut self.bytes_out, &mut self.packets_out, &mut self.delay);
+        }
+        if timed && self.touched.is_empty() {
+            self.timed = false;
+            let took = delivery_time::time(self.now);
+            // Other tasks time the messages that they write.
+            self.delay = self.delay.max(written_here.then_some(took));
+        }
+        if self.touched.is_empty() && self.touched.capacity() > FLUSHES_A_TURN {
+            self.touched = Vec::new();
+        }
+        self.touched.is_empty()
+    }
+
+    /// Counts bytes and packets that were written to a client.
+    pub fn count_written(&mut self, written: &Written) {
+        count(written, &mut self.bytes_out, &mut self.packets_out, &mut self.delay);
+    }
+
+    /// Flushes all touched clients.
+    pub fn flush(&mut self) {
+        self.source = OutputSource::NONE;
+        self.touched.append(&mut self.postponed);
+        while !self.flush_some() {}
+    }
+
+    /// Flushes all touched clients, and adds the counts to the node's metrics.
+    pub fn finish(&mut self, metrics: &Metrics) {
+        self.flush();
+        self.report(metrics);
+    }
+
+    /// Ends the deliveries, and adds the counts to the node's metrics.
+    pub fn report(&mut self, metrics: &Metrics) {
+        self.turn = None;
+        take_into(&mut self.bytes_in, &metrics.bytes_in);
+        take_into(&mut self.bytes_out, &metrics.bytes_out);
+        for (count, counter) in self.packets_in.iter_mut().zip(&metrics.packets_in) {
+            take_into(count, counter);
+        }
+        let out = &metrics.packets_out;
+        let sent = std::mem::take(&mut self.packets_out);
+        for (count, counter) in [
+            (sent.publish, &out.publish),
+            (sent.puback, &out.puback),
+            (sent.pubrec, &out.pubrec),
+            (sent.pubrel, &out.pubrel),
+            (sent.pubcomp, &out.pubcomp),
+        ] {
+            take_into(&mut u64::from(count), counter);
+        }
+        if let Some(delay) = self.delay.take() {
+            metrics.delivery_seconds.observe(delay.as_secs_f64());
+        }
+        for qos in 0..3 {
+            take_into(&mut self.received[qos], &metrics.messages_received[qos]);
+            take_into(&mut self.delivered[qos], &metrics.messages_delivered[qos]);
+        }
+        if self.expired > 0 {
+            let expired = metrics.messages_dropped.with_label_values(&["expired"]);
+            expired.inc_by(std::mem::take(&mut self.expired));
+        }
+        for (count, reason) in self.dropped.iter_mut().zip(DROP_REASONS) {
+            if *count > 0 {
+                metrics.messages_dropped.with_label_values(&[reason.label()]).inc_by(std::mem::take(count));
+            }
+        }
+    }
+}
+
+fn count(written: &Written, bytes: &mut u64, packets: &mut Sent, delay: &mut Option<Duration>) {
+    *bytes += written.bytes;
+    packets.add(written.packets);
+    *delay = (*delay).max(written.delay);
+}
+
+fn take_into(count: &mut u64, counter: &prometheus::IntCounter) {
+    if *count > 0 {
+        counter.inc_by(std::mem::take(count));
+    }
+}

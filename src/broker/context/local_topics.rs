@@ -1,0 +1,33 @@
+//! Keeps the messages of `local_topics` in their site when a session goes to another one.
+
+use super::BrokerContext;
+use crate::backlog::Publishes;
+use crate::broker::record::SessionHead;
+use crate::machine::clock::Clocks;
+use crate::session::image::MessageImage;
+use crate::topic::TopicFilter;
+
+impl BrokerContext {
+    /// Returns whether the messages of a topic never leave their site.
+    pub(crate) fn is_local(&self, topic: &str) -> bool {
+        self.cluster.get().is_some_and(|cluster| cluster.context.site().is_local(topic))
+    }
+
+    /// Removes those messages from the image of a session with these filters, and such a will. Returns the
+    /// messages, or `None` if a block has still to be fetched.
+    pub(in crate::broker) fn leave_local_behind(
+        &self,
+        head: &mut SessionHead,
+        body: &mut MessageImage,
+        filters: &[TopicFilter],
+    ) -> Option<Publishes> {
+        head.will.take_if(|will| self.is_local(will.topic()));
+        let local = &self.cluster.get()?.context.site().local_topics;
+        // Runs are only read if they are likely to have any.
+        let is_subscribed = local.iter().any(|local| filters.iter().any(|filter| filter.overlaps(local)));
+        let spared = if is_subscribed { Vec::new() } else { std::mem::take(&mut body.runs) };
+        let gone = body.retain_topics(|topic| !self.is_local(topic), &self.blocks, Clocks::read());
+        body.runs.extend(spared);
+        gone
+    }
+}

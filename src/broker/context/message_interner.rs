@@ -1,0 +1,81 @@
+//! Messages that several arriving sessions have. Each session arrives with copies of its own, but they need the memory
+//! only once.
+
+use std::collections::HashMap;
+use std::hash::{BuildHasher, RandomState};
+use std::sync::{Arc, Weak};
+
+use parking_lot::Mutex;
+
+use super::BrokerContext;
+use crate::backlog::Run;
+use crate::message::{DeliveryToken, Message, PortableToken};
+use crate::session::image::Accept;
+
+/// Messages of sessions that have arrived, by the hash of their content.
+#[derive(Debug, Default)]
+pub(crate) struct MessageInterner {
+    hasher: RandomState,
+    messages: Mutex<HashMap<u64, Weak<Message>>>,
+}
+
+/// With this many messages or more, those that no session has any more are removed before the memory grows.
+const CLEAN_FROM: usize = 1024;
+
+impl MessageInterner {
+    /// Returns the message, or an earlier one with the same content.
+    fn share(&self, message: Message) -> Arc<Message> {
+        let hash = self.hasher.hash_one((message.publish, message.topic(), message.payload()));
+        let mut messages = self.messages.lock();
+        if let Some(known) =
+            messages.get(&hash).and_then(Weak::upgrade).filter(|known| known.is_same(&message))
+        {
+            return known;
+        }
+        if messages.len() >= CLEAN_FROM && messages.len() == messages.capacity() {
+            messages.retain(|_, message| message.strong_count() > 0);
+        }
+        let message = Arc::new(message);
+        messages.insert(hash, Arc::downgrade(&message));
+        message
+    }
+}
+
+impl Accept for BrokerContext {
+    fn accept_token(&self, token: PortableToken) -> DeliveryToken {
+        match self.cluster.get() {
+            Some(cluster) => cluster.shared.accept_token(token),
+            None => DeliveryToken::local(Arc::new(token.share)),
+        }
+    }
+
+    fn accept_run(&self, run: &Run) -> Option<Run> {
+        run.link(&self.blocks)
+    }
+
+    fn accept_message(&self, message: Message) -> Arc<Message> {
+        self.message_interner.share(message)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::topic::Topic;
+
+    #[test]
+    fn sessions_share_the_messages_that_they_have_in_common() {
+        let common = MessageInterner::default();
+        let message = |payload: &str| Message::new(Topic::new("t").expect("a topic"), payload);
+        let first = common.share(message("a"));
+        assert!(Arc::ptr_eq(&first, &common.share(message("a"))));
+        assert!(!Arc::ptr_eq(&first, &common.share(message("b"))));
+        let mut retained = message("a");
+        retained.retain = true;
+        assert!(!Arc::ptr_eq(&first, &common.share(retained)));
+        for number in 0..10 * CLEAN_FROM {
+            common.share(message(&number.to_string()));
+        }
+        assert!(common.messages.lock().len() < 4 * CLEAN_FROM, "those that no session has are forgotten");
+    }
+}

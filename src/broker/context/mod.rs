@@ -1,0 +1,172 @@
+//! The limits, the cluster, the metrics and the traces, which all parts of the broker use.
+
+mod batch;
+mod disconnects;
+mod incidents;
+mod local_topics;
+mod message_interner;
+mod metrics;
+mod paging;
+mod traces;
+
+use std::collections::HashMap;
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
+
+use parking_lot::RwLock;
+use rumormq_gossip::{MemberState, Stamp};
+
+use crate::backlog::Blocks;
+use crate::broker::record::Fresh;
+use crate::broker::settings::Limits;
+use crate::cluster::Cluster;
+use crate::machine::clock;
+use crate::observation::slow::SlowSubscribers;
+use crate::observation::top_topics::TopTopics;
+use crate::observation::trace::Tracer;
+pub use batch::Batch;
+pub(crate) use batch::CHANGES_A_TURN;
+pub use disconnects::{DisconnectReason, Disconnected};
+use incidents::Incidents;
+pub use incidents::{Incident, IncidentKind};
+use message_interner::MessageInterner;
+pub use metrics::Metrics;
+use paging::LoadRequests;
+pub(crate) use traces::TracedPublish;
+
+/// How long a holding from a copy is fresh. In this time, its origins still have the routes of the copy's node.
+const FRESH_FOR: Duration = Duration::from_secs(10);
+
+/// The limits, the cluster, the metrics and the traces.
+pub struct BrokerContext {
+    /// The node's name. It is set when the broker joins a cluster.
+    name: OnceLock<String>,
+    cluster: OnceLock<Arc<Cluster>>,
+    /// The limits for clients that connect from now on.
+    limits: RwLock<Arc<Limits>>,
+    /// Those for the clients of listeners with limits of their own, by the name of the listener.
+    listener_limits: RwLock<HashMap<Arc<str>, Arc<Limits>>>,
+    /// The metrics.
+    pub metrics: Metrics,
+    /// Traces of clients and topics.
+    pub tracer: Tracer,
+    /// Clients that were slow, if that is noted.
+    pub slow: SlowSubscribers,
+    /// The topics with the most messages, if they are counted.
+    pub top_topics: TopTopics,
+    /// The latest disconnects and refusals.
+    pub incidents: Incidents,
+    /// The blocks and the budgets of all backlogs.
+    pub blocks: Arc<Blocks>,
+    /// The runs that clients wait for.
+    pub loads: LoadRequests,
+    message_interner: MessageInterner,
+}
+
+impl BrokerContext {
+    pub(super) fn new(limits: Limits) -> BrokerContext {
+        let slow = SlowSubscribers::default();
+        slow.set_threshold(limits.slow_subscriber_threshold);
+        BrokerContext {
+            name: OnceLock::new(),
+            cluster: OnceLock::new(),
+            limits: RwLock::new(Arc::new(limits)),
+            listener_limits: RwLock::default(),
+            metrics: Metrics::new(),
+            tracer: Tracer::default(),
+            slow,
+            top_topics: TopTopics::default(),
+            incidents: Default::default(),
+            blocks: Arc::default(),
+            loads: LoadRequests::default(),
+            message_interner: MessageInterner::default(),
+        }
+    }
+
+    /// Returns the name of this node in the topics that the broker publishes itself.
+    pub(super) fn node_name(&self) -> &str {
+        self.name.get().map_or("rumormq", String::as_str)
+    }
+
+    /// Returns the names of the live nodes, including this one.
+    pub(super) fn live_nodes(&self) -> Vec<String> {
+        let Some(cluster) = self.cluster.get() else { return vec![self.node_name().to_owned()] };
+        let snapshot = cluster.sets.status(clock::now());
+        let alive = snapshot.members.iter().filter(|member| member.state == Some(MemberState::Alive));
+        let mut names: Vec<String> = alive.map(|member| member.replica.name.to_string()).collect();
+        names.push(self.node_name().to_owned());
+        names.sort_unstable();
+        names
+    }
+
+    /// Returns the limits for clients that connect from now on. An open connection keeps the limits that it began with,
+    /// because the client was told them.
+    pub fn limits(&self) -> Arc<Limits> {
+        self.limits.read().clone()
+    }
+
+    /// Sets the limits for clients that connect from now on. Two things that are set up at the start stay as they are:
+    /// the memory for clients that connect, and the strategy of shared subscriptions.
+    pub fn replace_limits(&self, limits: Limits) {
+        self.slow.set_threshold(limits.slow_subscriber_threshold);
+        *self.limits.write() = Arc::new(limits);
+    }
+
+    /// Sets the limits for clients that connect to these listeners from now on. The other listeners have those of the
+    /// node.
+    pub fn replace_listener_limits(&self, limits: HashMap<Arc<str>, Arc<Limits>>) {
+        *self.listener_limits.write() = limits;
+    }
+
+    /// Returns the limits for clients that connect to this listener from now on.
+    pub fn limits_on(&self, listener: Option<&str>) -> Arc<Limits> {
+        let own = listener.and_then(|name| self.listener_limits.read().get(name).cloned());
+        own.unwrap_or_else(|| self.limits())
+    }
+
+    /// Notes the cluster. A second call changes nothing.
+    pub(super) fn join(&self, cluster: Arc<Cluster>) {
+        self.name.get_or_init(|| cluster.context.me().name.to_string());
+        self.cluster.get_or_init(|| cluster);
+    }
+
+    /// Returns the cluster, unless the broker works alone.
+    #[inline(always)]
+    pub(super) fn cluster(&self) -> Option<&Arc<Cluster>> {
+        self.cluster.get()
+    }
+
+    /// Returns whether the session's owner gets from their origins all messages that a holding has got since it came
+    /// from a disk or a copy.
+    pub(super) fn is_fresh(&self, fresh: &Fresh, now: Instant) -> bool {
+        let Some(cluster) = self.cluster.get() else { return false };
+        match fresh.restored_on {
+            Some(_) => cluster.streams.are_held(),
+            // Origins drop what they have kept for the copy's node when that has ended.
+            None => {
+                fresh.since.is_some_and(|since| now < since + FRESH_FOR && !cluster.sets.has_any_ended(since))
+            }
+        }
+    }
+
+    /// Returns whether the node has still to learn its routes, and what other nodes have done for its earlier starts.
+    /// It publishes no will and no delayed message meanwhile, just as it lets in no publisher.
+    pub(crate) fn is_returning(&self) -> bool {
+        self.cluster.get().is_some_and(|cluster| !cluster.age.is_serving())
+    }
+
+    /// Returns whether the node stops or leaves.
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.cluster.get().is_some_and(|cluster| cluster.copies.is_stopping())
+    }
+
+    /// See [`Copies::is_cut_off_from`](crate::cluster::copies::Copies::is_cut_off_from).
+    pub(crate) fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
+        self.cluster.get().is_some_and(|cluster| cluster.copies.is_cut_off_from(heard, now))
+    }
+
+    /// Returns whether a client has been connected to another node since this claim on its session.
+    pub(crate) fn is_will_void(&self, id: &str, claim: Stamp) -> bool {
+        self.cluster.get().is_some_and(|cluster| cluster.sets.is_will_cancelled(id, claim))
+    }
+}

@@ -1,0 +1,264 @@
+//! Publishes to `$delayed/SECONDS/TOPIC`, which wait until their time has come.
+
+use std::collections::BTreeMap;
+use std::sync::Weak;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use prometheus::IntCounter;
+
+use super::client::Client;
+use super::context::Metrics;
+use crate::message::{Message, PortableMessage};
+use crate::topic::{Topic, TopicError};
+
+/// Longest delay, in seconds.
+pub const MAX_DELAY_SECS: u64 = 4_294_967;
+
+const PREFIX: &str = "$delayed/";
+
+/// The waiting messages. The limits refuse new publishes, and drop no message that any node has acknowledged.
+#[derive(Debug)]
+pub struct Delayed {
+    max_messages: usize,
+    max_bytes: usize,
+    /// Counts the messages for which there was no room.
+    refused: IntCounter,
+    /// The lock is held for one access at a time. No other lock is taken while it is held.
+    waiting: Mutex<Waiting>,
+}
+
+#[derive(Debug, Default)]
+struct Waiting {
+    /// By due time; messages with the same time are in the order of their arrival.
+    messages: BTreeMap<Key, Entry>,
+    arrived: u64,
+    /// The highest number of a message from before the node's start.
+    restored: u64,
+    bytes: usize,
+    /// Whether another node is about to take the messages over.
+    is_held: bool,
+    /// Messages that were added or removed since [`Delayed::take_unsaved`]. `None` if they are not stored.
+    unsaved: Option<Vec<Key>>,
+}
+
+/// The due time of a message, and its number.
+type Key = (Instant, u64);
+
+#[derive(Debug)]
+pub(super) struct Entry {
+    pub message: Message,
+    /// The publisher. Its subscriptions with No Local do not get the message.
+    pub publisher: Weak<Client>,
+}
+
+/// There is no room for another message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DelayedFull;
+
+impl Delayed {
+    /// Creates an empty list.
+    pub(crate) fn new(max_messages: usize, max_bytes: usize, metrics: &Metrics) -> Delayed {
+        let refused = metrics.messages_dropped.with_label_values(&["delayed_full"]);
+        Delayed { max_messages, max_bytes, refused, waiting: Mutex::default() }
+    }
+
+    /// Returns the number of waiting messages.
+    pub(crate) fn len(&self) -> usize {
+        self.waiting.lock().messages.len()
+    }
+
+    /// Begins to note which messages are added and removed.
+    pub fn note_unsaved(&self) {
+        self.waiting.lock().unsaved.get_or_insert_default();
+    }
+
+    /// Notes all messages, as if they had just been added.
+    pub fn note_all_unsaved(&self) {
+        let mut waiting = self.waiting.lock();
+        let all: Vec<Key> = waiting.messages.keys().copied().collect();
+        waiting.unsaved.get_or_insert_default().extend(all);
+    }
+
+    /// Returns how many messages were added or removed since [`Delayed::take_unsaved`].
+    pub fn unsaved(&self) -> usize {
+        self.waiting.lock().unsaved.as_ref().map_or(0, Vec::len)
+    }
+
+    /// Calls `visit` with the number of each message that was added or removed since the last call. If it is still
+    /// waiting, its due time and the message are passed, too.
+    pub fn take_unsaved(&self, mut visit: impl FnMut(u64, Option<(Instant, &Message)>)) {
+        let mut waiting = self.waiting.lock();
+        for key in waiting.unsaved.as_mut().map(std::mem::take).unwrap_or_default() {
+            visit(key.1, waiting.messages.get(&key).map(|entry| (key.0, &entry.message)));
+        }
+    }
+
+    /// Restores a message that had this number before the node was restarted.
+    pub fn restore(&self, number: u64, due: Instant, message: Message) {
+        let mut waiting = self.waiting.lock();
+        waiting.bytes += message.size();
+        waiting.arrived = waiting.arrived.max(number);
+        waiting.restored = waiting.arrived;
+        waiting.messages.insert((due, number), Entry { message, publisher: Weak::new() });
+    }
+
+    /// Lets the numbers of new messages begin with the node's start, in milliseconds since 1970. A keeper may name those of an
+    /// earlier start at any time.
+    pub fn begin_numbers(&self, started_ms: u64) {
+        let mut waiting = self.waiting.lock();
+        waiting.arrived = waiting.arrived.max(started_ms.min(1 << 42) << 20);
+    }
+
+    /// Keeps a message until `due`.
+    pub(super) fn push(
+        &self,
+        due: Instant,
+        message: Message,
+        publisher: Weak<Client>,
+    ) -> Result<(), DelayedFull> {
+        let mut waiting = self.waiting.lock();
+        if waiting.messages.len() >= self.max_messages || waiting.bytes + message.size() > self.max_bytes {
+            self.refused.inc();
+            return Err(DelayedFull);
+        }
+        waiting.insert(due, Entry { message, publisher });
+        Ok(())
+    }
+
+    /// Keeps a message that has waited on another node, whatever the limits say.
+    pub(crate) fn adopt(&self, due_ms: u64, message: PortableMessage, now: Instant) {
+        let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
+        if let Some(message) = message.into_message(now) {
+            self.waiting.lock().insert(now + left, Entry { message, publisher: Weak::new() });
+        }
+    }
+
+    /// Drops the messages with numbers up to this one, because another node publishes them. With `only_restored`,
+    /// those of this start stay.
+    pub(crate) fn forget_through(&self, last: u64, only_restored: bool) {
+        let mut waiting = self.waiting.lock();
+        let last = if only_restored { last.min(waiting.restored) } else { last };
+        let gone: Vec<_> = waiting.messages.extract_if(.., |key, _| key.1 <= last).collect();
+        for (key, entry) in gone {
+            waiting.bytes -= entry.message.size();
+            waiting.note(key);
+        }
+    }
+
+    /// Publishes no further message, because the keeper is about to take them over. Returns whether there are any.
+    pub fn hold(&self) -> bool {
+        let mut waiting = self.waiting.lock();
+        waiting.is_held = true;
+        !waiting.messages.is_empty()
+    }
+
+    /// Takes the next message that is due.
+    pub(super) fn pop(&self, now: Instant) -> Option<Entry> {
+        let mut waiting = Some(self.waiting.lock()).filter(|waiting| !waiting.is_held)?;
+        let (key, entry) =
+            waiting.messages.first_entry().filter(|entry| entry.key().0 <= now)?.remove_entry();
+        waiting.bytes -= entry.message.size();
+        waiting.note(key);
+        Some(entry)
+    }
+}
+
+impl Waiting {
+    fn insert(&mut self, due: Instant, entry: Entry) {
+        self.bytes += entry.message.size();
+        self.arrived += 1;
+        self.messages.insert((due, self.arrived), entry);
+        self.note((due, self.arrived));
+    }
+
+    /// Notes that a message was added or removed.
+    fn note(&mut self, key: Key) {
+        if let Some(unsaved) = &mut self.unsaved {
+            unsaved.push(key);
+        }
+    }
+}
+
+/// Returns the delay and the topic in a topic name. There is no delay if it does not begin with `$delayed/`.
+///
+/// # Errors
+/// Returns an error if the name begins with `$delayed/`, but no delay of at most [`MAX_DELAY_SECS`] seconds or no valid
+/// topic follows.
+pub fn split(topic: Topic<'_>) -> Result<(Option<Duration>, Topic<'_>), TopicError> {
+    let Some(rest) = topic.as_str().strip_prefix(PREFIX) else { return Ok((None, topic)) };
+    let (secs, name) = rest.split_once('/').ok_or(TopicError::Empty)?;
+    let digits = secs.bytes().all(|byte| byte.is_ascii_digit());
+    let secs = secs.parse().ok().filter(|&secs: &u64| digits && secs <= MAX_DELAY_SECS);
+    let secs = secs.filter(|_| !name.starts_with(PREFIX)).ok_or(TopicError::Empty)?;
+    Ok((Some(Duration::from_secs(secs)), Topic::new(name)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_topic_contains_the_delay() {
+        let split = |text: &str| {
+            let (delay, topic) = split(Topic::new(text).unwrap()).ok()?;
+            Some((delay.map(|delay| delay.as_secs()), topic.as_str().to_owned()))
+        };
+        for (text, delay, topic) in [
+            ("a/b", None, "a/b"),
+            ("$delayed", None, "$delayed"),
+            ("$delayedx/5/a", None, "$delayedx/5/a"),
+            ("$delayed/0/a", Some(0), "a"),
+            ("$delayed/5/a/b", Some(5), "a/b"),
+            ("$delayed/5//", Some(5), "/"),
+            ("$delayed/4294967/a", Some(4_294_967), "a"),
+        ] {
+            assert_eq!(split(text), Some((delay, topic.to_owned())), "{text}");
+        }
+        for text in [
+            "$delayed/",
+            "$delayed/5",
+            "$delayed/5/",
+            "$delayed//a",
+            "$delayed/-5/a",
+            "$delayed/x/a",
+            "$delayed/5.5/a",
+            "$delayed/4294968/a",
+            "$delayed/99999999999999999999999/a",
+            "$delayed/5/$delayed/5/a",
+        ] {
+            assert_eq!(split(text), None, "{text}");
+        }
+    }
+
+    fn message(payload: &[u8]) -> Message {
+        Message::new(Topic::new("a").unwrap(), payload)
+    }
+
+    #[test]
+    fn due_messages_come_in_order_and_make_room() {
+        let now = Instant::now();
+        let delayed = Delayed::new(3, usize::MAX, &Metrics::new());
+        let at = |secs| now + Duration::from_secs(secs);
+        for (secs, payload) in [(2, b"c"), (1, b"a"), (1, b"b")] {
+            delayed.push(at(secs), message(payload), Weak::new()).unwrap();
+        }
+        assert_eq!(delayed.push(at(1), message(b"d"), Weak::new()), Err(DelayedFull));
+        assert!(delayed.pop(now).is_none());
+        let order: Vec<_> = std::iter::from_fn(|| delayed.pop(at(2))).map(|entry| entry.message).collect();
+        assert_eq!(
+            order.iter().map(|message| &message.payload()[..]).collect::<Vec<_>>(),
+            [b"a", b"b", b"c"]
+        );
+        assert_eq!(delayed.waiting.lock().bytes, 0);
+    }
+
+    #[test]
+    fn bytes_are_bounded() {
+        let delayed = Delayed::new(100, 2 * message(&[0; 1000]).size(), &Metrics::new());
+        let now = Instant::now();
+        delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();
+        delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();
+        assert_eq!(delayed.push(now, message(b""), Weak::new()), Err(DelayedFull));
+    }
+}

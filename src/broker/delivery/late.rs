@@ -1,0 +1,110 @@
+//! Messages that reach a session late: from its origin, from another holding, or from the disk.
+
+use std::sync::Arc;
+
+use super::{Deliverer, Occasion};
+use crate::backlog::{EndReason, Exit, LoadedRun, LossReason, Receiver};
+use crate::broker::client::{Client, ClientGuard, ClientState};
+use crate::broker::context::{Batch, BrokerContext};
+use crate::custody::{OwnStream, Pin};
+use crate::machine::clock::Clocks;
+use crate::message::{PublishId, QueuedMessage};
+use crate::router::CombinedOptions;
+use crate::session::frames::Frames;
+use crate::session::{Delivered, MessageSource};
+use crate::topic::Topic;
+
+impl Deliverer {
+    /// Delivers a message that another node had for the client whose lock is `state`, if the client is still
+    /// subscribed. Returns whether the session has accepted it. If the message was not queued for the client on that
+    /// node, the subscriptions decide whether it is marked as retained.
+    pub(crate) fn deliver_moved(
+        &self,
+        client: &Arc<Client>,
+        state: ClientGuard<'_>,
+        queued: &QueuedMessage,
+        source: MessageSource,
+        batch: &mut Batch,
+    ) -> bool {
+        let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
+        if queued.message.is_expired(batch.now) {
+            return false;
+        }
+        let share = queued.token.as_ref().map(|token| &**token.share());
+        let matching = state.record.subscriptions.iter().filter(|(filter, _)| match share {
+            Some(share) => *filter == share,
+            None => filter.share.is_none() && filter.filter.matches(topic),
+        });
+        let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
+        let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
+        let Some(all) = CombinedOptions::of_all(matching.map(|(_, with)| with)) else { return false };
+        let delivered = queued.message.with_application(|application| {
+            let mut frames = Frames::new(application, batch.now);
+            frames.set_message(Some(queued.message.clone()));
+            self.deliver_copy(client, state, &all, Occasion::Late(source, queued), &mut frames, batch)
+        });
+        matches!(delivered, Some(Ok(Delivered::Sent | Delivered::Queued | Delivered::Known)))
+    }
+
+    /// Gives a client the messages of a run that it has asked for.
+    pub fn handle_loaded(&self, client: &Arc<Client>, loaded: &LoadedRun) {
+        let clocks = Clocks::read();
+        let (mut messages, lost) = loaded.entries::<QueuedMessage>(clocks);
+        let automatic = if loaded.run.is_doubtful() {
+            self.routing.automatic_filters(client)
+        } else {
+            Default::default()
+        };
+        let (mut batch, mut state) = (Batch::new(clocks.now), client.lock());
+        let (blocks, receiver) = (&self.context.blocks, Receiver::Client(client.id()));
+        if loaded.run.is_doubtful() {
+            let record = &state.record;
+            let is_wanted = |topic: Topic<'_>| {
+                let is_subscribed =
+                    record.subscriptions.keys().any(|it| it.share.is_none() && it.filter.matches(topic));
+                is_subscribed && self.permissions.check_read(record, client.own_id(), topic).is_ok()
+                    || automatic.iter().any(|automatic| automatic.filter.matches(topic))
+            };
+            let unwanted: Vec<_> =
+                messages.extract_if(.., |it| !Topic::new(it.message.topic()).is_ok_and(is_wanted)).collect();
+            let names = || unwanted.iter().map(|queued| queued.message.publish).collect();
+            blocks.note_exit(Exit::End(EndReason::Unwanted), receiver, names);
+        }
+        if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
+            blocks.note_exit(Exit::Loss(LossReason::Damage), receiver, || lost);
+            state.note_sent();
+        }
+        self.context.page_backlog(client, &mut state);
+        batch.touch_locked(client, &mut state);
+        drop(state);
+        batch.finish(&self.context.metrics);
+    }
+}
+
+/// Makes an origin keep a publish that the session has passed over, so that it can read it.
+#[cold]
+pub(super) fn note_passed(
+    state: &mut ClientState,
+    id: &str,
+    context: &BrokerContext,
+    publish: PublishId,
+    topic: Topic<'_>,
+    batch: &mut Batch,
+) {
+    let cluster = context.cluster().expect("only a session in a cluster is behind");
+    let is_own = publish.origin == cluster.streams.number();
+    let own = OwnStream {
+        node: cluster.context.name_of_node().as_str(),
+        sequence: if is_own { 0 } else { batch.sequence },
+    };
+    let ClientState { session, record, .. } = state;
+    let matching = || record.unshared_filters().into_iter().filter(|filter| filter.matches(topic)).collect();
+    if let Some(claim) = session.with_positions(|it| it.note_passed(own, publish, topic, matching)).flatten()
+    {
+        cluster
+            .streams
+            .floors()
+            .pin(id, Pin { claim, origin: publish.origin, position: own.sequence.saturating_sub(1) });
+    }
+    batch.keeps_own |= is_own;
+}

@@ -1,0 +1,253 @@
+//! Gives the clients of this node their copies of messages.
+//!
+//! Every copy passes `deliver_copy`, which applies the access rules. The folder knows neither publishers nor groups.
+
+mod late;
+mod retained;
+
+use std::num::NonZeroU32;
+use std::sync::Arc;
+
+use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
+use crate::broker::auth::Permissions;
+use crate::broker::client::{Client, ClientGuard, ClientState, SleeperGuard, Subscriber};
+use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::record::report_loss;
+use crate::broker::retained::RetainedMessages;
+use crate::broker::routing::Routing;
+use crate::broker::rules::RuleRunner;
+use crate::codec::packet::QoS;
+use crate::message::{ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage};
+use crate::router::{CombinedOptions, Local, Match, MatchOptions};
+use crate::rules::RuleEvent;
+use crate::session::frames::Frames;
+use crate::session::{Delivered, Delivery, DropReason, MessageSource, Session};
+use late::note_passed;
+
+/// The reason why a client gets a message.
+#[derive(Clone, Copy)]
+pub(crate) enum Occasion<'a> {
+    /// The message is being published.
+    Live,
+    /// The message was there before the subscription. It is sent with the retain flag ([MQTT-3.3.1-8] of 3.1.1).
+    Retained,
+    /// The client is chosen for a shared subscription, if the function accepts its session for the copy's QoS.
+    Shared(&'a Arc<DeliveryToken>, fn(&Session, QoS) -> bool),
+    /// Another node had this message for the session.
+    Late(MessageSource, &'a QueuedMessage),
+}
+
+/// The reason why a session is not given a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Skipped {
+    /// The client may not read the topic.
+    Denied,
+    /// The session has ended, or does not suit the occasion.
+    Unfit,
+}
+
+/// One subscription, or all of a client's subscriptions that match a topic.
+pub(crate) trait Subscription {
+    /// Returns the granted QoS, Retain As Published, the identifiers, and whether each message needs a check.
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool);
+}
+
+impl Subscription for MatchOptions {
+    #[inline(always)]
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
+        (self.qos, self.retain_as_published, self.identifier.as_slice(), self.restricted)
+    }
+}
+
+impl Subscription for CombinedOptions {
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
+        (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
+    }
+}
+
+impl Subscription for Local<Subscriber> {
+    #[inline(always)]
+    fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
+        (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
+    }
+}
+
+/// Gives clients their copies of messages.
+pub struct Deliverer {
+    context: Arc<BrokerContext>,
+    permissions: Arc<Permissions>,
+    routing: Arc<Routing>,
+    retained: Arc<RetainedMessages>,
+    rules: Arc<RuleRunner>,
+}
+
+impl Deliverer {
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        permissions: Arc<Permissions>,
+        routing: Arc<Routing>,
+        retained: Arc<RetainedMessages>,
+        rules: Arc<RuleRunner>,
+    ) -> Deliverer {
+        Deliverer { context, permissions, routing, retained, rules }
+    }
+
+    /// Delivers a message to the subscribers on this node. Returns the copy of the message, if one was needed.
+    pub(crate) fn deliver(
+        &self,
+        application: &ApplicationMessage<'_>,
+        publish: Option<PublishId>,
+        matches: &Match<Subscriber>,
+        batch: &mut Batch,
+    ) -> Option<Arc<Message>> {
+        if matches.locals.is_empty() {
+            return None;
+        }
+        let mut frames = Frames::new(application, batch.now);
+        if let Some(publish) = publish {
+            frames.set_publish(publish);
+        }
+        for local in &matches.locals {
+            let client = &local.subscriber.0;
+            match client.lock_as_it_is() {
+                Ok(state) => _ = self.deliver_copy(client, state, local, Occasion::Live, &mut frames, batch),
+                Err(sleeper) => self.deliver_to_sleeper(sleeper, local, &mut frames, batch),
+            }
+        }
+        frames.take_message()
+    }
+
+    /// Gives a client its copy of a message if it may read it, counts it, and notes that its outbox has to be flushed.
+    /// `guard` is the client's locked state. A shared message that is dropped is not counted: it goes to another member.
+    #[inline(always)]
+    pub(crate) fn deliver_copy(
+        &self,
+        client: &Arc<Client>,
+        mut guard: ClientGuard<'_>,
+        subscription: &impl Subscription,
+        occasion: Occasion<'_>,
+        frames: &mut Frames<'_>,
+        batch: &mut Batch,
+    ) -> Result<Delivered, Skipped> {
+        let (state, application) = (&mut *guard, frames.application());
+        let (granted, retain_as_published, identifiers, restricted) = subscription.options();
+        if restricted
+            && let Err(refusal) =
+                self.permissions.check_read(&state.record, client.own_id(), application.topic)
+        {
+            drop(guard);
+            self.permissions.report_delivery_denied(client, application.topic, refusal);
+            return Err(Skipped::Denied);
+        }
+        let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]
+        let retain = application.retain && retain_as_published;
+        let (retain, token) = match occasion {
+            Occasion::Live if !state.record.ended => (retain, None),
+            Occasion::Retained => (true, None),
+            Occasion::Shared(token, is_fit) if state.record.is_here() && is_fit(&state.session, qos) => {
+                (retain, Some(token))
+            }
+            // A stale session has applied the subscriptions to the retain flag already.
+            Occasion::Late(source, queued) => (
+                queued.retain && (retain_as_published || source == MessageSource::StaleSession),
+                queued.token.as_ref(),
+            ),
+            Occasion::Live | Occasion::Shared(..) => return Err(Skipped::Unfit),
+        };
+        let delivery = Delivery { qos: granted, retain, identifiers, token };
+        let delivered = match occasion {
+            Occasion::Late(source, _) => state.session.deliver_from(source, frames, delivery),
+            _ => state.session.deliver(frames, delivery),
+        };
+        if state.stored_copy.is_some() && qos > QoS::AtMostOnce {
+            batch.note_delivered(
+                state,
+                (qos, token.is_some()),
+                delivered,
+                matches!(occasion, Occasion::Live | Occasion::Shared(..)),
+            );
+        }
+        let mut begins_to_lose = None;
+        let (touch, crowded) = match delivered {
+            Delivered::Sent => (state.touch(), false),
+            unsent => {
+                if state.tap.is_some() {
+                    state.trace_unsent(client.id(), frames, unsent);
+                }
+                if token.is_some() && matches!(unsent, Delivered::Dropped(_)) {
+                    return Ok(unsent);
+                }
+                note_unsent(&self.context, client, state, frames, unsent, batch);
+                begins_to_lose = state.record.note_outcome(unsent, batch.now);
+                (false, batch.notes_crowd && token.is_none() && state.attachment.is_some())
+            }
+        };
+        drop(guard);
+        if let Some(reason) = begins_to_lose {
+            report_loss(client.id(), reason);
+        }
+        if let Delivered::Dropped(reason) = delivered
+            && self.rules.listen_to(RuleEvent::DeliveryDropped)
+        {
+            self.rules.run_drop_rules(client, frames.application(), reason);
+        }
+        if crowded {
+            batch.note_crowded(client);
+        }
+        batch.count_delivered(delivered, qos);
+        if touch {
+            batch.touched.push(client.clone());
+        }
+        Ok(delivered)
+    }
+
+    /// Like [`deliver_copy`], for a message that is being published. It wakes the session only if the queue cannot decide.
+    #[inline(never)]
+    fn deliver_to_sleeper(
+        &self,
+        mut guard: SleeperGuard<'_>,
+        local: &Local<Subscriber>,
+        frames: &mut Frames<'_>,
+        batch: &mut Batch,
+    ) {
+        let (client, application) = (&local.subscriber.0, frames.application());
+        let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
+        let delivery = Delivery { qos, retain, identifiers: &local.identifiers, token: None };
+        match (local.restricted, qos) {
+            (false, QoS::AtMostOnce) if !self.rules.listen_to(RuleEvent::DeliveryDropped) => {
+                batch.count_delivered(Delivered::Dropped(DropReason::Offline), qos);
+            }
+            (false, QoS::AtLeastOnce | QoS::ExactlyOnce)
+                if let Some(gate) = guard.sleeper().push(client, frames, delivery) =>
+            {
+                batch.note_queued(gate);
+                batch.count_delivered(Delivered::Queued, qos);
+            }
+            _ => _ = self.deliver_copy(client, guard.wake(), local, Occasion::Live, frames, batch),
+        }
+    }
+}
+
+/// Looks after the queue of a client that has not got a message at once.
+#[inline(never)]
+fn note_unsent(
+    context: &BrokerContext,
+    client: &Arc<Client>,
+    state: &mut ClientState,
+    frames: &Frames<'_>,
+    unsent: Delivered,
+    batch: &mut Batch,
+) {
+    let note_exit = |exit| {
+        context.blocks.note_exit(exit, Receiver::Client(client.id()), || Publishes::one(frames.publish()))
+    };
+    match unsent {
+        Delivered::Queued => batch.has_sealed |= context.page_backlog(client, state),
+        Delivered::PassedOver if let Some(publish) = frames.publish() => {
+            note_passed(state, client.id(), context, publish, frames.application().topic, batch);
+        }
+        Delivered::Dropped(DropReason::QueueFull) => note_exit(Exit::Loss(LossReason::Limit)),
+        Delivered::Dropped(DropReason::PacketTooLarge) => note_exit(Exit::End(EndReason::TooLarge)),
+        _ => {}
+    }
+}

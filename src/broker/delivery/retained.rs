@@ -1,0 +1,137 @@
+//! Sends retained messages to new subscriptions [MQTT-3.3.1-9].
+//!
+//! The messages are in the store already, so there is no need to queue them for the subscriber, or even to look for
+//! them at once. Only the topic filters are remembered. The subscriber's own connection looks for the messages in small
+//! steps, and sends them as fast as the client takes them.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::{Deliverer, Occasion};
+use crate::broker::client::Client;
+use crate::broker::context::Batch;
+use crate::broker::record::{OwedRetained, RetainedSearch};
+use crate::broker::retained::value;
+use crate::codec::packet::QoS;
+use crate::message::ApplicationMessage;
+use crate::router::MatchOptions;
+use crate::session::frames::Frames;
+use crate::topic::{Topic, TopicFilter};
+
+/// Number of filters without a wildcard that are handled at once. Each matches one message at most.
+const FILTERS_A_TURN: usize = 64;
+
+impl Deliverer {
+    /// Sends some of the client's retained messages, as many as its connection takes now. The connection is woken to
+    /// continue: at once if it could take more, otherwise when its outbox is empty or an acknowledgement arrives.
+    pub fn send_retained(&self, client: &Arc<Client>, epoch: u64, batch: &mut Batch) {
+        for _ in 0..FILTERS_A_TURN {
+            let mut state = client.lock();
+            if state.epoch != epoch || !state.session.is_idle() {
+                return;
+            }
+            let owed = &mut state.record.owed_retained;
+            let (current, next) = match owed.current.take() {
+                Some(current) => (Some(current), None),
+                None => (None, owed.waiting.pop_first()),
+            };
+            drop(state);
+            let mut current = match (current, next) {
+                (Some(current), _) => current,
+                (None, Some(filter)) => Box::new((filter, self.retained.search())),
+                (None, None) => break,
+            };
+            let (filter, search) = &mut *current;
+            let last = filter.has_wildcards();
+            self.retained.search_on(filter, search);
+            self.send_found(client, epoch, filter, search, batch);
+            if !put_back(client, epoch, current) || last {
+                break;
+            }
+        }
+        let mut state = client.lock();
+        if state.epoch != epoch {
+            return;
+        }
+        if state.record.owed_retained.is_empty() {
+            state.record.owed_retained = OwedRetained::default();
+            state.owes_retained = false;
+            state.note_record_unsaved();
+        } else if state.session.is_idle() {
+            state.wake_connection();
+        }
+    }
+
+    /// Sends the messages that a search has found.
+    fn send_found(
+        &self,
+        client: &Arc<Client>,
+        epoch: u64,
+        filter: &TopicFilter,
+        search: &mut RetainedSearch,
+        batch: &mut Batch,
+    ) {
+        loop {
+            let state = client.lock();
+            if state.epoch != epoch || !state.session.is_idle() {
+                return;
+            }
+            let Some(subscription) = state.record.subscriptions.get(&filter.clone().into()).copied() else {
+                return;
+            };
+            // The message is looked up and sent under the same lock. A newer message is stored before it is delivered,
+            // so the client gets it after this one.
+            let Some(found) = self.retained.take_found(search, batch.now) else { return };
+            value::with_application(&found.entry, found.expires_at, |application| {
+                let frames = &mut Frames::new(application, batch.now);
+                self.deliver_copy(client, state, &subscription, Occasion::Retained, frames, batch)
+            });
+        }
+    }
+
+    /// Sends the retained message of a topic to a session, or a message that clears it if the topic has none. Returns
+    /// `false` if the session cannot send a message at once.
+    pub fn offer_retained(&self, client: &Arc<Client>, topic: Topic<'_>, qos: QoS, now: Instant) -> bool {
+        let state = client.lock();
+        if !state.session.is_idle() {
+            return false;
+        }
+        let mut batch = Batch::new(now);
+        let options = MatchOptions {
+            qos,
+            no_local: false,
+            retain_as_published: true,
+            identifier: None,
+            restricted: false,
+        };
+        let deliver = |application: &ApplicationMessage<'_>| {
+            let frames = &mut Frames::new(application, now);
+            let _ = self.deliver_copy(client, state, &options, Occasion::Retained, frames, &mut batch);
+        };
+        // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so
+        // the session gets it after this one.
+        match self.retained.find(topic, now) {
+            Some(found) => value::with_application(&found.entry, found.expires_at, deliver).unwrap_or(()),
+            None => deliver(&ApplicationMessage::plain(topic, &[], qos)),
+        }
+        batch.finish(&self.context.metrics);
+        true
+    }
+}
+
+/// Returns an unfinished search to its client. Returns `false` if the client has another connection by now, which
+/// starts the search again.
+fn put_back(client: &Client, epoch: u64, current: Box<(TopicFilter, RetainedSearch)>) -> bool {
+    let mut state = client.lock();
+    let here = state.epoch == epoch;
+    let subscribed = state.record.subscriptions.contains_key(&current.0.clone().into());
+    if !current.1.is_over() && subscribed && !state.record.ended {
+        match here {
+            true => state.record.owed_retained.current = Some(current),
+            false => {
+                state.owe_retained(vec![current.0]);
+            }
+        }
+    }
+    here
+}

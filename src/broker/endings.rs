@@ -1,0 +1,215 @@
+//! The ends of sessions, and of wills and tokens that wait for their time.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use rumormq_gossip::Stamp;
+
+use super::client::{Client, ClientGuard, ClientState, Close};
+use super::context::{Batch, BrokerContext};
+use super::publish::Publishing;
+use super::record::{Due, OwedRetained};
+use super::routing::Routing;
+use super::sessions::Sessions;
+use super::shared::ShareGroups;
+use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
+use crate::machine::clock;
+use crate::observation::trace::{Happening, TraceEvent};
+use crate::session::Session;
+
+/// How often to check whether an expired session is still being handed over.
+pub(crate) const DEPARTING: Duration = Duration::from_secs(1);
+
+/// How often to check whether a will that is due may be published.
+const WILL_IN_DOUBT: Duration = Duration::from_millis(100);
+
+/// The treatment of the session when an operator disconnects its client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Kick {
+    /// The session ends.
+    Session,
+    /// The session stays, as after any other loss of the connection.
+    Connection,
+}
+
+/// Ends sessions, and publishes their wills.
+pub struct SessionEndings {
+    context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
+    routing: Arc<Routing>,
+    shares: Arc<ShareGroups>,
+    publishing: Arc<Publishing>,
+}
+
+impl SessionEndings {
+    pub(crate) fn new(
+        context: Arc<BrokerContext>,
+        sessions: Arc<Sessions>,
+        routing: Arc<Routing>,
+        shares: Arc<ShareGroups>,
+        publishing: Arc<Publishing>,
+    ) -> SessionEndings {
+        SessionEndings { context, sessions, routing, shares, publishing }
+    }
+
+    /// Handles all timers of clients that are due.
+    pub(crate) fn handle_timers(&self, batch: &mut Batch) {
+        loop {
+            let Some((key, due, client)) = self.sessions.pop_timer(batch.now) else { break };
+            let Some(client) = client.upgrade() else { continue };
+            let waits = matches!(due, Due::Will) && self.is_will_in_doubt(client.id());
+            let mut state = client.lock();
+            match due {
+                Due::Will if state.record.timers.will == Some(key) && waits => {
+                    let timer = self.sessions.set_timer(batch.now + WILL_IN_DOUBT, due, &client);
+                    state.record.timers.allocate().will = Some(timer);
+                }
+                Due::Will if state.record.timers.will == Some(key) => {
+                    state.record.timers.allocate().will = None;
+                    let will = state.record.will.take();
+                    state.note_record_unsaved();
+                    drop(state);
+                    if let Some(will) = will {
+                        self.publishing.publish_will(&client, *will, batch);
+                    }
+                }
+                // The client may have connected to another node in time. Then the session ends there. If the handover
+                // fails, it ends here.
+                Due::SessionExpiry if state.record.timers.expiry == Some(key) && state.record.departs => {
+                    let timer = self.sessions.set_timer(batch.now + DEPARTING, due, &client);
+                    state.record.timers.allocate().expiry = Some(timer);
+                }
+                Due::SessionExpiry if state.record.timers.expiry == Some(key) => {
+                    self.context.metrics.sessions_expired.inc();
+                    state.tell(|_| TraceEvent::of(Happening::SessionExpired, client.id()));
+                    self.expire_session(&client, state, batch);
+                }
+                Due::TokenExpiry if state.record.timers.token == Some(key) => {
+                    state.record.timers.allocate().token = None;
+                    if let Some(attachment) = &state.attachment {
+                        attachment.signal.close(Close::TokenExpired);
+                    }
+                }
+                Due::Will | Due::SessionExpiry | Due::TokenExpiry => {}
+            }
+        }
+    }
+
+    /// Ends a session whose time is over. Another holding of its client's last connection goes by its own clock: that
+    /// connection may still be open beyond a cut.
+    fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
+        // The client has not chosen the operator's limit.
+        if state.record.expiry >= self.context.limits().max_session_expiry {
+            let (exit, receiver) = (Exit::Loss(LossReason::Abandoned), Receiver::Client(client.id()));
+            self.context.blocks.note_exit(exit, receiver, || state.session.owed());
+        }
+        self.note_session_end(client, &state, EndReason::SessionEnded);
+        let connected = state.connected(client);
+        self.end_holding(client, state, Some(connected), batch);
+    }
+
+    /// Returns whether another holding of the session may publish its will, or may have done so.
+    fn is_will_in_doubt(&self, id: &str) -> bool {
+        self.context.is_returning() || self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(id))
+    }
+
+    /// Notes that the messages of a session end with it, and do not move to another place.
+    pub(crate) fn note_session_end(&self, client: &Client, state: &ClientState, reason: EndReason) {
+        self.context
+            .blocks
+            .note_exit(Exit::End(reason), Receiver::Client(client.id()), || state.session.owed());
+        // The group has not chosen this end, and cannot have these messages [MQTT-4.8.2-5].
+        for (share, queued) in state.session.bound_shares() {
+            let (exit, lost) = (Exit::Loss(LossReason::NoMember), || Publishes::one(queued.message.publish));
+            self.context.blocks.note_exit(exit, Receiver::Group(share), lost);
+        }
+    }
+
+    /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is
+    /// published now [MQTT-3.1.2-8]. After this, no connection can open on the session.
+    pub(crate) fn end_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
+        self.end_holding(client, state, None, batch);
+    }
+
+    /// Like [`SessionEndings::end_session`]. Holdings on other nodes stay if they have the claim `spares`, or a later one.
+    fn end_holding(
+        &self,
+        client: &Arc<Client>,
+        mut state: ClientGuard<'_>,
+        spares: Option<Stamp>,
+        batch: &mut Batch,
+    ) {
+        state.record.ended = true;
+        state.note_record_unsaved();
+        state.tell(|_| TraceEvent::of(Happening::SessionEnded, client.id()));
+        state.detach();
+        let for_others = self.shares.take_shared(&mut state);
+        // Cached matches may keep the client in memory for some time. Free the memory of its session now.
+        state.session = Session::new(self.context.limits().session.clone());
+        state.record.owed_retained = OwedRetained::default();
+        state.owes_retained = false;
+        let will = state.record.will.take();
+        self.sessions.cancel_timers(&mut state);
+        drop(state);
+        self.sessions.registry().remove(client);
+        if let Some(cluster) = self.context.cluster() {
+            cluster.sets.retire_session(client.id(), client.claim(), spares, batch.now);
+        }
+        let changing = client.change_subscriptions();
+        let subscriptions = std::mem::take(&mut client.lock().record.subscriptions);
+        self.routing.unroute_all(client, subscriptions.into_keys(), batch.now);
+        drop(changing);
+        self.shares.pass_on(for_others, batch);
+        if let Some(will) = will {
+            self.publishing.publish_will(client, *will, batch);
+        }
+    }
+
+    /// See [`CopyHost::end_restored_sessions`](crate::cluster::copies::CopyHost::end_restored_sessions).
+    pub(super) fn end_restored_sessions(&self) {
+        let (Some(cluster), mut batch) = (self.context.cluster(), Batch::new(clock::now())) else {
+            return;
+        };
+        for client in self.sessions.clients() {
+            if cluster.sets.owner_elsewhere(client.id()).is_some() {
+                continue;
+            }
+            let mut state = client.lock();
+            if state.record.is_here() && state.record.lineage.ancestry.is_as_restored() {
+                tracing::debug!(
+                    client = client.id(),
+                    "the session has ended after it was written to the disk"
+                );
+                state.record.will = None;
+                self.end_session(&client, state, &mut batch);
+            }
+        }
+        batch.finish(&self.context.metrics);
+    }
+
+    /// Ends the connection of a client, and its session if requested. The will is published. Returns `false` if there
+    /// is no such session, or no connection to end.
+    pub fn kick(&self, id: &str, kick: Kick) -> bool {
+        let Some(client) = self.sessions.find(id) else { return false };
+        let mut state = client.lock();
+        if !state.record.is_here() {
+            return false;
+        }
+        match kick {
+            Kick::Connection => match &state.attachment {
+                None => return false,
+                Some(attachment) => attachment.signal.close(Close::Kicked { between_frames: true }),
+            },
+            Kick::Session => {
+                let mut batch = Batch::new(clock::now());
+                state.kick();
+                self.note_session_end(&client, &state, EndReason::Discarded);
+                self.end_session(&client, state, &mut batch);
+                batch.finish(&self.context.metrics);
+            }
+        }
+        tracing::info!(client = id, ?kick, "an operator has kicked a client");
+        true
+    }
+}

@@ -1,0 +1,79 @@
+//! Takes a session that moves to this node.
+
+use std::sync::{Arc, Weak};
+
+use rumormq_gossip::Stamp;
+
+use super::Installer;
+use super::install::ImageSource;
+use crate::broker::client::{Client, with_session_here};
+use crate::cluster::host::{Arriving, ClientAwareness, FinishArrival, MalformedSession};
+use crate::machine::clock;
+
+/// A session that is moving to this node. Its subscriptions exist already.
+struct Expected {
+    installer: Weak<Installer>,
+    /// `None` once the session is here.
+    client: Option<Arc<Client>>,
+    routed_by: u64,
+}
+
+impl Installer {
+    /// Subscribes a session that is moving here, and holds messages for it until it has arrived.
+    pub(crate) fn admit(
+        self: &Arc<Self>,
+        id: &str,
+        record: &[u8],
+    ) -> Result<Box<dyn Arriving>, MalformedSession> {
+        let (client, routed_by) = self.create_from_record(id, record, clock::now())?;
+        Ok(Box::new(Expected { installer: Arc::downgrade(self), client: Some(client), routed_by }))
+    }
+}
+
+impl Arriving for Expected {
+    fn routed_by(&self) -> u64 {
+        self.routed_by
+    }
+
+    fn is_unknown(&self) -> bool {
+        self.client.as_ref().is_some_and(|client| client.lock().awareness() == ClientAwareness::Unknown)
+    }
+
+    fn finish(
+        mut self: Box<Self>,
+        state: &[u8],
+        claim: Stamp,
+        missing: &[u64],
+    ) -> Result<FinishArrival, MalformedSession> {
+        let installer = self.installer.upgrade().ok_or(MalformedSession)?;
+        let client = self.client.clone().ok_or(MalformedSession)?;
+        // The origins of messages for groups are told when these are accepted.
+        installer.check_newest(client.id(), claim)?;
+        let mut image = installer.read_image(state)?;
+        installer.meet_unheard(&mut image);
+        let met = installer.member_origins();
+        installer.install(&client, image, claim, ImageSource::Move(missing))?;
+        self.client = None;
+        let (installer, client) = (self.installer.clone(), Arc::downgrade(&client));
+        Ok(Box::new(move |missing| {
+            if let Some((installer, client)) = installer.upgrade().zip(client.upgrade()) {
+                // The session has dropped its positions in the streams that it is done with, so those look unknown by now.
+                let mut origins = installer.member_origins();
+                origins.retain(|origin| !met.contains(origin));
+                with_session_here(&client, |state| {
+                    state.session.meet_origins(&origins, true);
+                    state.session.finish_arrival(missing);
+                    state.note_answered();
+                });
+            }
+        }))
+    }
+}
+
+impl Drop for Expected {
+    fn drop(&mut self) {
+        if let (Some(client), Some(installer)) = (self.client.take(), self.installer.upgrade()) {
+            installer.abandon(&client);
+        }
+    }
+}

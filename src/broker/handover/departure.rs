@@ -1,0 +1,245 @@
+//! Gives up a session that moves to another node.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Weak};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{ReplicaId, Stamp};
+
+use crate::backlog::{BlockRef, EndReason, Exit, LossReason, Publishes, Receiver, Run};
+use crate::broker::client::Client;
+use crate::broker::context::{Batch, BrokerContext};
+use crate::broker::endings::SessionEndings;
+use crate::broker::publish::Publishing;
+use crate::broker::record::{PortableRecord, SessionImage, TimerKey};
+use crate::broker::routing::Routing;
+use crate::broker::sessions::Sessions;
+use crate::broker::shared::ShareGroups;
+use crate::cluster::host::{Departing, Portion, Purpose};
+use crate::cluster::origin_of;
+use crate::custody::{Positions, SessionPart};
+use crate::machine::clock;
+use crate::observation::trace::{Happening, TraceEvent};
+use crate::session::Session;
+use crate::topic::TopicFilter;
+
+/// Gives up sessions that other nodes claim.
+pub struct Departures {
+    context: Arc<BrokerContext>,
+    sessions: Arc<Sessions>,
+    routing: Arc<Routing>,
+    shares: Arc<ShareGroups>,
+    publishing: Arc<Publishing>,
+    endings: Arc<SessionEndings>,
+}
+
+impl Departures {
+    pub(crate) fn new(
+        context: Arc<BrokerContext>,
+        sessions: Arc<Sessions>,
+        routing: Arc<Routing>,
+        shares: Arc<ShareGroups>,
+        publishing: Arc<Publishing>,
+        endings: Arc<SessionEndings>,
+    ) -> Departures {
+        Departures { context, sessions, routing, shares, publishing, endings }
+    }
+
+    /// Gives up a session for the claim `to` of another node. Its connection ends here. See [`SessionHost::release`].
+    pub(crate) fn release(
+        self: &Arc<Self>,
+        id: &str,
+        to: Stamp,
+        purpose: Purpose,
+    ) -> Option<Box<dyn Departing>> {
+        let client = self.sessions.find(id)?;
+        let mut batch = Batch::new(clock::now());
+        let node = self
+            .context
+            .cluster()
+            .filter(|_| client.is_traced())
+            .and_then(|cluster| cluster.sets.session_node(id));
+        let cluster = self.context.cluster().filter(|cluster| cluster.copies.is_stopping());
+        let told = cluster.map(|cluster| cluster.context.live_origins()).unwrap_or_default();
+        let mut state = client.lock();
+        // This node has a later claim, or a connection is opening here that is about to make one. Then the owner is
+        // decided again.
+        if state.record.ended || client.claim() > to {
+            return None;
+        }
+        state.note_heard();
+        state.take_over();
+        state.tell(|_| TraceEvent::of(Happening::SessionLeaves, id).with_some("to", node.as_ref()));
+        let departing = if purpose == Purpose::Discard || state.record.expiry.is_zero() {
+            // A holding from a disk or a copy may have messages that its client has acknowledged elsewhere.
+            if state.record.expiry.is_zero() || state.record.lineage.ancestry.is_served {
+                self.endings.note_session_end(&client, &state, EndReason::SessionEnded);
+            }
+            self.endings.end_session(&client, state, &mut batch);
+            None
+        } else {
+            state.detach();
+            // Origins that know of this node's stop give their messages for groups to other members.
+            let is_told = |origin: &ReplicaId| told.contains(&origin_of(origin));
+            if !told.is_empty() {
+                state
+                    .session
+                    .take_queued(|it| it.token.as_ref().and_then(|it| it.origin()).is_some_and(&is_told));
+            }
+            (state.record.shipped, state.record.departs) = (false, true);
+            let ancestry = state.record.lineage.ancestry.allocate();
+            ancestry.version.rank.changes += u64::from(std::mem::take(&mut ancestry.is_served));
+            state.note_record_unsaved();
+            // As in a takeover on one node, only a delayed will is cancelled [MQTT-3.1.3-9]. If the client has not
+            // connected to the other node, a will that waits goes on waiting.
+            let waits = purpose == Purpose::Keep && state.record.timers.will.is_some();
+            let will = state.record.will.take_if(|_| !waits).filter(|will| will.delay.is_zero());
+            let called_off = state.record.timers.allocate().will.take_if(|_| !waits);
+            self.sessions.cancel_timer(called_off);
+            // The expiry began when the connection ended. Offering the session again does not restart it.
+            if state.record.timers.expiry.is_none() {
+                self.sessions.set_expiry_timer(&client, &mut state, batch.now);
+            }
+            let (epoch, claim) = (state.epoch, client.claim());
+            drop(state);
+            // The messages that the session has move with it. New messages for its groups go to other members first.
+            self.shares.note_presence(&client, batch.now);
+            if let Some(will) = will {
+                self.publishing.publish_will(&client, *will, &mut batch);
+            }
+            Some(Box::new(DepartingSession {
+                departures: Arc::downgrade(self),
+                client,
+                epoch,
+                claim,
+                left_behind: Mutex::default(),
+            }) as Box<dyn Departing>)
+        };
+        batch.finish(&self.context.metrics);
+        departing
+    }
+}
+
+/// A session that is kept until its new owner has it.
+struct DepartingSession {
+    departures: Weak<Departures>,
+    client: Arc<Client>,
+    /// The epoch of the session. It changes when a connection opens on it.
+    epoch: u64,
+    /// The claim with which this node has the session.
+    claim: Stamp,
+    /// If the last snapshot was for another site, its messages that stay in this one.
+    left_behind: Mutex<Option<Publishes>>,
+}
+
+impl Departing for DepartingSession {
+    fn record(&self) -> Vec<u8> {
+        PortableRecord::of(&self.client.lock().record).write()
+    }
+
+    fn behind(&self) -> BTreeSet<u64> {
+        self.client.lock().session.positions().map(Positions::behind).unwrap_or_default()
+    }
+
+    fn filters(&self) -> Vec<TopicFilter> {
+        self.client.lock().record.unshared_filters()
+    }
+
+    fn is_acknowledged(&self) -> bool {
+        self.client.lock().session.unacknowledged() == 0
+    }
+
+    fn claim(&self) -> u64 {
+        self.claim.0
+    }
+
+    fn keep(&self) {
+        let mut state = self.client.lock();
+        if state.epoch != self.epoch || state.record.ended {
+            return;
+        }
+        (state.record.shipped, state.record.departs) = (false, false);
+        if let Some((due, departures)) =
+            state.record.timers.allocate().will_due.take().zip(self.departures.upgrade())
+        {
+            departures.sessions.set_will_timer(&self.client, &mut state, due);
+        }
+    }
+
+    fn state(
+        &self,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+        portion: Portion,
+        is_far: bool,
+    ) -> Option<Vec<u8>> {
+        let mut state = self.client.lock();
+        if state.record.ended || state.epoch != self.epoch {
+            return None;
+        }
+        state.record.shipped = true;
+        if !std::mem::replace(&mut state.record.was_shipped, true) {
+            state.record.lineage.ancestry.allocate().first_shipped = state.session.number_messages();
+        }
+        let now = clock::now();
+        let timer = state.record.timers.allocate().will.take();
+        if let Some(departures) = self.departures.upgrade() {
+            departures.sessions.cancel_timer(timer);
+        }
+        state.record.timers.allocate().will_due = timer.map(TimerKey::at);
+        let SessionImage { mut head, mut body, mut ancestry } = state.export(&self.client, own, reached, now);
+        head.claim = self.claim.0;
+        head.will.take_if(|_| timer.is_none()); // Only a will that waits for its delay moves.
+        if portion == Portion::Whole && !ancestry.shares_claim {
+            ancestry.version.note_move(head.claim);
+        }
+        ancestry
+            .fresh
+            .take_if(|fresh| !self.departures.upgrade().is_some_and(|it| it.context.is_fresh(fresh, now)));
+        let filters = state.record.unshared_filters();
+        drop(state);
+        if is_far {
+            *self.left_behind.lock() =
+                Some(self.departures.upgrade()?.context.leave_local_behind(&mut head, &mut body, &filters)?);
+        }
+        if !body.runs.is_empty() {
+            let blocks = &self.departures.upgrade()?.context.blocks;
+            blocks.lend(body.runs.iter().flat_map(Run::blocks).map(BlockRef::name));
+        }
+        SessionImage { head, body: body.into_portable(now), ancestry }.write()
+    }
+
+    fn forget(&self) {
+        let Some(departures) = self.departures.upgrade() else { return };
+        let mut batch = Batch::new(clock::now());
+        departures.routing.hand_over_exclusive(&self.client);
+        let mut state = self.client.lock();
+        if !state.record.ended && state.epoch == self.epoch {
+            // A late receipt is for an earlier snapshot. Groups have given their messages since then to no other member.
+            let sent =
+                if state.record.shipped { u64::MAX } else { state.record.lineage.ancestry.first_shipped };
+            state.session.number_messages();
+            let left_behind = self.left_behind.lock().take();
+            let stays = |topic: &str| left_behind.is_some() && departures.context.is_local(topic);
+            let unsent = state
+                .session
+                .take_queued(|it| it.token.is_some() && (it.saved > sent || stays(it.message.topic())));
+            let in_flight = state.session.sent().filter(|it| it.token.is_some() && stays(it.message.topic()));
+            let in_flight: Publishes = in_flight.map(|it| it.message.publish).collect();
+            for lost in left_behind.into_iter().chain([in_flight]) {
+                departures.context.blocks.note_exit(
+                    Exit::Loss(LossReason::Site),
+                    Receiver::Client(self.client.id()),
+                    || lost,
+                );
+            }
+            // The session has moved and not ended. So have its messages and its will.
+            state.session.release_tokens();
+            state.session = Session::new(departures.context.limits().session.clone());
+            state.record.will = None;
+            departures.endings.end_session(&self.client, state, &mut batch);
+            departures.shares.pass_on(unsent, &mut batch);
+            batch.finish(&departures.context.metrics);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! Continues sessions from this node's disk, and from the copies of lost nodes.
+
+use std::collections::BTreeMap;
+
+use rumormq_gossip::Stamp;
+
+use super::Installer;
+use super::install::ImageSource;
+use crate::backlog::{Exit, LossReason, Receiver};
+use crate::broker::persistence::RestoredSession;
+use crate::broker::record::{PortableRecord, SessionHead};
+use crate::cluster::host::Copied;
+use crate::cluster::host::MalformedSession;
+use crate::cluster::origin_of;
+use crate::custody::SessionPart;
+use crate::machine::clock::Clocks;
+use crate::session::saved::SavedMessages;
+
+impl Installer {
+    pub(crate) fn restore_session(&self, restored: RestoredSession) -> Result<(), MalformedSession> {
+        let RestoredSession { number, image, reserves_ids, is_damaged, now } = restored;
+        let SessionHead { claim, discard_below, .. } = image.head;
+        let connected = Stamp(image.rank().connected);
+        let is_changed = reserves_ids || is_damaged || !image.ancestry.version.is_known();
+        let may_be_behind = image.body.progress.positions.is_some();
+        let (client, source) =
+            (image.head.client.clone(), ImageSource::Disk(number, Box::new(SavedMessages::of(&image.body))));
+        self.create_from_image(image, Stamp(claim), source)?;
+        if let Some(client) = self.sessions.find(&client).filter(|_| is_changed || may_be_behind) {
+            let mut state = client.lock();
+            if reserves_ids {
+                state.session.avoid_ids();
+            }
+            state.note_record_unsaved();
+        }
+        if let Some(cluster) = self.context.cluster() {
+            cluster.sets.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
+            if may_be_behind {
+                cluster.readers.watch(&client);
+            }
+        }
+        Ok(())
+    }
+
+    /// See [`CopyHost::revive`](crate::cluster::copies::CopyHost::revive).
+    pub(crate) fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<bool, MalformedSession> {
+        let cluster = self.context.cluster().ok_or(MalformedSession)?;
+        let live =
+            copied.nodes.first().map(|of| cluster.shared.origins_that_share_again(of)).unwrap_or_default();
+        let (mut image, positions, starts, of) = {
+            let kept = self.storage.copies();
+            let Some(copy) = kept.get(copied.copy).filter(|copy| copy.claims(id).is_some()) else {
+                return Ok(false);
+            };
+            let mut image = copy.image(id, &*self.context, &live, Clocks::read()).ok_or(MalformedSession)?;
+            // The lost node has given its own publishes to the session directly.
+            image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&copy.head.of), 0)]);
+            let starts: Vec<u64> = copy.starts().map(|start| origin_of(&start)).collect();
+            (image, copy.positions(), starts, copy.head.of.clone())
+        };
+        // The session reads what other nodes have sent to the lost node after its last batch.
+        let part = SessionPart {
+            former: of.name.as_str().to_owned(),
+            claim: image.head.claim,
+            filters: PortableRecord::read(&image.head.record)?.into_record()?.unshared_filters(),
+            after: cluster.sets.origins_after(&positions, &of),
+        };
+        if cluster.context.is_far(&of.name) {
+            let Some(lost) = self.context.leave_local_behind(&mut image.head, &mut image.body, &part.filters)
+            else {
+                return Ok(false);
+            };
+            self.context.blocks.note_exit(Exit::Loss(LossReason::Site), Receiver::Client(id), || lost);
+        }
+        // Origins of which the lost node had not heard may have sent to the owners before it. It knew its earlier starts.
+        let unheard: Vec<u64> = part
+            .after
+            .iter()
+            .filter(|(origin, position)| position.sequence == 0 && !starts.contains(origin))
+            .map(|(origin, _)| *origin)
+            .collect();
+        let continued = match self.sessions.find(id) {
+            Some(client) => self.merge_copy(&client, image, part),
+            None => self.create_from_image(image, claim, ImageSource::Copy(part)),
+        };
+        if continued.is_err() && self.sessions.registry().contains(id) {
+            return Ok(false);
+        }
+        if let Some(client) = self.sessions.find(id) {
+            client.lock().session.meet_origins(&unheard, false);
+            self.sessions.note_adopted(&client);
+        }
+        cluster.readers.watch(id);
+        tracing::debug!(client = id, %of, "the session goes on from its copy");
+        continued.map(|()| true)
+    }
+}

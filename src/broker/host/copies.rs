@@ -1,0 +1,161 @@
+//! Gives the cluster access to the copies of other nodes' states.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use rumormq_gossip::{ReplicaId, Stamp};
+
+use super::ClusterHost;
+use crate::broker::Broker;
+use crate::broker::context::Batch;
+use crate::broker::persistence::Kept;
+use crate::cluster::host::MalformedSession;
+use crate::cluster::host::{Copied, CopyHead, CopyHost, KeptCopy};
+use crate::cluster::wire::custody::{CopyId, Outdated, PublishedWill};
+use crate::custody::StreamPosition;
+use crate::machine::clock;
+
+impl ClusterHost {
+    /// Calls `work` with the broker, if it still exists.
+    fn with_broker<T: Default>(&self, work: impl FnOnce(&Broker) -> T) -> T {
+        self.0.upgrade().map(|broker| work(&broker)).unwrap_or_default()
+    }
+
+    fn with_copies<T: Default>(&self, work: impl FnOnce(&mut Kept) -> T) -> T {
+        self.with_broker(|broker| work(&mut broker.storage.copies()))
+    }
+}
+
+impl CopyHost for ClusterHost {
+    fn take_copy(
+        &self,
+        of: &ReplicaId,
+        series: u64,
+        is_first: bool,
+        changes: &[u8],
+    ) -> Result<bool, MalformedSession> {
+        self.with_copies(|kept| Some(kept.apply(of, series, is_first, changes))).unwrap_or(Ok(false))
+    }
+
+    fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool {
+        self.with_copies(|kept| kept.lacks_blocks(of, series))
+    }
+
+    fn copies(&self) -> Vec<KeptCopy> {
+        self.with_copies(|kept| kept.list())
+    }
+
+    fn change_copy(&self, copy: CopyId, change: fn(&mut CopyHead)) {
+        self.with_copies(|kept| kept.change_head(copy, change));
+    }
+
+    fn note_silent(&self, copy: CopyId, is_silent: bool) {
+        self.with_copies(|kept| kept.note_silent(copy, is_silent));
+    }
+
+    fn pass_on(&self, copy: CopyId, is_passed_on: bool) {
+        let has_news = self.with_copies(|kept| {
+            kept.pass_on(copy, is_passed_on);
+            kept.has_news()
+        });
+        if has_news {
+            self.want_batch();
+        }
+    }
+
+    fn copied(&self, client: &str) -> Vec<Copied> {
+        self.with_copies(|kept| kept.copied(client))
+    }
+
+    fn copied_clients(&self, copy: CopyId, max: usize) -> Vec<Box<str>> {
+        self.with_copies(|kept| {
+            kept.get(copy).into_iter().flat_map(|it| it.clients()).take(max).map(Box::from).collect()
+        })
+    }
+
+    fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession> {
+        let revived = self.0.upgrade().ok_or(MalformedSession)?.installer.revive(copied, claim, client);
+        // The session leaves the copy only now, so that each batch has it in one of the two.
+        if revived != Ok(false) {
+            self.forget_copied(copied.copy, client);
+        }
+        revived
+    }
+
+    fn copied_positions(&self, copy: CopyId) -> BTreeMap<ReplicaId, StreamPosition> {
+        self.with_copies(|kept| kept.get(copy).map(|copy| copy.positions()).unwrap_or_default())
+    }
+
+    fn forget_copied(&self, copy: CopyId, client: &str) {
+        self.with_copies(|kept| kept.remove_session(copy, client));
+    }
+
+    fn outdates(&self, copy: CopyId, last: Option<&(ReplicaId, u64)>) -> Option<Outdated> {
+        self.with_copies(|kept| kept.get(copy).map(|copy| copy.outdates(last)))
+    }
+
+    fn end_restored_sessions(&self) {
+        self.with_broker(|broker| broker.endings.end_restored_sessions());
+    }
+
+    fn skip_unchanged(&self, copy: CopyId, batch: u64) {
+        self.with_copies(|kept| kept.skip_unchanged(copy, batch));
+    }
+
+    fn inherit_streams(&self, copy: CopyId) {
+        self.with_broker(|broker| broker.storage.inherit_streams(copy));
+    }
+
+    fn take_rest(&self, copy: CopyId) {
+        self.with_broker(|broker| broker.storage.take_rest(copy));
+    }
+
+    fn forget_copy(&self, copy: CopyId) {
+        self.with_copies(|kept| kept.forget(copy));
+    }
+
+    fn restored_batches(&self) -> Vec<(ReplicaId, u64)> {
+        self.with_broker(|broker| broker.storage.restored_batches())
+    }
+
+    fn want_batch(&self) {
+        self.with_broker(|broker| broker.storage.gate.wake_writer());
+    }
+
+    fn end_will(&self, client: &str, claim: Stamp) {
+        self.with_broker(|broker| broker.storage.end_will(client, claim));
+    }
+
+    fn drop_restored_wills(&self) {
+        self.with_broker(|broker| broker.storage.drop_restored_wills());
+    }
+
+    fn drop_delayed(&self, through: u64, only_restored: bool) {
+        self.with_broker(|broker| broker.delayed.forget_through(through, only_restored));
+    }
+
+    fn drop_restored_shares(&self, origins: &[u64]) {
+        self.with_broker(|broker| broker.storage.drop_restored_shares(origins));
+    }
+
+    fn publish_wills(&self, copy: CopyId, after: Duration) -> Option<Duration> {
+        let (broker, mut batch) = (self.0.upgrade()?, Batch::new(clock::now()));
+        let next = broker.storage.publish_copied_wills(copy, after, batch.now, |id, claim, will| {
+            broker.publishing.publish_orphaned_will(id, claim, will, &mut batch)
+        });
+        batch.finish(&broker.context.metrics);
+        next
+    }
+
+    fn published_wills(&self, copy: CopyId, max: usize) -> Vec<PublishedWill> {
+        self.with_copies(|kept| kept.published_wills(copy, max))
+    }
+
+    fn forget_published(&self, copy: CopyId, numbers: &[u64]) {
+        self.with_copies(|kept| kept.forget_published(copy, numbers));
+    }
+
+    fn retire_copy(&self, copy: CopyId) {
+        self.with_copies(|kept| kept.retire(copy));
+    }
+}

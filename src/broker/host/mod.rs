@@ -1,0 +1,206 @@
+//! The broker as the cluster sees it. Each call goes on to the part that does the work.
+
+mod copies;
+mod readers;
+
+use std::sync::{Arc, Weak};
+use std::time::Instant;
+
+use rumormq_gossip::{Entry, ReplicaId, Stamp};
+
+use crate::broker::Broker;
+use crate::broker::client::Handled;
+use crate::broker::context::Batch;
+use crate::broker::publish::LinkInbound;
+use crate::cluster::host::SharedMessage;
+use crate::cluster::host::{
+    Arriving, ClientAwareness, Departing, ForwardHost, HybridTime, Inbound, MalformedSession, Merged,
+    Purpose, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
+};
+use crate::machine::clock;
+use crate::message::{PortableMessage, TokenOrigin};
+use crate::router::{MemberCount, PeerIndex, PeerMembers};
+use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
+
+/// The broker. The reference is weak, so that the cluster does not keep it alive.
+pub struct ClusterHost(pub Weak<Broker>);
+
+impl RouteHost for ClusterHost {
+    fn insert_routes(&self, filters: &[TopicFilter], peer: PeerIndex) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.router.insert_routes(filters, peer);
+        }
+    }
+
+    fn remove_route(&self, filter: &TopicFilter, peer: PeerIndex) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.router.remove_route(filter, peer);
+        }
+    }
+
+    fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.shares.set_peer_members(share, members);
+            broker.context.cluster().inspect(|cluster| cluster.streams.meet_group(share));
+            broker.storage.note_group(share);
+        }
+    }
+
+    fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex) {
+        if let (Some(broker), Some(name)) = (self.0.upgrade(), &share.share) {
+            broker.router.remove_peer_members(name, &share.filter, peer);
+            broker.storage.note_group(share);
+        }
+    }
+
+    fn is_routed(&self, topic: &str, peer: PeerIndex) -> bool {
+        let matched = self
+            .0
+            .upgrade()
+            .zip(Topic::new(topic).ok())
+            .map(|(broker, topic)| broker.router.matches(topic, None));
+        matched.is_none_or(|matched| matched.peers.iter().any(|other| other == peer))
+    }
+
+    fn own_members(&self, share: &SubscriptionFilter) -> MemberCount {
+        let group = self.0.upgrade().and_then(|broker| broker.shares.group(share));
+        group.map(|group| group.members()).unwrap_or_default()
+    }
+}
+
+impl SharedDataHost for ClusterHost {
+    fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.retained.show(entry, source, time);
+            broker.storage.note_retained(entry);
+        }
+    }
+
+    fn hide_retained(&self, key: &[u8], stamp: Option<Stamp>) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.retained.hide(key, stamp);
+            broker.storage.note_cleared(key, stamp);
+        }
+    }
+
+    fn show_access(&self, entry: &Entry) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.permissions.show_access(entry.key(), entry.value().unwrap_or_default(), entry.stamp());
+            broker.storage.note_access(entry.key(), Some(entry));
+        }
+    }
+
+    fn hide_access(&self, key: &[u8]) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.permissions.hide_access(key);
+            broker.storage.note_access(key, None);
+        }
+    }
+
+    fn handle_exclusive_lost(&self, filter: TopicFilter) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.routing.handle_exclusive_lost(filter);
+        }
+    }
+}
+
+impl ForwardHost for ClusterHost {
+    fn open_inbound(&self, origin: Arc<dyn TokenOrigin>) -> Box<dyn Inbound> {
+        Box::new(LinkInbound::new(
+            self.0.upgrade().map_or_else(Weak::new, |it| Arc::downgrade(&it.publishing)),
+            origin,
+        ))
+    }
+
+    fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&ReplicaId>, now: Instant) {
+        let Some(broker) = self.0.upgrade() else { return };
+        let mut batch = Batch::new(now);
+        for kept in kept {
+            broker.shares.share(kept, except, &mut batch);
+        }
+        batch.finish(&broker.context.metrics);
+    }
+
+    fn received_publishes(&self) -> u64 {
+        let Some(broker) = self.0.upgrade() else { return 0 };
+        broker.context.metrics.messages_received[1..].iter().map(|counter| counter.get()).sum()
+    }
+
+    fn handle_caught_up(&self) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.route_barrier.release();
+        }
+    }
+
+    fn delay(&self, due_ms: u64, message: PortableMessage) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.delayed.adopt(due_ms, message, clock::now());
+        }
+    }
+}
+
+impl SessionHost for ClusterHost {
+    fn session_claim(&self, id: &str) -> Option<Stamp> {
+        Some(self.0.upgrade()?.sessions.find(id)?.claim())
+    }
+
+    fn connection(&self, id: &str) -> Option<(Stamp, bool)> {
+        let client = self.0.upgrade()?.sessions.find(id)?;
+        let state = client.lock();
+        Some((state.connected(&client), state.attachment.is_some()))
+    }
+
+    fn set_claim(&self, id: &str, claim: Stamp) {
+        if let Some(client) = self.0.upgrade().and_then(|broker| broker.sessions.find(id)) {
+            client.set_claim(claim);
+            client.lock().note_record_unsaved();
+        }
+    }
+
+    fn finish_received(&self, id: &str) -> Option<Handled> {
+        self.0.upgrade()?.sessions.finish_received(id)
+    }
+
+    fn release(&self, id: &str, to: Stamp, purpose: Purpose) -> Option<Box<dyn Departing>> {
+        self.0.upgrade()?.departures.release(id, to, purpose)
+    }
+
+    fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn Arriving>, MalformedSession> {
+        self.0.upgrade().ok_or(MalformedSession)?.installer.admit(id, record)
+    }
+
+    fn client_awareness(&self, id: &str) -> ClientAwareness {
+        let client = self.0.upgrade().and_then(|broker| broker.sessions.find(id));
+        client.map_or(ClientAwareness::Known, |client| client.lock().awareness())
+    }
+
+    fn has_begun_without(&self, id: &str, claim: Stamp) -> bool {
+        let client = self.0.upgrade().and_then(|broker| broker.sessions.find(id));
+        client.is_some_and(|client| {
+            let lineage = &client.lock().record.lineage;
+            lineage.began > Some(claim.0) && !lineage.ancestry.version.has_merged()
+        })
+    }
+
+    fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession> {
+        self.0.upgrade().ok_or(MalformedSession)?.installer.merge(id, state)
+    }
+
+    fn sessions_with_notes(&self) -> Vec<Box<str>> {
+        let Some(broker) = self.0.upgrade() else { return Vec::new() };
+        let clients = broker.sessions.awake().filter(|it| it.lock().session.expects_stale_session());
+        clients.map(|client| client.id().into()).collect()
+    }
+
+    fn expects_no_stale_session(&self, id: &str) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.sessions.expects_no_stale_session(id);
+        }
+    }
+
+    fn when_stored(&self, then: WhenStored) {
+        if let Some(broker) = self.0.upgrade() {
+            broker.storage.when_stored(then);
+        }
+    }
+}

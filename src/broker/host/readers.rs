@@ -1,0 +1,146 @@
+//! The broker's part in reading for sessions that are behind: their positions, and the publishes that they get late.
+
+use std::sync::Arc;
+
+use super::ClusterHost;
+use crate::broker::client::{Client, ClientState, with_session_here};
+use crate::broker::context::Batch;
+use crate::broker::delivery::Deliverer;
+use crate::cluster::host::{ReaderHost, StepReply};
+use crate::custody::{NotNeeded, OwnStream, Positions, Progress, ReadStream, SessionPart};
+use crate::machine::clock;
+use crate::message::QueuedMessage;
+use crate::session::MessageSource;
+use crate::topic::Topic;
+
+impl ClusterHost {
+    fn client(&self, id: &str) -> Option<Arc<Client>> {
+        self.0.upgrade()?.sessions.find(id)
+    }
+}
+
+impl ReaderHost for ClusterHost {
+    fn origins(&self, id: &str) -> Option<(Vec<u64>, bool)> {
+        let Some(client) = self.client(id) else { return Some(Default::default()) };
+        let state = client.lock();
+        let origins =
+            state.session.positions().map(|it| (it.origins().into_iter().collect(), !it.parts().is_empty()));
+        state.record.is_here().then(|| origins.unwrap_or_default())
+    }
+
+    fn wants(&self, id: &str, origin: u64, own: OwnStream<'_>) -> Option<Vec<ReadStream>> {
+        let client = self.client(id)?;
+        let state = client.lock();
+        let positions = state.session.positions().filter(|it| it.is_behind(origin));
+        let wanted =
+            positions.map(|it| it.wants(origin, own, state.record.unshared_filters())).unwrap_or_default();
+        (state.record.is_here() && (wanted.is_empty() || !state.is_crowded())).then_some(wanted)
+    }
+
+    fn take_reply(&self, id: &str, step: &StepReply<'_>) -> (Progress, Vec<NotNeeded>) {
+        let taken = self.0.upgrade().zip(self.client(id)).and_then(|(broker, client)| {
+            let mut batch = Batch::new(clock::now());
+            let has_all = take_entries(&broker.delivery, &client, step, &mut batch).is_some();
+            batch.finish(&broker.context.metrics);
+            with_session_here(&client, |state| {
+                let ended = has_all.then(|| end_step(state, step)).flatten();
+                state.note_answered();
+                broker.context.page_backlog(&client, state);
+                ended
+            })?
+        });
+        taken.unwrap_or((Progress::Interrupted, Vec::new()))
+    }
+
+    fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<NotNeeded> {
+        let rejoin = |state: &mut ClientState| {
+            let not_needed = if gives_up { state.session.catch_up(origin, clock::now()) } else { Vec::new() };
+            state.session.with_positions(|positions| positions.rejoin(origin));
+            state.note_answered();
+            not_needed
+        };
+        self.client(id).and_then(|client| with_session_here(&client, rejoin)).unwrap_or_default()
+    }
+
+    fn meet_origins(&self, id: &str, origins: &[u64]) {
+        let Some(client) = self.client(id) else { return };
+        let mut state = client.lock();
+        // A node that has just started hears late of origins that the session is done with.
+        let had_below = &state.record.lineage.ancestry.notes.had_below;
+        let new: Vec<u64> =
+            origins.iter().copied().filter(|origin| !had_below.contains_key(origin)).collect();
+        state.session.meet_origins(&new, false);
+        state.note_stored_form();
+    }
+
+    fn needed_origins(&self, id: &str, former: &str) -> Vec<u64> {
+        let Some(client) = self.client(id) else { return Vec::new() };
+        let state = client.lock();
+        let parts = state.session.positions().into_iter().flat_map(Positions::parts);
+        parts.filter(|part| part.former == former).flat_map(|part| part.after.keys().copied()).collect()
+    }
+
+    fn needs(&self, id: &str, former: &str, claim: u64, origin: Option<u64>) -> Option<bool> {
+        let client = self.client(id)?;
+        let state = client.lock();
+        // A stale session that is not merged yet may need it.
+        let is_undecided = state.session.expects_stale_session()
+            && !SessionPart::is_passed_over(claim)
+            && !state.record.lineage.ancestry.version.has_moved_from(claim);
+        let mut parts = state.session.positions().into_iter().flat_map(Positions::parts);
+        let is_needed = parts.any(|it| {
+            (&*it.former, it.claim) == (former, claim)
+                && origin.is_none_or(|origin| it.after.contains_key(&origin))
+        });
+        state.record.is_here().then_some(is_undecided || is_needed)
+    }
+}
+
+/// Gives a session the entries of a reply. Its position moves with each, under the same lock. Returns `None` if it does not
+/// take all of them.
+fn take_entries(
+    delivery: &Deliverer,
+    client: &Arc<Client>,
+    step: &StepReply<'_>,
+    batch: &mut Batch,
+) -> Option<()> {
+    let (StepReply { read, own, reply, .. }, mut state) = (step, client.lock());
+    if state.session.positions().is_none_or(|positions| !positions.is_behind(read.origin)) {
+        state.session.with_positions(|positions| positions.begin(read, *own, Vec::new()));
+        return Some(());
+    }
+    let filters = state.record.unshared_filters();
+    state.session.with_positions(|positions| positions.begin(read, *own, filters));
+    for entry in &reply.entries {
+        let topic = Topic::new(entry.message.topic()).ok()?;
+        let goes_on = state.record.is_here()
+            && !(state.attachment.is_some() && state.session.lacks_room_for(entry.message.size()));
+        let pass = |it: &mut Positions| {
+            (goes_on && it.is_reading(read.origin)).then(|| it.pass(read, *own, entry, topic))
+        };
+        if state.session.with_positions(pass)?? {
+            let queued =
+                QueuedMessage::new(entry.message.clone(), entry.message.qos, entry.message.retain, &[]);
+            delivery.deliver_moved(client, state, &queued, MessageSource::Reader, batch);
+            state = client.lock();
+        }
+    }
+    Some(())
+}
+
+/// Moves a session on to the end of a reply whose entries it has taken. Returns `None` if the reply does not count any more.
+fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(Progress, Vec<NotNeeded>)> {
+    let (origin, reply) = (step.read.origin, step.reply);
+    let is_last = reply.is_end && step.is_last_source;
+    let catches_up = state.session.with_positions(|positions| {
+        positions.is_reading(origin).then(|| {
+            reply.complete_below.inspect(|number| positions.pass_all_below(origin, *number));
+            // Nothing overtakes the reply of an heir: it has read all that it sends.
+            is_last && (reply.complete_below.is_none() || positions.remembers_rest(origin))
+        })
+    });
+    Some(match catches_up.unwrap_or(Some(reply.is_end))? {
+        true => (Progress::CaughtUp, state.session.catch_up(origin, clock::now())),
+        false => (Progress::Advanced, Vec::new()),
+    })
+}

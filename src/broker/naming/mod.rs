@@ -1,0 +1,11 @@
+//! Topics as operators write and rename them, and the topics that the broker reserves. The folder knows no clients.
+
+mod reserved;
+mod rewrite;
+mod template;
+mod topic_memo;
+
+pub use reserved::{BRIDGE_CLIENTS, ROOT, is_own_bridge_state, is_system};
+pub use rewrite::{Rewrite, RewriteCache, RewriteRule, Rewritten};
+pub use template::{Names, Template};
+pub(crate) use topic_memo::{Remembered, TopicMemo};

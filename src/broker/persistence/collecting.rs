@@ -1,0 +1,99 @@
+//! Collects the changes for the next batch.
+
+use std::sync::atomic::Ordering;
+
+use super::copies::{are_copied, write_changes};
+use super::durability_gate::Waiting;
+use super::entries::write;
+use super::full_sync::FullSync;
+use super::saved_message::{SavedDelayed, SavedMessage};
+use super::{DELAYED, Saving, Storage, Stored};
+use crate::broker::client::WaiterKind;
+use crate::cluster::SavedStreams;
+use crate::cluster::copies::CopyScope;
+use crate::cluster::forward::StreamKey;
+use crate::machine::clock::Clocks;
+use crate::store::Changes;
+
+impl Storage {
+    /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
+    pub fn unsaved(&self) -> usize {
+        let unsaved = &self.unsaved;
+        let entries = unsaved.retained.len() + unsaved.access.lock().len();
+        let of_cluster = self.context.cluster().map_or(0, |cluster| {
+            let streams = &cluster.streams;
+            let pins = streams.floors().unsaved();
+            pins + streams.unsaved_forwards() + cluster.shared.with_backlogs(|it| it.unsaved())
+        });
+        let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
+        // This is read last, because changes are counted here before they are taken from the lists above.
+        changed + unsaved.under_way.load(Ordering::Acquire)
+    }
+
+    /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`.
+    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> Saving {
+        let number = self.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
+        let awaited = std::mem::take(&mut *self.unsaved.awaited.lock());
+        if !awaited.is_empty() || full_sync.sessions() > 0 {
+            self.gate.want_messages();
+        }
+        let clients = self.cover_gated(number);
+        let clocks = Clocks::read();
+        self.sweep_tombstones(clocks.now);
+        self.context.blocks.take_removed(changes);
+        // All that has left a copy by now is a part of this node's own state.
+        let (kept, mut passed_on, is_passing) = self.copies.take_unsaved(full_sync.passes_on());
+        let atomic = self.unsaved.atomic.write();
+        self.take_retained(changes, clocks.now);
+        self.unsaved.take_access(changes);
+        self.delayed.take_unsaved(|number, message| {
+            self.unsaved.begin(1);
+            let saved = message.map(|(due, message)| SavedDelayed {
+                due_ms: clocks.to_wall_ms(due),
+                message: SavedMessage::of(message, clocks),
+            });
+            changes.set(DELAYED, &number.to_be_bytes(), saved.map(|saved| write(&saved)));
+        });
+        let mut streams = SavedStreams::default();
+        if let Some(cluster) = self.context.cluster() {
+            self.take_floors(cluster, changes);
+            let mut put =
+                |stream: StreamKey<'_>, change| self.put_stream_change(changes, stream, change, clocks);
+            streams = cluster.streams.save_forwards(&mut put);
+            full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
+            cluster.shared.store_copies(&streams.copies);
+            self.take_shares(cluster, changes, clocks);
+        }
+        let mut sleepers = Changes::default();
+        let (positions, turns) =
+            self.take_unsaved_sessions(number, full_sync, (changes, &mut sleepers), clocks, atomic);
+        passed_on.extend(write_changes(&sleepers, CopyScope::Sessions));
+        if !changes.is_empty() || !sleepers.is_empty() {
+            self.unsaved.positions.take(&positions, changes);
+        }
+        if let Some(me) = self
+            .context
+            .cluster()
+            .map(|it| it.context.me())
+            .filter(|me| are_copied(changes) || !passed_on.is_empty() || self.unsaved.batches.is_due(me))
+        {
+            self.unsaved.batches.number(&me, changes);
+        }
+        changes.append(kept);
+        self.take_groups(changes);
+        self.take_losses(changes);
+        self.take_clock_steps(changes);
+        self.context.blocks.take_unsaved(changes);
+        let count = self.unsaved.collected.swap(0, Ordering::Relaxed);
+        let (of_origins, turns) = turns.into_iter().partition(|turn| turn.kind == WaiterKind::Origin);
+        Saving {
+            number,
+            origins: Waiting { turns: of_origins, ..Waiting::default() },
+            waiting: Waiting { batch: number, clients, turns, streams },
+            stored: Stored { positions, count, awaited },
+            passed_on,
+            is_passing,
+            blocks: std::mem::take(&mut *self.unsaved.for_keeper.lock()),
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! The image of a session: the one form in which it is stored, copied, moved and backed up.
+//!
+//! | where | how the image is written | its version |
+//! |---|---|---|
+//! | disk, keeper | an entry each for the head and the notes, the progress and the version, and every message | the format of `state` |
+//! | backup | the head's record, the progress and the messages | the format of the backup |
+//! | move | [`SessionImage::write`] | [`VERSION`] |
+//!
+//! On disk and in a backup, a message that several sessions have is written once.
+
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+
+use super::lineage::Ancestry;
+use super::session_record::PendingWill;
+use crate::cluster::host::MalformedSession;
+use crate::message::{PortableMessage, QueuedMessage};
+use crate::session::image::{MessageImage, PortableQueued};
+use crate::session::version::Rank;
+use crate::topic::TopicFilter;
+
+/// The version of an image that moves.  It follows a zero byte.
+const VERSION: u8 = 1;
+
+/// A session without a connection.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub struct SessionImage<M = QueuedMessage> {
+    pub head: SessionHead,
+    pub body: MessageImage<M>,
+    /// It is empty in a backup, and in an image of release a0e3e2a.
+    pub ancestry: Ancestry,
+}
+
+/// A session without its messages.
+#[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct SessionHead {
+    pub client: String,
+    /// The stamp of the claim with which the node has the session.
+    pub claim: u64,
+    /// The client's sessions with older claims than this stamp have ended.
+    pub discard_below: u64,
+    /// A [`PortableRecord`].
+    #[serde(with = "serde_bytes")]
+    pub record: Vec<u8>,
+    /// The exclusive subscriptions of the client.
+    pub exclusive: Vec<TopicFilter>,
+    /// When the session ends, on the wall clock. With `None`, its expiry interval begins when it is installed.
+    pub ends_ms: Option<u64>,
+    pub will: Option<PortableWill>,
+    /// When the will is published, on the wall clock. With `None`, its delay begins when it is installed.
+    pub will_due_ms: Option<u64>,
+}
+
+/// A will that is published if its client does not connect before the delay has passed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PortableWill {
+    message: PortableMessage,
+    /// The Message Expiry Interval, which begins when the will is published.
+    expiry_secs: Option<u32>,
+    /// The rest of the delay in milliseconds.
+    delay_ms: u64,
+}
+
+impl SessionImage<PortableQueued> {
+    /// Returns the image as bytes.
+    pub fn write(self) -> Option<Vec<u8>> {
+        postcard::to_stdvec(&(0u8, VERSION, self)).ok()
+    }
+
+    /// Reads an image that another node has sent.
+    pub fn read(bytes: &[u8]) -> Result<Self, MalformedSession> {
+        let image = match bytes {
+            [0, VERSION, image @ ..] => postcard::from_bytes(image).ok(),
+            _ => None,
+        };
+        image.ok_or(MalformedSession)
+    }
+}
+
+impl<M> SessionImage<M> {
+    /// Returns the rank, also of an image without a version.
+    pub fn rank(&self) -> Rank {
+        match self.ancestry.version.is_known() {
+            true => self.ancestry.version.rank,
+            false => Rank { connected: self.head.claim, changes: 0 },
+        }
+    }
+}
+
+impl PortableWill {
+    /// Returns the topic.
+    pub fn topic(&self) -> &str {
+        self.message.topic()
+    }
+
+    /// Returns the rest of the delay.
+    pub fn delay(&self) -> Duration {
+        Duration::from_millis(self.delay_ms)
+    }
+
+    /// Returns the will of another node. `None` if it is malformed.
+    pub fn into_pending(self, now: Instant) -> Option<PendingWill> {
+        let message = self.message.into_message(now)?;
+        // With a delay of zero, the will would be published when the client connects, and not be cancelled.
+        let delay = Duration::from_millis(self.delay_ms.max(1));
+        Some(PendingWill { message, expiry_secs: self.expiry_secs, delay })
+    }
+
+    /// Returns the portable form of a will whose delay ends after `left`.
+    pub fn of(will: &PendingWill, left: Duration, now: Instant) -> PortableWill {
+        PortableWill {
+            message: PortableMessage::of(&will.message, now),
+            expiry_secs: will.expiry_secs,
+            delay_ms: u64::try_from(left.as_millis()).unwrap_or(u64::MAX),
+        }
+    }
+}
+
+/// Reads a session that another node has sent, as its record or as its image.
+#[cfg(any(test, fuzzing))]
+pub(crate) fn fuzz(data: &[u8]) {
+    use super::portable_record::PortableRecord;
+    use crate::session::Session;
+    use crate::session::image::AcceptLocal;
+    let _ = PortableRecord::read(data).map(PortableRecord::into_record);
+    let Ok(SessionImage { head, body, .. }) = SessionImage::read(data) else { return };
+    let (limits, now) = (std::sync::Arc::default(), Instant::now());
+    let _ = head.will.and_then(|will| will.into_pending(now));
+    let body = body.accept(&AcceptLocal, now);
+    let _ = (body.delivered(), body.incomplete());
+    if let Ok(mut session) = Session::from_image(body, limits, now) {
+        session.finish_arrival(&[1]);
+        let _ = session.image();
+    }
+}

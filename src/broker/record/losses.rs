@@ -1,0 +1,37 @@
+//! Tells the operator which clients lose messages because they are too slow, or accept only small packets.
+
+use std::time::Instant;
+
+use super::session_record::SessionRecord;
+use crate::session::{Delivered, DropReason};
+
+impl SessionRecord {
+    /// Notes that the client does not get a message. Returns whether the log is to say so, which it does now and then.
+    pub fn begins_loss(&mut self, now: Instant) -> bool {
+        self.loss_log.get_or_insert_default().admit(now).is_some()
+    }
+
+    /// Notes what has become of a message for the client. Returns the reason for its loss if that is to be
+    /// [reported](report).
+    pub fn note_outcome(&mut self, delivered: Delivered, now: Instant) -> Option<DropReason> {
+        match delivered {
+            Delivered::Dropped(DropReason::Offline) => None, // That QoS 0 needs a connection is known.
+            Delivered::Dropped(reason) => self.begins_loss(now).then_some(reason),
+            _ => None,
+        }
+    }
+}
+
+/// Logs that a client loses messages. The client's lock must not be held.
+#[cold]
+pub fn report_loss(client: &str, reason: DropReason) {
+    let why = match reason {
+        DropReason::Offline => return,
+        DropReason::SlowConsumer => "it reads too slowly; see `rumormq slow`, or raise max_outbox_bytes",
+        DropReason::QueueFull => {
+            "it has as many waiting as it may; see `rumormq slow`, or raise max_queued_messages and max_queued_bytes"
+        }
+        DropReason::PacketTooLarge => "they are larger than it accepts",
+    };
+    tracing::info!(client, cause = reason.label(), "messages for the client are dropped: {why}");
+}

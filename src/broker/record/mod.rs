@@ -1,0 +1,25 @@
+//! The broker's data of one session beside the protocol state, and the forms in which it is packed, stored and moved.
+//!
+//! The folder has no locks, and knows no other sessions.
+
+mod image;
+mod lineage;
+mod losses;
+mod owed_retained;
+mod packed_record;
+mod portable_record;
+mod session_record;
+mod timers;
+
+pub use image::{PortableWill, SessionHead, SessionImage};
+pub use lineage::{Ancestry, ForkNotes, Fresh};
+pub use losses::report_loss;
+pub use owed_retained::{OwedRetained, RetainedSearch};
+pub use packed_record::PackedRecord;
+pub use portable_record::PortableRecord;
+pub(super) use session_record::protocol;
+pub use session_record::{ConnectionRecord, PendingWill, SessionRecord};
+pub use timers::{Due, TimerKey, Timers};
+
+#[cfg(any(test, fuzzing))]
+pub(crate) use image::fuzz;

@@ -1,0 +1,164 @@
+//! The record of a sleeping session, in a form that is encoded in few bytes. It never leaves the process.
+
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+
+use super::lineage::{Ancestry, Lineage};
+use super::session_record::{ConnectionRecord, SessionRecord, SessionTimers};
+use super::timers::TimerKey;
+use crate::access::Identity;
+use crate::codec::packet::ProtocolVersion;
+use crate::router::MatchOptions;
+use crate::topic::TopicFilter;
+
+/// The most subscriptions of a packed record. Unpacking takes time for each.
+const SUBSCRIPTIONS_MAX: usize = 64;
+
+/// A [`SessionRecord`] without its identity. The fields that other nodes do not get stand beside their structs.
+#[derive(Serialize, Deserialize)]
+pub struct PackedRecord {
+    subscriptions: Vec<(TopicFilter, MatchOptions, bool)>,
+    asked_at: Option<Offset>,
+    connection: Option<PackedConnection>,
+    expiry: Duration,
+    timer: (Offset, u64),
+    was_shipped: bool,
+    began: Option<u64>,
+    unconfirmed: bool,
+    ancestry: Ancestry,
+    holding: (bool, bool, u64),
+    fresh: Option<(Option<Offset>, bool)>,
+}
+
+type PackedConnection =
+    (Option<SocketAddr>, Option<std::sync::Arc<str>>, Option<u16>, u8, bool, u16, [u64; 3]);
+
+/// An instant by its distance from another one.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+enum Offset {
+    After(Duration),
+    Before(Duration),
+}
+
+impl SessionRecord {
+    /// Returns whether [`SessionRecord::pack`] would lose nothing, and nothing is due for the session but its expiry.
+    /// Members of groups are not packed, because each message for the group may look at them.
+    pub fn may_pack(&self) -> bool {
+        matches!(*self.timers, SessionTimers { expiry: Some(_), token: None, will: None, will_due: None })
+            && self.is_here()
+            && !self.departs
+            && self.will.is_none()
+            && self.owed_retained.is_empty()
+            && self.former_connections.is_empty()
+            && !self.identity.is_node()
+            && self.subscriptions.len() <= SUBSCRIPTIONS_MAX
+            && self.subscriptions.keys().all(|filter| filter.share.is_none())
+    }
+
+    /// Packs a record for which [`SessionRecord::may_pack`] holds. Times count from `zero`.
+    pub fn pack(self, zero: Instant) -> (PackedRecord, Identity) {
+        let SessionRecord {
+            identity,
+            subscriptions,
+            asked_at,
+            connection,
+            expiry,
+            timers,
+            was_shipped,
+            lineage: Lineage { began, unconfirmed, mut ancestry },
+            will: None,
+            departs: false,
+            shipped: false,
+            ended: false,
+            owed_retained: _,
+            loss_log: _,
+            former_connections: _,
+        } = self
+        else {
+            panic!("a record in use is packed")
+        };
+        let (ancestry, offset) = (ancestry.take(), |at| Offset::of(at, zero));
+        let TimerKey(at, number) = timers.expiry.expect("a session without a connection expires");
+        let packed = PackedRecord {
+            subscriptions: subscriptions
+                .into_iter()
+                .map(|(it, with)| (it.filter, with, with.restricted))
+                .collect(),
+            asked_at: asked_at.map(offset),
+            connection: connection.map(|connection| pack_connection(*connection)),
+            expiry,
+            timer: (offset(at), number),
+            was_shipped,
+            began,
+            unconfirmed,
+            holding: (ancestry.is_served, ancestry.shares_claim, ancestry.first_shipped),
+            fresh: ancestry.fresh.map(|fresh| (fresh.since.map(offset), fresh.is_merged)),
+            ancestry,
+        };
+        (packed, identity)
+    }
+}
+
+impl PackedRecord {
+    /// Returns the record that was packed with this `zero`.
+    pub fn unpack(self, identity: Identity, zero: Instant) -> SessionRecord {
+        let (mut ancestry, instant) = (self.ancestry, |offset: Offset| offset.instant(zero));
+        (ancestry.is_served, ancestry.shares_claim, ancestry.first_shipped) = self.holding;
+        if let Some((fresh, (since, is_merged))) = ancestry.fresh.as_mut().zip(self.fresh) {
+            (fresh.since, fresh.is_merged) = (since.map(instant), is_merged);
+        }
+        let subscriptions = self.subscriptions.into_iter();
+        let mut record = SessionRecord {
+            identity,
+            subscriptions: subscriptions
+                .map(|(it, with, restricted)| (it.into(), MatchOptions { restricted, ..with }))
+                .collect(),
+            asked_at: self.asked_at.map(instant),
+            connection: self.connection.map(|packed| Box::new(unpack_connection(packed))),
+            expiry: self.expiry,
+            was_shipped: self.was_shipped,
+            lineage: Lineage { began: self.began, unconfirmed: self.unconfirmed, ..Lineage::default() },
+            ..SessionRecord::default()
+        };
+        record.timers.allocate().expiry = Some(TimerKey(instant(self.timer.0), self.timer.1));
+        *record.lineage.ancestry.allocate() = ancestry;
+        record
+    }
+}
+
+fn pack_connection(connection: ConnectionRecord) -> PackedConnection {
+    let ConnectionRecord {
+        peer,
+        listener,
+        port,
+        version,
+        clean_start,
+        keep_alive_secs,
+        since_ms,
+        number,
+        epoch,
+    } = connection;
+    (peer, listener, port, version as u8, clean_start, keep_alive_secs, [since_ms, number, epoch])
+}
+
+fn unpack_connection(packed: PackedConnection) -> ConnectionRecord {
+    let (peer, listener, port, level, clean_start, keep_alive_secs, [since_ms, number, epoch]) = packed;
+    let versions = [ProtocolVersion::V310, ProtocolVersion::V311, ProtocolVersion::V500];
+    let version = versions.into_iter().find(|it| *it as u8 == level).expect("a packed version is known");
+    ConnectionRecord { peer, listener, port, version, clean_start, keep_alive_secs, since_ms, number, epoch }
+}
+
+impl Offset {
+    fn of(at: Instant, zero: Instant) -> Offset {
+        at.checked_duration_since(zero).map_or_else(|| Offset::Before(zero - at), Offset::After)
+    }
+
+    fn instant(self, zero: Instant) -> Instant {
+        match self {
+            Offset::After(time) => zero + time,
+            Offset::Before(time) => zero - time,
+        }
+    }
+}

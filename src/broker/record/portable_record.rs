@@ -1,0 +1,122 @@
+//! The record of a session as bytes: what a new owner needs before the messages.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::lineage::Lineage;
+use super::session_record::SessionRecord;
+use crate::access::{Identity, ListenerScope};
+use crate::cluster::host::MalformedSession;
+use crate::router::MatchOptions;
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+/// The part of a [`SessionRecord`] that outlives its node.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct PortableRecord {
+    pub subscriptions: PortableSubscriptions,
+    /// Filters whose retained messages are still to be sent.
+    pub owed_retained: Vec<TopicFilter>,
+    pub expiry_ms: u64,
+    /// The client's user. Other users do not get the session on the new node, either.
+    pub username: Option<String>,
+    /// Whether the client is a part of its node, such as a bridge.
+    pub is_node: bool,
+    /// The first two fields of the [`Lineage`], and the filters that the client is noted to have unsubscribed from.
+    pub lineage: (Option<u64>, bool, Vec<String>),
+    /// The client's listener. If there is any, it follows at the end, after a list of further subscriptions.
+    #[serde(skip)]
+    pub scope: Option<ListenerScope>,
+}
+
+/// Subscriptions with their filters as text.
+pub type PortableSubscriptions = Vec<(String, MatchOptions)>;
+
+impl PortableRecord {
+    pub fn of(record: &SessionRecord) -> PortableRecord {
+        let Lineage { began, unconfirmed, ancestry } = &record.lineage;
+        let unsubscribed = ancestry.notes.changed.keys().filter(|it| !record.subscriptions.contains_key(it));
+        PortableRecord {
+            subscriptions: record.subscriptions.iter().map(|(it, with)| (it.to_string(), *with)).collect(),
+            owed_retained: record.owed_retained.filters(),
+            expiry_ms: u64::try_from(record.expiry.as_millis()).unwrap_or(u64::MAX),
+            username: record.identity.username().map(str::to_owned),
+            is_node: record.identity.is_node(),
+            lineage: (*began, *unconfirmed, unsubscribed.map(SubscriptionFilter::to_string).collect()),
+            scope: record.identity.scope().map(|scope| ListenerScope::clone(scope)),
+        }
+    }
+
+    /// Returns the record as bytes. Writing to memory does not fail.
+    pub fn write(&self) -> Vec<u8> {
+        let bytes = match &self.scope {
+            None => postcard::to_stdvec(self),
+            Some(scope) => postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope)),
+        };
+        bytes.unwrap_or_default()
+    }
+
+    /// Reads a record from bytes.
+    pub fn read(bytes: &[u8]) -> Result<PortableRecord, MalformedSession> {
+        let malformed = |_| MalformedSession;
+        let (mut record, rest): (PortableRecord, _) = postcard::take_from_bytes(bytes).map_err(malformed)?;
+        if !rest.is_empty() {
+            let (further, rest): (PortableSubscriptions, _) =
+                postcard::take_from_bytes(rest).map_err(malformed)?;
+            record.subscriptions.extend(further);
+            if !rest.is_empty() {
+                record.scope = Some(postcard::from_bytes(rest).map_err(malformed)?);
+            }
+        }
+        Ok(record)
+    }
+
+    /// Returns the record of a session without a connection. It is not owed retained messages.
+    pub fn into_record(self) -> Result<SessionRecord, MalformedSession> {
+        let parse = |text: &str| SubscriptionFilter::parse(text).map_err(|_| MalformedSession);
+        let identity = match self.username {
+            Some(name) => Identity::user(name.into()),
+            None if self.is_node => Identity::NODE,
+            None => Identity::ANONYMOUS,
+        };
+        let (began, unconfirmed, _) = self.lineage;
+        let subscriptions = self.subscriptions.iter().map(|(text, with)| Ok((parse(text)?, *with)));
+        Ok(SessionRecord {
+            identity: identity.within(self.scope.map(Arc::new)),
+            subscriptions: subscriptions.collect::<Result<_, MalformedSession>>()?,
+            expiry: Duration::from_millis(self.expiry_ms),
+            lineage: Lineage { began, unconfirmed, ..Lineage::default() },
+            ..SessionRecord::default()
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::codec::packet::QoS;
+
+    #[test]
+    fn a_session_keeps_the_listener_of_its_client() {
+        let scope = ListenerScope { listener: "l".into(), mountpoint: "t/".into() };
+        let identity = Identity::user("u".into()).within(Some(scope.into()));
+        let record = SessionRecord { identity, ..SessionRecord::default() };
+        let read = PortableRecord::read(&PortableRecord::of(&record).write()).expect("a record");
+        assert_eq!(read.into_record().expect("a record").identity, record.identity);
+    }
+
+    /// Release a0e3e2a has written restricted subscriptions there.
+    #[test]
+    fn subscriptions_after_the_record_count() {
+        let with = MatchOptions {
+            qos: QoS::AtLeastOnce,
+            no_local: false,
+            retain_as_published: false,
+            identifier: None,
+            restricted: false,
+        };
+        let bytes = postcard::to_stdvec(&(PortableRecord::default(), vec![("#", with)])).expect("bytes");
+        assert_eq!(PortableRecord::read(&bytes).expect("a record").subscriptions, [("#".to_owned(), with)]);
+    }
+}

@@ -1,0 +1,185 @@
+//! The broker's record of a session, in addition to the protocol state. It is boxed, because it is used when a client
+//! connects, subscribes or disconnects, but not for each message.
+
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::lineage::Lineage;
+use super::owed_retained::OwedRetained;
+use super::timers::TimerKey;
+use crate::access::Identity;
+use crate::cluster::wall_clock_ms;
+use crate::codec::packet::{ProtocolVersion, Will};
+use crate::log_throttle::LogThrottle;
+use crate::message::{ApplicationMessage, Message};
+use crate::router::MatchOptions;
+use crate::sparse::{Empty, Sparse};
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+/// The subscriptions, will and lifetime of a session.
+#[derive(Debug, Default)]
+pub struct SessionRecord {
+    /// The identity of the client that opened the current connection, or the last one.
+    pub identity: Identity,
+    /// By topic filter, with the share name if the subscription is shared.
+    pub subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
+    /// Retained messages still to be sent to new subscriptions.
+    pub owed_retained: OwedRetained,
+    /// The log lines about messages that the client does not get. Most sessions have none.
+    pub(crate) loss_log: Option<Box<LogThrottle<60>>>,
+    /// The will, which is published if the connection is lost.
+    pub will: Option<Box<PendingWill>>,
+    /// When the CONNECT arrived that opened the current connection, or the last one.
+    pub asked_at: Option<Instant>,
+    /// The current connection for operators, or the last one.
+    pub connection: Option<Box<ConnectionRecord>>,
+    /// Connections that were taken over and have not ended yet.
+    pub former_connections: Sparse<Vec<ConnectionRecord>>,
+    /// How long the session outlives its connection.
+    pub expiry: Duration,
+    /// The timers that are set.
+    pub timers: Sparse<SessionTimers>,
+    /// Whether the session is being handed over to another node.
+    pub departs: bool,
+    /// Whether the session's state has been sent to its next owner. New messages for a shared subscription must not go
+    /// to this session any more, because they would be left behind.
+    pub shipped: bool,
+    /// Whether the session's messages were sent to another node, which may have them.
+    pub was_shipped: bool,
+    /// Whether the session has ended. Tasks that still have a reference must not use it.
+    pub ended: bool,
+    /// The relation to other sessions of the client.
+    pub lineage: Lineage,
+}
+
+/// The timers of a session.
+#[derive(Debug, Default)]
+pub struct SessionTimers {
+    /// The timer that ends the session.
+    pub expiry: Option<TimerKey>,
+    /// The timer that ends the connection when the client's token expires.
+    pub token: Option<TimerKey>,
+    /// The timer that publishes the will.
+    pub will: Option<TimerKey>,
+    /// When to publish the will if it stays here. Another node may have it by now, with the session.
+    pub will_due: Option<Instant>,
+}
+
+impl Empty for SessionTimers {
+    const EMPTY: &'static SessionTimers =
+        &SessionTimers { expiry: None, token: None, will: None, will_due: None };
+}
+
+/// A connection as operators see it.
+#[derive(Clone, Debug)]
+pub struct ConnectionRecord {
+    /// The client's address. `None` for clients inside the node.
+    pub peer: Option<SocketAddr>,
+    /// The name of the listener.
+    pub listener: Option<Arc<str>>,
+    /// The port of that listener.
+    pub port: Option<u16>,
+    /// The protocol version.
+    pub version: ProtocolVersion,
+    /// Whether the client asked for a new session.
+    pub clean_start: bool,
+    /// The Keep Alive that was granted; 0 means none.
+    pub keep_alive_secs: u16,
+    /// When the connection opened, or if it has ended, when it ended, in milliseconds since 1970.
+    pub since_ms: u64,
+    /// The stamp of its claim on the session. A later connection of the client has a higher one, on any node.
+    pub number: u64,
+    /// The epoch of the client's state in which it was opened.
+    pub epoch: u64,
+}
+
+/// A will that may be published later.
+#[derive(Debug)]
+pub struct PendingWill {
+    /// The message.
+    pub message: Message,
+    /// The Message Expiry Interval, which begins when the will is published.
+    pub expiry_secs: Option<u32>,
+    /// The Will Delay Interval.
+    pub delay: Duration,
+}
+
+impl PendingWill {
+    /// Creates the pending will of a CONNECT.
+    pub fn of(will: &Will<'_>) -> PendingWill {
+        let application = ApplicationMessage {
+            topic: will.topic,
+            payload: will.payload,
+            backing: None,
+            qos: will.qos,
+            retain: will.retain,
+            properties: &will.properties,
+            expires_at: None,
+        };
+        PendingWill {
+            message: application.to_message(),
+            expiry_secs: will.properties.message_expiry_interval_secs,
+            delay: Duration::from_secs(will.properties.will_delay_interval_secs.unwrap_or(0).into()),
+        }
+    }
+
+    /// Returns the message to publish at `now`. Its expiry interval begins at this time.
+    pub fn into_message(self, now: Instant) -> Message {
+        let mut message = self.message;
+        message.expires_at = self.expiry_secs.map(|secs| now + Duration::from_secs(secs.into()));
+        message
+    }
+}
+
+impl SessionRecord {
+    /// Returns whether the session is here: it has not ended, and it is not on its way to another node.
+    pub fn is_here(&self) -> bool {
+        !self.ended && !self.shipped
+    }
+
+    /// Returns whether the client can be told again that it has no session. If it did not get the first CONNACK, it
+    /// loses nothing by that.
+    pub fn is_unconfirmed(&self) -> bool {
+        self.lineage.unconfirmed
+    }
+
+    /// Returns the filters of the subscriptions that are not shared.
+    pub fn unshared_filters(&self) -> Vec<TopicFilter> {
+        let unshared = self.subscriptions.keys().filter(|filter| filter.share.is_none());
+        unshared.map(|filter| filter.filter.clone()).collect()
+    }
+
+    /// Returns the record of the connection with this epoch: the last one, or a former one that has not ended.
+    pub fn connection_of(&mut self, epoch: u64) -> Option<&mut ConnectionRecord> {
+        let former = self.former_connections.if_allocated().into_iter().flatten();
+        self.connection.as_deref_mut().into_iter().chain(former).find(|it| it.epoch == epoch)
+    }
+
+    /// Returns the record of a connection that ends. That of a former one is removed.
+    pub fn end_of(&mut self, epoch: u64) -> Option<ConnectionRecord> {
+        let record = self.connection_of(epoch).cloned();
+        self.former_connections.if_allocated().into_iter().for_each(|all| all.retain(|it| it.epoch != epoch));
+        record
+    }
+
+    /// Updates the record for a CONNECT that opens the session.
+    pub fn handle_connect(&mut self, identity: Identity, will: Option<Box<PendingWill>>, expiry: Duration) {
+        self.identity = identity;
+        self.will = will;
+        self.expiry = expiry;
+    }
+
+    /// Returns how long the current connection has been open. Earlier waits are not the client's fault.
+    pub(crate) fn connected_for(&self) -> Duration {
+        let since_ms = self.connection.as_ref().map_or(0, |connection| connection.since_ms);
+        Duration::from_millis(wall_clock_ms().saturating_sub(since_ms))
+    }
+}
+
+/// Returns the name and the level of a protocol version.
+pub(in crate::broker) fn protocol(version: ProtocolVersion) -> (&'static str, u8) {
+    let name = if version == ProtocolVersion::V310 { "MQIsdp" } else { "MQTT" };
+    (name, version as u8)
+}

@@ -1,0 +1,53 @@
+//! Changes the routes of subscriptions.
+//!
+//! A subscription is in three places: the session's record, the trie, and this node's interest in the cluster. They agree
+//! whenever the client's lock for subscriptions is free. The folder delivers no messages.
+
+mod exclusive;
+mod leftover_routes;
+mod routes;
+
+use std::sync::Arc;
+
+use crate::broker::auth::Permissions;
+use crate::broker::client::Subscriber;
+use crate::broker::context::BrokerContext;
+use crate::broker::naming::Rewrite;
+use crate::broker::settings::{AutoSubscription, Extras};
+use crate::router::Router;
+pub use exclusive::AlreadyClaimed;
+use exclusive::Exclusive;
+use leftover_routes::LeftoverRoutes;
+
+/// Keeps the routes in the trie and in the cluster in step with the subscriptions of this node.
+pub struct Routing {
+    context: Arc<BrokerContext>,
+    permissions: Arc<Permissions>,
+    router: Arc<Router<Subscriber>>,
+    rewrite: Arc<Rewrite>,
+    auto_subscribe: Vec<AutoSubscription>,
+    exclusive: Exclusive,
+    leftover_routes: LeftoverRoutes,
+}
+
+impl Routing {
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        permissions: Arc<Permissions>,
+        router: Arc<Router<Subscriber>>,
+        rewrite: Arc<Rewrite>,
+        extras: Extras,
+    ) -> Routing {
+        let (auto_subscribe, exclusive) =
+            (extras.auto_subscribe, Exclusive::new(extras.exclusive_subscriptions));
+        Routing {
+            context,
+            permissions,
+            router,
+            rewrite,
+            auto_subscribe,
+            exclusive,
+            leftover_routes: LeftoverRoutes::default(),
+        }
+    }
+}

@@ -1,0 +1,196 @@
+//! The filter that a client's text stands for, and its route.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::Routing;
+use crate::access::acl::Refusal;
+use crate::broker::auth::Operation;
+use crate::broker::client::{Client, Subscriber};
+use crate::broker::naming::{Names, Rewritten, is_system};
+use crate::cluster::wall_clock_ms;
+use crate::codec::packet::{QoS, ReasonCode, SubscriptionOptions};
+use crate::router::MatchOptions;
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+impl Routing {
+    /// Returns the whole filter for a client's text after renaming, and whether the subscription is exclusive.
+    pub(crate) fn requested_filter(
+        &self,
+        client: &Client,
+        text: &str,
+    ) -> Result<(SubscriptionFilter, bool), ReasonCode> {
+        let invalid = |_| ReasonCode::TopicFilterInvalid;
+        let (text, exclusive) = self.exclusive.split(text);
+        let mut requested = SubscriptionFilter::parse(text).map_err(invalid)?;
+        if exclusive && requested.share.is_some() {
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
+        let identity = client.lock().record.identity.clone();
+        requested.filter = mounted_filter(identity.mountpoint(), requested.filter)?;
+        if self.rewrite.concerns_subscriptions() {
+            let names = Names { client_id: client.own_id(), user_name: identity.username() };
+            requested.filter = match self.rewrite.filter(&requested.filter, names) {
+                Rewritten::Same => requested.filter,
+                Rewritten::To(text) => TopicFilter::parse(&text).map_err(invalid)?,
+                Rewritten::Unfit => return Err(ReasonCode::TopicFilterInvalid),
+            };
+        }
+        Ok((requested, exclusive))
+    }
+
+    /// Returns the topic filter that the service is asked about, without the group of a shared subscription.
+    pub(crate) fn filter_for_service<'a>(&self, text: &'a str) -> &'a str {
+        let (filter, _) = self.exclusive.split(text);
+        let shared = filter.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
+        shared.map_or(filter, |(_, filter)| filter)
+    }
+
+    /// Adds a subscription to the router.
+    pub(crate) fn route(
+        &self,
+        filter: &SubscriptionFilter,
+        subscriber: Subscriber,
+        subscription: MatchOptions,
+        connected: bool,
+    ) {
+        match &filter.share {
+            None => self.router.subscribe(&filter.filter, subscriber, subscription),
+            Some(name) => {
+                let now_ms = wall_clock_ms();
+                self.router.join(name, &filter.filter, subscriber, subscription, connected, now_ms)
+            }
+        };
+    }
+
+    /// Removes a subscription from the router.
+    pub(crate) fn unroute(&self, filter: &SubscriptionFilter, subscriber: &Subscriber) {
+        match &filter.share {
+            None => self.router.unsubscribe(&filter.filter, subscriber),
+            Some(name) => self.router.leave(name, &filter.filter, subscriber),
+        };
+    }
+
+    /// Updates whether these subscriptions of the client are restricted.
+    pub(crate) fn change_restrictions(
+        &self,
+        client: &Arc<Client>,
+        changed: Vec<(SubscriptionFilter, MatchOptions)>,
+        now: Instant,
+    ) {
+        let mut groups = Vec::new();
+        for (filter, subscription) in changed {
+            let mut state = client.lock();
+            let Some(known) = state.record.subscriptions.get_mut(&filter) else { continue };
+            *known = subscription;
+            state.note_record_unsaved();
+            let is_connected = state.attachment.is_some();
+            drop(state);
+            self.route(&filter, Subscriber(client.clone()), subscription, is_connected);
+            groups.extend(Some(filter).filter(|filter| filter.share.is_some()));
+        }
+        if let Some(cluster) = self.context.cluster().filter(|_| !groups.is_empty()) {
+            cluster.sets.refresh_groups(&groups, now);
+        }
+    }
+
+    /// Removes a subscription from the session and the router. Other holdings of the session lose it in a merge.
+    pub(crate) fn remove_subscription(
+        &self,
+        client: &Arc<Client>,
+        filter: &SubscriptionFilter,
+        now: Instant,
+    ) -> Result<(), ReasonCode> {
+        client.lock().record.lineage.note_changed(filter);
+        self.drop_subscription(client, filter, now)
+    }
+
+    /// Removes a subscription from the session and the router.
+    pub(crate) fn drop_subscription(
+        &self,
+        client: &Arc<Client>,
+        filter: &SubscriptionFilter,
+        now: Instant,
+    ) -> Result<(), ReasonCode> {
+        let mut state = client.lock();
+        if filter.share.is_none() {
+            state.record.owed_retained.forget(&filter.filter);
+            state.session.with_positions(|positions| positions.forget_filter(&filter.filter));
+        }
+        let former = state.record.subscriptions.remove(filter);
+        state.note_record_unsaved();
+        drop(state);
+        former.ok_or(ReasonCode::NoSubscriptionExisted)?;
+        self.unroute(filter, &Subscriber(client.clone()));
+        self.release_exclusive(filter, client, now);
+        Ok(())
+    }
+
+    /// Tells the cluster that local subscribers of these filters are gone.
+    pub(crate) fn remove_interest<'a>(
+        &self,
+        filters: impl IntoIterator<Item = &'a SubscriptionFilter>,
+        now: Instant,
+    ) {
+        if let Some(cluster) = self.context.cluster() {
+            cluster.sets.remove_interest(filters, now);
+        }
+    }
+
+    /// Returns the reason why the client may not read everything that a subscription matches. `None` if it may, or if
+    /// it is an automatic subscription.
+    pub(crate) fn restriction(
+        &self,
+        client: &Client,
+        filter: &SubscriptionFilter,
+        qos: QoS,
+    ) -> Option<Refusal> {
+        let identity = self.permissions.identity_for_rules(client);
+        let subscribe = Operation::Subscribe(&filter.filter, qos);
+        let refusal = self.permissions.check(&identity, client.own_id(), subscribe).err()?;
+        (!self.automatic_filters(client).contains(filter)).then_some(refusal)
+    }
+
+    /// Returns the automatic subscriptions of a client, without those whose template its names do not fit into.
+    pub(crate) fn automatic(&self, client: &Client) -> Vec<(String, SubscriptionOptions)> {
+        if self.auto_subscribe.is_empty() {
+            return Vec::new();
+        }
+        let identity = client.lock().record.identity.clone();
+        let names = Names { client_id: client.own_id(), user_name: identity.username() };
+        self.auto_subscribe
+            .iter()
+            .filter_map(|each| Some((each.topic.fill(names, None)?, each.options)))
+            .collect()
+    }
+
+    /// Returns the whole filters of these subscriptions, which do not depend on the rules.
+    pub(crate) fn automatic_filters(&self, client: &Client) -> HashSet<SubscriptionFilter> {
+        let texts = self.automatic(client).into_iter();
+        texts.filter_map(|(text, _)| Some(self.requested_filter(client, &text).ok()?.0)).collect()
+    }
+}
+
+/// Returns the whole filter of a client's subscription.
+fn mounted_filter(mountpoint: &str, filter: TopicFilter) -> Result<TopicFilter, ReasonCode> {
+    match mountpoint.is_empty() || is_system(&filter) {
+        true => Ok(filter),
+        false => {
+            TopicFilter::parse(&format!("{mountpoint}{filter}")).map_err(|_| ReasonCode::TopicFilterInvalid)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mountpoint_goes_in_front_of_all_filters_but_those_below_sys() {
+        for (filter, whole) in [("#", "t/#"), ("+/a", "t/+/a"), ("$SYS/#", "$SYS/#")] {
+            let filter = mounted_filter("t/", TopicFilter::parse(filter).expect("a filter"));
+            assert_eq!(filter.expect("a filter").as_str(), whole);
+        }
+    }
+}

@@ -1,0 +1,11 @@
+//! The settings of the broker. Programs that embed a node know them from `config`.
+
+mod auto_subscribe;
+mod capabilities;
+mod extras;
+mod limits;
+
+pub use auto_subscribe::AutoSubscription;
+pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
+pub use extras::Extras;
+pub use limits::{Limits, RateLimits};

@@ -1,0 +1,127 @@
+//! Applies access rules and tokens to sessions: when they begin, and when the rules change.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::Subscriptions;
+use crate::access::Identity;
+use crate::broker::client::{Client, ClientState, Close};
+use crate::broker::context::Batch;
+use crate::machine::clock;
+use crate::router::MatchOptions;
+use crate::topic::Topic;
+
+impl Subscriptions {
+    /// Applies the current rules to all existing subscriptions. Messages that clients may not read any more are not
+    /// delivered, even if they are queued already. If wide subscriptions are refused, such subscriptions end, and their
+    /// clients are disconnected, because there is no other way to tell them. Returns the number of ended subscriptions.
+    /// It looks at every session, so it takes some time.
+    pub fn apply_rules(&self) -> usize {
+        let mut batch = Batch::new(clock::now());
+        let ended = self.sessions.clients().map(|client| {
+            let refuses = self.permissions.access().refuses_wide_subscriptions();
+            let ended = self.apply_rules_to(&client, refuses, &mut batch);
+            batch.flush();
+            ended
+        });
+        let ended = ended.sum();
+        batch.report(&self.context.metrics);
+        ended
+    }
+
+    /// Applies the current rules to the client's subscriptions. `refuses` says whether those end that are wider than
+    /// the rules. Returns the number of ended subscriptions.
+    pub(crate) fn apply_rules_to(&self, client: &Arc<Client>, refuses: bool, batch: &mut Batch) -> usize {
+        // A client that subscribes meanwhile has either finished with the former rules, or will be checked with the
+        // current ones.
+        let changing = client.change_subscriptions();
+        self.permissions.identity_for_rules(client);
+        let subscriptions = client.lock().record.subscriptions.clone();
+        let (mut forbidden, mut changed, mut is_restricted) = (Vec::new(), Vec::new(), false);
+        for (filter, subscription) in subscriptions {
+            let restricted = self.routing.restriction(client, &filter, subscription.qos).is_some();
+            is_restricted |= restricted;
+            if restricted && refuses {
+                forbidden.push(filter);
+            } else if restricted != subscription.restricted {
+                changed.push((filter, MatchOptions { restricted, ..subscription }));
+            }
+        }
+        self.routing.change_restrictions(client, changed, batch.now);
+        let ended =
+            self.end_subscriptions(client, forbidden, changing, Some(Close::Forbidden), batch.now).len();
+        if is_restricted {
+            self.remove_unreadable(client, batch);
+        }
+        ended
+    }
+
+    /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription
+    /// may get them.
+    fn remove_unreadable(&self, client: &Client, batch: &mut Batch) {
+        let automatic = self.routing.automatic_filters(client);
+        let mut state = client.lock();
+        let ClientState { record, session, .. } = &mut *state;
+        let taken = session.take_queued(|queued| {
+            let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
+            self.permissions.check_read(record, client.own_id(), topic).is_err()
+                && !automatic.iter().any(|automatic| automatic.filter.matches(topic))
+        });
+        session.doubt_runs();
+        state.note_unsaved();
+        // Its connection asks for the next run again.
+        state.attachment.iter().for_each(|attachment| attachment.signal.waker.wake());
+        drop(state);
+        self.shares.pass_on(taken, batch);
+    }
+
+    /// Does the same for a session that has arrived with its queue, because the rules of this node may differ from
+    /// those where the messages were queued.
+    pub(crate) fn remove_unreadable_after_move(&self, client: &Client, now: Instant) {
+        if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
+            let mut batch = Batch::new(now);
+            self.remove_unreadable(client, &mut batch);
+            batch.finish(&self.context.metrics);
+        }
+    }
+
+    /// Applies the rules in a client's token, and those that depend on its connection, to its session, before it gets
+    /// the queued messages. Subscriptions that are wider than the rules stay, also where a new one would be refused:
+    /// the client could not be told.
+    pub(crate) fn adopt_rules(&self, client_id: &str, identity: &Identity, batch: &mut Batch) {
+        let Some(client) = self.sessions.find(client_id) else { return };
+        let mut state = client.lock();
+        let former = &state.record.identity;
+        if state.record.ended || former != identity {
+            return; // The client gets a new session.
+        }
+        let has_own = identity.has_own_rules() || former.has_own_rules();
+        if !has_own && former.scope() == identity.scope() {
+            return; // The rules are the same.
+        }
+        state.record.identity = identity.clone();
+        drop(state);
+        self.apply_rules_to(&client, false, batch);
+    }
+
+    /// Replaces the token of a client that has authenticated again. Returns `false` if `epoch` is not its connection
+    /// any more.
+    pub(crate) fn renew_token(&self, client: &Arc<Client>, epoch: u64, identity: Identity) -> bool {
+        let mut state = client.lock();
+        if state.epoch != epoch {
+            return false;
+        }
+        let has_rules = identity.has_own_rules() || state.record.identity.has_own_rules();
+        state.record.identity = identity;
+        self.sessions.cancel_timer(state.record.timers.allocate().token.take());
+        self.sessions.set_token_timer(client, &mut state);
+        drop(state);
+        if has_rules {
+            let mut batch = Batch::new(clock::now());
+            let refuses = self.permissions.access().refuses_wide_subscriptions();
+            self.apply_rules_to(client, refuses, &mut batch);
+            batch.finish(&self.context.metrics);
+        }
+        true
+    }
+}

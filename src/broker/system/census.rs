@@ -1,0 +1,93 @@
+//! Current numbers of sessions, subscriptions and messages.
+
+use std::sync::Arc;
+
+use crate::broker::auth::Permissions;
+use crate::broker::client::Subscriber;
+use crate::broker::context::BrokerContext;
+use crate::broker::delayed::Delayed;
+use crate::broker::persistence::Storage;
+use crate::broker::retained::RetainedMessages;
+use crate::broker::sessions::Sessions;
+use crate::router::Router;
+
+/// Current numbers of sessions, subscriptions and messages.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Census {
+    /// Sessions with a connection.
+    pub connected: usize,
+    /// Sessions without a connection.
+    pub disconnected: usize,
+    /// Subscriptions of all sessions.
+    pub subscriptions: usize,
+    /// Messages that were sent and not acknowledged.
+    pub inflight: usize,
+    /// Messages that wait for their client.
+    pub queued: usize,
+    /// Groups of shared subscriptions with members on any node.
+    pub shared_groups: usize,
+    /// Bans of clients, users and addresses.
+    pub bans: usize,
+    /// Retained messages.
+    pub retained_messages: usize,
+    /// Bytes of the retained messages.
+    pub retained_bytes: usize,
+    /// Delayed publishes that wait.
+    pub delayed: usize,
+    /// Sessions and messages whose last change is not on disk yet.
+    pub unsaved: usize,
+    /// Nodes that have the sessions of this one, itself included.
+    pub session_copies: usize,
+}
+
+/// Counts what the parts of the broker have.
+pub struct CensusTaker {
+    context: Arc<BrokerContext>,
+    router: Arc<Router<Subscriber>>,
+    sessions: Arc<Sessions>,
+    permissions: Arc<Permissions>,
+    retained: Arc<RetainedMessages>,
+    delayed: Arc<Delayed>,
+    storage: Arc<Storage>,
+}
+
+impl CensusTaker {
+    pub(crate) fn new(
+        context: Arc<BrokerContext>,
+        router: Arc<Router<Subscriber>>,
+        sessions: Arc<Sessions>,
+        permissions: Arc<Permissions>,
+        retained: Arc<RetainedMessages>,
+        delayed: Arc<Delayed>,
+        storage: Arc<Storage>,
+    ) -> CensusTaker {
+        CensusTaker { context, router, sessions, permissions, retained, delayed, storage }
+    }
+
+    /// Returns the current numbers. It locks each session that is awake, so call it where that delays nothing.
+    pub fn take(&self) -> Census {
+        let cluster = self.context.cluster().filter(|cluster| !cluster.copies.has_declined_blocks());
+        let copy = cluster.and_then(|cluster| cluster.copies.copy_of(&cluster.context.me()));
+        let mut census = Census {
+            shared_groups: self.router.group_count(),
+            bans: self.permissions.ban_count(),
+            retained_messages: self.retained.len(),
+            retained_bytes: self.retained.bytes(),
+            delayed: self.delayed.len(),
+            unsaved: self.storage.unsaved(),
+            session_copies: 1 + usize::from(copy.is_some()),
+            ..Census::default()
+        };
+        let sleeping = self.storage.sleepers.counts();
+        (census.subscriptions, census.queued) = (sleeping.subscriptions, sleeping.queued);
+        for client in self.sessions.awake() {
+            let state = client.lock();
+            census.connected += usize::from(state.attachment.is_some());
+            census.subscriptions += state.record.subscriptions.len();
+            census.inflight += state.session.inflight();
+            census.queued += state.session.queued();
+        }
+        census.disconnected = self.sessions.registry().len().saturating_sub(census.connected);
+        census
+    }
+}

@@ -1,0 +1,35 @@
+//! `$SYS/sites/NAME/state`: `1` while another site can be reached, and `0` while it is away.
+
+use super::SystemTopics;
+use crate::broker::context::Batch;
+use crate::codec::packet::QoS;
+use crate::message::ApplicationMessage;
+use crate::topic::Topic;
+
+impl SystemTopics {
+    /// Publishes the states that have changed. A site that is forgotten gets an empty message.
+    pub(super) fn publish_site_states(&self, batch: &mut Batch) {
+        let Some(cluster) = self.context.cluster().filter(|it| it.context.has_sites()) else { return };
+        let statuses = cluster.context.sites.statuses();
+        let states = statuses
+            .iter()
+            .map(|it| (format!("$SYS/sites/{}/state", it.name), if it.line.is_some() { "1" } else { "0" }));
+        let states: Vec<_> = states.collect();
+        let former = std::mem::replace(&mut self.state.lock().sites, states.clone());
+        let gone = former
+            .iter()
+            .filter(|it| states.iter().all(|(topic, _)| *topic != it.0))
+            .map(|it| (it.0.clone(), ""));
+        for state in states.iter().filter(|it| !former.contains(it)).cloned().chain(gone) {
+            message(&state).inspect(|it| {
+                drop(self.delivery.deliver(it, None, &self.router.matches(it.topic, None), batch))
+            });
+        }
+    }
+}
+
+/// Returns the message for a topic and a state.
+pub(super) fn message<'a>((topic, state): &'a (String, &'static str)) -> Option<ApplicationMessage<'a>> {
+    let plain = ApplicationMessage::plain(Topic::new(topic).ok()?, state.as_bytes(), QoS::AtLeastOnce);
+    Some(ApplicationMessage { retain: true, ..plain })
+}

@@ -1,0 +1,133 @@
+//! Dials the addresses of a host name.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+use super::link;
+use crate::cluster::Cluster;
+use crate::cluster::link::LinkError;
+use crate::cluster::transport::{DialOutcome, connect, connect_far};
+use crate::machine::socket;
+
+/// Longest time for resolving a name.
+const RESOLVE_MAX: Duration = Duration::from_secs(5);
+/// Most addresses of a name that are tried in one attempt.
+const ADDRESSES_MAX: usize = 16;
+/// The next address of a name is tried if the one before has not led to a link in this time.
+const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
+
+/// Resolves a host name and dials its addresses one after the other, with a short wait in between, until a link is up.
+/// Returns when all of these attempts have ended. The result is [`DialOutcome::Itself`] if every address leads to this
+/// node. Each `turn` with the same name begins with another address.
+pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialOutcome {
+    let mut addresses = match resolve(host).await {
+        Ok(found) => found,
+        Err(reason) => return DialOutcome::Failed(format!("the name cannot be resolved: {reason}")),
+    };
+    let own = cluster.context.config.advertise_socket;
+    let mut itself = addresses.contains(&own);
+    addresses.retain(|address| *address != own);
+    if cluster.context.has_sites() {
+        let members = cluster.context.members.addresses();
+        let is_linked = |address| {
+            members.iter().any(|it| it.1 == address && cluster.context.peers.link_to(&it.0.name).is_some())
+        };
+        addresses.retain(|address| !is_linked(*address));
+    }
+    // The order changes with each attempt, because only some of many addresses are tried.
+    let first = turn.checked_rem(addresses.len()).unwrap_or(0);
+    addresses.rotate_left(first);
+    let mut attempts = JoinSet::new();
+    let mut others = None;
+    let mut note = |ended: Result<DialOutcome, _>| match ended {
+        Ok(DialOutcome::Itself) => itself = true,
+        Ok(DialOutcome::Linked) => others = Some(DialOutcome::Linked),
+        Ok(failed) => {
+            others.get_or_insert(failed);
+        }
+        Err(_) => {}
+    };
+    for address in addresses.into_iter().take(ADDRESSES_MAX) {
+        let dialling = cluster.clone();
+        attempts.spawn(async move {
+            let opened = if dialling.context.has_sites() {
+                connect_far(address).await
+            } else {
+                connect(address).await
+            };
+            run_opened(&dialling, address, opened, || true).await
+        });
+        if let Ok(Some(ended)) = timeout(NEXT_ADDRESS_AFTER, attempts.join_next()).await {
+            note(ended);
+        }
+        if cluster.context.has_links() {
+            break;
+        }
+    }
+    while let Some(ended) = attempts.join_next().await {
+        note(ended);
+    }
+    match others {
+        Some(outcome) => outcome,
+        None if itself => DialOutcome::Itself,
+        None => DialOutcome::Failed("the name stands for no address".to_owned()),
+    }
+}
+
+/// Dials an address, and runs the link if one comes up. Returns when it has ended. If the connection is not needed any
+/// more when it opens, it is closed.
+pub async fn dial_address(
+    cluster: &Arc<Cluster>,
+    address: SocketAddr,
+    wanted: impl Fn() -> bool,
+) -> DialOutcome {
+    run_opened(cluster, address, connect(address).await, wanted).await
+}
+
+/// Dials a node of another site, and runs the line if one comes up. Returns when it has ended.
+pub async fn dial_site(cluster: &Arc<Cluster>, host: &str) {
+    let found = resolve(host).await.unwrap_or_default();
+    for address in found.into_iter().filter(|it| *it != cluster.context.config.advertise_socket).take(2) {
+        if let opened @ Ok(_) = connect_far(address).await {
+            run_opened(cluster, address, opened, || true).await;
+            return;
+        }
+    }
+}
+
+async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
+    let found = match timeout(RESOLVE_MAX, socket::resolve(host)).await {
+        Ok(found) => found.map_err(|error| error.to_string()),
+        Err(_) => Err("no answer in time".to_owned()),
+    };
+    found.inspect_err(|error| tracing::debug!(%host, %error, "cannot resolve"))
+}
+
+async fn run_opened(
+    cluster: &Arc<Cluster>,
+    address: SocketAddr,
+    opened: std::io::Result<socket::SocketStream>,
+    wanted: impl Fn() -> bool,
+) -> DialOutcome {
+    match opened {
+        Ok(stream) if wanted() => {
+            let result = link::run(cluster.clone(), stream, true).await;
+            let outcome = match &result {
+                Ok(()) | Err(LinkError::Superseded) => DialOutcome::Linked,
+                Err(LinkError::Itself) => DialOutcome::Itself,
+                Err(error) => DialOutcome::Failed(error.to_string()),
+            };
+            cluster.transport.handle_link_end(address, true, result);
+            outcome
+        }
+        Ok(_) => DialOutcome::Linked,
+        Err(error) => {
+            tracing::debug!(%address, %error, "cannot reach");
+            DialOutcome::Failed(error.to_string())
+        }
+    }
+}

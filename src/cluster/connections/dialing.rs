@@ -1,0 +1,68 @@
+//! Dials seeds, and members to which there is no working link.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+use rumormq_gossip::NodeName;
+
+use super::dial_host::{dial_address, dial_host};
+use crate::cluster::transport::{DialOutcome, SEED, Target, TargetStatus};
+use crate::cluster::{Cluster, wakeups};
+use crate::machine::clock;
+
+/// Dials until the task is dropped.
+pub async fn keep_dialling(cluster: Arc<Cluster>) {
+    let mut reached_at = clock::now();
+    while !cluster.transport.has_ended() {
+        let now = clock::now();
+        cluster.sets.with_replication(now, |it| cluster.transport.review_links(&mut it.node, now));
+        let members = cluster.transport.members_to_dial(&cluster.sets.node(), now);
+        cluster.transport.dialer().forget(|name| members.contains_key(name));
+        for (name, (address, status)) in members {
+            dial_member(&cluster, name, address, status, now);
+        }
+        // A node with any link hears of the other members by gossip. A node without links keeps trying its seeds and
+        // the members that it knew.
+        if !cluster.context.sites.round_trip().is_zero() || !cluster.context.sites.lines().is_empty() {
+            reached_at = now;
+        }
+        if let Some(seeds) = cluster.transport.seeds_to_dial(now.saturating_duration_since(reached_at)) {
+            cluster.transport.dialer().retain_seeds(&seeds);
+            for seed in seeds {
+                dial_seed(&cluster, seed, now);
+            }
+        }
+        wakeups::sleep(cluster.transport.round()).await;
+    }
+}
+
+fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
+    let target = Target::Seed(seed.clone());
+    let Some(turn) = cluster.transport.dialer().begin(&target, SEED, now) else { return };
+    let cluster = cluster.clone();
+    tokio::spawn(async move {
+        let outcome = dial_host(&cluster, &seed, turn).await;
+        let itself = outcome == DialOutcome::Itself;
+        cluster.transport.dialer().note_outcome(seed, outcome);
+        cluster.transport.dialer().end(&target, clock::since(now), itself);
+    });
+}
+
+fn dial_member(
+    cluster: &Arc<Cluster>,
+    name: NodeName,
+    address: SocketAddr,
+    status: TargetStatus,
+    now: Instant,
+) {
+    let target = Target::Member(name.clone());
+    if cluster.transport.dialer().begin(&target, status, now).is_none() {
+        return;
+    }
+    let cluster = cluster.clone();
+    tokio::spawn(async move {
+        let outcome = dial_address(&cluster, address, || !cluster.context.is_answered(&name, now)).await;
+        cluster.transport.dialer().end(&target, clock::since(now), outcome == DialOutcome::Itself);
+    });
+}

@@ -1,0 +1,249 @@
+//! Frames from another node. They are handled in the same way whether they come over its link or through a relay.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Instant;
+
+use rumormq_gossip::ReplicaId;
+
+use super::deferred_acks::DeferredAcks;
+use crate::cluster::context::ClusterContext;
+use crate::cluster::host::{Inbound, Receipt};
+use crate::cluster::link::{HeldAck, LinkError, read_body};
+use crate::cluster::membership::{Peer, PeerOrigin};
+use crate::cluster::stream::{ForwardVerdict, Received, Way};
+use crate::cluster::wire::custody::{CopyMessage, CustodyMessage};
+use crate::cluster::wire::forward::{self, Addressees, ForwardAck, ForwardSkip, append_small};
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::relay::{AskPosition, Position};
+use crate::cluster::wire::{ShareReport, kind, origin_of};
+use crate::cluster::{Cluster, protocol_5};
+use crate::message::PublishId;
+
+/// One incarnation of a node as the sender of frames on one way. For each batch of frames, call `begin`, then
+/// `handle_frame` for each, then `finish`.
+pub struct FrameHandler {
+    context: Arc<ClusterContext>,
+    peer: Arc<Peer>,
+    replica: ReplicaId,
+    /// The number that stands for the replica in the names of publishes.
+    origin: u64,
+    received: Received,
+    inbound: Box<dyn Inbound>,
+    /// Whether the frames come through a relay, which may drop some.
+    relayed: bool,
+    way: Way,
+    held: HeldAck,
+    deferred: Arc<DeferredAcks>,
+    /// See [`protocol_5::withholds_ack`].
+    is_withheld: bool,
+    turn: Turn,
+}
+
+/// The results of one batch of frames.
+#[derive(Default)]
+struct Turn {
+    received: u64,
+    duplicate: u64,
+    acknowledge: bool,
+    /// Number of QoS 0 publishes that arrived after newer ones, which had come on another way.
+    late: u64,
+    /// Frames to send back on the way by which the batch came.
+    answers: Vec<u8>,
+}
+
+impl FrameHandler {
+    /// Creates the handler for the frames of this incarnation of the peer.
+    pub fn new(
+        cluster: &Cluster,
+        peer: Arc<Peer>,
+        replica: ReplicaId,
+        received: Received,
+        relayed: bool,
+    ) -> FrameHandler {
+        cluster.readers.meet_origins([origin_of(&replica)]);
+        let origin = PeerOrigin { peer: peer.clone(), replica: replica.clone() };
+        let mut inbound = cluster.context.host.open_inbound(Arc::new(origin));
+        inbound.defer_receipts();
+        FrameHandler {
+            origin: origin_of(&replica),
+            inbound,
+            deferred: Arc::new(DeferredAcks {
+                peer: peer.clone(),
+                origin: replica.clone(),
+                received: received.clone(),
+                floors: cluster.streams.shared_floors(),
+                is_held: false.into(),
+            }),
+            peer,
+            replica,
+            received,
+            relayed,
+            way: Way::next(),
+            held: HeldAck::default(),
+            is_withheld: false,
+            context: cluster.context.clone(),
+            // The greeting has the position in the stream, but not which messages were released.
+            turn: Turn { acknowledge: !relayed, ..Turn::default() },
+        }
+    }
+
+    /// Returns whether the position in the stream is still counted in `received`.
+    pub fn counts_in(&self, received: &Received) -> bool {
+        Arc::ptr_eq(&self.received, received)
+    }
+
+    /// Begins a batch of frames.
+    pub fn begin(&mut self, now: Instant) {
+        self.peer.note_heard(now);
+        self.inbound.begin(now);
+    }
+
+    /// Handles a frame, if it is of a type that can also come through a relay. Returns `false` if not.
+    pub fn handle_frame(
+        &mut self,
+        cluster: &Arc<Cluster>,
+        frame: Frame<'_>,
+        now: Instant,
+    ) -> Result<bool, LinkError> {
+        match frame.kind {
+            kind::FORWARD => self.handle_forward(frame, now)?,
+            kind::FORWARD_ACK => {
+                let ack = ForwardAck::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
+                self.peer.handle_ack(&self.replica, ack, self.relayed, now);
+                if ack.is_pinned {
+                    cluster.context.host.want_batch();
+                }
+            }
+            kind::FORWARD_SKIP => {
+                let skip =
+                    ForwardSkip::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
+                self.received.lock().handle_skip(skip, self.relayed);
+                self.turn.acknowledge = true;
+            }
+            kind::SHARE_REPORT => {
+                let report: ShareReport = read_body(frame)?;
+                append_small(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
+                cluster.shared.handle_share_report(&self.replica, &report, now);
+            }
+            kind::SHARE_REPORT_ACK => self.peer.handle_share_report_ack(read_body(frame)?, now),
+            kind::ASK_POSITION => {
+                let AskPosition { token } = read_body(frame)?;
+                let received = self.received.lock().sequence_for_origin();
+                // The last acknowledgement may be lost, too.
+                self.turn.acknowledge |= self.peer.is_far();
+                append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
+            }
+            kind::POSITION => self.peer.handle_position(&self.replica, read_body(frame)?, now),
+            kind::HANDOVER => match CopyMessage::read(frame.body) {
+                Some(message) => cluster.copies.handle_message(&self.replica, message),
+                None if let Some(message) = CustodyMessage::read(frame.body) => {
+                    cluster.copies.handle_custody(&self.replica, message);
+                }
+                None => cluster.handovers.handle_handover(&self.replica, read_body(frame)?),
+            },
+            kind::QUESTION => cluster.admin_rpc.handle_question(&self.peer, &self.replica, read_body(frame)?),
+            kind::CALL => cluster.admin_rpc.handle_call(&self.peer, &self.replica, read_body(frame)?),
+            kind::ANSWER => cluster.admin_rpc.handle_answer(&self.replica, read_body(frame)?),
+            kind::FAR_GOSSIP => {
+                let message = read_body(frame)?;
+                cluster
+                    .sets
+                    .with_replication(now, |it| it.node.handle_far_message(&self.replica, message, now));
+            }
+            kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
+            _ => return Ok(false),
+        }
+        Ok(true)
+    }
+
+    /// Ends the batch. Returns the frames to send back on the way by which it came.
+    pub fn finish(&mut self, now: Instant) -> Vec<u8> {
+        self.inbound.finish();
+        let Turn { received, duplicate, acknowledge, late, mut answers } = std::mem::take(&mut self.turn);
+        self.peer.counters.received.inc_by(received);
+        self.peer.counters.duplicate.inc_by(duplicate);
+        self.peer.counters.dropped_overtaken.inc_by(late);
+        if acknowledge {
+            self.acknowledge(&mut answers, now);
+        }
+        answers
+    }
+
+    /// Returns whether an acknowledgement is held back.
+    pub fn is_held(&self) -> bool {
+        self.held.is_held() || self.is_withheld
+    }
+
+    /// Returns the acknowledgement that was held back, if it is time to send it.
+    pub fn held_answer(&mut self, now: Instant) -> Option<Vec<u8>> {
+        let mut answer = Vec::new();
+        if self.is_held() {
+            self.acknowledge(&mut answer, now);
+        }
+        Some(answer).filter(|answer| !answer.is_empty())
+    }
+
+    /// Acknowledges the received part of the stream, unless the acknowledgement is held back.
+    fn acknowledge(&mut self, answers: &mut Vec<u8>, now: Instant) {
+        self.is_withheld =
+            protocol_5::withholds_ack(&self.context, &self.deferred.floors, &self.peer, &self.replica);
+        let may_send = !self.is_withheld && self.held.may_send(self.inbound.crowd(), now);
+        self.deferred.is_held.store(!may_send, Ordering::Relaxed);
+        if may_send {
+            self.received.lock().acknowledgement(&self.deferred.floors.lock(), self.origin).append(answers);
+        }
+    }
+
+    fn handle_forward(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {
+        let FrameHandler { received, inbound, origin, turn, relayed, way, deferred, .. } = self;
+        if frame.late {
+            inbound.expect_late();
+        }
+        forward::read(frame.body, now, |place, application, addressees| {
+            let publish = PublishId { origin: *origin, number: place.publication.number };
+            // The lock is held until the message is delivered, because the next one may arrive on another way at the
+            // same time.
+            let mut received = received.lock();
+            if place.sequence == 0 {
+                turn.received += 1;
+                match received.admit_at_most_once(*way, publish.number) {
+                    true => _ = inbound.deliver(publish, application, place.publication.retained, addressees),
+                    false => turn.late += 1,
+                }
+                return Ok(());
+            }
+            let before = received.position();
+            match received.admit(place.sequence, publish.number) {
+                ForwardVerdict::Next => {
+                    turn.received += 1;
+                    if !inbound.deliver(publish, application, place.publication.retained, addressees) {
+                        received.note_returned();
+                    }
+
+                    inbound.hold_receipt(&mut || {
+                        received.unsettled.handle_begun(place.sequence, before);
+                        Receipt { to: deferred.clone(), slot: place.sequence }
+                    });
+                    turn.acknowledge |= frame.late || received.unsettled.limit().is_none();
+                    Ok(())
+                }
+                ForwardVerdict::Overtaken if !addressees.shares.is_empty() => {
+                    inbound.deliver(publish, application, None, Addressees { plain: false, ..addressees });
+                    // The stored position is beyond this forward, so the origin goes on answering for it.
+                    received.note_returned();
+                    turn.acknowledge = true;
+                    Ok(())
+                }
+                ForwardVerdict::Duplicate | ForwardVerdict::Overtaken => {
+                    turn.acknowledge = true;
+                    turn.duplicate += 1;
+                    Ok(())
+                }
+                // A relay may drop frames. The origin notices and sends them again.
+                ForwardVerdict::Gap if *relayed => Ok(()),
+                ForwardVerdict::Gap => Err(LinkError::ForwardGap(place.sequence)),
+            }
+        })?
+    }
+}

@@ -1,0 +1,239 @@
+//! Handles what links report: that they are up or down, gossip of their peers, and answers to pings.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::{Digest, Incarnation, Message, MessageError, NodeName, Observation, ReplicaId, Status};
+use tokio::sync::Notify;
+
+use crate::cluster::Cluster;
+use crate::cluster::host::confirm_all;
+use crate::cluster::link::{Hello, LinkError, SPOKEN};
+use crate::cluster::membership::{Carried, Link, LinkProof, Peer};
+use crate::cluster::stream::Received;
+use crate::cluster::wire::{kind, origin_of};
+use crate::machine::clock;
+use crate::pki::revocation::CertificateId;
+
+/// If clocks differ by more than this, the operator is warned.
+const CLOCKS_MAY_DIFFER_MS: u64 = 60_000;
+
+impl Cluster {
+    pub(crate) fn hello(&self) -> Hello {
+        // Clients' locks are taken while a stream's lock is held. So a stream's lock must not be awaited while that of
+        // the replication is held.
+        let forwards_received = self.streams.inbound().received();
+        let node = self.sets.node();
+        // Writing to memory does not fail.
+        let gossip = postcard::to_stdvec(&node.hello(clock::now())).unwrap_or_default();
+        Hello {
+            cluster: self.context.config.cluster.clone(),
+            protocol: SPOKEN,
+            replica: node.me().clone(),
+            addresses: self.context.config.advertise.clone(),
+            gossip,
+            forwards_received,
+            wall_clock_ms: clock::wall_ms(),
+            site: self.context.site().greeting.clone(),
+        }
+    }
+
+    /// Checks a completed handshake, in which this node was `me`. Returns the connection and the peer's digest, or an
+    /// error if it leads to a node with this name.
+    pub(crate) fn admit_link(
+        &self,
+        me: &ReplicaId,
+        hello: &Hello,
+        protocol: u16,
+        dialled: bool,
+        certificates: Box<[CertificateId]>,
+    ) -> Result<(Arc<Link>, Digest), LinkError> {
+        let now = clock::now();
+        let theirs = &hello.replica;
+        if theirs == me {
+            return Err(LinkError::Itself);
+        }
+        if theirs.name == me.name {
+            return Err(LinkError::SameName(theirs.clone()));
+        }
+        let gossip: Digest =
+            postcard::from_bytes(&hello.gossip).map_err(|_| LinkError::MalformedFrame(kind::HELLO))?;
+        if !self.transport.is_ready() {
+            self.transport.check_name(&gossip, me, now)?;
+            self.outdo_earlier_starts(&gossip, me, now)?;
+        }
+        let dialled_by = if dialled { &me.name } else { &theirs.name };
+        let link = Arc::new(Link {
+            id: self.transport.next_link(),
+            replica: theirs.clone(),
+            origin: origin_of(theirs),
+            protocol,
+            certificates,
+            dialled_by: dialled_by.clone(),
+            wake: Notify::new(),
+            closed: Notify::new(),
+            started: now,
+            proof: Mutex::new(LinkProof { answered: now, asked: now }),
+            carried: Carried::default(),
+            shortest_round_trip: AtomicU64::new(u64::MAX),
+            heard_micros: AtomicU64::new(0),
+        });
+        Ok((link, gossip))
+    }
+
+    /// Handles a link that was [admitted](Cluster::admit_link). Returns an error if it is not wanted.
+    pub(crate) fn handle_link_up(
+        &self,
+        me: &ReplicaId,
+        hello: &Hello,
+        link: &Arc<Link>,
+        gossip: Digest,
+    ) -> Result<(Arc<Peer>, Received), LinkError> {
+        let (now, theirs, dialled_by, protocol) =
+            (clock::now(), &hello.replica, &link.dialled_by, link.protocol);
+        let received = hello.forwards_received.get(me).copied().unwrap_or(0);
+        let lower = (&me.name).min(&theirs.name);
+        let (peer, done) = self.sets.with_replication(now, |replication| {
+            // The incarnation that greeted the peer may have ended meanwhile.
+            if self.transport.has_ended() || replication.node.me() != me {
+                return Err(LinkError::Superseded);
+            }
+            let present = self.context.peers.link_to(&theirs.name);
+            if let Some(present) = &present
+                && !is_preferred(present, theirs, dialled_by, lower, now)
+            {
+                return Err(LinkError::Superseded);
+            }
+            // The replicated sets limit the number of admitted peers, and thereby the size of all tables about peers.
+            if let Some(former) = &present {
+                if former.replica != *theirs {
+                    replication.node.handle_link_down(&former.replica, now);
+                }
+                former.closed.notify_one();
+            }
+            if !replication.handle_link_up(theirs, gossip, now + self.context.config.puback_timeout, now) {
+                return Err(LinkError::NotAdmitted(theirs.clone()));
+            }
+
+            let mut done = Vec::new();
+            self.context.peers.note_site(&theirs.name, None);
+            let peer = self.context.peers.find_or_insert(&theirs.name);
+            peer.handle_link_up(link.clone(), received, now, &mut done);
+            Ok((peer, done))
+        })?;
+        confirm_all(done, now);
+        tracing::info!(peer = %theirs, dialled = *dialled_by == me.name, protocol, "link up");
+        self.handle_met(hello, link, now);
+        Ok((peer, self.streams.inbound().stream(theirs)))
+    }
+
+    /// Handles a link or a line that is up.
+    pub(crate) fn handle_met(&self, hello: &Hello, link: &Link, now: Instant) {
+        let theirs = &hello.replica;
+        let node = self.sets.node();
+        if !node.has_left(theirs) {
+            self.context.members.note_hello(hello, clock::wall_ms());
+        }
+        drop(node);
+        self.transport.speak();
+        self.transport.note_present(now);
+        // A node that was alone has pauses that are too long for a cluster.
+        self.sets.wake();
+        self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.
+        let ahead_ms = hello.wall_clock_ms.wrapping_sub(clock::wall_ms()) as i64;
+        if ahead_ms.unsigned_abs() > CLOCKS_MAY_DIFFER_MS {
+            tracing::warn!(
+                peer = %theirs,
+                ahead_seconds = ahead_ms / 1000,
+                "the peer's clock differs from this node's: check both (NTP), because the latest time decides which \
+                 retained message and which session wins"
+            );
+        }
+    }
+
+    /// Takes a later incarnation if others remember one. This happens if the node's clock was behind when it started:
+    /// it would be taken for an earlier start. Once clients are accepted, a higher incarnation means that another node
+    /// has the name, and then both keep theirs.
+    fn outdo_earlier_starts(&self, gossip: &Digest, me: &ReplicaId, now: Instant) -> Result<(), LinkError> {
+        let remembered = gossip.applied.iter().map(|(replica, _)| replica);
+        let gone = gossip.left.iter().chain(&gossip.forgotten);
+        let starts = remembered.chain(gone).filter(|other| other.name == me.name);
+        // No node can have started with such an incarnation. It is forged, and would leave no later one to take.
+        let starts = starts.filter(|other| other.incarnation <= Incarnation::MAX_HEARSAY);
+        match starts.map(|start| start.incarnation).max() {
+            Some(highest) if highest > me.incarnation => {
+                tracing::warn!(
+                    ?highest,
+                    "other nodes know a later start of this node: check its clock, or give it a --data-dir"
+                );
+                self.sets
+                    .with_replication(now, |replication| replication.begin_incarnation_after(highest, now));
+                Err(LinkError::Superseded)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    pub(crate) fn handle_link_down(&self, peer: &Peer, link: &Link) {
+        let now = clock::now();
+        self.sets.with_replication(now, |replication| {
+            if peer.handle_link_down(link.id) {
+                replication.node.handle_link_down(&link.replica, now);
+                tracing::info!(peer = %link.replica, "link down");
+            }
+        });
+        self.sets.handle_carrier_down(link, now);
+        peer.confirm_unreachable(now);
+    }
+
+    pub(crate) fn handle_gossip(
+        &self,
+        from: &ReplicaId,
+        message: Message,
+        length: usize,
+        now: Instant,
+    ) -> Result<(), MessageError> {
+        if matches!(message, Message::Delta(_)) {
+            self.context.counters.delta_bytes_in.inc_by(length as u64);
+        }
+        self.sets.with_replication(now, |replication| replication.node.handle_message(from, message, now))
+    }
+
+    pub(crate) fn handle_pong(&self, link: &Link, round_trip: Duration, now: Instant) {
+        self.sets.with_replication(now, |replication| {
+            replication.node.handle_pong(&link.replica, round_trip, now);
+        });
+    }
+
+    /// Notes that a peer has announced over its link that it stops.
+    pub(crate) fn handle_goodbye(&self, from: &ReplicaId, now: Instant) {
+        let stopped =
+            Observation { replica: from.clone(), alive: false, status: Status::Stopped, heads: Vec::new() };
+        self.sets.with_replication(now, |replication| replication.node.handle_observation(stopped, now));
+    }
+}
+
+/// If no ping was answered on a link for this long, it may have ended at its other end.
+const DOUBTFUL_AFTER: Duration = Duration::from_millis(1500);
+
+/// Returns whether a new link replaces the present one. Both ends decide the same, whichever link came up first for
+/// them.
+fn is_preferred(
+    present: &Link,
+    replica: &ReplicaId,
+    dialled_by: &NodeName,
+    lower: &NodeName,
+    now: Instant,
+) -> bool {
+    let doubtful = now.saturating_duration_since(present.answered()) > DOUBTFUL_AFTER;
+    match replica.incarnation.cmp(&present.replica.incarnation) {
+        // If the earlier incarnation still answers, its end has not been noticed yet, or two nodes have the same name.
+        std::cmp::Ordering::Greater => doubtful,
+        std::cmp::Ordering::Less => false,
+        // If two links cross, the one stays that was dialled by the node with the lower name. If a node dials again, it
+        // has lost its present link.
+        std::cmp::Ordering::Equal => *dialled_by == present.dialled_by || dialled_by == lower || doubtful,
+    }
+}

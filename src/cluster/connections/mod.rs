@@ -1,0 +1,20 @@
+//! The tasks that connect this node to others: they dial, accept, read and write, and pass what arrives to the parts.
+//!
+//! Two nodes have at most one link, and both ends agree which one. Two sites have one line.
+
+mod deferred_acks;
+mod dial_host;
+mod dialing;
+mod endpoint;
+mod frame_handler;
+mod line;
+mod line_reader;
+mod link;
+mod link_events;
+mod observations;
+mod relayed;
+mod site_review;
+mod site_status;
+
+pub use endpoint::Endpoint;
+pub use site_review::Review;

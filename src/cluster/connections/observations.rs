@@ -1,0 +1,89 @@
+//! Passes the reports of membership gossip to the members and the replicated sets.
+
+use std::sync::Arc;
+
+use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
+use rumormq_gossip::{Head, Incarnation, Observation, SetId};
+
+use crate::cluster::Cluster;
+use crate::cluster::membership::{Observations, status};
+use crate::cluster::sets::SETS;
+use crate::cluster::wire::{LAST_FOUND, PROCESS, RETURNING, head_key};
+use crate::machine::clock;
+
+/// Passes on the events of the membership protocol. Restarts the protocol when the node has a new incarnation.
+pub async fn observe_members(
+    cluster: Arc<Cluster>,
+    socket: Arc<dyn Datagrams>,
+    mut observations: Observations,
+) {
+    loop {
+        tokio::select! {
+            () = observe(&cluster, &mut observations) => return,
+            () = cluster.sets.restarted() => {}
+        }
+        match cluster.transport.start_membership(socket.clone(), || cluster.published_keys()).await {
+            Ok(present) => observations = present,
+            Err(error) => {
+                return tracing::error!(%error, "the membership protocol cannot be started again: restart the node");
+            }
+        }
+    }
+}
+
+async fn observe(cluster: &Cluster, observations: &mut Observations) {
+    while let Some(observation) = observations.recv().await {
+        let replica = &observation.replica;
+        let is_newest = || cluster.sets.node().replicas().all(|it| it.name != replica.name || it <= replica);
+        if observation.liveness == Liveness::Alive && (!cluster.context.is_far(&replica.name) || is_newest())
+        {
+            cluster.context.peers.note_site(&replica.name, None);
+        }
+        cluster.handle_observed(observation, clock::now());
+    }
+}
+
+impl Cluster {
+    /// Handles news of a member: from membership gossip, or for another site from the set of sites.
+    pub(in crate::cluster) fn handle_observed(
+        &self,
+        observation: chitchat::Observation,
+        now: std::time::Instant,
+    ) {
+        // Heartbeats of a member can still arrive after it has left.
+        if !self.sets.node().has_left(&observation.replica) {
+            self.context.members.note(&observation);
+        }
+        if observation.conflict {
+            tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
+        }
+        let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
+            let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
+            Some((SetId(at as u8), head))
+        });
+        let keys = &observation.keys;
+        let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
+        let settled =
+            has_settled.then(|| observation.replica.clone()).filter(|it| self.copies.admit_settled(it));
+        if let Some((start, found)) =
+            settled.as_ref().zip(keys.get(LAST_FOUND).and_then(|it| it.parse().ok()))
+        {
+            self.copies.announce_starts_between(Incarnation(found), start);
+        }
+        let observation = Observation {
+            alive: observation.liveness == Liveness::Alive,
+            status: status(&observation),
+            heads: heads.collect(),
+            replica: observation.replica,
+        };
+        self.sets.with_replication(now, |replication| {
+            replication.node.handle_observation(observation, now);
+            settled.inspect(|replica| replication.node.handle_settled(replica, now));
+        });
+    }
+
+    /// Returns the keys that the parts announce from the beginning.
+    pub(super) fn published_keys(&self) -> Vec<(String, String)> {
+        [self.streams.published_key()].into_iter().chain(self.copies.published_keys()).collect()
+    }
+}

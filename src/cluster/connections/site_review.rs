@@ -1,0 +1,337 @@
+//! Writes this node's entry in the set of sites, and applies the topology that follows from all entries.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::chitchat::{self, Liveness};
+use rumormq_gossip::{Head, MemberState, NodeName, Observation, ReplicaId, Status};
+
+use super::dial_host::dial_site;
+use super::site_status::Drains;
+use crate::cluster::Cluster;
+use crate::cluster::link::Addresses;
+use crate::cluster::membership::FarWay;
+use crate::cluster::sets::{Replication, SETS, SITES, crosses_lines};
+use crate::cluster::sites::{
+    Convoy, DialTarget, Directory, FarMember, MEMBERS_MAX, NodeEntry, Placement, Seen, SiteDialer, SiteName,
+    topology,
+};
+use crate::cluster::wire::relay::RoutedHead;
+use crate::cluster::wire::{STATUS, head_key, identity_of};
+use crate::machine::clock;
+use crate::store::KnownPeer;
+
+/// The time in which a node that starts has met its own site. Until then it dials no other.
+const MEETS_WITHIN: Duration = Duration::from_secs(1);
+
+/// A line that is replaced stays for this time and two round trips, until all nodes use the later one.
+const OVERLAP: Duration = Duration::from_millis(500);
+
+/// The sites as this node has last seen them.
+#[derive(Default)]
+pub struct Review {
+    pub(super) directory: Directory,
+    /// This node's incarnation, and the members of its site that are there, itself included.
+    me: Option<ReplicaId>,
+    pub(super) near: BTreeSet<ReplicaId>,
+    pub(super) far: BTreeMap<ReplicaId, FarMember>,
+    /// The addresses of each other site.
+    pub(super) addresses: BTreeMap<SiteName, Vec<String>>,
+    convoys: BTreeMap<SiteName, Arc<Convoy>>,
+    dialers: BTreeMap<SiteName, SiteDialer>,
+    pub(super) drains: Drains,
+    /// The lines of this node that later ones replace, each with the time at which it ends.
+    replaced: BTreeMap<u64, Instant>,
+    began: Option<Instant>,
+}
+
+impl Cluster {
+    /// Brings all that depends on the sites up to date. Called periodically.
+    pub(in crate::cluster) fn review_sites(self: &Arc<Self>, now: Instant) {
+        if !self.context.has_sites() {
+            return;
+        }
+        let review = &mut *self.site_review.lock();
+        let (changed, is_changed) =
+            self.sets.with_replication(now, |it| self.read_and_write(review, it, now));
+        if is_changed {
+            let far =
+                topology::far_members(&review.directory, self.context.site().name(), review.near.iter());
+            let former = std::mem::replace(&mut review.far, far);
+            self.apply_topology(review, now);
+            for (replica, member) in &review.far {
+                if changed.contains(replica) || former.get(replica).is_none_or(|it| it.seen != member.seen) {
+                    self.observe_far(replica, member, review.directory.get(replica), now);
+                }
+            }
+        }
+        let is_over = |id| review.replaced.get(&id).is_some_and(|ends| now >= *ends);
+        self.context
+            .sites
+            .lines()
+            .iter()
+            .filter(|line| is_over(line.id))
+            .for_each(|line| line.link.closed.notify_one());
+        self.review_far_ways(review, now);
+        self.dial_sites(review, now);
+        self.note_statuses(review, is_changed, now);
+    }
+
+    /// Reads the entries that have changed, and writes this node's. Returns the former, and whether anything has changed.
+    fn read_and_write(
+        &self,
+        review: &mut Review,
+        replication: &mut Replication,
+        now: Instant,
+    ) -> (BTreeSet<ReplicaId>, bool) {
+        let (changed, node) = (std::mem::take(&mut replication.changed_entries), &mut replication.node);
+        let (me, site) = (node.me().clone(), self.context.site().name());
+        node.allow_members(MEMBERS_MAX);
+        for replica in &changed {
+            match NodeEntry::read(node.elements_of(SITES, replica).map(|it| (it.key(), it.value()))) {
+                Some(entry) if entry.placement.site != *site => {
+                    node.set_far(replica);
+                    review.directory.insert(replica.clone(), entry);
+                }
+                Some(entry) => drop(review.directory.insert(replica.clone(), entry)),
+                None => drop(review.directory.remove(replica)),
+            }
+        }
+        let seen = |replica: &ReplicaId| match node.member_state(replica)? {
+            MemberState::Alive | MemberState::Suspect => Some(Seen::Live),
+            MemberState::Stopped if self.context.has_way_to(replica) => Some(Seen::Ending),
+            MemberState::Stopped | MemberState::Left => Some(Seen::Stopped),
+            MemberState::Dead => Some(Seen::Dead),
+        };
+        let members = node.replicas().filter(|replica| !node.is_far(replica));
+        let sees: BTreeMap<_, _> =
+            members.filter_map(|replica| Some((replica.clone(), seen(replica)?))).collect();
+        let there = sees.iter().filter(|(_, seen)| seen.is_there()).map(|(replica, _)| replica);
+        let near: BTreeSet<_> = there.chain([&me]).cloned().collect();
+        let former = review.me.replace(me.clone()).and_then(|former| review.directory.remove(&former));
+        let placement = former.as_ref().map(|entry| entry.placement.clone()).unwrap_or_else(|| {
+            let empty = node
+                .heads()
+                .into_iter()
+                .filter(|(set, head)| *set != SITES && (head.seq == 0 || !crosses_lines(*set)));
+            Placement {
+                site: site.clone(),
+                host: self.context.config.advertise.cluster.clone(),
+                address: self.context.config.advertise_socket,
+                empty_sets: empty.map(|(set, _)| set.0).collect(),
+            }
+        });
+        let mut own = NodeEntry { announced: self.transport.announced(), ..NodeEntry::new(placement) };
+        own.lines =
+            self.context.sites.lines().iter().map(|line| (line.link.replica.clone(), line.entry())).collect();
+        own.sees = if own.lines.is_empty() { BTreeMap::new() } else { sees };
+        let is_written = former.as_ref() != Some(&own);
+        if is_written {
+            let (before, after) = (former.map(|entry| entry.elements()).unwrap_or_default(), own.elements());
+            for (key, value) in after.iter().filter(|(key, value)| before.get(*key) != Some(value)) {
+                node.insert(SITES, key, value, now);
+            }
+            before
+                .keys()
+                .filter(|key| !after.contains_key(*key))
+                .for_each(|key| _ = node.remove(SITES, key, now));
+        }
+        review.directory.insert(me, own);
+        let is_changed = is_written || !changed.is_empty() || near != review.near;
+        review.near = near;
+        (changed, is_changed)
+    }
+
+    fn apply_topology(&self, review: &mut Review, now: Instant) {
+        let (Review { directory, near, far, .. }, context, me) = (&*review, &self.context, self.context.me());
+        let routes: BTreeMap<_, _> =
+            far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect();
+        let longest = context.sites.set_routes(routes);
+        let (mut unpushed, mut replaced) = (Vec::new(), BTreeMap::new());
+        for line in context.sites.lines() {
+            let end = &line.link.replica;
+            if topology::is_replaced(directory, near.iter(), end, line.id) {
+                let ends = now + OVERLAP + 2 * longest;
+                replaced.insert(line.id, review.replaced.get(&line.id).copied().unwrap_or(ends));
+            }
+            unpushed.push((end.clone(), topology::reached_otherwise(directory, &me, end)));
+        }
+        let holders =
+            near.iter().filter(|it| directory.get(*it).is_some_and(|entry| !entry.lines.is_empty()));
+        let (unmet, newest) = self.sets.with_replication(now, |replication| {
+            let node = &mut replication.node;
+            unpushed.into_iter().for_each(|(end, replicas)| node.set_unpushed(&end, replicas, now));
+            node.set_line_holders(holders.map(|replica| replica.name.clone()).collect());
+            let is_unmet = |replica: &&ReplicaId| {
+                **replica != me && !far.contains_key(*replica) && node.member_state(replica).is_none()
+            };
+            let unmet: Vec<_> = directory.keys().filter(is_unmet).cloned().collect();
+            let starts = node.replicas().chain(far.keys()).chain([&me]).collect::<BTreeSet<_>>();
+            let newest: BTreeMap<NodeName, ReplicaId> =
+                starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect();
+            replication.set_silent(
+                far.iter().filter(|(_, it)| it.seen.is_none()).map(|(it, _)| it.clone()).collect(),
+            );
+            (unmet, newest)
+        });
+        for (name, member) in newest.iter().filter_map(|(name, replica)| Some((name, far.get(replica)?))) {
+            context.peers.note_site(name, Some(&member.site));
+        }
+        // Two nodes of a site may have joined through another one, and have never heard each other.
+        for (replica, entry) in unmet.iter().filter_map(|replica| directory.get_key_value(replica)) {
+            let Placement { host, address, site, .. } = &entry.placement;
+            context.members.note_introduction(
+                replica.clone(),
+                Addresses { cluster: address.to_string(), ..Addresses::default() },
+            );
+            let known = KnownPeer {
+                name: replica.name.clone(),
+                address: host.clone(),
+                last_seen_ms: 0,
+                site: Some(site.to_string()),
+            };
+            if newest.get(&replica.name) == Some(replica) {
+                self.transport.note_member(&known, now);
+            }
+        }
+        (review.addresses, review.replaced) = (self.site_addresses(review), replaced);
+    }
+
+    /// Tells the sets and the table of members what gossip would tell of a member of this site.
+    fn observe_far(&self, replica: &ReplicaId, member: &FarMember, entry: Option<&NodeEntry>, now: Instant) {
+        let (alive, has_stopped) =
+            (member.seen == Some(Seen::Live), matches!(member.seen, Some(Seen::Ending | Seen::Stopped)));
+        let Some(NodeEntry { placement, announced, .. }) = entry else {
+            let status = if has_stopped { Status::Stopped } else { Status::Running };
+            return self.sets.with_replication(now, |it| {
+                it.node.set_far(replica);
+                it.node.handle_observation(
+                    Observation { replica: replica.clone(), alive, status, heads: Vec::new() },
+                    now,
+                );
+                it.node.set_far(replica);
+            });
+        };
+        let mut keys = announced.clone();
+        let empty_sets = placement.empty_sets.iter().filter_map(|set| SETS.get(usize::from(*set)));
+        keys.extend(empty_sets.map(|set| (head_key(set.name), Head::default().to_string())));
+        // The news that a node has left comes behind the routes of those that have its sessions.
+        if has_stopped || keys.get(STATUS).is_some_and(|status| status == "left") {
+            keys.insert(STATUS.to_owned(), "stopped".to_owned());
+        }
+        let liveness = if alive { Liveness::Alive } else { Liveness::Dead };
+        self.context.members.note_introduction(
+            replica.clone(),
+            Addresses { cluster: placement.host.clone(), ..Addresses::default() },
+        );
+        let (replica, cluster_addr) = (replica.clone(), placement.address);
+        self.handle_observed(
+            chitchat::Observation { replica, liveness, conflict: false, cluster_addr, keys },
+            now,
+        );
+    }
+
+    /// Gives each peer in another site its first hop.
+    fn review_far_ways(&self, review: &mut Review, now: Instant) {
+        let (context, me, mut ways) = (&self.context, self.context.me(), BTreeMap::new());
+        let states: Vec<_> = {
+            let node = self.sets.node();
+            review.far.keys().map(|replica| node.member_state(replica)).collect()
+        };
+        for ((replica, member), state) in review.far.iter().zip(states) {
+            let Some((route, state)) = member.route.as_ref().zip(state) else { continue };
+            let via = match route.holder == me {
+                true => context.sites.line_to(&route.far_end).map(|line| line.link.clone()),
+                false => context.link_towards(&route.holder),
+            };
+            let Some(via) = via else { continue };
+            let (head, convoy) = (
+                RoutedHead::new(me.clone(), replica.clone()),
+                review.convoys.entry(member.site.clone()).or_default().clone(),
+            );
+            // The newest incarnation comes last.
+            ways.insert(
+                &replica.name,
+                (via, FarWay::new(head, route.path, route.round_trip, convoy), state.is_live()),
+            );
+        }
+        ways.keys()
+            .filter(|name| **name != context.name_of_node())
+            .for_each(|name| drop(context.peers.find_or_insert(name)));
+        for peer in context.peers.all().into_iter().filter(|peer| peer.is_far()) {
+            peer.review_far_way(ways.remove(peer.name()), now);
+        }
+    }
+
+    /// Returns the addresses of the other sites, with those from before this node's start.
+    fn site_addresses(&self, review: &Review) -> BTreeMap<SiteName, Vec<String>> {
+        let mut sites: BTreeMap<SiteName, BTreeMap<NodeName, (bool, String)>> = BTreeMap::new();
+        for known in self.transport.known_peers() {
+            if let Some(site) = self.context.peers.site_of(&known.name) {
+                sites.entry(site).or_default().insert(known.name, (true, known.address));
+            }
+        }
+        for (replica, member) in review
+            .far
+            .iter()
+            .filter(|(it, member)| self.context.peers.site_of(&it.name).as_ref() == Some(&member.site))
+        {
+            let Some(entry) = review.directory.get(replica) else { continue };
+            let is_doubtful = member.seen.is_some_and(|seen| seen != Seen::Live);
+            sites
+                .entry(member.site.clone())
+                .or_default()
+                .insert(replica.name.clone(), (is_doubtful, entry.placement.host.clone()));
+        }
+        let ordered = |(site, nodes): (SiteName, BTreeMap<NodeName, (bool, String)>)| {
+            let mut nodes: Vec<_> = nodes.into_iter().collect();
+            nodes.sort_by_key(|(name, (is_doubtful, _))| {
+                (*is_doubtful, turn(self.context.site().name(), name))
+            });
+            (site, nodes.into_iter().map(|(_, (_, address))| address).collect())
+        };
+        sites.into_iter().map(ordered).collect()
+    }
+
+    fn dial_sites(self: &Arc<Self>, review: &mut Review, now: Instant) {
+        let Review { directory, near, far, addresses, dialers, began, .. } = review;
+        if now < *began.get_or_insert(now) + MEETS_WITHIN && self.transport.expects_own_site()
+            || self.copies.is_stopping()
+        {
+            return;
+        }
+        let ends =
+            near.iter().filter_map(|holder| directory.get(holder)).flat_map(|entry| entry.lines.keys());
+        let held = self.context.sites.lines().into_iter().map(|line| line.site.clone());
+        let lined: BTreeSet<SiteName> =
+            ends.filter_map(|end| Some(far.get(end)?.site.clone())).chain(held).collect();
+        let reached: BTreeSet<&SiteName> =
+            far.values().filter(|it| it.route.is_some()).map(|it| &it.site).collect();
+        dialers.retain(|site, _| addresses.contains_key(site));
+        for (site, addresses) in addresses.iter() {
+            let (has_line, own) = (lined.contains(site), turn(site, self.context.name_of_node()));
+            let rank = near.iter().filter(|it| !has_line && turn(site, &it.name) < own).count() as u32;
+            let (is_reached, is_second) = (reached.contains(site), self.context.site().name() > site);
+            let target = DialTarget { addresses, has_line, is_reached, rank, is_second };
+            if let Some(address) = dialers.entry(site.clone()).or_default().poll(target, now).cloned() {
+                let (cluster, site) = (self.clone(), site.clone());
+                tokio::spawn(async move {
+                    dial_site(&cluster, &address).await;
+                    cluster
+                        .site_review
+                        .lock()
+                        .dialers
+                        .get_mut(&site)
+                        .into_iter()
+                        .for_each(|it| it.handle_ended(clock::now()));
+                });
+            }
+        }
+    }
+}
+
+/// Returns a node's place in the order in which the nodes of its site hold the line to another one.
+fn turn(site: &str, node: &NodeName) -> u64 {
+    identity_of(&format!("{site}/{node}")).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+}

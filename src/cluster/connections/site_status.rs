@@ -1,0 +1,103 @@
+//! The other sites, for operators.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::NodeName;
+
+use super::site_review::Review;
+use crate::cluster::Cluster;
+use crate::cluster::context::{LineStatus, SiteStatus};
+use crate::cluster::observe::{EventSubject, News};
+use crate::cluster::sites::{Seen, SiteName, topology};
+
+/// The time between two measurements of the backlogs.
+const MEASURE_EVERY: Duration = Duration::from_secs(1);
+
+/// How fast the backlogs for the sites shrink.
+#[derive(Debug, Default)]
+pub(super) struct Drains {
+    measured: Option<Instant>,
+    /// The messages that each backlog loses in a second, smoothed.
+    rates: BTreeMap<SiteName, f64>,
+}
+
+impl Cluster {
+    /// Returns the nodes that reach others of their own site only through another site, by site. No message passes
+    /// between such nodes.
+    pub fn nodes_kept_apart(&self) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
+        let review = self.site_review.lock();
+        let far = review.far.iter().filter(|(_, member)| member.route.is_some()).map(|(replica, _)| replica);
+        topology::kept_apart(&review.directory, review.near.iter().chain(far))
+    }
+
+    /// Brings the statuses up to date, if the topology has changed or it is time.
+    pub(super) fn note_statuses(&self, review: &mut Review, is_changed: bool, now: Instant) {
+        let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));
+        if since < MEASURE_EVERY && !is_changed {
+            return;
+        }
+        let (context, former) = (&self.context, self.context.sites.statuses());
+        let mut sites: BTreeMap<SiteName, SiteStatus> = BTreeMap::new();
+        for (name, site) in context.peers.far_nodes() {
+            let is_member =
+                review.far.keys().any(|it| it.name == name) || context.peers.find(&name).is_some();
+            if is_member {
+                let status = sites
+                    .entry(site.clone())
+                    .or_insert_with(|| SiteStatus { name: site, ..SiteStatus::default() });
+                let backlog = context
+                    .peers
+                    .find(&name)
+                    .map(|peer| self.streams.backlog(&peer, now))
+                    .unwrap_or_default();
+                status.backlog = std::cmp::max_by_key(status.backlog, backlog, |it| it.messages);
+                status.members.push(name);
+            }
+        }
+        for member in review.far.values() {
+            let Some((status, route)) = sites.get_mut(&member.site).zip(member.route.as_ref()) else {
+                continue;
+            };
+            status.live += usize::from(member.seen == Some(Seen::Live));
+            status.line = Some(LineStatus {
+                holder: route.holder.name.clone(),
+                far_end: route.far_end.name.clone(),
+                through: review
+                    .far
+                    .get(&route.far_end)
+                    .map(|it| it.site.clone())
+                    .filter(|it| *it != member.site),
+                round_trip: route.round_trip,
+            });
+        }
+        review.drains.rates.retain(|site, _| sites.contains_key(site));
+        for status in sites.values_mut() {
+            let (before, rate) = (
+                former.iter().find(|it| it.name == status.name),
+                review.drains.rates.entry(status.name.clone()).or_default(),
+            );
+            if since >= MEASURE_EVERY {
+                let shrunk =
+                    before.map_or(0, |it| it.backlog.messages) as f64 - status.backlog.messages as f64;
+                *rate = if status.line.is_some() {
+                    0.7 * *rate + 0.3 * shrunk / since.as_secs_f64()
+                } else {
+                    0.0
+                };
+            }
+            status.catches_up_in = Duration::try_from_secs_f64(status.backlog.messages as f64 / *rate).ok();
+            if before.is_some_and(|it| it.line.is_some()) != status.line.is_some() {
+                let text = format!(
+                    "site {} is {}",
+                    status.name,
+                    if status.line.is_some() { "reached" } else { "away" }
+                );
+                tracing::info!("{text}");
+                context.events.note(News { subject: EventSubject::Link, node: None, text });
+            }
+        }
+        review.drains.measured = if since >= MEASURE_EVERY { Some(now) } else { review.drains.measured };
+        context.sites.set_statuses(sites.into_values());
+    }
+}

@@ -1,0 +1,25 @@
+//! Finds and continues the sessions of nodes that do not answer.
+
+use rumormq_gossip::{ReplicaId, Stamp};
+
+use super::ClusterContext;
+use crate::cluster::host::Copied;
+
+impl ClusterContext {
+    /// Returns the newest copy of a client's session whose node does not answer, nor any keeper that has passed it on.
+    pub(in crate::cluster) fn copy_of_lost(&self, client: &str) -> Option<Copied> {
+        let is_lost = |node: &ReplicaId| !self.answers(node) && *node != self.config.replica;
+        let copies = self.host.copied(client).into_iter().filter(|copied| copied.nodes.iter().all(is_lost));
+        copies.max_by_key(|copied| {
+            (copied.connected, copied.claim, copied.nodes.first().map(|of| of.incarnation), copied.series)
+        })
+    }
+
+    /// Continues a session with this claim. Returns whether it is here now.
+    pub(crate) fn continue_session(&self, copied: &Copied, claim: Stamp, client: &str) -> bool {
+        self.host.revive(copied, claim, client).unwrap_or_else(|_| {
+            tracing::warn!(client, "the session is lost, for its copy cannot be used; report it");
+            false
+        })
+    }
+}

@@ -1,0 +1,90 @@
+//! Sends messages, and long ones in pieces.
+
+use std::time::Duration;
+
+use rumormq_gossip::ReplicaId;
+use serde::Serialize;
+
+use super::ClusterContext;
+use crate::cluster::wire::custody::{CUSTODY, CustodyMessage};
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
+use crate::cluster::wire::kind;
+
+/// The maximum size of a piece in bytes.
+const PIECE_MAX: usize = 256 << 10;
+/// The maximum size of a moving session in bytes. A larger one exceeds the limits of this cluster's nodes and is not
+/// accepted.
+pub(in crate::cluster) const SESSION_MAX: usize = 256 << 20;
+/// While more bytes than this are in a link's queue, it gets no further piece.
+const QUEUE_MAX: usize = 1 << 20;
+
+impl ClusterContext {
+    /// Sends bytes in [pieces](pieces_of), no faster than the link can send them. `message` creates the message for a
+    /// piece from its number, its bytes, and whether it is the last. Returns `false` if the link is gone.
+    pub(in crate::cluster) async fn send_pieces<'a, M: Serialize>(
+        &self,
+        to: &ReplicaId,
+        bytes: &'a [u8],
+        message: impl Fn(u32, &'a [u8], bool) -> M,
+    ) -> bool {
+        let last = pieces_of(bytes) - 1;
+        for number in 0..=last {
+            self.wait_for_room(to).await;
+            if !self.has_way_to(to) {
+                return false;
+            }
+            let piece = bytes.chunks(PIECE_MAX).nth(number as usize).unwrap_or_default();
+            self.send(to, &message(number, piece, number == last));
+        }
+        true
+    }
+
+    /// Sends a message of a handover or a copy, if there is a way to the replica.
+    pub(in crate::cluster) fn send(&self, to: &ReplicaId, message: &impl Serialize) {
+        if let Some(peer) = self.peers.find(&to.name) {
+            peer.send(to, |out| append_small(out, kind::HANDOVER, message));
+        }
+    }
+
+    /// Returns numbers that change with the way to a replica. A link or a line that is replaced may lose messages.
+    pub(in crate::cluster) fn way_to(&self, to: &ReplicaId) -> Option<(u64, u64)> {
+        self.peers.find(&to.name)?.way()
+    }
+
+    /// Waits until the queue of the way to a replica has room.
+    pub(in crate::cluster) async fn wait_for_room(&self, to: &ReplicaId) {
+        while !self.has_room(to) {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+    }
+
+    /// Returns whether the queue of the way to a replica takes a piece.
+    pub(in crate::cluster) fn has_room(&self, to: &ReplicaId) -> bool {
+        self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= QUEUE_MAX)
+    }
+}
+
+/// Returns the number of pieces in which these bytes are sent. At least one is sent.
+fn pieces_of(bytes: &[u8]) -> u32 {
+    u32::try_from(bytes.len().div_ceil(PIECE_MAX)).unwrap_or(u32::MAX).max(1)
+}
+
+impl ClusterContext {
+    /// Sends a message about custody, if there is a way to the replica.
+    pub(in crate::cluster) fn tell(&self, to: &ReplicaId, message: &CustodyMessage) {
+        if self.is_understood(to) {
+            self.send(to, &(CUSTODY, message));
+        }
+    }
+
+    /// Sends a message about custody to all peers.
+    pub(crate) fn tell_all(&self, message: &CustodyMessage) {
+        self.peers.all().iter().filter_map(|peer| peer.destination()).for_each(|to| self.tell(&to, message));
+    }
+
+    /// Sends a step of a handover.
+    pub(crate) fn send_step(&self, to: &ReplicaId, id: &str, offer: u64, step: OfferMessage) {
+        self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
+    }
+}

@@ -1,0 +1,159 @@
+//! Delivers inherited streams, and takes those of other heirs.
+//!
+//! | message | from, to |
+//! |---|---|
+//! | `Forwards`, one batch at a time | heir, destination |
+//! | `Ack`, with the positions of [`ForwardAck`](super::wire::ForwardAck) | destination, heir |
+//!
+//! Sessions that have moved from a destination [read](crate::cluster::readers) an heir like the origin itself.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+
+use super::context::ClusterContext;
+use super::forward::{StreamName, Streams};
+use super::link::HeldAck;
+use super::readers::{Readers, answer_as_heir};
+use super::sets::Sets;
+use super::transport::ClusterTransport;
+use super::wire::custody::{CustodyMessage, HeirForward, HeirMessage};
+use super::wire::forward::{Addressees, Publication};
+use super::wire::origin_of;
+use crate::machine::clock;
+use crate::message::{PublishId, ShareOutcome, TokenOrigin};
+
+/// The time between two checks whether subscribers have taken a batch.
+const CHECK_EVERY: Duration = Duration::from_millis(5);
+
+/// Delivers the streams of origins that have ended, and takes them from other heirs.
+pub struct Heirs {
+    context: Arc<ClusterContext>,
+    transport: Arc<ClusterTransport>,
+    streams: Arc<Streams>,
+    sets: Arc<Sets>,
+    readers: Arc<Readers>,
+}
+
+impl Heirs {
+    pub(crate) fn new(
+        context: Arc<ClusterContext>,
+        transport: Arc<ClusterTransport>,
+        streams: Arc<Streams>,
+        sets: Arc<Sets>,
+        readers: Arc<Readers>,
+    ) -> Heirs {
+        Heirs { context, transport, streams, sets, readers }
+    }
+
+    /// Handles a message of an heir, or for this node as an heir. The sender may be this node.
+    pub(in crate::cluster) fn handle_heir(self: &Arc<Self>, from: &ReplicaId, message: HeirMessage) {
+        match message {
+            HeirMessage::Forwards(origin, forwards) => self.take_from_heir(from, origin, forwards),
+            HeirMessage::Ack(origin, sequence, released) => {
+                let name = StreamName { origin, to: from.name.clone() };
+                self.streams.handle_heir_ack(&name, from, sequence, released);
+                self.send_inherited(&name, from, clock::now());
+                self.streams.keep_order(&self.context.me(), clock::now());
+            }
+            HeirMessage::Replay { client, origin, from: number, streams } => {
+                answer_as_heir(&self.readers, from, client, (origin, number), streams);
+            }
+            HeirMessage::Replayed { client, next, publishes, .. } => {
+                self.readers.handle_replayed(&client, (next, publishes))
+            }
+        }
+    }
+
+    /// Sends a message to an heir or a destination, which may be this node.
+    pub(in crate::cluster) fn tell_heir(self: &Arc<Self>, to: &ReplicaId, message: HeirMessage) {
+        if to.name != *self.context.name_of_node() {
+            return self.context.tell(to, &CustodyMessage::Heir(message));
+        }
+        let (heirs, me) = (self.clone(), to.clone());
+        tokio::spawn(async move { heirs.handle_heir(&me, message) });
+    }
+
+    fn take_from_heir(self: &Arc<Self>, heir: &ReplicaId, origin: ReplicaId, forwards: Vec<HeirForward>) {
+        let Some(answer) = self.context.enter_answer() else { return };
+        if !self.readers.knows(origin_of(&origin)) {
+            self.sets.note_uncertain([origin.clone()]);
+            self.readers.meet_origins([origin_of(&origin)]);
+        }
+        let (received, now) = (self.streams.inbound().stream(&origin), clock::now());
+        let mut inbound = self.context.host.open_inbound(Arc::new(Inherited(origin.clone())));
+        inbound.begin(now);
+        inbound.expect_late();
+        for (sequence, Publication { number, retained }, message) in forwards {
+            let mut received = received.lock();
+            if received.admit_from_heir(sequence, number)
+                && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
+            {
+                let (publish, to) =
+                    (PublishId { origin: origin_of(&origin), number }, Addressees::plain(sequence));
+                message.with_application(|application| inbound.deliver(publish, application, retained, to));
+            }
+        }
+        inbound.finish();
+        let (heirs, heir) = (self.clone(), heir.clone());
+        tokio::spawn(async move {
+            let mut held = HeldAck::default();
+            while !held.may_send(inbound.crowd(), clock::now()) {
+                tokio::time::sleep(CHECK_EVERY).await;
+            }
+            let (accepted, released) =
+                received.lock().acknowledgement_for_heir(&heirs.streams.floors(), origin_of(&origin));
+            heirs.tell_heir(&heir, HeirMessage::Ack(origin, accepted, released));
+            drop(answer);
+        });
+    }
+
+    /// Sends what is due of the inherited streams. Called periodically.
+    pub fn handle_tick(self: &Arc<Self>, now: Instant) {
+        let (streams, me) = (&self.streams, self.context.me());
+        let names = streams.inherited_names();
+        for name in &names {
+            let peer = self.context.peers.find(&name.to).filter(|peer| peer.is_reachable());
+            match peer.and_then(|peer| peer.destination()) {
+                _ if name.to == me.name => self.send_inherited(name, &me, now),
+                // If the origin is this node, the destination has left, and its name is that of a new member now.
+                Some(to) if name.origin != me && self.context.is_understood(&to) => {
+                    self.send_inherited(name, &to, now)
+                }
+                _ => self.streams.age_inherited(name, self.sets.started(), now),
+            }
+        }
+        if !names.is_empty() {
+            streams.tidy_inherited();
+            streams.keep_order(&me, now);
+            let (key, value) = streams.published_key();
+            self.transport.announce(&key, value);
+        }
+    }
+
+    /// Sends the next batch of an inherited stream, if one is due.
+    fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &ReplicaId, now: Instant) {
+        let load = |run| {
+            let (heirs, name, to) = (self.clone(), name.clone(), to.clone());
+            tokio::spawn(async move {
+                heirs.streams.load_inherited(&name, run).await;
+                heirs.send_inherited(&name, &to, clock::now());
+            });
+        };
+        if let Some(batch) = self.streams.poll_inherited(name, to, load, now) {
+            self.tell_heir(to, batch);
+        }
+    }
+}
+
+/// An origin whose forwards come from an heir. None of them is for a shared subscription, so there are no reports.
+struct Inherited(ReplicaId);
+
+impl TokenOrigin for Inherited {
+    fn report(&self, _copy: u64, _outcome: ShareOutcome) {}
+
+    fn replica(&self) -> &ReplicaId {
+        &self.0
+    }
+}

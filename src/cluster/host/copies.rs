@@ -1,0 +1,191 @@
+//! The interface to the broker, which has the contents of the copies on this node.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use rumormq_gossip::{ReplicaId, Stamp};
+use serde::{Deserialize, Serialize};
+
+use super::MalformedSession;
+use crate::cluster::wire::custody::{CopyId, Outdated, PublishedWill};
+use crate::custody::StreamPosition;
+
+/// The facts about a copy that are stored with it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CopyHead {
+    /// The node whose state it is.
+    pub of: ReplicaId,
+    /// That node's number for the copy.
+    pub series: u64,
+    /// The copy of the keeper that has passed this one on. This one counts only while that keeper is away, too.
+    pub parent: Option<CopyId>,
+    /// Whether that keeper has still to send a part of it. Then it is not used.
+    pub is_arriving: bool,
+    /// Whether its node has sent all of its state.
+    pub is_complete: bool,
+    /// Its stage.
+    pub stage: CopyStage,
+    /// The number of the last delayed message that was taken from it.
+    pub delayed_through: u64,
+    /// The places of the messages for shared subscriptions that were taken over.
+    pub taken_shares: Vec<RangeInclusive<u64>>,
+    /// Whether its node has still to learn that it was taken over.
+    pub is_untold: bool,
+    /// Whether sessions were left out because its node's disk has them.
+    pub is_partial: bool,
+}
+
+/// The stage of a copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum CopyStage {
+    /// It has all that its node has sent.
+    Intact,
+    /// A session or a will was taken from it, so its node cannot continue it.
+    Used,
+    /// It was taken over, but for wills that wait for their delay.
+    Taken,
+    /// It is not needed any more. It stays until its node knows what was taken from it.
+    Retired,
+}
+
+/// A copy on this node.
+#[derive(Clone, Debug)]
+pub struct KeptCopy {
+    /// Its number.
+    pub id: CopyId,
+    /// Its head.
+    pub head: CopyHead,
+    /// Its node, and then the keepers that have passed it on.
+    pub nodes: Vec<ReplicaId>,
+    /// The number of its last batch.
+    pub batch: Option<u64>,
+    /// Whether all of it is on its way to this node's own keeper.
+    pub is_passed_on: bool,
+    /// The number of its sessions.
+    pub sessions: usize,
+    /// Whether it has wills without sessions that are still to be published.
+    pub has_wills: bool,
+    /// Whether wills were published of which its node does not know.
+    pub has_published: bool,
+    /// Whether this node has declined any of its blocks.
+    pub has_declined: bool,
+    /// Whether its keeper has run for as long as it has heard its node.
+    pub has_followed: bool,
+}
+
+/// A session in a copy.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Copied {
+    /// The copy.
+    pub copy: CopyId,
+    /// See [`KeptCopy::nodes`].
+    pub nodes: Vec<ReplicaId>,
+    /// The claim with which the copy's node had the session.
+    pub claim: Stamp,
+    /// The claim with which the client had last connected.
+    pub connected: Stamp,
+    /// The copy's series.
+    pub series: u64,
+}
+
+/// The contents of the copies on this node, and this node's own stored state.
+pub trait CopyHost {
+    /// Stores a batch of a node's changes. The first batch of a series begins a copy.
+    ///
+    /// # Errors
+    /// The changes are malformed. `Ok(false)` says that the copy is not intact any more.
+    fn take_copy(
+        &self,
+        of: &ReplicaId,
+        series: u64,
+        is_first: bool,
+        changes: &[u8],
+    ) -> Result<bool, MalformedSession>;
+
+    /// Returns whether a block of a node's copy with this number has still to come.
+    fn lacks_blocks(&self, of: &ReplicaId, series: u64) -> bool;
+
+    /// Returns the copies, each after the one that it came with.
+    fn copies(&self) -> Vec<KeptCopy>;
+
+    /// Changes the head of a copy.
+    fn change_copy(&self, copy: CopyId, change: fn(&mut CopyHead));
+
+    /// Notes whether the node of a copy is silent. See [`KeptCopy::has_followed`].
+    fn note_silent(&self, copy: CopyId, is_silent: bool);
+
+    /// Sets whether a copy is a part of the state that this node's own keeper gets.
+    fn pass_on(&self, copy: CopyId, is_passed_on: bool);
+
+    /// Returns the copies that have a session of this client. It takes no lock but that of the copies.
+    fn copied(&self, client: &str) -> Vec<Copied>;
+
+    /// Returns at most `max` clients whose sessions a copy has.
+    fn copied_clients(&self, copy: CopyId, max: usize) -> Vec<Box<str>>;
+
+    /// Continues a client's session here with this claim, as if its node had handed it over, or merges it into the
+    /// session here. Returns `false` if it stays in the copy, because the session here is on its way to another node.
+    ///
+    /// # Errors
+    /// The session cannot be read. It is dropped from the copy.
+    fn revive(&self, copied: &Copied, claim: Stamp, client: &str) -> Result<bool, MalformedSession>;
+
+    /// Returns how far the sessions of a copy were in the streams of other nodes.
+    fn copied_positions(&self, copy: CopyId) -> BTreeMap<ReplicaId, StreamPosition>;
+    /// Drops a client's session from a copy.
+    fn forget_copied(&self, copy: CopyId, client: &str);
+
+    /// Returns how much a copy outdates of a disk whose last batch is this one of this start.
+    fn outdates(&self, copy: CopyId, last: Option<&(ReplicaId, u64)>) -> Option<Outdated>;
+
+    /// Ends the sessions that this node has found on its disk, unless another holding or a client has turned up for them.
+    fn end_restored_sessions(&self);
+
+    /// Leaves out the sessions of a copy that have not changed after this batch, unless any has ended since.
+    fn skip_unchanged(&self, copy: CopyId, batch: u64);
+
+    /// Publishes the wills of a copy whose delays are over after this time, unless their clients have connected since.
+    /// These are the wills without a session. Returns the shortest delay that is left.
+    fn publish_wills(&self, copy: CopyId, after: Duration) -> Option<Duration>;
+
+    /// Returns at most `max` published wills of which the copy's node does not know.
+    fn published_wills(&self, copy: CopyId, max: usize) -> Vec<PublishedWill>;
+
+    /// Notes that the copy's node knows of these published wills.
+    fn forget_published(&self, copy: CopyId, numbers: &[u64]);
+
+    /// Becomes the heir of the streams in a copy.
+    fn inherit_streams(&self, copy: CopyId);
+
+    /// Takes over all of a copy but its sessions and wills: delayed messages, messages for shared subscriptions,
+    /// streams, and the copies that came with it.
+    fn take_rest(&self, copy: CopyId);
+
+    /// Drops the contents of a copy, and the copies that came with it.
+    fn retire_copy(&self, copy: CopyId);
+
+    /// Drops a copy, and those that came with it.
+    fn forget_copy(&self, copy: CopyId);
+
+    /// Returns the last batch that this node's disk had of each of its earlier starts.
+    fn restored_batches(&self) -> Vec<(ReplicaId, u64)>;
+
+    /// Asks for a batch of this node's changes, which also lets it look for a keeper.
+    fn want_batch(&self);
+
+    /// Drops the will of a client's connection, because another node has published it. See
+    /// [`late_wills`](crate::cluster::handover).
+    fn end_will(&self, client: &str, claim: Stamp);
+
+    /// Drops the wills without a session that this node has found on its disk, because another node publishes them.
+    fn drop_restored_wills(&self);
+
+    /// Drops the delayed messages up to this number, because another node has taken them. With `only_restored`, the
+    /// numbers are those of an earlier start.
+    fn drop_delayed(&self, through: u64, only_restored: bool);
+
+    /// Drops the messages for shared subscriptions that this node has found on its disk, as far as these live origins
+    /// have given them to other members.
+    fn drop_restored_shares(&self, origins: &[u64]);
+}

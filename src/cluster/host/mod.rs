@@ -1,0 +1,355 @@
+//! The interface through which the cluster calls the broker. The broker implements it, and the cluster knows nothing
+//! else about the broker.
+
+mod copies;
+mod readers;
+mod shared_message;
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::Instant;
+
+use rumormq_gossip::{Entry, ReplicaId, Stamp};
+use tokio::sync::oneshot;
+
+use crate::cluster::stamps::wall_clock_ms;
+use crate::cluster::wire::forward::Addressees;
+use crate::custody::SessionPart;
+use crate::machine::FastHasher;
+use crate::message::{ApplicationMessage, PortableMessage, PublishId, TokenOrigin};
+use crate::router::{MemberCount, PeerIndex, PeerMembers};
+use crate::topic::{SubscriptionFilter, TopicFilter};
+pub use copies::{Copied, CopyHead, CopyHost, CopyStage, KeptCopy};
+pub use readers::{ReaderHost, StepReply};
+pub(crate) use shared_message::DiskPlace;
+pub use shared_message::{GroupEntry, SharedMessage};
+
+/// The broker as the cluster sees it, with one trait for each subject.
+pub trait Host:
+    RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + CopyHost + Send + Sync + 'static
+{
+}
+
+impl<T> Host for T where
+    T: RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + CopyHost + Send + Sync + 'static
+{
+}
+
+/// The routes to other nodes, and the groups of shared subscriptions.
+pub trait RouteHost {
+    /// Adds routes: the peer has subscribers for these filters.
+    fn insert_routes(&self, filters: &[TopicFilter], peer: PeerIndex);
+
+    /// Removes a route: the peer has no subscribers for this filter any more.
+    fn remove_route(&self, filter: &TopicFilter, peer: PeerIndex);
+
+    /// Sets how many members the group of a shared subscription has on a peer.
+    fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers);
+
+    /// Notes that the group has no members on the peer any more.
+    fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex);
+
+    /// Returns whether a peer has a route that matches a topic.
+    fn is_routed(&self, topic: &str, peer: PeerIndex) -> bool;
+
+    /// Returns the members that the group has on this node.
+    fn own_members(&self, share: &SubscriptionFilter) -> MemberCount;
+}
+
+/// The contents of the other replicated sets.
+pub trait SharedDataHost {
+    /// Sets the current state of a topic with a retained message: a message, or none.
+    fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime);
+
+    /// Notes that a topic has no retained message any more. `stamp` is the stamp of the removal, if it is known.
+    fn hide_retained(&self, key: &[u8], stamp: Option<Stamp>);
+
+    /// Notes the current value of a key in the set of operators' decisions about clients. Called while the replicated
+    /// sets are locked, and so is [`SharedDataHost::hide_access`].
+    fn show_access(&self, entry: &Entry);
+
+    /// Notes that a key of the set of operators' decisions has no value any more.
+    fn hide_access(&self, key: &[u8]);
+
+    /// Notes that a client of another node has taken over an exclusive subscription of a client here. Called while the
+    /// replicated sets are locked.
+    fn handle_exclusive_lost(&self, filter: TopicFilter);
+}
+
+/// Publishes from other nodes, and those that wait for other nodes.
+pub trait ForwardHost {
+    /// Creates the handler for the forwards of one link. `origin` is told what happens to messages for groups.
+    fn open_inbound(&self, origin: Arc<dyn TokenOrigin>) -> Box<dyn Inbound>;
+
+    /// Chooses new members for messages of shared subscriptions. Their members were lost or could not be reached.
+    /// `except` was tried just before.
+    fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&ReplicaId>, now: Instant);
+
+    /// Wakes publishers that waited for missing routes. The routes have arrived, or the wait has timed out.
+    fn handle_caught_up(&self);
+
+    /// Returns the number of QoS 1 and 2 publishes that clients have sent since the start.
+    fn received_publishes(&self) -> u64;
+
+    /// Takes over a delayed publish from a node that leaves. `due_ms` is the rest of its delay in milliseconds.
+    fn delay(&self, due_ms: u64, message: PortableMessage);
+}
+
+/// Sessions that move between nodes. See [`handover`](super::handover).
+pub trait SessionHost {
+    /// Returns the claim with which this node has a client's session, if it has the session. Called while locks of the
+    /// cluster are held, so it must not take a lock under which the cluster is called.
+    fn session_claim(&self, id: &str) -> Option<Stamp>;
+
+    /// Returns the claim with which the client has last connected to its session here, and whether it is connected.
+    fn connection(&self, id: &str) -> Option<(Stamp, bool)>;
+
+    /// Notes that this node has claimed a session again.
+    fn set_claim(&self, id: &str, claim: Stamp);
+
+    /// Asks the client's connection to handle all packets that it has received. The receiver resolves when that is done
+    /// or the connection has ended. Returns `None` if the client has no connection here.
+    fn finish_received(&self, id: &str) -> Option<oneshot::Receiver<()>>;
+
+    /// Gives up a session for another node's claim `to`. The client's connection ends. Nothing happens if this node has
+    /// a later claim, or is making one. Returns `None` if there is nothing to hand over: there is no session, or it
+    /// ends with its connection or because of the claim.
+    fn release(&self, id: &str, to: Stamp, purpose: Purpose) -> Option<Box<dyn Departing>>;
+
+    /// Prepares for a session that is moving here. It is subscribed as `record` says, and messages for it are held.
+    fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn Arriving>, MalformedSession>;
+
+    /// Returns whether the client knows of its session on this node.
+    fn client_awareness(&self, id: &str) -> ClientAwareness;
+
+    /// Returns whether the session on this node has begun after this claim, and no other one was merged into it.
+    fn has_begun_without(&self, id: &str, claim: Stamp) -> bool;
+
+    /// Adds the messages of a stale session that the client may not have to the session here. If the stale session has
+    /// further subscriptions, these are added first.
+    fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession>;
+
+    /// Returns the clients whose sessions are awake, and keep notes for a merge.
+    fn sessions_with_notes(&self) -> Vec<Box<str>>;
+
+    /// Notes that no other node has a stale session of the client. Nothing will be merged any more.
+    fn expects_no_stale_session(&self, id: &str);
+
+    /// Calls `then` when all sessions are stored as they are now: on disk, and on another node if that has a copy.
+    fn when_stored(&self, then: WhenStored);
+}
+
+/// A call that waits until something is stored.
+pub type WhenStored = Box<dyn FnOnce() + Send>;
+
+/// The source of a retained message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RetainedSource {
+    /// A publish on any node, which subscribers of this node get as well.
+    Published,
+    /// The replicated set.
+    Learned,
+}
+
+/// A time on two clocks, for comparison with stamps.
+#[derive(Clone, Copy, Debug)]
+pub struct HybridTime {
+    /// The time on the clock of this process.
+    pub now: Instant,
+    /// The time on the clock for stamps, in milliseconds.
+    pub stamp_ms: u64,
+}
+
+/// The part of a stale session that was merged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Merged {
+    /// Everything.
+    All,
+    /// Its subscriptions. Their messages go to the stale session until these routes are known.
+    Subscriptions {
+        /// The sequence number of the last new route in the set of routes.
+        routed_by: u64,
+    },
+}
+
+/// Whether a client knows of its session on this node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClientAwareness {
+    /// It does, because it has used the session or has been connected for some time.
+    Known,
+    /// It is connected, and may not have received its CONNACK yet.
+    Recent,
+    /// Its connection ended before it may have received CONNACK. It may only know a stale session.
+    Unknown,
+}
+
+/// The reason why another node claims a session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// The client has connected to that node.
+    Resume,
+    /// The client has not connected since, and the other node keeps the session until it does.
+    Keep,
+    /// The client has started a new session, or its session has ended.
+    Discard,
+}
+
+/// The part of a session that another node gets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Portion {
+    /// The complete session.
+    Whole,
+    /// The part that a newer session lacks: subscriptions, and messages that the client may not have.
+    StaleSession,
+}
+
+/// A session that is kept until another node has it.
+pub trait Departing: Send + Sync {
+    /// Returns the part that its new owner needs before the state.
+    fn record(&self) -> Vec<u8>;
+
+    /// Returns the filters of its subscriptions, without shared ones.
+    fn filters(&self) -> Vec<TopicFilter>;
+
+    /// Returns the origins in which it is behind.
+    fn behind(&self) -> BTreeSet<u64>;
+
+    /// Returns whether no publish of its client waits for other nodes.
+    fn is_acknowledged(&self) -> bool;
+
+    /// Returns the stamp of the claim with which this node has the session.
+    fn claim(&self) -> u64;
+
+    /// Returns its image for a node that may be in another site, or `None` if the session has ended or is in use again. See
+    /// [`Positions::export`](crate::custody::Positions::export).
+    fn state(
+        &self,
+        own: &mut SessionPart,
+        reached: &[(u64, u64)],
+        portion: Portion,
+        is_far: bool,
+    ) -> Option<Vec<u8>>;
+
+    /// Keeps the session here, because the new owner does not have it. New messages are for this copy again.
+    fn keep(&self);
+
+    /// Deletes this copy, because the new owner has the session. If it is in use again, it stays.
+    fn forget(&self);
+}
+
+/// A session that is moving to this node. If this is dropped, the session is not expected any more.
+pub trait Arriving: Send {
+    /// Returns the sequence number that its last route has in the set of routes.
+    fn routed_by(&self) -> u64;
+
+    /// Returns whether the client may not know of the session. The client has not subscribed in it either, so it
+    /// accepts any other session as its own.
+    fn is_unknown(&self) -> bool;
+
+    /// Completes the move. The session continues with `state`, followed by the messages that were held. Messages from
+    /// the origins in `missing` may still arrive, although the state has them already.
+    fn finish(
+        self: Box<Self>,
+        state: &[u8],
+        claim: Stamp,
+        missing: &[u64],
+    ) -> Result<FinishArrival, MalformedSession>;
+}
+
+/// Tells a session that everything has arrived that the origins had sent here before it arrived, except from the given
+/// ones. This does nothing if the session has moved on, even if the client is here again.
+pub type FinishArrival = Box<dyn FnOnce(&[u64]) + Send>;
+
+/// The error for a malformed session from a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the peer sent a malformed session")]
+pub struct MalformedSession;
+
+/// Handles the forwards of one link.
+pub trait Inbound: Send {
+    /// Begins a turn of the link.
+    fn begin(&mut self, now: Instant);
+
+    /// Delivers a message to the sessions of this node, but not to other nodes. `retained` is the stamp from the
+    /// publisher's node if the message was retained. Returns `false` if it goes back to its origin for a group.
+    fn deliver(
+        &mut self,
+        publish: PublishId,
+        application: &ApplicationMessage<'_>,
+        retained: Option<Stamp>,
+        addressees: Addressees<'_>,
+    ) -> bool;
+
+    /// Notes that the origin waits until stored sessions have acknowledged their messages, or these are written. From
+    /// now on, call [`Inbound::hold_receipt`] after each message.
+    fn defer_receipts(&mut self);
+
+    /// Takes a receipt if the last message is the first of this turn for which the origin has to wait. It is confirmed
+    /// when that message and the rest of the turn are settled.
+    fn hold_receipt(&mut self, receipt: &mut dyn FnMut() -> Receipt);
+
+    /// Writes the messages of this turn to the sockets.
+    fn finish(&mut self);
+
+    /// Notes from now on which clients cannot take their messages at once. Called when the messages until the end of
+    /// the turn are late and arrive together.
+    fn expect_late(&mut self);
+
+    /// Returns how many messages wait for these clients. A client is forgotten when no message waits for it.
+    fn crowd(&mut self) -> usize;
+}
+
+/// A publisher that waits until its publishes are safe.
+pub trait Confirm: Send + Sync {
+    /// Confirms the publishes of these receipts, each for one destination. That node has the publish, or it is in the
+    /// buffer for that node. Then sends the acknowledgements that are complete.
+    fn confirm(&self, receipts: &[Receipt], now: Instant);
+}
+
+/// An outstanding confirmation.
+pub struct Receipt {
+    /// The publisher.
+    pub to: Arc<dyn Confirm>,
+    /// The position of the publish among those of the publisher.
+    pub slot: u64,
+}
+
+impl std::fmt::Debug for Receipt {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Receipt").field("slot", &self.slot).finish_non_exhaustive()
+    }
+}
+
+/// Confirms all receipts, those of each publisher in order. Each publisher is locked and flushed once.
+#[inline]
+pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
+    let publisher = |receipt: &Receipt| Arc::as_ptr(&receipt.to).addr();
+    // One acknowledgement of a peer may be for thousands of publishers. Their order must not depend on their addresses,
+    // which a simulation cannot repeat.
+    if receipts.chunk_by(|one, next| publisher(one) == publisher(next)).nth(2).is_some() {
+        let mut order = HashMap::with_hasher(FastHasher::default());
+        receipts.sort_by_cached_key(|receipt| {
+            let next = order.len();
+            *order.entry(publisher(receipt)).or_insert(next)
+        });
+    }
+    for of_one in receipts.chunk_by(|one, next| publisher(one) == publisher(next)) {
+        of_one[0].to.confirm(of_one, now);
+    }
+}
+
+/// A retained message that was written to the set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Retained {
+    /// The number to wait for with [`Sets::when_retained`].
+    pub sequence: u64,
+    /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
+    pub stamp: Stamp,
+}
+
+impl HybridTime {
+    /// Returns the time that belongs to a stamp, whose clock may be ahead.
+    pub fn with_stamp(stamp: Stamp, now: Instant) -> HybridTime {
+        HybridTime { now, stamp_ms: wall_clock_ms().max(stamp.ms()) }
+    }
+}

@@ -1,0 +1,105 @@
+//! A message of a shared subscription, as nodes keep it.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::{Confirm, Receipt};
+use crate::backlog::{Entry, How, Stub};
+use crate::machine::clock::Clocks;
+use crate::message::{Message, OnDisk, PublishId};
+use crate::topic::SubscriptionFilter;
+
+/// A message with the shared subscription that it is for.
+#[derive(Clone, Debug)]
+pub struct SharedMessage {
+    /// The shared subscription.
+    pub share: Arc<SubscriptionFilter>,
+    /// The message, as the subscription's backlog has it.
+    pub entry: GroupEntry,
+}
+
+/// A message in the backlog of a shared subscription.
+#[derive(Clone, Debug)]
+pub struct GroupEntry {
+    /// The message.
+    pub message: Arc<Message>,
+    /// The key for the strategies that choose a member by hash.
+    pub key: u64,
+    /// Its number in the backlog. It is 0 until this node has kept the message.
+    pub place: u64,
+    /// Whether a node has sent it back since it has last waited in the backlog.
+    pub(crate) was_returned: bool,
+    pub(crate) on_disk: Option<Arc<DiskPlace>>,
+}
+
+/// The place of a message on disk. It is given up when a session or another node has the message.
+#[derive(Debug)]
+pub(crate) struct DiskPlace(pub OnDisk);
+
+impl SharedMessage {
+    /// Returns a message for which a member has to be chosen.
+    pub fn new(message: Arc<Message>, share: Arc<SubscriptionFilter>, key: u64) -> SharedMessage {
+        SharedMessage { share, entry: GroupEntry::new(message, key, 0) }
+    }
+
+    /// Returns the name of a message that has its place. A new row of a sink is named after `node` and that place: rows
+    /// that follow each other then have numbers that do, which keeps their runs small.
+    pub(crate) fn name(&mut self, node: u64) -> Option<PublishId> {
+        if self.share.share.is_none()
+            && let Some(row) = Arc::get_mut(&mut self.entry.message)
+        {
+            row.publish.get_or_insert(PublishId { origin: node, number: self.entry.place });
+        }
+        self.entry.message.publish
+    }
+}
+
+impl GroupEntry {
+    /// Creates an entry that is not on disk.
+    pub fn new(message: Arc<Message>, key: u64, place: u64) -> GroupEntry {
+        GroupEntry { message, key, place, was_returned: false, on_disk: None }
+    }
+
+    /// Takes the place on disk, if there is one. Returns the receipts that keep it until another node has the message.
+    pub fn take_receipts(&mut self) -> impl Fn() -> Option<Receipt> + use<> {
+        let place = self.on_disk.take();
+        move || Some(Receipt { to: place.clone()?, slot: 0 })
+    }
+}
+
+impl Confirm for DiskPlace {
+    fn confirm(&self, _receipts: &[Receipt], _now: Instant) {}
+}
+
+impl Entry for GroupEntry {
+    const IDLE_CAPACITY: usize = 0;
+
+    fn number(&self) -> u64 {
+        self.place
+    }
+
+    fn size(&self) -> usize {
+        self.message.size() + size_of::<SharedMessage>() + size_of::<u64>()
+    }
+
+    /// The entries of a run take its place, because each of them goes its own way.
+    fn is_loaded(&self) -> bool {
+        false
+    }
+
+    fn sealable(&self) -> Option<&Arc<Message>> {
+        Some(&self.message)
+    }
+
+    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
+        (self.message.publish, How::from_slice(&self.key.to_le_bytes()), self.message.taken_at)
+    }
+
+    fn load(stub: &Stub, message: Message, _clocks: Clocks) -> Option<GroupEntry> {
+        Some(GroupEntry::new(
+            Arc::new(message),
+            u64::from_le_bytes(stub.how[..].try_into().ok()?),
+            stub.number,
+        ))
+    }
+}

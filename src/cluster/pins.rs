@@ -1,0 +1,191 @@
+//! Sets and ends the pins that make up this node's [floors](crate::custody::Floors).
+//!
+//! A session that moves away gets a pin for each origin that this node could not reach, or in which the session is behind.
+//! This node keeps the session's routes for so long, because the origin may not know the owner's yet.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::ReplicaId;
+
+use super::context::ClusterContext;
+use super::fences::FenceResult;
+use super::forward::Streams;
+use super::host::{Departing, Portion};
+use super::sets::Sets;
+use super::wire::handover::{HandoverMessage, PINS_MAX};
+use crate::custody::{NotNeeded, Pin, PinId, SessionPart, StreamPosition};
+use crate::machine::clock;
+use crate::topic::{SubscriptionFilter, TopicFilter};
+
+/// How often owners are asked whether their sessions still need pins, and about how many each time. They also tell by
+/// themselves.
+const ASK_EVERY: (Duration, usize) = (Duration::from_secs(1), 10 * PINS_MAX);
+
+#[derive(Debug, Default)]
+struct Table {
+    routes: HashMap<Box<str>, Vec<SubscriptionFilter>>,
+    asked: Option<Instant>,
+}
+
+/// The pins of the sessions that have left this node, and the routes that stay for them.
+pub struct Pins {
+    context: Arc<ClusterContext>,
+    streams: Arc<Streams>,
+    sets: Arc<Sets>,
+    table: Mutex<Table>,
+}
+
+impl Pins {
+    pub(crate) fn new(context: Arc<ClusterContext>, streams: Arc<Streams>, sets: Arc<Sets>) -> Pins {
+        Pins { context, streams, sets, table: Mutex::default() }
+    }
+
+    /// Asks the current owners which pins their sessions still need.
+    pub(super) fn handle_tick(
+        self: &Arc<Self>,
+        departs: impl Fn(&str) -> bool,
+        is_known: impl Fn(u64) -> bool,
+        now: Instant,
+    ) {
+        let is_early = |asked: &mut Instant| now < *asked + ASK_EVERY.0;
+        if self.streams.floors().is_empty() || self.table.lock().asked.as_mut().is_some_and(is_early) {
+            return;
+        }
+        self.table.lock().asked = Some(now);
+        let mut pins = self.streams.floors().poll_doubts(ASK_EVERY.1);
+        // The next owner may not have the snapshot yet.
+        pins.retain(|pin| !departs(&pin.client));
+        let (presence, me) = (self.sets.presence(now), self.context.me());
+        self.sets.want_heirs(&presence, pins.iter().map(|pin| pin.origin));
+        let is_current = self.sets.is_current(&presence);
+        let (mut not_needed, mut questions) = (Vec::new(), BTreeMap::<ReplicaId, Vec<PinId>>::new());
+        for pin in pins {
+            match self.sets.session_owner(&pin.client) {
+                _ if presence.is_gone(pin.origin) && pin.origin != self.streams.number() => {
+                    not_needed.push(pin)
+                }
+                // The session has ended, unless a node has it that cannot be reached.
+                None if is_current => not_needed.push(pin),
+                None => {}
+                Some(claim) => questions.entry(claim.owner).or_default().push(pin),
+            }
+        }
+        self.release_pins(&not_needed);
+        self.answer_needs(me.name.as_str(), questions.remove(&me).unwrap_or_default(), is_known);
+        for (owner, pins) in questions {
+            for pins in pins.chunks(PINS_MAX) {
+                self.context.send(&owner, &HandoverMessage::AskNeeded { pins: pins.to_vec() });
+            }
+        }
+    }
+
+    /// Takes a snapshot of a session that moves to `owner`, and pins the positions that it has reached. Publishes that
+    /// arrive later are not in the snapshot. Also returns the pins.
+    pub(super) fn freeze(
+        &self,
+        client: &str,
+        session: &dyn Departing,
+        fence: FenceResult,
+        portion: Portion,
+        owner: &ReplicaId,
+    ) -> Option<(Vec<u8>, Vec<PinId>)> {
+        let (present, me, behind) = (self.sets.present_replicas(), self.streams.number(), session.behind());
+        let open = fence.missing.iter().chain(&behind);
+        let open: BTreeMap<&ReplicaId, u64> =
+            open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect();
+        // This node keeps what its own publishers send to a session that is behind in a stream to itself.
+        let kept = self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward());
+        let kept = behind.contains(&me).then_some((me, StreamPosition { sequence: kept, from: 0 }));
+        let streams: Vec<_> = open.keys().map(|replica| self.streams.inbound().stream(replica)).collect();
+        let streams: Vec<_> = streams.iter().map(|stream| stream.lock()).collect();
+        let positions = open.values().zip(&streams).map(|(origin, stream)| (*origin, stream.position()));
+        let mut own = SessionPart {
+            former: self.context.name_of_node().as_str().to_owned(),
+            claim: session.claim(),
+            filters: session.filters(),
+            after: positions.chain(kept).collect(),
+        };
+        let state = session.state(&mut own, &fence.received, portion, self.context.is_far(&owner.name))?;
+        let (mut floors, claim) = (self.streams.floors(), own.claim);
+        let pins = own.after.into_iter().map(|(origin, position)| {
+            floors.pin(client, Pin { claim, origin, position: position.sequence });
+            PinId { client: client.into(), origin, claim }
+        });
+        Some((state, pins.collect()))
+    }
+
+    /// Keeps the routes of a session with these filters that has moved to its next owner with these pins.
+    pub(super) fn keep_routes(&self, client: &str, pins: &[PinId], filters: Vec<TopicFilter>) {
+        let present = if pins.is_empty() { return } else { self.sets.present_replicas() };
+        if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
+            let routes: Vec<_> =
+                filters.into_iter().map(|filter| SubscriptionFilter { share: None, filter }).collect();
+            self.sets.add_interest(&routes, &[], true, clock::now());
+            self.table.lock().routes.entry(client.into()).or_default().extend(routes);
+            self.drop_routes_without_pins(client);
+        }
+    }
+
+    /// Removes pins that sessions do not need any more. Origins learn of the new floors with the next round.
+    pub(super) fn release_pins(&self, not_needed: &[PinId]) {
+        for pins in not_needed.chunk_by(|one, next| one.client == next.client) {
+            pins.iter().for_each(|pin| self.streams.floors().unpin(pin));
+            self.drop_routes_without_pins(&pins[0].client);
+        }
+    }
+
+    fn drop_routes_without_pins(&self, client: &str) {
+        let has_pins = self.streams.floors().has(client);
+        let routes = (!has_pins).then(|| self.table.lock().routes.remove(client));
+        if let Some(routes) = routes.flatten() {
+            self.sets.remove_interest(&routes, clock::now());
+        }
+    }
+
+    /// Tells the former owners of a session which of its parts it no longer needs, once it has stored that.
+    pub(in crate::cluster) fn tell_not_needed(self: &Arc<Self>, client: &str, not_needed: Vec<NotNeeded>) {
+        if not_needed.is_empty() {
+            return;
+        }
+        let (this, client) = (self.clone(), Box::<str>::from(client));
+        self.context.host.when_stored(Box::new(move || {
+            // The owner's holding may need the same publishes.
+            if this.sets.is_owned_elsewhere(&client) {
+                return;
+            }
+            for NotNeeded { former, claim, origin } in not_needed {
+                // If the former owner misses the message, it asks.
+                this.tell_pins(&former, vec![PinId { client: client.clone(), origin, claim }]);
+            }
+        }));
+    }
+
+    /// Tells a former owner, which may be this node, which of these pins the sessions here do not need.
+    pub(super) fn answer_needs(
+        self: &Arc<Self>,
+        former: &str,
+        mut pins: Vec<PinId>,
+        is_known: impl Fn(u64) -> bool,
+    ) {
+        pins.retain(|pin| {
+            // A session that is behind will read an origin of which this node has still to hear.
+            let origin = Some(pin.origin).filter(|origin| is_known(*origin));
+            self.context.host.needs(&pin.client, former, pin.claim, origin) == Some(false)
+        });
+        if !pins.is_empty() {
+            let (this, former) = (self.clone(), former.to_owned());
+            self.context.host.when_stored(Box::new(move || this.tell_pins(&former, pins)));
+        }
+    }
+
+    fn tell_pins(&self, former: &str, pins: Vec<PinId>) {
+        if former == self.context.name_of_node().as_str() {
+            self.release_pins(&pins);
+        } else if let Some(replica) = self.context.peers.destination(former) {
+            self.context.send(&replica, &HandoverMessage::NotNeeded { pins });
+        }
+    }
+}

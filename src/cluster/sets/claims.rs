@@ -1,0 +1,343 @@
+//! Claims: which node owns a session. They are in a stamped set that all nodes have, and the newest claim counts.
+
+use std::collections::BTreeSet;
+use std::time::Instant;
+
+use rumormq_gossip::{Entry, NodeName, ReplicaId, Stamp, Winner, Written};
+use serde::{Deserialize, Serialize};
+
+use super::Sets;
+use super::interest::SESSIONS;
+use crate::cluster::stamps::{wall_clock_ms, wall_clock_stamp};
+
+/// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClaimValue {
+    /// Sessions with older claims than this have ended. There has been a clean start since, or the session has
+    /// continued elsewhere and has ended.
+    pub discard_below: Stamp,
+    /// Whether the client has not connected, and the node takes its session from one that leaves. In a tombstone, the session
+    /// may go on there.
+    pub adopts: bool,
+    /// The wills of sessions with older claims than this must not be published. The client has been connected since, so
+    /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
+    /// last of them.
+    pub cancel_wills_below: Stamp,
+    /// If the claim adopts, the claim with which the client has last connected.
+    pub connected: Stamp,
+    /// Whether the session ends with its connection.
+    pub is_transient: bool,
+}
+
+/// The kind of session for which a client connects.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Wanted {
+    /// Whether the client's earlier sessions end.
+    pub discard: bool,
+    /// Whether the session ends with its connection.
+    pub is_transient: bool,
+}
+
+impl ClaimValue {
+    /// Reads the content of a claim, which may lack the last fields: claims outlive the versions that wrote them.
+    fn read(bytes: &[u8]) -> ClaimValue {
+        let Ok((discard_below, rest)) = postcard::take_from_bytes(bytes) else {
+            return ClaimValue::default();
+        };
+        let (adopts, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
+        let (cancel_wills_below, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
+        let (connected, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
+        ClaimValue {
+            discard_below,
+            adopts,
+            cancel_wills_below,
+            connected,
+            is_transient: rest.first() == Some(&1),
+        }
+    }
+
+    /// Returns the content of a claim that is made at the time `at` and ends all older sessions. `former` is the last
+    /// claim that is known.
+    pub(crate) fn discarding(former: Option<&Claim>, at: Stamp, is_let_in: bool) -> ClaimValue {
+        // The limit must be above all known claims, but not above the new claim itself.
+        let above = former.map_or(Stamp(0), |former| Stamp(former.stamp.0.saturating_add(1)));
+        let discard_below = at.max(above);
+        let former = former.map_or(Stamp(0), |former| former.value.cancel_wills_below);
+        let cancel_wills_below = if is_let_in { discard_below } else { former };
+        ClaimValue { discard_below, cancel_wills_below, ..ClaimValue::default() }
+    }
+
+    /// Encodes the content. Writing to memory does not fail.
+    fn write(self) -> Vec<u8> {
+        postcard::to_stdvec(&self).expect("a claim can be encoded")
+    }
+}
+
+/// The result of a claim of this node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Claimed {
+    /// Its stamp.
+    pub stamp: Stamp,
+    /// Whether another node had the session and has not handed it over.
+    pub expects_stale_session: bool,
+}
+
+/// A claim that counts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Claim {
+    /// The node that has made the claim.
+    pub owner: ReplicaId,
+    /// The time at which it was made.
+    pub stamp: Stamp,
+    /// Its content.
+    pub value: ClaimValue,
+}
+
+impl Claim {
+    pub(in crate::cluster) fn of(winner: &Winner) -> Claim {
+        let value = ClaimValue::read(winner.entry.value().unwrap_or(winner.entry.remark()));
+        Claim { owner: winner.replica.clone(), stamp: winner.entry.stamp(), value }
+    }
+
+    /// Returns the claim with which the client has last connected, as far as this claim tells.
+    pub(in crate::cluster) fn connected(&self) -> Stamp {
+        if self.value.adopts { self.value.connected } else { self.stamp }
+    }
+
+    /// Returns whether this claim ends a session with the claim `own`. A session that is just being claimed has no
+    /// stamp yet, and its claim will be later.
+    pub(crate) fn discards(&self, own: Stamp) -> bool {
+        own > Stamp::default() && own < self.value.discard_below
+    }
+
+    /// Returns whether the will of a session with the claim `own` is no longer true.
+    pub(crate) fn cancels_will(&self, own: Stamp) -> bool {
+        own > Stamp::default() && own < self.value.cancel_wills_below
+    }
+}
+
+impl Sets {
+    /// Ends the session that was claimed with `claim`. Stale sessions on other nodes end, too, unless they have the claim
+    /// `spares` or a later one. Nothing happens if the session belongs to another claim by now.
+    pub fn retire_session(&self, id: &str, claim: Stamp, spares: Option<Stamp>, now: Instant) {
+        self.retire_claim(id, claim, spares.map_or(claim, |spares| spares.min(claim)), now);
+    }
+
+    /// Takes back this node's own claim, if it still counts. Sessions with older claims than `discard_below` have
+    /// ended.
+    pub(crate) fn retire_claim(&self, id: &str, claim: Stamp, discard_below: Stamp, now: Instant) {
+        self.with_replication(now, |replication| {
+            let (key, node) = (id.as_bytes(), &mut replication.node);
+            let own = node.winner(SESSIONS, key).filter(|winner| winner.entry.stamp() == claim);
+            let Some(own) = own.map(|winner| Claim::of(&winner)) else { return };
+            let remark = ClaimValue {
+                discard_below: discard_below.max(own.value.discard_below),
+                cancel_wills_below: discard_below.max(own.value.cancel_wills_below),
+                adopts: own.value.adopts && (Stamp(1)..claim).contains(&discard_below),
+                ..ClaimValue::default()
+            };
+            let remark = remark.write();
+            node.retire_saying(SESSIONS, key, &remark, wall_clock_ms(), now);
+        });
+    }
+
+    /// Claims a session for a client that connects. With `discard`, stale sessions end, and `waits` tells whether the
+    /// client waits until the session has ended on the node that is known to have it.
+    pub(crate) fn write_claim(
+        &self,
+        id: &str,
+        Wanted { discard, is_transient }: Wanted,
+        waits: bool,
+        now: Instant,
+    ) -> Written {
+        let at = wall_clock_stamp();
+        self.with_replication(now, |replication| {
+            let key = id.as_bytes();
+            // The claim must be later than that of a node to which the client was connected just before.
+            replication.node.absorb(at);
+            let former = replication.node.latest(SESSIONS, key).map(|latest| Claim::of(&latest));
+            let me = replication.node.me();
+            let holder = replication.node.winner(SESSIONS, key).filter(|winner| winner.replica != *me);
+            // If no node is known to have the session, there is nothing to wait for.
+            let is_let_in = !waits || holder.is_none();
+            let value = match (discard, former) {
+                (true, former) => ClaimValue::discarding(former.as_ref(), at, is_let_in),
+                (false, Some(former)) => ClaimValue { adopts: false, ..former.value },
+                (false, None) => ClaimValue::default(),
+            };
+            replication.node.write(SESSIONS, key, &ClaimValue { is_transient, ..value }.write(), at.ms(), now)
+        })
+    }
+
+    /// Claims a session for which no client has connected. If anything is known of the session, the claim gives way to
+    /// that of a node to which the client connects.
+    pub(in crate::cluster) fn write_next_claim(&self, id: &str, now: Instant) -> Written {
+        let wall_ms = wall_clock_ms();
+        self.with_replication(now, |replication| {
+            let (key, node) = (id.as_bytes(), &mut replication.node);
+            let connected =
+                node.winner(SESSIONS, key).map(|it| Claim::of(&it).connected()).unwrap_or_default();
+            let former = node.latest(SESSIONS, key).map(|latest| Claim::of(&latest).value);
+            let value = ClaimValue { adopts: true, connected, ..former.unwrap_or_default() }.write();
+            let next = node.write_next(SESSIONS, key, &value, now);
+            next.unwrap_or_else(|| node.write(SESSIONS, key, &value, wall_ms, now))
+        })
+    }
+
+    /// Claims a session that this node has, or has a copy of, with the claim `own`, and to which its client has last
+    /// connected with the claim `connected`. The new claim gives way to that of a node to which the client connects.
+    pub(in crate::cluster) fn reclaim(&self, id: &str, own: Stamp, connected: Stamp, now: Instant) -> Stamp {
+        self.with_replication(now, |replication| {
+            let (key, node) = (id.as_bytes(), &mut replication.node);
+            let former = node.latest(SESSIONS, key).map(|latest| Claim::of(&latest));
+            let stamp =
+                Stamp(former.as_ref().map_or(own, |former| former.stamp.max(own)).0.saturating_add(1));
+            let value =
+                ClaimValue { adopts: true, connected, ..former.map(|it| it.value).unwrap_or_default() };
+            node.restore(SESSIONS, key, Some(&value.write()), stamp, now);
+            stamp
+        })
+    }
+
+    /// Claims a client's session for this node if no node has one. Returns the stamp of the claim.
+    pub fn claim_missing(&self, id: &str, now: Instant) -> Option<Stamp> {
+        let is_missing = self.session_owner(id).is_none() && self.context.host.session_claim(id).is_none();
+        is_missing.then(|| self.write_next_claim(id, now).stamp)
+    }
+
+    /// Restores the claim with which the node had a session before it was restarted. If another node has claimed the
+    /// session since, that claim is later, and this node's session is offered to it. Call this before the node
+    /// communicates with others.
+    pub fn restore_claim(
+        &self,
+        id: &str,
+        claim: Stamp,
+        connected: Stamp,
+        discard_below: Stamp,
+        now: Instant,
+    ) {
+        let value =
+            ClaimValue { discard_below, adopts: connected != claim, connected, ..ClaimValue::default() }
+                .write();
+        self.with_replication(now, |replication| {
+            replication.node.restore(SESSIONS, id.as_bytes(), Some(&value), claim, now);
+        });
+    }
+
+    /// Returns the last claim on a session, which may have been taken back.
+    fn latest_claim(&self, id: &str) -> Option<Claim> {
+        self.node().latest(SESSIONS, id.as_bytes()).map(|latest| Claim::of(&latest))
+    }
+
+    /// Returns the stamp below which a client's sessions have ended, as far as this node knows. Do not call this while
+    /// a client is locked.
+    pub fn discards_below(&self, id: &str) -> Stamp {
+        self.latest_claim(id).map(|claim| claim.value.discard_below).unwrap_or_default()
+    }
+
+    /// Returns whether the will of a session with the claim `own` is no longer true. Do not call this while a client is
+    /// locked.
+    pub fn is_will_cancelled(&self, id: &str, own: Stamp) -> bool {
+        self.latest_claim(id).is_some_and(|claim| claim.cancels_will(own))
+    }
+
+    /// Returns the stamp of the last claim on a session, which may have ended. Do not call this while a client is
+    /// locked.
+    pub fn last_claim(&self, id: &str) -> Stamp {
+        self.latest_claim(id).map(|claim| claim.stamp).unwrap_or_default()
+    }
+
+    /// Returns the claim on a session that counts.
+    pub(in crate::cluster) fn session_owner(&self, id: &str) -> Option<Claim> {
+        self.node().winner(SESSIONS, id.as_bytes()).map(|winner| Claim::of(&winner))
+    }
+
+    /// Returns whether another node's claim on a session counts. Do not call this while a client is locked.
+    pub fn is_owned_elsewhere(&self, id: &str) -> bool {
+        self.owner_elsewhere(id).is_some()
+    }
+
+    /// Returns the client identifiers of claimed sessions that begin with `prefix`. It reads all claims. Do not call
+    /// this while a client is locked.
+    pub fn claimed_sessions(&self, prefix: &str) -> Vec<String> {
+        let claims = self.node().winners_page(SESSIONS, prefix.as_bytes(), None, usize::MAX);
+        claims.iter().map(|claim| String::from_utf8_lossy(claim.entry.key()).into_owned()).collect()
+    }
+
+    /// Returns the first sessions with this beginning whose nodes are away, each with its node. It reads only the claims
+    /// of these nodes.
+    pub fn sessions_of_absent_nodes(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
+        let (live, node) = (self.live_names(), self.node());
+        let absent = node.replicas().filter(|replica| !live.contains(&replica.name));
+        let keys = absent.flat_map(|replica| node.elements_of(SESSIONS, replica)).map(|claim| claim.key());
+        let mut first = BTreeSet::new();
+        for key in keys.filter(|key| key.starts_with(prefix.as_bytes())) {
+            if (first.len() < limit || first.last() > Some(&key)) && first.insert(key) && first.len() > limit
+            {
+                first.pop_last();
+            }
+        }
+        let claims = first.into_iter().filter_map(|key| node.winner(SESSIONS, key));
+        claims
+            .filter(|claim| !live.contains(&claim.replica.name))
+            .map(|claim| {
+                (String::from_utf8_lossy(claim.entry.key()).into_owned(), claim.replica.name.to_string())
+            })
+            .collect()
+    }
+
+    /// Returns the clients whose lasting sessions live nodes own. It takes the lock once for each.
+    pub fn lasting_sessions_of_live_nodes(&self) -> Vec<String> {
+        let live = self.live_names();
+        let replicas: BTreeSet<_> = self.node().replicas().cloned().collect();
+        // A claim that is made meanwhile has a predecessor, which is pruned only later.
+        let claims =
+            replicas.into_iter().chain([self.context.me()]).flat_map(|it| self.lasting_sessions_of(&it));
+        let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect();
+        let lasts = |claim: Claim| live.contains(&claim.owner.name) && !claim.value.is_transient;
+        clients.into_iter().filter(|id| self.session_owner(id).is_some_and(lasts)).collect()
+    }
+
+    /// Returns about the number of a replica's sessions. It reads all its claims.
+    pub fn claims_of(&self, replica: &ReplicaId) -> usize {
+        self.node()
+            .elements_of(SESSIONS, replica)
+            .filter_map(Entry::read)
+            .filter(|it| it.value().is_some())
+            .count()
+    }
+
+    /// Returns the clients whose lasting sessions a replica has claimed, with these claims, which need not count.
+    pub(in crate::cluster) fn lasting_sessions_of(&self, replica: &ReplicaId) -> Vec<(String, Stamp)> {
+        let node = self.node();
+        let claims = node.elements_of(SESSIONS, replica).filter_map(Entry::read);
+        let lasting =
+            claims.filter(|it| it.value().is_some_and(|value| !ClaimValue::read(value).is_transient));
+        lasting.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()
+    }
+
+    /// Returns whether a session that is here has to be claimed again, because no claim counts. Other sites find a session
+    /// only by its claim, and a node that had adopted it may have let its own holding expire.
+    pub(crate) fn lacks_claim(&self, id: &str, has_sites: bool) -> bool {
+        self.session_owner(id).is_none()
+            && (has_sites || self.latest_claim(id).is_some_and(|it| it.value.adopts))
+    }
+
+    /// Returns the node whose claim on a session counts. Do not call this while a client is locked.
+    pub fn session_node(&self, id: &str) -> Option<NodeName> {
+        self.session_owner(id).map(|claim| claim.owner.name)
+    }
+
+    /// Returns the claim that has ended a session which is still here. The session has continued on another node and
+    /// has ended there.
+    pub(crate) fn end_of(&self, id: &str, own: Stamp) -> Option<Claim> {
+        let latest = self.node().latest(SESSIONS, id.as_bytes())?;
+        Some(Claim::of(&latest)).filter(|end| latest.entry.value().is_none() && end.discards(own))
+    }
+
+    /// Returns the claim that counts, if it is another node's.
+    pub(crate) fn owner_elsewhere(&self, id: &str) -> Option<Claim> {
+        let me = self.context.me();
+        self.session_owner(id).filter(|claim| claim.owner != me)
+    }
+}

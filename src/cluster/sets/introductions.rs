@@ -1,0 +1,136 @@
+//! Introduces peers to each other if gossip does not: a firewall may allow connections but no datagrams. A node with
+//! links to both tells each of them the address of the other. If heartbeats arrive, it tells them nothing.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+use serde::{Deserialize, Serialize};
+
+use super::Sets;
+use crate::cluster::link::Addresses;
+use crate::cluster::membership::{Link, Peer};
+use crate::cluster::wire::forward::append_skippable;
+use crate::cluster::wire::kind;
+
+/// Most members in a message. A cluster has fewer.
+const INTRODUCED_MAX: usize = 1000;
+/// Time until an introduction is repeated. It doubles each time. The peer ignores introductions of members that it has
+/// not heard of yet.
+const FIRST_REST: Duration = Duration::from_millis(500);
+/// Longest time between two introductions of the same two peers.
+const LONGEST_REST: Duration = Duration::from_secs(30);
+
+/// A member to which the sender has a link.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Introduction {
+    /// The member.
+    pub replica: ReplicaId,
+    /// Its addresses.
+    pub addresses: Addresses,
+}
+
+/// The introductions that were sent on each link, and when to repeat them. Limited by the number of links and members.
+#[derive(Debug, Default)]
+pub struct Introduced {
+    /// By link, then by the number that stands for the member.
+    links: HashMap<u64, HashMap<u64, Turn>>,
+}
+
+#[derive(Debug)]
+struct Turn {
+    next: Instant,
+    rest: Duration,
+}
+
+impl Introduced {
+    /// Returns whether it is time to introduce a member to the peer on this link. If so, the next time is set.
+    fn take_turn(&mut self, link: u64, member: u64, now: Instant) -> bool {
+        let first = || Turn { next: now, rest: FIRST_REST };
+        let turn = self.links.entry(link).or_default().entry(member).or_insert_with(first);
+        let due = now >= turn.next;
+        if due {
+            *turn = Turn { next: now + turn.rest, rest: (2 * turn.rest).min(LONGEST_REST) };
+        }
+        due
+    }
+
+    /// Forgets the introductions on links that are not up any more.
+    fn retain(&mut self, is_up: impl Fn(u64) -> bool) {
+        self.links.retain(|link, _| is_up(*link));
+    }
+}
+
+impl Sets {
+    /// Introduces linked members whose heartbeats do not arrive here to all other linked members, and the other way
+    /// round. Pairs that report a link between them are left out.
+    pub(crate) fn introduce(&self, introduced: &mut Introduced, now: Instant) {
+        let links = self.context.peers.all().into_iter().filter_map(|peer| Some((peer.link()?, peer)));
+        let linked: Vec<(Arc<Link>, Arc<Peer>)> = links.collect();
+        introduced.retain(|id| linked.iter().any(|(link, _)| link.id == id));
+        let known = self.context.members.look_up(linked.iter().map(|(link, _)| &link.replica));
+        if known.iter().flatten().all(|(_, alive)| *alive) {
+            return;
+        }
+        let is_silent = |place: usize| known[place].as_ref().is_none_or(|(_, alive)| !alive);
+        for (to, (link, peer)) in linked.iter().enumerate() {
+            let mut due: Vec<usize> = (0..linked.len())
+                .filter(|place| *place != to && (is_silent(to) || is_silent(*place)))
+                .filter(|place| introduced.take_turn(link.id, linked[*place].0.origin, now))
+                .collect();
+            if due.is_empty() {
+                continue;
+            }
+            let node = self.node();
+            let graph = node.link_graph();
+            due.retain(|place| !graph.is_reported(&link.replica, &linked[*place].0.replica, now));
+            drop(node);
+            let introductions: Vec<Introduction> = due
+                .into_iter()
+                .filter_map(|place| {
+                    let (addresses, _) = known[place].clone()?;
+                    Some(Introduction { replica: linked[place].0.replica.clone(), addresses })
+                })
+                .collect();
+            if !introductions.is_empty() {
+                peer.send_on_link(&link.replica, |out| {
+                    append_skippable(out, kind::INTRODUCTIONS, &introductions);
+                });
+            }
+        }
+    }
+
+    /// Handles introductions of members to which a peer has links. Only members that the replicated sets have admitted
+    /// get an address, so that a peer cannot invent members.
+    pub(crate) fn handle_introductions(&self, introductions: Vec<Introduction>) {
+        let node = self.node();
+        for introduction in introductions.into_iter().take(INTRODUCED_MAX) {
+            if node.is_member(&introduction.replica) {
+                self.context.members.note_introduction(introduction.replica, introduction.addresses);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unchanged_introduction_is_sent_less_and_less_often() {
+        let (mut introduced, start) = (Introduced::default(), Instant::now());
+        let mut said = Vec::new();
+        for half_secs in 0..300 {
+            if introduced.take_turn(1, 7, start + FIRST_REST * half_secs) {
+                said.push(half_secs);
+            }
+        }
+        assert_eq!(said, [0, 1, 3, 7, 15, 31, 63, 123, 183, 243]);
+        assert!(introduced.take_turn(2, 7, start), "over another link");
+        assert!(introduced.take_turn(1, 8, start), "of another member");
+        introduced.retain(|link| link == 2);
+        assert!(introduced.take_turn(1, 7, start), "the link is a new one");
+        assert_eq!(introduced.links.len(), 2);
+    }
+}

@@ -1,0 +1,72 @@
+//! Writes the routes of this node's subscribers.
+
+use std::time::Instant;
+
+use super::Sets;
+use super::interest::{LOCAL, ROUTES};
+use super::replication::WhenSettled;
+use crate::topic::SubscriptionFilter;
+
+impl Sets {
+    /// Adds the routes for a subscriber of this node with the filters `granted`. Those in `new` it did not have before.
+    /// `lasts` says whether its session outlives its connection. Returns the sequence number for [`Sets::when_routed`].
+    pub fn add_interest(
+        &self,
+        new: &[SubscriptionFilter],
+        granted: &[SubscriptionFilter],
+        lasts: bool,
+        now: Instant,
+    ) -> u64 {
+        self.with_replication(now, |replication| {
+            for filter in new {
+                match filter.share {
+                    None => replication.interest.add(&mut replication.node, &filter.filter, lasts, now),
+                    Some(_) => {
+                        self.context.peers.newcomers.note_groups([filter]);
+                        replication.refresh_group(filter, &*self.context.host, now);
+                    }
+                }
+            }
+            let routes =
+                granted.iter().filter_map(|filter| replication.interest.route(&replication.node, filter));
+            routes.fold(0, |all, one| (all & !LOCAL).max(one & !LOCAL) | (all | one) & LOCAL)
+        })
+    }
+
+    /// Notes that the session of a subscriber with these filters outlives its connection from now on.
+    pub fn let_interest_last(&self, filters: &[SubscriptionFilter], now: Instant) {
+        self.add_interest(filters, &[], true, now);
+        self.remove_interest(filters, now);
+    }
+
+    /// Removes a subscriber of these filters.
+    pub fn remove_interest<'a>(
+        &self,
+        filters: impl IntoIterator<Item = &'a SubscriptionFilter>,
+        now: Instant,
+    ) {
+        self.with_replication(now, |replication| {
+            for filter in filters {
+                match filter.share {
+                    None => replication.interest.remove(&mut replication.node, &filter.filter, now),
+                    Some(_) => replication.refresh_group(filter, &*self.context.host, now),
+                }
+            }
+        });
+    }
+
+    /// Updates these shared subscriptions, because members have connected or disconnected.
+    pub fn refresh_groups(&self, shares: &[SubscriptionFilter], now: Instant) {
+        self.with_replication(now, |replication| {
+            for share in shares {
+                replication.refresh_group(share, &*self.context.host, now);
+            }
+        });
+    }
+
+    /// Calls `then` when every live peer that can be reached has applied the route `sequence`, or the wait has timed
+    /// out. The argument is the number of peers that have not.
+    pub fn when_routed(&self, sequence: u64, now: Instant, then: WhenSettled) {
+        self.with_replication(now, |replication| replication.when_settled(ROUTES, sequence, now, then));
+    }
+}

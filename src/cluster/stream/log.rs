@@ -1,0 +1,285 @@
+//! The forwards of one stream that its destination has not released, and the part of them that is stored.
+
+use std::collections::BTreeSet;
+use std::ops::{Deref, Range};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::Stamp;
+
+use crate::backlog::{Backlog, Blocks, Entry, How, Run, RunChanges, SavedRuns, Stub};
+use crate::cluster::host::Receipt;
+use crate::cluster::wire::forward::{Publication, Shares};
+use crate::machine::clock::Clocks;
+use crate::message::{Message, PublishId};
+
+/// The bytes of one stream's loose forwards that a new keeper gets with one batch.
+const RESEND_BYTES: usize = 2 << 20;
+
+/// A forward in its stream.
+#[derive(Debug)]
+pub struct Forward {
+    /// Its position.
+    pub sequence: u64,
+    /// The number of the publish, and its stamp if it was retained.
+    pub publication: Publication,
+    /// The message.
+    pub message: Arc<Message>,
+    /// The receivers other than plain subscribers.
+    pub shares: Option<Box<Shares>>,
+    /// The publisher that waits for the destination.
+    pub receipt: Option<Receipt>,
+    /// When it was appended.
+    pub since: Instant,
+    size: u32,
+    is_loaded: bool,
+}
+
+/// A forward in a form that outlives the stream.
+#[derive(Clone, Debug)]
+pub struct SavedForward {
+    /// The number of the publish, and its stamp if it was retained.
+    pub publication: Publication,
+    /// The message.
+    pub message: Arc<Message>,
+    /// When it was appended.
+    pub since: Instant,
+}
+
+/// The forwards of a stream for plain subscribers, as they were at one time.
+#[derive(Debug, Default)]
+pub struct Forwards {
+    /// Those that are in no run, with their positions.
+    pub loose: Vec<(u64, SavedForward)>,
+    /// The runs.
+    pub runs: Vec<Run>,
+}
+
+/// The forwards of a stream by their positions, which may have gaps.
+#[derive(Debug, Default)]
+pub struct ForwardLog {
+    pub backlog: Backlog<Forward>,
+    /// The forwards that are stored by themselves.
+    singles: BTreeSet<u64>,
+    /// Further ones that are stored, and are to be deleted.
+    obsolete: Vec<u64>,
+    runs: SavedRuns,
+    /// Since when this process has seen runs in the log.
+    has_runs_since: Option<Instant>,
+    /// The first of `singles` that a new keeper has still to get, and whether it lacks the runs.
+    resend: (Option<u64>, bool),
+}
+
+impl Forward {
+    /// Creates a forward for plain subscribers, for which no publisher waits.
+    #[inline]
+    pub fn new(sequence: u64, SavedForward { publication, message, since }: SavedForward) -> Forward {
+        let size = message.size() as u32;
+        Forward { sequence, publication, message, shares: None, receipt: None, since, size, is_loaded: false }
+    }
+
+    /// Returns whether plain subscribers get it.
+    pub fn is_plain(&self) -> bool {
+        self.shares.as_ref().is_none_or(|shares| !shares.only)
+    }
+
+    /// Returns the form that is stored.
+    pub fn saved(&self) -> SavedForward {
+        SavedForward { publication: self.publication, message: self.message.clone(), since: self.since }
+    }
+}
+
+impl Entry for Forward {
+    const IDLE_CAPACITY: usize = 16 << 10;
+
+    #[inline]
+    fn number(&self) -> u64 {
+        self.sequence
+    }
+
+    #[inline]
+    fn size(&self) -> usize {
+        self.size as usize
+    }
+
+    fn is_loaded(&self) -> bool {
+        self.is_loaded
+    }
+
+    fn sealable(&self) -> Option<&Arc<Message>> {
+        let has_shares = self.shares.as_ref().is_some_and(|shares| shares.only || !shares.list.is_empty());
+        (self.receipt.is_none() && !has_shares).then_some(&self.message)
+    }
+
+    /// The origin is 0 if the message does not know it.
+    fn describe(&self) -> (Option<PublishId>, How, Option<Instant>) {
+        let how = self.publication.retained.map(|stamp| How::from_slice(&stamp.0.to_le_bytes()));
+        (
+            Some(PublishId {
+                origin: self.message.publish.map_or(0, |it| it.origin),
+                number: self.publication.number,
+            }),
+            how.unwrap_or_default(),
+            Some(self.since),
+        )
+    }
+
+    fn load(stub: &Stub, message: Message, clocks: Clocks) -> Option<Forward> {
+        let retained = stub.how.first_chunk().map(|stamp| Stamp(u64::from_le_bytes(*stamp)));
+        let publication = Publication { number: stub.publish?.number, retained };
+        let since = clocks.to_past_instant(stub.times.newest_ms);
+        let forward =
+            Forward::new(stub.number, SavedForward { publication, message: Arc::new(message), since });
+        Some(Forward { is_loaded: true, ..forward })
+    }
+}
+
+impl Deref for ForwardLog {
+    type Target = Backlog<Forward>;
+
+    #[inline]
+    fn deref(&self) -> &Backlog<Forward> {
+        &self.backlog
+    }
+}
+
+impl ForwardLog {
+    /// Returns the forwards after this position. The first run may have earlier ones.
+    pub fn after(&self, position: u64) -> Forwards {
+        let loose = self.loose().range(self.index_of(position.saturating_add(1))..);
+        Forwards {
+            loose: loose
+                .filter(|it| it.is_plain() && !it.is_loaded)
+                .map(|it| (it.sequence, it.saved()))
+                .collect(),
+            runs: self.runs().filter(|run| run.last() > position).cloned().collect(),
+        }
+    }
+
+    /// Returns the last position, or 0.
+    pub fn last_number(&self) -> u64 {
+        let sealed = self.runs().next_back().map_or(0, Run::last);
+        self.loose().back().map_or(sealed, |last| last.sequence.max(sealed))
+    }
+
+    /// Returns how long the first forward from this position on has waited.
+    pub fn age_from(&self, position: u64, now: Instant) -> Duration {
+        let of_run =
+            |run: &Run| Duration::from_millis(Clocks::read().wall_ms.saturating_sub(run.times().oldest_ms));
+        let loose =
+            self.loaded_from(position).next().map(|oldest| now.saturating_duration_since(oldest.since));
+        loose.or_else(|| self.unloaded_from(position).next().map(of_run)).unwrap_or_default()
+    }
+
+    /// Returns the last of the first forwards from this position on that have waited for `age`, if any have. It looks at
+    /// some thousand forwards or runs, so that no task waits long for the stream.
+    pub fn last_older_than(&mut self, position: u64, age: Duration, now: Instant) -> Option<u64> {
+        const MAX: usize = 4096;
+        self.has_runs_since = self.has_runs().then(|| self.has_runs_since.unwrap_or(now));
+        let is_old = |forward: &&Forward| now.saturating_duration_since(forward.since) >= age;
+        if self.loaded_from(position).next().is_some() {
+            return self.loaded_from(position).take(MAX).take_while(is_old).last().map(|it| it.sequence);
+        }
+        // The times of runs are by the wall clock, which may have been set since.
+        if now.saturating_duration_since(*self.has_runs_since.as_ref()?) < age {
+            return None;
+        }
+        let is_old = |run: &&Run| {
+            Clocks::read().wall_ms.saturating_sub(run.times().newest_ms) >= age.as_millis() as u64
+        };
+        self.unloaded_from(position).take(MAX).take_while(is_old).last().map(Run::last)
+    }
+
+    /// Returns the last of the first forwards from this position on that have at least this many bytes together.
+    pub fn last_within(&self, mut position: u64, bytes: usize) -> Option<u64> {
+        let (mut sum, mut last) = (0, None);
+        while let Some(next) = self.next_number(position).filter(|_| sum < bytes) {
+            let loose = self.loose().get(self.index_of(next)).filter(|it| it.sequence == next);
+            let run = || self.unloaded_from(next).next().map(|run| (run.last(), run.bytes()));
+            let (through, size) = loose.map(|it| (next, it.size())).or_else(run)?;
+            (sum, last, position) = (sum + size, Some(through), through + 1);
+        }
+        last
+    }
+
+    /// Removes the forwards in memory for which `take` returns `true`.
+    pub fn take_if(&mut self, take: impl FnMut(&Forward) -> bool) -> Vec<Forward> {
+        let taken = self.backlog.take_if(take);
+        self.note_gone(&taken);
+        taken
+    }
+
+    /// Seals all but the `window` bytes from this position on.
+    pub fn seal(&mut self, window: (u64, usize), blocks: &Blocks) {
+        let sealed = self.backlog.seal(window, blocks, true, Clocks::read());
+        self.note_gone(&sealed);
+    }
+
+    /// Notes that forwards are not in the log by themselves any more.
+    pub fn note_gone<'a>(&mut self, forwards: impl IntoIterator<Item = &'a Forward>) {
+        self.obsolete.extend(forwards.into_iter().map(|it| it.sequence).filter(|it| self.singles.remove(it)));
+    }
+
+    /// Notes that the forward at this position is stored, or with `is_obsolete`, an entry that has to be deleted.
+    pub fn note_stored(&mut self, sequence: u64, is_obsolete: bool) {
+        match is_obsolete {
+            true => self.obsolete.push(sequence),
+            false => _ = self.singles.insert(sequence),
+        }
+    }
+
+    /// Notes that a run is stored. It is deleted unless the log has it.
+    pub fn note_stored_run(&mut self, run: Run) {
+        self.runs.insert(run);
+    }
+
+    /// Calls `save` with the position of each forward to delete, and then with those within `positions` that are not
+    /// stored yet.
+    pub fn save(&mut self, positions: Range<u64>, mut save: impl FnMut(u64, Option<SavedForward>)) {
+        let kept = self.singles.split_off(&self.backlog.first_number().unwrap_or(u64::MAX));
+        let gone = std::mem::replace(&mut self.singles, kept);
+        std::mem::take(&mut self.obsolete).into_iter().chain(gone).for_each(|sequence| save(sequence, None));
+        let forwards = self.backlog.loose().range(self.backlog.index_of(positions.start)..);
+        for forward in forwards.take_while(|it| it.sequence < positions.end) {
+            // Messages for members of shared subscriptions go to other members.
+            if forward.is_plain() && !forward.is_loaded && self.singles.insert(forward.sequence) {
+                save(forward.sequence, Some(forward.saved()));
+            }
+        }
+    }
+
+    /// Returns the changes of the runs since the last call, and all runs if the keeper is new.
+    pub fn save_runs(&mut self) -> RunChanges {
+        let mut changes = self.runs.update(&self.backlog);
+        if std::mem::take(&mut self.resend.1) {
+            changes.added = self.runs.iter().cloned().collect();
+        }
+        changes
+    }
+
+    /// Returns about how many entries have to be deleted, and whether the runs have changed, as one number.
+    pub fn unsaved(&self) -> usize {
+        let gone = self.singles.range(..self.first_number().unwrap_or(u64::MAX)).count();
+        gone + self.obsolete.len() + usize::from(self.runs.is_behind(&self.backlog))
+    }
+
+    /// Notes that a new keeper has none of the stored forwards.
+    pub fn begin_resend(&mut self) {
+        self.resend = (Some(0), true);
+    }
+
+    /// Calls `save` with the next forwards that are stored by themselves, and that a new keeper lacks. Returns whether
+    /// there are more.
+    pub fn resend(&mut self, mut save: impl FnMut(u64, Option<SavedForward>)) -> bool {
+        let (Some(from), mut bytes) = (self.resend.0, 0) else { return false };
+        let mut stored =
+            self.loose().range(self.index_of(from)..).filter(|it| self.singles.contains(&it.sequence));
+        let last = stored.find(|forward| {
+            bytes += forward.size();
+            save(forward.sequence, Some(forward.saved()));
+            bytes >= RESEND_BYTES
+        });
+        self.resend.0 = last.map(|last| last.sequence + 1);
+        self.resend.0.is_some()
+    }
+}

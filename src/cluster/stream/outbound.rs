@@ -1,0 +1,493 @@
+//! The sending end of a stream. It has the forwards that a destination has not released yet, limited in number, bytes and
+//! age.
+
+mod dropping;
+mod paging;
+mod saved;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::budget::{Charge, ForwardBudget};
+use super::limits::ForwardLimits;
+use super::log::{Forward, ForwardLog, Forwards, SavedForward};
+use super::send_window::SendWindow;
+use super::sieve::Sieve;
+use crate::backlog::{BacklogSize, Entry, Item, Publishes, interleave};
+use crate::cluster::host::Receipt;
+use crate::cluster::wire::forward::{Publication, Shares, StreamPosition};
+use crate::message::Message;
+
+/// How many forwards may be in flight while no publisher waits for the first of them. Such forwards have been delayed
+/// and arrive together. They are limited so that subscribers, who have received nothing meanwhile, have room for them.
+const LATE_WINDOW: u64 = 256;
+
+/// Forwards of QoS 1 and 2 to one destination, oldest first.
+#[derive(Debug)]
+pub struct ForwardStream {
+    log: ForwardLog,
+    /// The first forward that the destination has not accepted, or the next one. It may need those before it again if it
+    /// crashes, and so may a session that has moved from there.
+    first: u64,
+    /// The newest forward that was ever appended.
+    last: u64,
+    /// The number and the bytes of the forwards before `first`.
+    accepted: (usize, usize),
+    /// How many of those were not for plain subscribers. Nothing needs them any more.
+    void: usize,
+    /// The last forward that was sent or skipped on the current way.
+    sent: u64,
+    /// The last forward that the destination is known to have.
+    acked: u64,
+    /// The highest forward that was sent or skipped on any way.
+    sent_ever: u64,
+    /// The bytes that were sent on the current link and that the destination has not acknowledged.
+    under_way: usize,
+    pace: SendWindow,
+    /// The number of forwards with a publisher that waits for the destination.
+    receipts: usize,
+    /// The publishers that wait only until this node has stored their forwards, with the positions of these.
+    awaiting_storage: Vec<(u64, Receipt)>,
+    /// Whether a forward in memory may expire.
+    has_expiring: bool,
+    expired: u64,
+    /// The accepted forwards that were dropped before the destination had released them.
+    unkept: u64,
+    /// The dropped forwards that are still to be [announced](ForwardStream::note_loss).
+    dropped: Publishes,
+    limits: ForwardLimits,
+    charge: Charge,
+    /// The numbers of the copies of dropped shared messages. Their origin must choose other members for them.
+    lost: Vec<u64>,
+    /// Those of shared messages that the destination has accepted after no publisher waited for it any more.
+    handed_on: Vec<u64>,
+    /// The forwards up to this one count as stored.
+    saved: u64,
+    /// The forwards up to this one are to be stored, unless the destination accepts them before.
+    to_store: u64,
+    /// Whether the accepted forwards are to be stored.
+    is_overdue: bool,
+    /// The destination does not answer for the forwards up to this one, although it has accepted them.
+    pinned_through: u64,
+    /// Whether nothing is sent for now.
+    pub is_paused: bool,
+    /// Which forwards are sent.
+    pub sieve: Sieve,
+}
+
+/// The next frame to send.
+#[derive(Debug)]
+pub enum Outgoing<'a> {
+    /// Announces that no forward up to this number will come.
+    Skip(u64),
+    /// A forward.
+    Forward(Forwarding<'a>),
+}
+
+/// A forward to send.
+#[derive(Debug)]
+pub struct Forwarding<'a> {
+    /// Its position in the stream.
+    pub place: StreamPosition,
+    /// The message.
+    pub message: &'a Message,
+    /// The receivers other than plain subscribers.
+    pub shares: Option<&'a Shares>,
+    /// Whether it was sent before on an earlier link.
+    pub again: bool,
+    /// Whether no publisher waits for it any more.
+    pub late: bool,
+}
+
+impl ForwardStream {
+    /// Creates an empty stream. The first forward has number 1.
+    pub fn new(limits: ForwardLimits, budget: Arc<ForwardBudget>) -> ForwardStream {
+        ForwardStream {
+            log: ForwardLog::default(),
+            first: 1,
+            last: 0,
+            accepted: (0, 0),
+            void: 0,
+            sent: 0,
+            acked: 0,
+            sent_ever: 0,
+            under_way: 0,
+            pace: SendWindow::default(),
+            receipts: 0,
+            awaiting_storage: Vec::new(),
+            has_expiring: false,
+            expired: 0,
+            unkept: 0,
+            dropped: Publishes::default(),
+            limits,
+            charge: Charge::new(budget),
+            lost: Vec::new(),
+            handed_on: Vec::new(),
+            saved: 0,
+            to_store: 0,
+            is_overdue: false,
+            pinned_through: 0,
+            is_paused: false,
+            sieve: Sieve::Off,
+        }
+    }
+
+    /// Appends a forward. This may exceed the limits. Then call [`ForwardStream::trim`], or accept no more forwards.
+    pub fn push(
+        &mut self,
+        publication: Publication,
+        message: Arc<Message>,
+        shares: Option<Box<Shares>>,
+        receipt: Option<Receipt>,
+        now: Instant,
+    ) {
+        self.last += 1;
+        self.receipts += usize::from(receipt.is_some());
+        self.has_expiring |= message.expires_at.is_some();
+        let mut forward = Forward::new(self.last, SavedForward { publication, message, since: now });
+        (forward.shares, forward.receipt) = (shares, receipt);
+        self.log.backlog.push(forward);
+        self.charge.set(self.waiting().1);
+    }
+
+    /// Appends the forwards of another stream. No publisher waits for them.
+    pub fn append(&mut self, Forwards { loose, runs }: Forwards) {
+        let loose = loose.into_iter().map(|(sequence, forward)| Forward::new(sequence, forward));
+        let mut items = interleave(loose, runs).peekable();
+        while let Some(item) = items.next() {
+            match item {
+                Item::Loose(it) => self.push(it.publication, it.message, None, None, it.since),
+                Item::Stub(stub) => {
+                    let mut stubs = stub.with_following(&mut items);
+                    (self.last + 1..).zip(&mut stubs).for_each(|(number, stub)| stub.number = number);
+                    self.last += stubs.len() as u64;
+                    self.log.backlog.push_stubs(stubs);
+                }
+            }
+        }
+        self.recount();
+    }
+
+    /// Notes that the destination of the last forward cannot be reached, so that its publisher does not wait for it.
+    pub fn confirm_last(&mut self, done: &mut Vec<Receipt>) {
+        self.let_go(self.last, |_| true, done);
+    }
+
+    /// Returns the number of the newest forward that was ever appended.
+    pub fn last(&self) -> u64 {
+        self.last
+    }
+
+    /// Returns the number of the newest forward that is kept, or 0. The destination reaches that position.
+    pub fn last_to_send(&self) -> u64 {
+        self.log.last_number()
+    }
+
+    /// Returns whether no forward up to this one waits for an acknowledgement.
+    pub fn is_done(&self, sequence: u64) -> bool {
+        self.is_empty() || self.first > sequence
+    }
+
+    /// Returns whether no forward waits for an acknowledgement.
+    pub fn is_empty(&self) -> bool {
+        self.first > self.last
+    }
+
+    /// Returns whether the stream has reached its own limits, or all buffers together have reached theirs.
+    pub fn is_full(&self) -> bool {
+        let (messages, bytes) = self.waiting();
+        messages >= self.limits.messages || bytes >= self.limits.bytes || self.charge.budget().is_over()
+    }
+
+    /// Returns whether the destination must still get a forward that no publisher waits for any more.
+    pub fn is_late(&self) -> bool {
+        !self.is_empty()
+            && self.log.loaded_from(self.first).next().is_none_or(|oldest| oldest.receipt.is_none())
+    }
+
+    /// Notes that there is a way to the destination, which has received the stream up to `received`.
+    pub fn handle_link_up(&mut self, received: u64, now: Instant, done: &mut Vec<Receipt>) {
+        // No real stream reaches such a number. If a peer claims it, there must still be numbers left.
+        let received = received.min(u64::MAX / 4);
+        if received > self.last {
+            self.continue_after(received);
+        }
+        // An heir may have delivered forwards that were not sent from here.
+        self.sent_ever = self.sent_ever.max(received);
+        self.take_back(received, now);
+        // The destination may have the last of these forwards only in memory. Its next acknowledgement tells which it has
+        // released.
+        if self.charge.budget().waits_for_storage() && received >= self.first {
+            self.handle_pinned(received, done);
+        }
+        self.accept(received, now, done);
+        self.acked = received;
+        self.rewind();
+    }
+
+    /// Sends everything again that the destination is not known to have, because the way has changed.
+    pub fn rewind(&mut self) {
+        self.sent = self.acked;
+        self.under_way = 0;
+        self.pace.reset();
+    }
+
+    /// Returns when the oldest forward was appended that was sent and is not acknowledged.
+    pub fn waiting_since(&self) -> Option<Instant> {
+        self.log.loaded_from(self.first).next().filter(|_| self.first <= self.sent).map(|oldest| oldest.since)
+    }
+
+    /// Continues the stream after `received`, which is more than this stream has ever had. The destination may remember
+    /// an earlier stream of this replica, which was dropped together with the destination.
+    pub fn continue_after(&mut self, received: u64) {
+        let (first, shift) = (self.first, received + 1 - self.first);
+        let mut items = self.log.backlog.split_off(first).peekable();
+        while let Some(item) = items.next() {
+            match item {
+                Item::Loose(mut forward) => {
+                    self.log.note_gone([&forward]);
+                    forward.sequence += shift;
+                    self.log.backlog.push(forward);
+                }
+                Item::Stub(stub) => {
+                    let mut stubs = stub.with_following(&mut items);
+                    stubs.iter_mut().for_each(|stub| stub.number += shift);
+                    self.log.backlog.push_stubs(stubs);
+                }
+            }
+        }
+        self.awaiting_storage.iter_mut().for_each(|(sequence, _)| *sequence += shift);
+        self.to_store += if self.to_store >= first { shift } else { 0 };
+        (self.first, self.last, self.saved) = (first + shift, self.last + shift, self.saved.min(first - 1));
+        self.sent_ever = received;
+    }
+
+    /// Takes back forwards after `received` that the destination had accepted. It has restarted since and does not have
+    /// them any more. Those that are still kept are sent again.
+    fn take_back(&mut self, received: u64, now: Instant) {
+        if received + 1 < self.first {
+            self.drop_void();
+            let (first, from) = (self.first, self.log.index_of(received + 1));
+            self.log
+                .backlog
+                .loose_mut(from)
+                .take_while(|it| it.sequence < first)
+                .for_each(|it| it.since = now);
+            self.first = received + 1;
+            self.recount();
+        }
+    }
+
+    /// Sets the round trip of the way, if it leads to another site.
+    pub fn set_line(&mut self, round_trip: Option<Duration>) {
+        self.pace.line = round_trip;
+    }
+
+    /// Returns that round trip.
+    pub fn line_round_trip(&self) -> Option<Duration> {
+        self.pace.line
+    }
+
+    /// Returns the last forward that was sent or skipped on the current way.
+    pub fn sent(&self) -> u64 {
+        self.sent
+    }
+
+    /// Returns the number of forwards that were not sent on the current way, at most.
+    pub fn unsent(&self) -> u64 {
+        self.last.saturating_sub(self.sent.max(self.first - 1))
+    }
+
+    /// Returns the number of the next publish to send and its size, if it is in memory.
+    pub fn peek(&self) -> Option<(u64, usize)> {
+        self.log
+            .loaded_from((self.sent + 1).max(self.first))
+            .next()
+            .map(|it| (it.publication.number, it.size()))
+    }
+
+    /// Returns the next frame for the current way. Returns `None` while the window is full, or a run has to be loaded.
+    pub fn poll_send(&mut self, now: Instant) -> Option<Outgoing<'_>> {
+        let from = (self.sent + 1).max(self.first);
+        if self.is_paused || self.sent >= self.last {
+            return None;
+        }
+        if self.has_expiring && self.log.loaded_from(from).next().is_some_and(|it| it.message.is_expired(now))
+        {
+            self.drop_expired(from, now);
+        }
+        let next = self.log.next_number(from).unwrap_or(self.last + 1);
+        if next > self.sent + 1 {
+            self.note_sent(next - 1);
+            return Some(Outgoing::Skip(self.sent));
+        }
+        let is_unwanted = |it: &&Forward| it.shares.is_none() && self.sieve.drops(it.message.topic());
+        if matches!(self.sieve, Sieve::Open(..))
+            && let Some(last) =
+                self.log.loaded_from(next).take_while(is_unwanted).last().map(|it| it.sequence)
+        {
+            self.log.backlog.unload(|run| run.first() >= next && run.last() <= last);
+            self.note_sent(last);
+            return Some(Outgoing::Skip(last));
+        }
+        if self.under_way >= self.pace.window() {
+            self.pace.handle_full();
+            return None;
+        }
+        if next - self.first >= LATE_WINDOW && self.pace.line.is_none() && self.is_late() {
+            return None;
+        }
+        let forward = self.log.loose().get(self.log.index_of(next)).filter(|it| it.sequence == next)?;
+        let again = next <= self.sent_ever;
+        (self.sent, self.sent_ever) = (next, self.sent_ever.max(next));
+        self.under_way += forward.size();
+        self.pace.handle_sent(next, now);
+        let place = StreamPosition { sequence: next, publication: forward.publication };
+        let (shares, late) = (forward.shares.as_deref(), forward.receipt.is_none());
+        Some(Outgoing::Forward(Forwarding { place, message: &forward.message, shares, again, late }))
+    }
+
+    /// Returns the copies of shared messages that the destination has written since the last call, and that may be on this
+    /// node's disk.
+    pub fn take_handed_on(&mut self) -> Vec<u64> {
+        std::mem::take(&mut self.handed_on)
+    }
+
+    /// Removes shared messages for which other nodes choose members now.
+    pub fn revoke(&mut self, is_revoked: impl Fn(u64) -> bool) {
+        for shares in self.log.backlog.loose_mut(0).filter_map(|forward| forward.shares.as_mut()) {
+            shares.list.retain(|share| !is_revoked(share.copy));
+        }
+    }
+
+    /// Notes that the destination has accepted all forwards up to `sequence`, and has released those up to `released`,
+    /// which sessions that have moved from there do not need any more. Returns how many forwards are settled by this.
+    pub fn handle_ack(&mut self, sequence: u64, released: u64, now: Instant, done: &mut Vec<Receipt>) -> u64 {
+        let settled = self.accept(sequence, now, done);
+        self.release(released);
+        self.trim_accepted();
+        settled
+    }
+
+    /// Notes that the destination does not answer for the forwards up to this one, although it has them. Their publishers wait
+    /// until this node has stored them.
+    pub fn handle_pinned(&mut self, sequence: u64, done: &mut Vec<Receipt>) {
+        self.let_go(self.first, |forward| forward.sequence <= sequence, done);
+        (self.pinned_through, self.is_overdue) = (self.pinned_through.max(sequence.min(self.last)), true);
+    }
+
+    /// Returns the forwards after `position` that plain subscribers of the destination have received or will receive.
+    pub fn forwards_after(&self, position: u64) -> Forwards {
+        self.log.after(position)
+    }
+
+    fn accept(&mut self, sequence: u64, now: Instant, done: &mut Vec<Receipt>) -> u64 {
+        let (sequence, before, from) =
+            (sequence.min(self.last), self.accepted.0, self.log.index_of(self.first));
+        for forward in self.log.backlog.loose_mut(from).take_while(|it| it.sequence <= sequence) {
+            if let (None, Some(shares)) = (&forward.receipt, &forward.shares)
+                && forward.sequence > self.pinned_through
+            {
+                self.handed_on.extend(shares.list.iter().map(|share| share.copy));
+            }
+            self.receipts -= usize::from(forward.receipt.is_some());
+            done.extend(forward.receipt.take());
+            if forward.sequence <= self.sent {
+                self.under_way = self.under_way.saturating_sub(forward.size());
+            }
+            self.accepted = (self.accepted.0 + 1, self.accepted.1 + forward.size());
+            forward.shares.take_if(|shares| !shares.only);
+            self.void += usize::from(forward.shares.is_some());
+        }
+        self.first = self.first.max(sequence + 1);
+        self.go_on(done);
+        if self.log.has_runs() {
+            let first = self.first;
+            self.log.backlog.unload(|run| run.last() < first);
+            self.recount();
+        }
+        self.pace.handle_ack(sequence, now);
+        self.acked = self.acked.max(sequence);
+        self.accepted.0.saturating_sub(before) as u64
+    }
+
+    /// Drops the accepted forwards up to this one.
+    fn release(&mut self, released: u64) {
+        let had_runs = self.log.has_runs();
+        self.log.backlog.remove_through(released.min(self.first - 1), |forward| {
+            self.accepted =
+                (self.accepted.0.saturating_sub(1), self.accepted.1.saturating_sub(forward.size()));
+            self.void -= usize::from(forward.shares.is_some() && self.void > 0);
+        });
+        if had_runs {
+            self.recount();
+        }
+    }
+
+    /// Lets `first` skip a gap, and confirms the receipts of the forwards before it.
+    fn go_on(&mut self, done: &mut Vec<Receipt>) {
+        self.skip_gap();
+        if !self.awaiting_storage.is_empty() {
+            let accepted = self.pinned_through + 1..self.first;
+            let goes = |(at, _): &mut (u64, Receipt)| *at == 0 || accepted.contains(at);
+            done.extend(self.awaiting_storage.extract_if(.., goes).map(|(_, receipt)| receipt));
+        }
+    }
+
+    fn skip_gap(&mut self) {
+        self.first = self.log.next_number(self.first).unwrap_or(self.last + 1);
+        if self.sent < self.first {
+            self.under_way = 0;
+        }
+        self.charge.set(self.waiting().1);
+    }
+
+    /// Counts the accepted forwards again, after a change that was not at either end of the stream.
+    fn recount(&mut self) {
+        self.accepted = self.log.size_before(self.first);
+        self.skip_gap();
+    }
+
+    /// Confirms the receipts of forwards that were appended before `now - patience`. Their publishers do not wait for
+    /// the acknowledgement any longer: it is enough that the forwards are in the buffer, and stored if clients wait
+    /// for that.
+    pub fn confirm_receipts(&mut self, now: Instant, patience: Duration, done: &mut Vec<Receipt>) {
+        if !self.charge.budget().waits_for_storage() {
+            self.confirm_stored(u64::MAX, done);
+        }
+        if self.receipts > 0 {
+            self.let_go(self.first, |forward| now.saturating_duration_since(forward.since) >= patience, done);
+        }
+    }
+
+    /// Ends the wait for the destination from this forward on, as long as `goes` accepts the forwards.
+    fn let_go(&mut self, from: u64, goes: impl Fn(&Forward) -> bool, done: &mut Vec<Receipt>) {
+        let (waits_for_storage, from) = (self.charge.budget().waits_for_storage(), self.log.index_of(from));
+        let waiting =
+            self.log.backlog.loose_mut(from).filter(|it| it.receipt.is_some()).take_while(|it| goes(it));
+        for (sequence, receipt) in waiting.filter_map(|it| Some((it.sequence, it.receipt.take()?))) {
+            self.receipts -= 1;
+            match waits_for_storage {
+                true => self.awaiting_storage.push((sequence, receipt)),
+                false => done.push(receipt),
+            }
+        }
+    }
+
+    /// Returns the forwards that wait for their acknowledgement.
+    pub fn backlog(&self, now: Instant) -> BacklogSize {
+        let (messages, bytes) = self.waiting();
+        BacklogSize { messages, bytes, oldest: self.log.age_from(self.first, now) }
+    }
+
+    /// Returns the number and the bytes of those forwards.
+    #[inline]
+    fn waiting(&self) -> (usize, usize) {
+        (self.log.len().saturating_sub(self.accepted.0), self.log.bytes().saturating_sub(self.accepted.1))
+    }
+
+    fn note_sent(&mut self, sequence: u64) {
+        self.sent = sequence;
+        self.sent_ever = self.sent_ever.max(sequence);
+    }
+}

@@ -1,0 +1,91 @@
+//! Searches streams of one origin for the publishes that a read asks for. The streams may be larger than memory.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
+
+use rumormq_gossip::NodeName;
+
+use super::log::{Forward, Forwards};
+use crate::backlog::{Blocks, Exit, LossReason, Receiver, Run};
+use crate::custody::{ReadEntry, ReadStream, StreamPosition};
+use crate::machine::clock::Clocks;
+use crate::message::Message;
+use crate::topic::{Topic, TopicFilter};
+
+/// The publishes that a read asks for. Each comes once, in the order of their numbers.
+pub struct Scan {
+    asker: NodeName,
+    /// The filters whose messages the asking node must not get.
+    withheld: Vec<TopicFilter>,
+    streams: Vec<Wanted>,
+    found: BTreeMap<u64, ReadEntry<Arc<Message>>>,
+    /// The runs that are still to be read, each with the lowest number of its publishes and the index of its stream. The
+    /// lowest is the last.
+    runs: Vec<(u64, Run, usize)>,
+}
+
+struct Wanted {
+    position: StreamPosition,
+    topics: HashSet<Box<str>>,
+    wildcards: Vec<TopicFilter>,
+}
+
+impl Scan {
+    /// Begins a search for a node that must not get the messages of these filters.
+    pub fn new(asker: NodeName, withheld: &[TopicFilter]) -> Scan {
+        Scan {
+            asker,
+            withheld: withheld.to_vec(),
+            streams: Vec::new(),
+            found: BTreeMap::new(),
+            runs: Vec::new(),
+        }
+    }
+
+    /// Adds the next stream of the read, with the forwards that this node has of it.
+    pub fn add(&mut self, ReadStream { position, filters, .. }: &ReadStream, forwards: Vec<Forwards>) {
+        let (wildcards, topics): (Vec<_>, Vec<_>) =
+            filters.iter().cloned().partition(TopicFilter::has_wildcards);
+        let (topics, stream) = (topics.iter().map(|it| it.as_str().into()).collect(), self.streams.len());
+        self.streams.push(Wanted { position: *position, topics, wildcards });
+        for Forwards { loose, runs } in forwards {
+            loose.into_iter().for_each(|(sequence, it)| self.consider(Forward::new(sequence, it), stream));
+            for run in runs {
+                let numbers = run.publishes().map(|(.., numbers)| numbers);
+                let lowest = numbers.filter(|it| *it.end() >= position.from).map(|it| *it.start()).min();
+                self.runs.extend(lowest.map(|lowest| (lowest, run, stream)));
+            }
+        }
+        self.runs.sort_by_key(|(lowest, ..)| Reverse(*lowest));
+    }
+
+    /// Returns the next publish, or `None` at the end.
+    pub async fn next(&mut self, blocks: &Arc<Blocks>) -> Option<ReadEntry<Arc<Message>>> {
+        loop {
+            let first = self.found.keys().next().copied().unwrap_or(u64::MAX);
+            let Some((_, run, stream)) = self.runs.pop_if(|(lowest, ..)| *lowest <= first) else {
+                return self.found.pop_first().map(|(_, entry)| entry);
+            };
+            let (forwards, lost) = blocks.load(run).await.entries(Clocks::read());
+            blocks.note_exit(Exit::Loss(LossReason::Damage), Receiver::Node(self.asker.as_str()), || lost);
+            forwards.into_iter().for_each(|forward| self.consider(forward, stream));
+            tokio::task::coop::consume_budget().await;
+        }
+    }
+
+    fn consider(&mut self, Forward { sequence, publication, message, .. }: Forward, stream: usize) {
+        let (Wanted { position, topics, wildcards }, number) = (&self.streams[stream], publication.number);
+        let matches = |topic: Topic<'_>| {
+            (topics.contains(topic.as_str()) || wildcards.iter().any(|filter| filter.matches(topic)))
+                && !self.withheld.iter().any(|filter| filter.matches(topic))
+        };
+        if sequence > position.sequence
+            && number >= position.from
+            && Topic::new(message.topic()).is_ok_and(matches)
+        {
+            let entry = self.found.entry(number).or_insert(ReadEntry { number, places: Vec::new(), message });
+            entry.places.push((stream, sequence));
+        }
+    }
+}

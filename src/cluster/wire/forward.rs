@@ -1,0 +1,397 @@
+//! The frames that carry forwards and their acknowledgements.
+
+// Peers write what is read here, and none of them may end the node.
+#![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use rumormq_gossip::Stamp;
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+
+use super::frame::{self, FrameError};
+use super::kind;
+use crate::codec::packet::QoS;
+use crate::message::{ApplicationMessage, CarriedProperties, remaining_expiry_secs};
+use crate::topic::{SubscriptionFilter, Topic};
+
+/// The part of a forward before the payload. The payload is the rest of the frame.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+struct Head<'a> {
+    /// The position in the stream. It is 0 for QoS 0, which is not in the stream.
+    sequence: u64,
+    publication: Publication,
+    qos: u8,
+    retain: bool,
+    expiry_secs: Option<u32>,
+    topic: &'a str,
+    #[serde(borrow)]
+    properties: Option<CarriedProperties<'a>>,
+    /// Whether the forward is only for `shares`, because plain subscribers had it before.
+    only_shares: bool,
+    /// The shared subscriptions of the message. The receiver chooses a member for each.
+    #[serde(borrow)]
+    shares: Vec<ForwardedShare<'a>>,
+}
+
+/// A message's delivery to one group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ForwardedShare<'a> {
+    /// The group's name.
+    pub name: &'a str,
+    /// The group's topic filter.
+    pub filter: &'a str,
+    /// See [`Choice::key`](crate::router::Choice::key).
+    pub key: u64,
+    /// The origin's number for its copy of the message. It is 0 if the origin keeps no copy.
+    pub copy: u64,
+}
+
+/// The receivers of a forward other than plain subscribers.
+#[derive(Clone, Debug, Default)]
+pub struct Shares {
+    /// Whether the forward is only for these receivers.
+    pub only: bool,
+    /// The shared subscriptions.
+    pub list: SmallVec<[Share; 1]>,
+    /// The session that alone gets it, on a node with link protocol 5.
+    pub replay: Option<Box<ReplayAddress>>,
+}
+
+/// An owned [`ForwardedShare`].
+#[derive(Clone, Debug)]
+pub struct Share {
+    /// The group.
+    pub share: Arc<SubscriptionFilter>,
+    /// See [`ForwardedShare::key`].
+    pub key: u64,
+    /// See [`ForwardedShare::copy`].
+    pub copy: u64,
+}
+
+/// The receivers of a forward on the destination.
+#[derive(Clone, Copy, Debug)]
+pub struct Addressees<'a> {
+    /// Whether plain subscribers get it.
+    pub plain: bool,
+    /// The groups of which one member each gets it.
+    pub shares: &'a [ForwardedShare<'a>],
+    /// The position of the forward in its stream.
+    pub sequence: u64,
+}
+
+/// An acknowledgement for forwards of a stream.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ForwardAck {
+    /// The sessions of the destination have all forwards up to this one.
+    pub sequence: u64,
+    /// The origin may forget all forwards up to this one. It is sent only if it differs from `sequence`.
+    pub released: u64,
+    /// Whether a session will read the forwards later, so that the origin has to store them. Link protocol 5 lacks this.
+    pub is_pinned: bool,
+}
+
+impl ForwardAck {
+    /// Appends the frame.
+    pub fn append(self, out: &mut Vec<u8>) {
+        match self.released == self.sequence {
+            _ if self.is_pinned => {
+                append_small(out, kind::FORWARD_ACK, &(self.sequence, self.released, true))
+            }
+            true => append_small(out, kind::FORWARD_ACK, &self.sequence),
+            false => append_small(out, kind::FORWARD_ACK, &(self.sequence, self.released)),
+        }
+    }
+
+    /// Reads the frame's body.
+    pub fn read(body: &[u8]) -> postcard::Result<ForwardAck> {
+        let (sequence, rest) = postcard::take_from_bytes(body)?;
+        let (released, rest) =
+            if rest.is_empty() { (sequence, rest) } else { postcard::take_from_bytes(rest)? };
+        Ok(ForwardAck { sequence, released, is_pinned: rest == [1] })
+    }
+}
+
+/// Announces that forwards of the stream up to `to` will not come. The origin has dropped them, or was told that they
+/// arrived.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct ForwardSkip {
+    /// The last forward that will not come.
+    pub to: u64,
+    /// The last one that was sent or skipped before. Link protocol 5 lacks this.
+    pub after: u64,
+}
+
+impl ForwardSkip {
+    /// Reads the frame's body.
+    pub fn read(body: &[u8]) -> postcard::Result<ForwardSkip> {
+        let (to, rest) = postcard::take_from_bytes(body)?;
+        Ok(ForwardSkip { to, after: if rest.is_empty() { 0 } else { postcard::from_bytes(rest)? } })
+    }
+}
+
+/// The error for a malformed forward from a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the peer sent a malformed forward")]
+pub struct MalformedForward;
+
+/// A publish in the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Publication {
+    /// The number of the publish among those of its origin. Together with the origin, it identifies the publish.
+    pub number: u64,
+    /// The stamp that a retained message got where it was published.
+    pub retained: Option<Stamp>,
+}
+
+/// The position of a publish in a stream.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StreamPosition {
+    /// The position in the stream. It is 0 for QoS 0.
+    pub sequence: u64,
+    /// The publish.
+    pub publication: Publication,
+}
+
+impl Shares {
+    /// Returns the shares as they are sent.
+    fn forwarded(&self) -> Vec<ForwardedShare<'_>> {
+        self.list
+            .iter()
+            .filter_map(Share::forwarded)
+            .chain(self.replay.iter().map(|it| it.forwarded()))
+            .collect()
+    }
+}
+
+impl Addressees<'_> {
+    /// Returns the plain subscribers alone, for the forward at this position.
+    pub const fn plain(sequence: u64) -> Addressees<'static> {
+        Addressees { plain: true, shares: &[], sequence }
+    }
+}
+
+impl Share {
+    fn forwarded(&self) -> Option<ForwardedShare<'_>> {
+        let name = self.share.share.as_ref()?.as_str();
+        Some(ForwardedShare { name, filter: self.share.filter.as_str(), key: self.key, copy: self.copy })
+    }
+}
+
+/// Appends a forward.
+pub fn append(
+    out: &mut Vec<u8>,
+    place: StreamPosition,
+    application: &ApplicationMessage<'_>,
+    shares: Option<&Shares>,
+    now: Instant,
+) -> Result<(), FrameError> {
+    let head = Head {
+        only_shares: shares.is_some_and(|shares| shares.only),
+        shares: shares.map_or(Vec::new(), Shares::forwarded),
+        sequence: place.sequence,
+        publication: place.publication,
+        qos: application.qos as u8,
+        retain: application.retain,
+        expiry_secs: remaining_expiry_secs(application.expires_at, now),
+        topic: application.topic.as_str(),
+        properties: CarriedProperties::of(application.properties),
+    };
+    frame::append(out, kind::FORWARD, false, |out| {
+        append_postcard(out, &head);
+        out.extend_from_slice(application.payload);
+    })
+}
+
+/// Appends a small frame.
+pub fn append_small(out: &mut Vec<u8>, kind: u8, body: &impl Serialize) {
+    // A small frame cannot exceed the size limit.
+    let _ = frame::append(out, kind, false, |out| append_postcard(out, body));
+}
+
+/// Appends a small frame that peers skip if they do not know its type.
+pub fn append_skippable(out: &mut Vec<u8>, kind: u8, body: &impl Serialize) {
+    let _ = frame::append(out, kind, true, |out| append_postcard(out, body));
+}
+
+fn append_postcard(out: &mut Vec<u8>, value: &impl Serialize) {
+    // Writing to memory what serde can express does not fail.
+    let _ = postcard::to_extend(value, Tail(out));
+}
+
+/// Appends to a buffer.
+struct Tail<'a>(&'a mut Vec<u8>);
+
+impl Extend<u8> for Tail<'_> {
+    fn extend<T: IntoIterator<Item = u8>>(&mut self, bytes: T) {
+        self.0.extend(bytes);
+    }
+}
+
+/// Reads the forward in `body`, and calls `deliver` with it.
+pub fn read<R>(
+    body: &[u8],
+    now: Instant,
+    deliver: impl FnOnce(StreamPosition, &ApplicationMessage<'_>, Addressees<'_>) -> R,
+) -> Result<R, MalformedForward> {
+    let (head, payload) = postcard::take_from_bytes::<Head<'_>>(body).map_err(|_| MalformedForward)?;
+    let qos = match head.qos {
+        0 => QoS::AtMostOnce,
+        1 => QoS::AtLeastOnce,
+        2 => QoS::ExactlyOnce,
+        _ => return Err(MalformedForward),
+    };
+    if (qos == QoS::AtMostOnce) != (head.sequence == 0) {
+        return Err(MalformedForward);
+    }
+    let properties = CarriedProperties::read(head.properties).map_err(|_| MalformedForward)?;
+    let application = ApplicationMessage {
+        topic: Topic::new(head.topic).map_err(|_| MalformedForward)?,
+        payload,
+        backing: None,
+        qos,
+        retain: head.retain,
+        properties: &properties,
+        expires_at: head.expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
+    };
+    let shares =
+        if head.shares.last().is_some_and(ReplayAddress::is_written_as) { &[] } else { &head.shares[..] };
+    let addressees = Addressees { plain: !head.only_shares, shares, sequence: head.sequence };
+    Ok(deliver(
+        StreamPosition { sequence: head.sequence, publication: head.publication },
+        &application,
+        addressees,
+    ))
+}
+
+/// The session that a replayed publish is for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReplayAddress {
+    pub(crate) client: Box<str>,
+    pub(crate) request: u64,
+    /// Whether this is not a publish, but the message that everything has been replayed.
+    pub(crate) is_end: bool,
+}
+
+impl ReplayAddress {
+    /// Returns the address as it is sent: as a group with a name that no real group can have.
+    pub fn forwarded(&self) -> ForwardedShare<'_> {
+        ForwardedShare {
+            name: if self.is_end { "#" } else { "+" },
+            filter: &self.client,
+            key: self.request,
+            copy: 0,
+        }
+    }
+
+    /// Returns whether a group stands for an address. It was an earlier start of this node that has asked for the replay.
+    pub fn is_written_as(share: &ForwardedShare<'_>) -> bool {
+        matches!(share.name, "#" | "+")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::collection::vec;
+    use proptest::option;
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::cluster::wire::frame::Frame;
+    use crate::codec::packet::PropertySet;
+
+    /// Version 1 of the protocol writes these bytes. The payload follows the head without a gap, so the head never gets
+    /// another field.
+    #[test]
+    fn a_forward_of_version_1_is_what_it_was() {
+        let publication = Publication { number: 300, retained: Some(Stamp(9)) };
+        let set = PropertySet { content_type: Some("t"), ..PropertySet::EMPTY };
+        let now = Instant::now();
+        let application = ApplicationMessage {
+            topic: Topic::new("a/b").unwrap(),
+            payload: b"xyz",
+            backing: None,
+            qos: QoS::AtLeastOnce,
+            retain: true,
+            properties: &set,
+            expires_at: None,
+        };
+        let share = Arc::new(SubscriptionFilter::parse("$share/g/a/+").unwrap());
+        let list = [Share { share, key: 4, copy: 5 }].into_iter().collect();
+        let shares = Shares { only: true, list, replay: None };
+        let mut out = Vec::new();
+        append(&mut out, StreamPosition { sequence: 2, publication }, &application, Some(&shares), now)
+            .unwrap();
+        let head = *b"!\0\0\0\x05\0\x02\xac\x02\x01\x09\x01\x01\0\x03a/b\x01\0\x01\x01t\0\0\0\x01\x01\x01g\x03a/+\x04\x05";
+        assert_eq!(out, [&head[..], b"xyz"].concat());
+    }
+
+    proptest! {
+           #[test]
+           fn a_forward_comes_out_as_it_went_in(
+               topic in "[a-z/]{1,20}", payload in vec(any::<u8>(), 0..100), qos in 0..3u8, retain in any::<bool>(),
+               sequence in 1..u64::MAX, number in any::<u64>(), retained in option::of(any::<u64>().prop_map(Stamp)), expiry_secs in option::of(1..100_000u32),
+               content_type in option::of("[a-z]{0,9}"), correlation in option::of(vec(any::<u8>(), 0..9)),
+               groups in vec(("[a-z]{1,5}", any::<u64>(), any::<u64>()), 0..4),
+               user in vec(("[a-z]{0,5}", "[a-z]{0,5}"), 0..4),
+           ) {
+               let now = Instant::now();
+               let qos = [QoS::AtMostOnce, QoS::AtLeastOnce, QoS::ExactlyOnce][usize::from(qos)];
+               let set = PropertySet {
+                   content_type: content_type.as_deref(),
+                   correlation_data: correlation.as_deref(),
+                   user_properties: user.iter().map(|(k, v)| (k.as_str(), v.as_str())).collect(),
+                   ..PropertySet::EMPTY
+               };
+               let application = ApplicationMessage {
+                   topic: Topic::new(&topic).expect("a valid topic"),
+                   payload: &payload,
+                   backing: None,
+                   qos,
+                   retain,
+                   properties: &set,
+                   expires_at: expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
+               };
+               let publication = Publication { number, retained };
+               let sequence = if qos == QoS::AtMostOnce { 0 } else { sequence };
+               let mut out = Vec::new();
+               let shares: Option<Shares> = (!groups.is_empty()).then(|| Shares {
+
+    replay: None,
+                   only: retain,
+                   list: groups.iter().map(|(name, key, copy)| Share {
+                       share: Arc::new(SubscriptionFilter::parse(&format!("$share/{name}/a/+")).expect("a filter")),
+                       key: *key,
+                       copy: *copy,
+                   }).collect(),
+               });
+               append(&mut out, StreamPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
+               let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+               read(frame.body, now, |place, read, addressees| {
+                   assert_eq!(place, StreamPosition { sequence, publication });
+                   assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], qos, retain));
+                   let read_groups: Vec<_> = addressees.shares.iter().map(|share| {
+                       assert_eq!(share.filter, "a/+");
+                       (share.name.to_owned(), share.key, share.copy)
+                   }).collect();
+                   assert_eq!((addressees.plain, &read_groups), (groups.is_empty() || !retain, &groups));
+                   assert_eq!((read.properties, read.expires_at), (&set, application.expires_at));
+               }).expect("it is read back");
+           }
+
+           #[test]
+           fn an_acknowledgement_comes_out_as_it_went_in(sequence in 0..1000u64, lag in 0..2u64, is_pinned: bool) {
+               let ack = ForwardAck { sequence, released: sequence.saturating_sub(lag), is_pinned };
+               let mut out = Vec::new();
+               ack.append(&mut out);
+               let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+               assert_eq!(ForwardAck::read(frame.body), Ok(ack));
+           }
+
+           #[test]
+           fn arbitrary_bytes_are_refused_or_read_but_never_panic(body in vec(any::<u8>(), 0..60)) {
+               let _ = read(&body, Instant::now(), |_, _, _| ());
+           }
+       }
+}

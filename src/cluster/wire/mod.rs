@@ -1,0 +1,31 @@
+//! The frames and messages between nodes, and the keys that a node announces. The folder does no I/O.
+
+mod announced;
+pub mod custody;
+pub mod forward;
+pub mod frame;
+pub mod handover;
+pub mod kind;
+pub mod relay;
+mod share_reports;
+
+use rumormq_gossip::ReplicaId;
+
+use crate::router::Choice;
+pub use announced::{
+    AWAITED, COPIED, DECLINED, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL,
+    LAST_FOUND, PROCESS, PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, head_key,
+    read_origins, write_origins,
+};
+pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
+
+/// Returns the number of a replica in the names of publishes. It is the same on all nodes (FNV-1a).
+pub fn origin_of(replica: &ReplicaId) -> u64 {
+    let bytes = replica.name.as_str().bytes().chain(replica.incarnation.0.to_le_bytes());
+    bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
+}
+
+/// Returns the number that stands for a node's name in [`Choice`]s.
+pub fn identity_of(name: &str) -> u64 {
+    Choice::key_of(name)
+}
