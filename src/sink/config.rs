@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::credentials::{Credentials, Secret, SecretGate, literal_secrets, references_in};
-use super::target::TargetConfig;
+use super::targets::TargetConfig;
 use crate::cluster::sites::SiteGreeting;
 use crate::rules::{RowTemplate, RuleConfig, Statement, check_name};
 use crate::topic::{Topic, TopicFilter, discouraged_character};
@@ -176,7 +176,7 @@ impl TryFrom<SinkTable> for SinkConfig {
 impl SinkTable {
     fn parse(&mut self) -> Result<SinkConfig, String> {
         #[cfg(feature = "postgres")]
-        super::target::postgres::move_files_to_keys(self)?;
+        super::targets::postgres::move_files_to_keys(self)?;
         let all = serde_json::to_value(&self).map_err(|error| error.to_string())?;
         let kind = kind_of(&all)?;
         check_references(&all)?;

@@ -8,7 +8,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::REVIEW_EVERY;
 use super::delivery::{BATCH_BYTES, Sink};
-use super::target::republish::message;
+use super::targets::republish::message;
 use crate::backlog::{EndReason, Exit, LossReason, Publishes, Receiver};
 use crate::broker::StoredRow;
 use crate::codec::packet::QoS;

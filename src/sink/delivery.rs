@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use super::courier::{self, Courier};
 use super::dead_letters::Order;
 use super::inquiry::{Inquiry, PAUSES, Request, Ruling, Timing};
-use super::target::Connection;
+use super::targets::Connection;
 use super::writing::{Attempt, Blame, Purpose};
 use super::{REVIEW_EVERY, SinkConfig};
 use crate::backlog::{BacklogSize, Exit, LossReason};

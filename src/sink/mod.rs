@@ -9,7 +9,7 @@
 //! | `delivery` | the task that empties a backlog |
 //! | `inquiry` | decides what to send next, and whether a row or the target is at fault |
 //! | `writing` | one attempt, and its result |
-//! | `target` | encodes and sends rows, and says what an answer means |
+//! | `targets` | encodes and sends rows, and says what an answer means |
 //! | `courier` | has another node write rows, if the target is in another site |
 //! | `dead_letters` | the task that publishes dead letters, or tries them again |
 
@@ -19,7 +19,7 @@ mod credentials;
 mod dead_letters;
 mod delivery;
 mod inquiry;
-mod target;
+mod targets;
 #[cfg(test)]
 mod tests;
 mod writing;
@@ -167,5 +167,7 @@ pub fn check_files(config: &SinkConfig) -> Result<(), String> {
 
 /// Connects to the target of a sink, and asks it what can be asked without writing a row.
 pub async fn try_target(config: &SinkConfig) -> Result<(), String> {
-    target::Connection::try_out(config).await.map_err(|away| format!("sink {}: {}", config.name, away.reason))
+    targets::Connection::try_out(config)
+        .await
+        .map_err(|away| format!("sink {}: {}", config.name, away.reason))
 }

@@ -3,7 +3,7 @@ use std::time::Duration;
 use serde_json::json;
 
 use super::SinkConfig;
-use super::target::TargetConfig;
+use super::targets::TargetConfig;
 use super::writing::{Attempt, Blame, Failure, Purpose, Sent, Target, attempt};
 use crate::rules::{Row, RowId, RowOrigin, RuleFailure, Value};
 

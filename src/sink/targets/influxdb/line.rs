@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use crate::rules::{Fields, Row, RowTemplate, RuleFailure, Value};
 use crate::sink::config::SinkTable;
-use crate::sink::target::times::{A_TIME, nanoseconds};
+use crate::sink::targets::times::{A_TIME, nanoseconds};
 
 /// The longest name of a nested value, in bytes. A longer one is only in its object's JSON.
 const NESTED_NAME_MAX: usize = 256;

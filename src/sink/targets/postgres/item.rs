@@ -4,7 +4,7 @@ use serde::de::IgnoredAny;
 
 use super::table::{ColumnKind, Table};
 use crate::rules::{Row, RuleFailure, Value, rfc3339};
-use crate::sink::target::times::nanoseconds;
+use crate::sink::targets::times::nanoseconds;
 
 pub struct PostgresItem {
     pub(super) shape: Shape,
