@@ -8,6 +8,7 @@ use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use super::refusal::ApiError;
+use crate::text_file::without_rust_type;
 
 /// Most bytes of a request's body.
 const MAX: usize = 2 << 20;
@@ -31,5 +32,6 @@ pub(super) async fn whole_of(body: Body, max: usize) -> Result<Bytes, ApiError> 
 
 /// Parses a body in JSON.
 pub(super) fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
-    serde_json::from_slice(body).map_err(|error| ApiError::bad_request(format!("body: {error}")))
+    serde_json::from_slice(body)
+        .map_err(|error| ApiError::bad_request(format!("body: {}", without_rust_type(error))))
 }

@@ -6,6 +6,8 @@ use serde::Deserialize;
 use toml::de::{DeValue, Error, ValueDeserializer};
 use toml::{Spanned, Value};
 
+use crate::text_file::without_rust_type;
+
 pub(super) type Element<'a> = Spanned<DeValue<'a>>;
 
 /// A mistake in a table.
@@ -29,7 +31,7 @@ impl From<String> for Mistake {
 
 impl From<Error> for Mistake {
     fn from(error: Error) -> Mistake {
-        Mistake { span: error.span(), reason: error.message().to_owned() }
+        Mistake { span: error.span(), reason: without_rust_type(error.message()) }
     }
 }
 

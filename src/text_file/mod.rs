@@ -2,6 +2,7 @@
 //! [`Kind`] of file has limits. Reading ends at a limit, so an endless pipe or device is refused like a long file.
 
 mod decoder;
+mod expectation;
 mod kind;
 mod lines;
 #[cfg(test)]
@@ -12,6 +13,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use decoder::Decoder;
+pub use expectation::without_rust_type;
 pub use kind::Kind;
 use kind::Meter;
 pub use lines::Lines;

@@ -9,6 +9,7 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use crate::http_client::{HttpAnswer, HttpError};
+use crate::text_file::without_rust_type;
 
 const FORM: &str = "application/x-www-form-urlencoded";
 
@@ -59,10 +60,8 @@ impl ServiceReply {
         let body = answer.body.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(&answer.body).trim_ascii();
         let fields: Fields = match body {
             [] => Ok(Fields::default()),
-            [b'{', ..] => serde_json::from_slice(body).map_err(|error| error.to_string()),
-            _ if answer.media_type == FORM => {
-                serde_urlencoded::from_bytes(body).map_err(|error| error.to_string())
-            }
+            [b'{', ..] => serde_json::from_slice(body).map_err(without_rust_type),
+            _ if answer.media_type == FORM => serde_urlencoded::from_bytes(body).map_err(without_rust_type),
             _ => Err(format!("it is neither a JSON object nor of the type {FORM}")),
         }
         .map_err(|error| format!("its answer is not valid: {error}"))?;

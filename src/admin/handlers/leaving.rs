@@ -11,6 +11,7 @@ use crate::admin::body::whole;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{ForgetRefused, ForgetRequest, ForgottenView, LeaveRequest, LeavingView};
+use crate::text_file::without_rust_type;
 
 /// Longest time of grace, in seconds.
 const GRACE_MAX: f64 = 3600.0;
@@ -22,7 +23,7 @@ fn read(body: &[u8]) -> Result<LeaveRequest, String> {
     if body.is_empty() {
         return Ok(LeaveRequest::default());
     }
-    let request: LeaveRequest = serde_json::from_slice(body).map_err(|error| error.to_string())?;
+    let request: LeaveRequest = serde_json::from_slice(body).map_err(without_rust_type)?;
     match request.grace_seconds {
         Some(seconds) if !(0.0..=GRACE_MAX).contains(&seconds) => {
             Err(format!("grace_seconds is from 0 to {GRACE_MAX}"))
@@ -52,7 +53,7 @@ pub(in crate::admin) async fn forget(
     body: Body,
 ) -> Result<Json<ForgottenView>, ApiError> {
     let ForgetRequest { node } = serde_json::from_slice(&whole(body).await?)
-        .map_err(|error| ApiError::bad_request(error.to_string()))?;
+        .map_err(|error| ApiError::bad_request(without_rust_type(error)))?;
     let forgotten = shared.view.forget(&node).map_err(|refused| match refused {
         ForgetRefused::Unknown => ApiError(StatusCode::NOT_FOUND, refused.to_string()),
         ForgetRefused::Answers => ApiError(StatusCode::CONFLICT, refused.to_string()),

@@ -27,6 +27,7 @@ use crate::admin::trace_question::{PAYLOAD_MAX, SECONDS_MAX, TraceQuestion, Trac
 use crate::admin::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
 use crate::admin::{Answers, Later, NodeView};
 use crate::observation::trace::Selector;
+use crate::text_file::without_rust_type;
 
 /// Default duration of a trace, in seconds.
 const SECONDS: u64 = 600;
@@ -74,7 +75,7 @@ pub(in crate::admin) async fn trace(
     body: Body,
 ) -> Result<Response, ApiError> {
     let request: TraceRequest = serde_json::from_slice(&whole(body).await?)
-        .map_err(|error| ApiError::bad_request(error.to_string()))?;
+        .map_err(|error| ApiError::bad_request(without_rust_type(error)))?;
     let question = request.question()?;
     let Reply::Trace(first) = Question::Trace(question.clone()).ask_node(&shared.view).await else {
         return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, "the node does not trace now".to_owned()));
