@@ -174,6 +174,12 @@ fn exit_codes_distinguish_usage_errors_from_failures() {
 }
 
 #[test]
+fn the_version_names_formats_and_link_protocols_in_one_line() {
+    let rest = "(formats: identity 1, state 2, backup 2; link protocols: 5 to 6)";
+    assert_eq!(output(&["--version"]).1, format!("rumormq {} {rest}\n", env!("CARGO_PKG_VERSION")));
+}
+
+#[test]
 fn answers_are_printed_as_tables_or_json() {
     let (_node, ready) = node();
     let http = address(&ready, "http").to_string();

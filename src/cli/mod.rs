@@ -32,6 +32,9 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
+use crate::cluster::link::{ProtocolRange, SPOKEN};
+use crate::store::{IDENTITY_FORMAT, STATE_FORMAT};
+
 /// Runs the command with the arguments and the environment of the process.
 pub fn main() -> ExitCode {
     fault::guard(execute)
@@ -86,7 +89,7 @@ fn execute() -> ExitCode {
 
 /// A masterless MQTT broker cluster.
 #[derive(Debug, Parser)]
-#[command(name = "rumormq", version)]
+#[command(name = "rumormq", version, long_version = long_version())]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -163,4 +166,11 @@ enum Command {
     /// Put load on a broker, and measure the result
     #[command(after_help = bench::AFTER_HELP)]
     Bench(Box<bench::Bench>),
+}
+
+/// Returns the version with what an upgrade depends on. It is one line, so scripts still find the version as its second word.
+fn long_version() -> String {
+    let (version, ProtocolRange { min, max }) = (env!("CARGO_PKG_VERSION"), SPOKEN);
+    let formats = format!("identity {IDENTITY_FORMAT}, state {STATE_FORMAT}, backup {}", backup::FORMAT);
+    format!("{version} (formats: {formats}; link protocols: {min} to {max})")
 }

@@ -6,7 +6,7 @@ use rumormq_gossip::{Incarnation, NodeName};
 use serde::{Deserialize, Serialize};
 
 /// The format that is written, and the highest that can be read.
-pub(super) const FORMAT: u32 = 1;
+pub(crate) const FORMAT: u32 = 1;
 
 /// The maximum number of peers that are kept: as many as a cluster has members.
 const MAX_PEERS: usize = 4000;

@@ -39,9 +39,11 @@ pub use damage::Damage;
 pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::Sync;
 pub use fsync::Fsync;
+pub(crate) use identity::FORMAT as IDENTITY_FORMAT;
 pub use identity::{KnownPeer, StoredIdentity};
 pub use key::Key;
 pub use packed_map::{PackedEntry, PackedMap};
+pub(crate) use redb_file::FORMAT as STATE_FORMAT;
 pub use state_file::StateFile;
 
 /// The reason why a data directory cannot be used.

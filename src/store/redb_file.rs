@@ -12,7 +12,7 @@ use super::names::STATE;
 use super::overlay::Overlay;
 
 /// The format that is written, and the highest that can be read.
-pub(super) const FORMAT: u32 = 2;
+pub(crate) const FORMAT: u32 = 2;
 const ABOUT: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
 /// The memory for recently used pages. It is small, because values are read only once.
 const CACHE_BYTES: usize = 8 << 20;

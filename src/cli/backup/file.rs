@@ -21,7 +21,7 @@ use crate::broker::Revision;
 use crate::text_file::{Kind, Lines};
 
 /// The version of the format that is written.
-const FORMAT: u32 = 2;
+pub const FORMAT: u32 = 2;
 /// Most empty lines in a row, so that an endless stream of them ends.
 const EMPTY_LINES_MAX: usize = 1000;
 

@@ -11,6 +11,7 @@ mod tests;
 use std::time::Duration;
 
 pub(super) use export::Export;
+pub(super) use file::FORMAT;
 #[cfg(any(test, fuzzing))]
 pub(crate) use file::fuzz;
 pub(super) use import::ImportBackup;
