@@ -79,7 +79,7 @@ pub fn is_installed() -> bool {
     if !installed {
         let required = std::env::var("RUMORMQ_REQUIRE_CLIENTS").is_ok_and(|value| value == "1");
         assert!(!required, "mosquitto is not installed");
-        println!("skipped: mosquitto is not installed");
+        eprintln!("SKIPPED: no mosquitto");
     }
     installed
 }

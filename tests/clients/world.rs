@@ -8,7 +8,7 @@ use crate::processes::{PATIENCE, awaits};
 pub fn may_go_on(client: &str, installed: bool) -> bool {
     if !installed {
         assert!(std::env::var("RUMORMQ_REQUIRE_CLIENTS").as_deref() != Ok("1"), "{client} is not installed");
-        eprintln!("skipped: {client} is not installed");
+        eprintln!("SKIPPED: no {client}");
     }
     installed
 }
