@@ -525,3 +525,23 @@ fn a_session_of_an_earlier_start_gets_all_that_follows_the_announcement_of_a_lat
         assert!(got > 0 && got + announced >= 1000, "{got} have arrived, {announced} are announced");
     });
 }
+
+#[test]
+fn a_node_does_not_leave_with_messages_that_no_other_one_has() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let subscriber = script.connect(1, lasting("subscriber"));
+        script.subscribe(&subscriber, "a");
+        let publisher = script.client(2, "publisher");
+        script.separate(&[2], &[1, 3], true);
+        script.nodes.world.run(30_000);
+        script.publish(&publisher, "a", "acknowledged", false);
+        assert!(!script.nodes.leave(2, false));
+
+        script.separate(&[2], &[1, 3], false);
+        script.awaits("the node may leave", 60_000, |script| script.nodes.leave(2, false));
+        script.awaits("its end", 60_000, |script| !script.nodes.world.is_running(2));
+        assert!(!script.nodes.has_stopped(2));
+        assert_eq!(script.payloads(&subscriber), ["acknowledged"]);
+    });
+}

@@ -426,7 +426,7 @@ impl Operator {
     fn mend(&mut self, fault: Fault, node: HostId) {
         match fault {
             // A node that has reached no other one has stopped instead, and is started again.
-            Fault::Drain | Fault::Leave if self.nodes.layout.is_some() && self.nodes.has_stopped(node) => {}
+            Fault::Drain | Fault::Leave if self.nodes.has_stopped(node) => {}
             Fault::Drain | Fault::Leave | Fault::Forget => return self.nodes.remove(node),
             Fault::LoseDisk => self.nodes.world.disk(node).restore(Contents::new()),
             Fault::Damage => {

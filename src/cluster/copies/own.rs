@@ -284,9 +284,13 @@ impl Copies {
         self.own.lock().is_leaving = true;
     }
 
-    /// Returns whether this node may leave only when another one has its copy. Other sites would never learn of a loss.
+    /// Returns whether this node may leave only when another one has its copy. Those that stay would never learn of a loss.
     pub fn must_hand_over(&self) -> bool {
-        self.own.lock().scope == Some(CopyScope::Sessions) && !self.context.peers.far_nodes().is_empty()
+        let peers = &self.context.peers;
+        let is_needed = !self.sets.all_others_go()
+            || !peers.far_nodes().is_empty()
+            || peers.all().iter().any(|peer| peer.backlog(clock::now()).messages > 0);
+        is_needed && self.own.lock().scope == Some(CopyScope::Sessions)
     }
 
     /// Returns the nodes that can keep a copy.
