@@ -100,17 +100,14 @@ fn cookies_rotate_without_downtime() {
     let outside = Launch::new("n4").flag("--cookie-file", &file).flag("--join-grace", "300ms");
     let outside = outside.join(one.cluster_addr()).start();
     awaits("it tries again", PATIENCE, || outside.rejected("link_wrong_key") >= 3.0);
-    let warnings = |node: &Process, text: &str| node.log().matches(text).count();
     assert!(one.rejected("link_wrong_key") >= 2.0 && one.rejected("wrong_key") > 0.0);
-    let told = |node, what: &str| {
-        warnings(node, &format!("WARN rumormq::cluster::connections::link_events: peer turned away:{what}"))
-    };
+    let is_warning = |line: &&str| line.contains(" WARN ") && line.contains("peer turned away:");
     for (node, words) in [
         (&outside, "the peer does not accept this node's cookie"),
         (&one, "the peer has no accepted cookie of this cluster"),
     ] {
         awaits("it is told", PATIENCE, || node.has_logged(&["WARN", words]));
-        assert_eq!(told(node, ""), 1);
+        assert_eq!(node.log().lines().filter(is_warning).count(), 1);
     }
 }
 
