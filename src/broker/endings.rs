@@ -166,7 +166,7 @@ impl SessionEndings {
         }
     }
 
-    /// See [`CopyHost::end_restored_sessions`](crate::cluster::copies::CopyHost::end_restored_sessions).
+    /// See [`CopyHost::end_restored_sessions`](crate::cluster::host::CopyHost::end_restored_sessions).
     pub(super) fn end_restored_sessions(&self) {
         let (Some(cluster), mut batch) = (self.context.cluster(), Batch::new(clock::now())) else {
             return;

@@ -42,7 +42,7 @@ impl Installer {
         Ok(())
     }
 
-    /// See [`CopyHost::revive`](crate::cluster::copies::CopyHost::revive).
+    /// See [`CopyHost::revive`](crate::cluster::host::CopyHost::revive).
     pub(crate) fn revive(&self, copied: &Copied, claim: Stamp, id: &str) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster().ok_or(MalformedSession)?;
         let live =

@@ -113,7 +113,7 @@ impl Handovers {
 
     /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is
     /// here that was not when the claim arrived: the session is new, or this node has a copy of it, which the handover
-    /// [continues](crate::cluster::copies::CopyHost::revive).
+    /// [continues](crate::cluster::host::CopyHost::revive).
     pub fn offer_to_owner(&self, id: &str, own: Stamp) {
         if let Some(claim) = self.sets.owner_elsewhere(id)
             && self.begin_departure(id)

@@ -341,7 +341,7 @@ pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
 /// A retained message that was written to the set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Retained {
-    /// The number to wait for with [`Sets::when_retained`].
+    /// The number to wait for with [`Sets::when_retained`](super::sets::Sets::when_retained).
     pub sequence: u64,
     /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
     pub stamp: Stamp,

@@ -34,9 +34,9 @@ pub const ACCESS: SetId = SetId(4);
 
 /// Each node's entry for other sites; see [`sites`](crate::cluster::sites).
 pub const SITES: SetId = SetId(5);
-/// Like [`ROUTES`] and [`RETAINED`], for topics that stay within their site.
+/// Like [`ROUTES`], for topics that stay within their site.
 pub const LOCAL_ROUTES: SetId = SetId(6);
-/// See [`LOCAL_ROUTES`].
+/// Like [`RETAINED`], for topics that stay within their site.
 pub const LOCAL_RETAINED: SetId = SetId(7);
 /// Marks a sequence number that stands for a change of one of these two.
 pub const LOCAL: u64 = 1 << 63;

@@ -215,7 +215,7 @@ pub enum HeirMessage {
     Replay {
         /// The client identifier.
         client: Box<str>,
-        /// The origin, as in [`PublishId::origin`].
+        /// The origin, as in [`PublishId::origin`](crate::message::PublishId::origin).
         origin: u64,
         /// The lowest number of a publish that is wanted.
         from: u64,

@@ -10,7 +10,7 @@ use crate::custody::{PinId, ReadStream};
 use crate::message::PortableMessage;
 
 /// A message about one session, or about the streams between two nodes. The numbers 15 to 18, which would follow, belong
-/// to [copies](crate::cluster::copies::wire).
+/// to [copies](super::custody::CopyMessage).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HandoverMessage {
     /// The sender has the session that the receiver has claimed, and keeps it for the receiver. This is sent before the

@@ -260,7 +260,7 @@ impl Copy {
         skips
     }
 
-    /// See [`CopyHost::outdates`](crate::cluster::copies::CopyHost::outdates).
+    /// See [`CopyHost::outdates`](crate::cluster::host::CopyHost::outdates).
     pub fn outdates(&self, last: Option<&(ReplicaId, u64)>) -> Outdated {
         let descends = last.is_none_or(|(start, batch)| self.read(BATCHES, &write(start)) >= Some(*batch));
         match () {

@@ -31,7 +31,7 @@ use crate::message::PortableMessage;
 use crate::session::image::Accept;
 
 impl Storage {
-    /// See [`CopyHost::inherit_streams`](crate::cluster::copies::CopyHost::inherit_streams).
+    /// See [`CopyHost::inherit_streams`](crate::cluster::host::CopyHost::inherit_streams).
     pub(crate) fn inherit_streams(&self, id: CopyId) {
         let (Some(cluster), clocks) = (self.context.cluster(), Clocks::read()) else { return };
         let kept = self.copies.lock();
@@ -63,7 +63,7 @@ impl Storage {
         }
     }
 
-    /// See [`CopyHost::take_rest`](crate::cluster::copies::CopyHost::take_rest).
+    /// See [`CopyHost::take_rest`](crate::cluster::host::CopyHost::take_rest).
     pub(crate) fn take_rest(&self, id: CopyId) {
         self.inherit_streams(id);
         let clocks = Clocks::read();
