@@ -112,7 +112,7 @@ pub struct DeclinedView {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct WorkView {
-    /// Its kind: `copy`, `takeover`, `spread` or `drain`.
+    /// Its kind: `copy`, `takeover`, `catch_up`, `spread` or `drain`.
     pub kind: String,
     /// The sessions that are done.
     pub done: u64,

@@ -15,6 +15,8 @@ pub enum Work {
     Copy,
     /// This node continues the sessions of a copy.
     Takeover,
+    /// Sessions that have come to this node read what was sent to their former one.
+    CatchUp,
     /// Other nodes get their share of these sessions.
     Spread,
     /// Other nodes get all sessions.
@@ -65,6 +67,7 @@ impl Work {
         match self {
             Work::Copy => "copy",
             Work::Takeover => "takeover",
+            Work::CatchUp => "catch_up",
             Work::Spread => "spread",
             Work::Drain => "drain",
         }

@@ -10,6 +10,7 @@ use tokio::task::coop::consume_budget;
 
 use super::{Readers, old_sources};
 use crate::cluster::host::StepReply;
+use crate::cluster::observe::Work;
 use crate::cluster::sets::{Presence, ROUTES};
 use crate::cluster::wire::custody::ReadMessage;
 use crate::cluster::{protocol_5, wakeups};
@@ -21,6 +22,8 @@ use crate::message::Message;
 const REVIEW_EVERY: Duration = Duration::from_millis(100);
 /// The sessions of which each review checks whether they are still here.
 const SWEEP: usize = 100;
+/// Fewer sessions than this are not shown as long work: they take long only if their source is away, which is shown itself.
+const SHOWN_MIN: usize = 1000;
 
 struct Driver {
     readers: Arc<Readers>,
@@ -77,7 +80,9 @@ pub async fn keep_reading(readers: Arc<Readers>) {
         }
         driver.drive(&due, clock::now());
         let woken = readers.wake.notified();
-        let is_idle = driver.origins.is_empty() && readers.table.lock().clients.is_empty();
+        let behind = readers.table.lock().clients.len();
+        readers.context.work.note(Work::CatchUp, if behind < SHOWN_MIN { 0 } else { behind }, clock::now());
+        let is_idle = driver.origins.is_empty() && behind == 0;
         match is_idle {
             true => woken.await,
             false => drop(tokio::time::timeout_at(next_review.into(), woken).await),

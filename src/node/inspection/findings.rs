@@ -304,10 +304,12 @@ impl<'a> Findings<'a> {
         for report in self.reports() {
             for WorkView { kind, done, left, seconds_left } in &report.work {
                 let wait = "Wait for that before you stop a node.";
+                let nothing = "Nothing is to be done while it gets on.";
                 let (does, advice) = match kind.as_str() {
                     "copy" => ("copies", wait),
                     "takeover" => ("takes over", wait),
-                    _ => ("hands over", "Nothing is to be done while it gets on."),
+                    "catch_up" => ("fetches messages for", nothing),
+                    _ => ("hands over", nothing),
                 };
                 let all = done.saturating_add(*left);
                 let (sessions, percent) = (counted(all, "session"), done.saturating_mul(100) / all.max(1));
@@ -454,10 +456,12 @@ mod tests {
 
     #[test]
     fn long_work_is_named_with_its_progress() {
-        let mut busy = node("a", "s", MemberState::Alive, &[]);
-        let work = WorkView { kind: "takeover".to_owned(), done: 1000, left: 3000, seconds_left: Some(9) };
-        busy.report.as_mut().unwrap().work.push(work);
-        assert_eq!(sentence(vec![busy]), "a takes over 4,000 sessions: 25 % done, about 9 s left.");
+        for (kind, does) in [("takeover", "takes over"), ("catch_up", "fetches messages for")] {
+            let mut busy = node("a", "s", MemberState::Alive, &[]);
+            let work = WorkView { kind: kind.to_owned(), done: 1000, left: 3000, seconds_left: Some(9) };
+            busy.report.as_mut().unwrap().work.push(work);
+            assert_eq!(sentence(vec![busy]), format!("a {does} 4,000 sessions: 25 % done, about 9 s left."));
+        }
     }
 
     #[test]
