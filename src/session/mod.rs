@@ -254,6 +254,7 @@ impl Session {
     }
 
     /// Handles a PUBLISH with QoS 1 or 2 and this DUP flag.
+    #[inline(always)]
     pub fn handle_publish(&mut self, qos: QoS, packet_id: PacketId, dup: bool) -> Incoming {
         if qos == QoS::ExactlyOnce && self.resolve_doubt(packet_id) && dup {
             self.unreleased.insert(packet_id); // [MQTT-3.3.1-1]: it is the same publish.
@@ -551,6 +552,7 @@ impl Session {
 
     /// Frees the identifier of a refused message [MQTT-4.3.3-9]. That must not wait for the PUBREC: if the connection
     /// ends before it, the repeated message would count as received.
+    #[inline(always)]
     fn free_if_refused(&mut self, owed: Owed) {
         if owed.qos == QoS::ExactlyOnce && owed.reason.is_error() {
             self.unreleased.remove(&owed.packet_id);

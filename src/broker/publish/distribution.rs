@@ -62,15 +62,15 @@ impl Publishing {
             batch.has_sealed = false;
             self.storage.wait_if_congested(batch);
         }
-        let mut shares = Vec::new();
+        let mut shares = None;
         if !matches.groups.is_empty() {
             let for_others = self.shares.share_out(application, publish, matches, from, message, batch);
-            (shares, message) = (for_others.shares, for_others.message);
+            (shares, message) = (Some(for_others.shares).filter(|it| !it.is_empty()), for_others.message);
         }
         batch.waiter = None;
         let keeps_own = std::mem::take(&mut batch.keeps_own);
         let cluster = match self.context.cluster() {
-            Some(cluster) if !(peers.is_empty() && shares.is_empty()) || retained.is_some() || keeps_own => {
+            Some(cluster) if !peers.is_empty() || shares.is_some() || retained.is_some() || keeps_own => {
                 cluster
             }
             _ => {
@@ -78,7 +78,10 @@ impl Publishing {
                 return is_matched;
             }
         };
-        let mut destinations = cluster.streams.destinations_of(peers, shares);
+        let mut destinations = match shares {
+            Some(shares) => cluster.streams.destinations_of(peers, shares),
+            None => cluster.streams.destinations(peers),
+        };
         if cluster.context.site().is_local(application.topic.as_str()) {
             destinations.retain(|(peer, shares)| peer.is_near() || shares.is_some());
         }
@@ -104,12 +107,14 @@ impl Publishing {
                 Some((publisher, slot)) if application.qos == QoS::ExactlyOnce && retained.is_none() => {
                     publisher.store_with_identifier(slot, &destinations)
                 }
-                _ => Vec::new(),
+                _ => None,
             };
             if cluster.streams.forward(destinations, publication, message, receipt, batch.now) {
                 self.storage.gate.wake_writer();
             }
-            stored_for.iter().for_each(|peer| cluster.streams.store_unaccepted(peer));
+            if let Some(peers) = stored_for {
+                peers.iter().for_each(|peer| cluster.streams.store_unaccepted(peer));
+            }
         }
         if let Some((retained, receipt)) = retained.zip(receipt()) {
             cluster.sets.when_retained(retained, receipt, batch.now);
@@ -122,6 +127,7 @@ impl Publishing {
 }
 
 /// Acknowledges a publish that need not wait for other nodes.
+#[inline(always)]
 pub(crate) fn acknowledge(
     publisher: Option<&Publisher<'_>>,
     qos: QoS,
@@ -202,12 +208,12 @@ impl Publisher<'_> {
         &self,
         slot: Slot,
         destinations: &[(Arc<Peer>, Option<Box<Shares>>)],
-    ) -> Vec<Arc<Peer>> {
+    ) -> Option<Vec<Arc<Peer>>> {
         let mut state = self.client.lock();
         if !state.is_stored() || destinations.iter().any(|(_, shares)| shares.is_some()) {
-            return Vec::new();
+            return None;
         }
         state.session.note_publish_stored(slot);
-        destinations.iter().map(|(peer, _)| peer.clone()).collect()
+        Some(destinations.iter().map(|(peer, _)| peer.clone()).collect())
     }
 }

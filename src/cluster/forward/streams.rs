@@ -63,10 +63,15 @@ impl Streams {
         }
     }
 
-    /// Returns the nodes of a match, each with the shared subscriptions for which it is to choose a member.
+    /// Returns the nodes of a match without shared subscriptions.
     #[inline]
+    pub fn destinations(&self, matched: &PeerSet) -> Destinations {
+        self.context.peers.destinations(matched)
+    }
+
+    /// Returns the nodes of a match, each with the shared subscriptions for which it is to choose a member.
     pub fn destinations_of(&self, matched: &PeerSet, shares: Vec<(Arc<Peer>, Share)>) -> Destinations {
-        let mut destinations = self.context.peers.destinations(matched);
+        let mut destinations = self.destinations(matched);
         for (peer, share) in shares {
             let found = destinations.iter().position(|(other, _)| Arc::ptr_eq(other, &peer));
             let at = found.unwrap_or_else(|| {
