@@ -10,6 +10,7 @@ use super::departed::DropReason;
 use super::pending_acks::PendingAcks;
 use super::registers::tell;
 use super::slot::Slot;
+use super::turns::Ending;
 use crate::delta::SetId;
 use crate::event::{Event, RestartReason};
 use crate::head::Head;
@@ -363,6 +364,24 @@ impl Node {
         if self.departed.has_left(replica) && !self.members.contains_key(replica) {
             return;
         }
+        self.drop_in_turns(replica, Ending::Left, now);
+    }
+
+    /// Drops a replica at once, and remembers why.
+    pub(super) fn end_member(&mut self, replica: &ReplicaId, ending: Ending, now: Instant) {
+        match ending {
+            Ending::Superseded => self.counters.superseded += 1,
+            Ending::Forgotten => {
+                self.counters.forgotten += 1;
+                self.departed.insert(replica, DropReason::Forgotten);
+            }
+            Ending::Left => return self.drop_left(replica, now),
+        }
+        self.drop_member(replica, None, now);
+    }
+
+    /// Drops a replica that has left, and the earlier starts of its node.
+    fn drop_left(&mut self, replica: &ReplicaId, now: Instant) {
         self.departed.insert(replica, DropReason::Left);
         self.drop_member(replica, Some(MemberState::Left), now);
         let earlier = self.incarnations(&replica.name).map(|(other, _)| other);
@@ -489,7 +508,7 @@ impl Node {
             let known = self.members.get(&older);
             let empty = known.is_none_or(|member| self.set_ids().all(|set| member.known_seq(set) == 0));
             if complete && !is_held || empty {
-                self.drop_superseded(&older, now);
+                self.drop_in_turns(&older, Ending::Superseded, now);
             } else if complete
                 && self
                     .members
@@ -553,9 +572,7 @@ impl Node {
     /// Drops a replica that has been away for too long. If it returns, it must begin a new lane.
     pub fn forget(&mut self, replica: &ReplicaId, now: Instant) {
         if self.members.contains_key(replica) {
-            self.counters.forgotten += 1;
-            self.departed.insert(replica, DropReason::Forgotten);
-            self.drop_member(replica, None, now);
+            self.drop_in_turns(replica, Ending::Forgotten, now);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Lets the large lanes of a node that has restarted come and go in turns.
+//! Lets the large lanes of a node that has restarted or is lost come and go in turns.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use super::Node;
 use crate::delta::{Delta, SetId};
 use crate::lane::Change;
-use crate::replica::ReplicaId;
+use crate::replica::{NodeName, ReplicaId};
 
 /// The time between two turns.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -14,14 +14,23 @@ const PAUSE: Duration = Duration::from_millis(10);
 /// A turn withdraws one element of each lane for this many bytes of [`Config::max_delta_bytes`](crate::Config::max_delta_bytes).
 const ELEMENT_BYTES: usize = 256;
 
-/// The superseded replicas whose elements are being withdrawn, each with the time of its next turn.
-pub(super) type Withdrawals = BTreeMap<ReplicaId, Instant>;
+/// The replicas whose elements are being withdrawn, each with the time of its next turn.
+pub(super) type Withdrawals = BTreeMap<ReplicaId, (Instant, Ending)>;
+
+/// The reason why a replica is dropped. Of two reasons, the greater one counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Ending {
+    Superseded,
+    Forgotten,
+    Left,
+}
 
 impl Node {
     /// Spreads the events of large lanes over many calls. This is for applications in which other work waits for a call.
     ///
     /// - Each piece of a lane's first interval counts when it arrives. If the transfer fails, its pieces are taken back.
     /// - A replica that a later start has superseded loses its elements part by part, and is dropped then.
+    /// - So does one that is forgotten or said to have left, as long as it is the only node that is not live.
     ///
     /// Heads and acknowledgements still tell only of whole states. Sets with [adopted](crate::Orphans::Adopted) entries are
     /// not concerned, because an entry that has lost is pruned, and its winner must not be taken back.
@@ -52,11 +61,27 @@ impl Node {
         }
     }
 
-    /// Drops a superseded replica, or takes the next step towards that if one is due.
-    pub(super) fn drop_superseded(&mut self, replica: &ReplicaId, now: Instant) {
-        if self.withdrawals.as_ref().and_then(|it| it.get(replica)).is_some_and(|due| now < *due) {
-            return;
+    /// Drops a replica, or takes the next step towards that if one is due.
+    pub(super) fn drop_in_turns(&mut self, replica: &ReplicaId, ending: Ending, now: Instant) {
+        let begun = self.withdrawals.as_ref().and_then(|it| it.get(replica));
+        let (due, ending) = begun.map_or((now, ending), |(due, earlier)| (*due, ending.max(*earlier)));
+        let has_more = (ending == Ending::Superseded || self.is_alone_away(replica))
+            && (now < due || self.withdraw_some(replica, now));
+        match self.withdrawals.as_mut().filter(|_| has_more) {
+            Some(all) => _ = all.insert(replica.clone(), (if now < due { due } else { now + PAUSE }, ending)),
+            None => self.end_member(replica, ending, now),
         }
+    }
+
+    /// Returns whether a replica is not live, and all other nodes are. Another one that is away may have the elements that
+    /// replace the replica's, so the application must learn at once that these go.
+    fn is_alone_away(&self, replica: &ReplicaId) -> bool {
+        self.members.get(replica).is_some_and(|member| !member.is_live())
+            && self.members.iter().all(|(other, member)| other.name == replica.name || member.is_live())
+    }
+
+    /// Withdraws a turn's elements from each lane that has more. Returns whether there is such a lane.
+    fn withdraw_some(&mut self, replica: &ReplicaId, now: Instant) -> bool {
         let (max, mut has_more) = (self.config.max_delta_bytes.div_ceil(ELEMENT_BYTES), false);
         for set in self.set_ids() {
             if self.has_turns(set)
@@ -67,23 +92,23 @@ impl Node {
                 has_more = true;
             }
         }
-        if let Some(withdrawals) = self.withdrawals.as_mut().filter(|_| has_more) {
-            withdrawals.insert(replica.clone(), now + PAUSE);
-        } else {
-            self.counters.superseded += 1;
-            self.drop_member(replica, None, now);
-        }
+        has_more
+    }
+
+    /// Returns whether a replica of this node is being dropped [in turns](Node::work_in_turns).
+    pub fn withdraws(&self, name: &NodeName) -> bool {
+        self.withdrawals.iter().flat_map(BTreeMap::keys).any(|replica| replica.name == *name)
     }
 
     /// Takes the turns that are due.
     pub(super) fn take_turns(&mut self, now: Instant) {
-        for replica in self.withdrawals.clone().unwrap_or_default().keys() {
-            self.drop_superseded(replica, now);
+        for (replica, (_, ending)) in self.withdrawals.clone().unwrap_or_default() {
+            self.drop_in_turns(&replica, ending, now);
         }
     }
 
     /// Returns when the next turn is due.
     pub(super) fn next_turn(&self) -> Option<Instant> {
-        self.withdrawals.as_ref()?.values().min().copied()
+        self.withdrawals.as_ref()?.values().map(|(due, _)| *due).min()
     }
 }

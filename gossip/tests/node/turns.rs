@@ -61,6 +61,31 @@ fn a_restart_replaces_large_lanes_in_small_steps() {
 }
 
 #[test]
+fn a_lost_node_goes_in_small_steps_unless_another_one_is_away() {
+    for is_another_away in [false, true] {
+        let (mut script, b) = (script(), replica("b", 1));
+        script.link("a", "b");
+        script.observe_all_alive();
+        script.unlink("a", "b");
+        script.observe("a", &b, false, Status::Stopped);
+        if is_another_away {
+            script.observe("a", &replica("c", 1), true, Status::Running);
+            script.observe("a", &replica("c", 1), false, Status::Running);
+        }
+        script.take_events("a");
+
+        script.observe("a", &b, false, Status::Left);
+        assert_eq!(script.node("a").withdraws(&b.name), !is_another_away);
+        script.pass(Duration::from_secs(10), &[]);
+        let (_, removed) = changes(&mut script);
+        assert_eq!(removed.iter().sum::<usize>(), KEYS);
+        assert_eq!(removed.iter().all(|size| *size < KEYS / 4), !is_another_away, "{removed:?}");
+        assert!(script.node("a").has_left(&b) && !script.node("a").is_member(&b));
+        assert_eq!(script.node("a").winner_count(SESSIONS), 0);
+    }
+}
+
+#[test]
 fn the_pieces_of_a_failed_transfer_are_taken_back() {
     let mut script = script();
     let (now, a, b) = (script.now, script.me("a"), script.me("b"));
