@@ -189,9 +189,7 @@ impl Copies {
             CustodyMessage::Refused(series) => self.handle_refused(series),
             CustodyMessage::Complete(series) => self.context.members.note_copied(from, series),
             CustodyMessage::AskReturned => self.tell_returned(from),
-            CustodyMessage::Ask(number, question) => {
-                self.context.tell(from, &CustodyMessage::Held(number, self.answer_custody(from, &question)));
-            }
+            CustodyMessage::Ask(number, question) => self.handle_question(from, number, &question),
             CustodyMessage::Held(number, held) => self.questions.handle_answer(number, from, held),
             CustodyMessage::Settled => {
                 self.sets.with_replication(now, |it| it.node.handle_settled(from, now))

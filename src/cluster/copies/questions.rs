@@ -1,6 +1,7 @@
 //! Asks all nodes what they hold of one node, and answers such questions.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -24,9 +25,14 @@ const WHOLE_MAX: Duration = Duration::from_secs(5);
 /// The time without progress for which it waits until a node that has just started has all its sessions again.
 const RETURN_MAX: Duration = Duration::from_secs(15);
 
-/// The answers that have arrived, by the number of their question.
+/// The questions that are under way.
 #[derive(Default)]
-pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, BTreeMap<ReplicaId, Held>>>);
+pub(super) struct OpenQuestions {
+    /// The answers that have arrived, by the number of their question.
+    answers: Mutex<BTreeMap<u64, BTreeMap<ReplicaId, Held>>>,
+    /// The questions of other nodes for which the sessions are being searched.
+    searches: Mutex<BTreeSet<(ReplicaId, u64)>>,
+}
 
 /// The answers of all nodes that can be reached, and of this one.
 pub(super) struct Answers {
@@ -51,7 +57,7 @@ impl Answers {
 
 impl OpenQuestions {
     pub fn handle_answer(&self, number: u64, from: &ReplicaId, held: Held) {
-        self.0.lock().get_mut(&number).map(|answers| answers.insert(from.clone(), held));
+        self.answers.lock().get_mut(&number).map(|answers| answers.insert(from.clone(), held));
     }
 }
 
@@ -63,7 +69,7 @@ pub(super) async fn pause(began: Instant) {
 impl Copies {
     /// Asks these nodes. Returns the answers of those that are not silent.
     async fn ask(&self, asked: &[ReplicaId], question: &CustodyQuestion) -> BTreeMap<ReplicaId, Held> {
-        let (number, open) = (self.context.number(), &self.questions.0);
+        let (number, open) = (self.context.number(), &self.questions.answers);
         let link_to = |to: &ReplicaId| self.context.peers.link_to(&to.name).and(self.context.way_to(to));
         let links: Vec<_> = asked.iter().map(link_to).collect();
         open.lock().insert(number, BTreeMap::new());
@@ -94,6 +100,9 @@ impl Copies {
         reachable.retain(|it| !matches!(question, CustodyQuestion::Stops) || !self.context.is_far(&it.name));
         let answers = self.ask(&reachable, question).await;
         let mut held = self.answer_custody(&me, question);
+        if let Some(former) = self.former_to_search(&me, question, &held) {
+            held.needs = self.readers.needed_origins(&former).await;
+        }
         let (has_all, from) = (
             answers.len() >= reachable.len(),
             answers.iter().map(|(from, it)| (from.name.clone(), it.is_busy)).collect(),
@@ -119,8 +128,45 @@ impl Copies {
         Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, has_all, lags, held, from }
     }
 
-    /// Does what a question asks for, and returns the answer. The question may be this node's own.
-    pub(super) fn answer_custody(&self, asker: &ReplicaId, question: &CustodyQuestion) -> Held {
+    /// Answers a peer's question. The link does not wait while the sessions are searched for their needs.
+    pub(super) fn handle_question(
+        self: &Arc<Self>,
+        from: &ReplicaId,
+        number: u64,
+        question: &CustodyQuestion,
+    ) {
+        let mut held = self.answer_custody(from, question);
+        let Some(former) = self.former_to_search(from, question, &held) else {
+            return self.context.tell(from, &CustodyMessage::Held(number, held));
+        };
+        let (this, open) = (self.clone(), (from.clone(), number));
+        // A question is repeated while its answer is missing.
+        if self.questions.searches.lock().insert(open.clone()) {
+            tokio::spawn(async move {
+                held.needs = this.readers.needed_origins(&former).await;
+                this.questions.searches.lock().remove(&open);
+                this.context.tell(&open.0, &CustodyMessage::Held(number, held));
+            });
+        }
+    }
+
+    /// Returns the node that a question is about, if the answer has still to say which of its streams sessions here need.
+    fn former_to_search(
+        &self,
+        asker: &ReplicaId,
+        question: &CustodyQuestion,
+        held: &Held,
+    ) -> Option<NodeName> {
+        let former = match question {
+            CustodyQuestion::Returned(_) => &asker.name,
+            CustodyQuestion::Needs(name) | CustodyQuestion::TakeOver(name) => name,
+            _ => return None,
+        };
+        (!held.is_busy && !self.readers.is_empty()).then(|| former.clone())
+    }
+
+    /// Does what a question asks for, and returns the answer without the sessions' needs. It may be this node's own.
+    fn answer_custody(&self, asker: &ReplicaId, question: &CustodyQuestion) -> Held {
         let mut held = Held { is_whole: self.is_whole(), ..Held::default() };
         if !held.is_whole {
             self.context.host.want_batch();
@@ -227,9 +273,6 @@ impl Copies {
         }
         held.is_busy |=
             matches!(question, CustodyQuestion::Returned(_)) && self.handovers.hands_back_to(asker);
-        if !held.is_busy {
-            held.needs = self.readers.needed_origins(about);
-        }
         let earlier: Vec<ReplicaId> =
             self.sets.node().replicas().filter(|it| is_meant(it)).cloned().collect();
         if self.have_sessions() && !matches!(question, CustodyQuestion::Needs(_)) {
@@ -334,6 +377,9 @@ impl Copies {
             if quiet == QUIET_ROUNDS {
                 self.announce_forgotten(name, had_copy && self.have_sessions());
                 self.ask_all(&CustodyQuestion::Forget(name.clone())).await;
+                while self.sets.node().withdraws(name) {
+                    pause(began).await;
+                }
                 return;
             }
             let answers = self.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;

@@ -1,7 +1,6 @@
 //! Carries out what the [readers](Reader) of all origins decide. One task owns them.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Bound;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -123,11 +122,7 @@ impl Driver {
     }
 
     fn sweep(&mut self) {
-        let next: Vec<Box<str>> = {
-            let from = self.swept.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
-            let table = self.readers.table.lock();
-            table.clients.range::<str, _>((from, Bound::Unbounded)).take(SWEEP).cloned().collect()
-        };
+        let next: Vec<_> = self.readers.clients_after(self.swept.as_deref()).take(SWEEP).collect();
         self.swept = next.get(SWEEP - 1).cloned();
         next.iter().for_each(|client| self.forget_if_done(client));
     }

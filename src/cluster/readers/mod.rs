@@ -16,11 +16,13 @@ mod old_sources;
 mod source;
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::ops::Bound;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::Notify;
+use tokio::task::coop::consume_budget;
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::fences::Fences;
@@ -116,9 +118,23 @@ impl Readers {
     }
 
     /// Returns the origins whose streams to the node `former` are still needed by sessions here.
-    pub(super) fn needed_origins(&self, former: &NodeName) -> BTreeSet<u64> {
-        let clients = self.table.lock().clients.clone();
-        clients.iter().flat_map(|client| self.context.host.needed_origins(client, former.as_str())).collect()
+    pub(super) async fn needed_origins(&self, former: &NodeName) -> BTreeSet<u64> {
+        let mut origins = BTreeSet::new();
+        for client in self.clients_after(None) {
+            origins.extend(self.context.host.needed_origins(&client, former.as_str()));
+            consume_budget().await;
+        }
+        origins
+    }
+
+    /// Returns the clients whose sessions may have positions, in order. The lock is free between two of them.
+    fn clients_after(&self, after: Option<&str>) -> impl Iterator<Item = Box<str>> + use<'_> {
+        let first = |from: Bound<&str>| {
+            self.table.lock().clients.range::<str, _>((from, Bound::Unbounded)).next().cloned()
+        };
+        std::iter::successors(first(after.map_or(Bound::Unbounded, Bound::Excluded)), move |last| {
+            first(Bound::Excluded(last))
+        })
     }
 
     /// Gives the driver the answer to one of its reads. Without a reply, the read is lost.
@@ -136,18 +152,14 @@ impl Readers {
     /// Notes origins of which this node has heard. Sessions that are behind, here or after they have left, also read a new
     /// one from its beginning: it may have sent to their former owners.
     pub(super) fn meet_origins(&self, origins: impl IntoIterator<Item = u64>) {
-        let (new, clients) = {
-            let table = &mut *self.table.lock();
-            let new: Vec<u64> = origins.into_iter().filter(|origin| !table.known.contains(origin)).collect();
-            if new.is_empty() {
-                return;
-            }
-            (new, table.clients.clone())
-        };
+        let new: Vec<u64> = origins.into_iter().filter(|origin| !self.knows(*origin)).collect();
+        if new.is_empty() {
+            return;
+        }
         new.iter().for_each(|origin| self.streams.floors().meet(*origin));
-        for client in &clients {
-            self.context.host.meet_origins(client, &new);
-            self.watch(client);
+        for client in self.clients_after(None) {
+            self.context.host.meet_origins(&client, &new);
+            self.watch(&client);
         }
         self.table.lock().known.extend(new);
     }
