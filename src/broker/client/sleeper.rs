@@ -107,7 +107,12 @@ impl Sleeper {
         let progress = head.progress.stored().filter(|_| begins_line);
         let progress = progress
             .map(|(progress, reserves_ids)| Box::new((progress.clone(), head.version.clone(), reserves_ids)));
-        self.head = [&encode(&head), record].concat().into();
+        match encode(&head) {
+            bytes if bytes.len() + record.len() == self.head.len() => {
+                self.head[..bytes.len()].copy_from_slice(&bytes)
+            }
+            bytes => self.head = [&bytes, record].concat().into(),
+        }
         self.sleepers.note_asleep(&self.client, self.backlog());
         Some((head.number, NewMessages { messages, progress }))
     }

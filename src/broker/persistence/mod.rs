@@ -25,6 +25,7 @@ mod runs;
 mod saved_message;
 mod sessions;
 mod shares;
+mod sleepers;
 mod wills;
 
 use std::collections::{BTreeMap, HashMap};

@@ -91,12 +91,17 @@ impl UnsavedSessions {
             Some(known) => known,
             None => (self.sessions.fetch_add(1, Ordering::Relaxed) + 1, SavedMessages::default()),
         };
-        Box::new(sleepers.tie(Arc::downgrade(client), number, messages, self.series.load(Ordering::Relaxed)))
+        Box::new(sleepers.tie(Arc::downgrade(client), number, messages, self.series()))
     }
 
     /// Notes that a new keeper has none of the sessions and messages.
     pub(super) fn begin_sync(&self) {
         self.series.fetch_add(1, Ordering::Relaxed);
+    }
+
+    /// Returns the number of the last copy of the node's state.
+    pub(super) fn series(&self) -> u64 {
+        self.series.load(Ordering::Relaxed)
     }
 
     /// Notes that a will that was found on disk is no longer needed.
@@ -128,7 +133,13 @@ impl UnsavedSessions {
         }
     }
 
-    fn add_to_bundle(&self, changes: &mut Changes, session: u64, new: NewMessages, clocks: Clocks) {
+    pub(super) fn add_to_bundle(
+        &self,
+        changes: &mut Changes,
+        session: u64,
+        new: NewMessages,
+        clocks: Clocks,
+    ) {
         let mut progress = new.progress.map(|progress| write(&progress));
         for message in &new.messages {
             let (queued, progress) = (&self.write_queued(changes, message, clocks), progress.take());
@@ -149,7 +160,7 @@ impl UnsavedSessions {
             message.on_disk.set(number, &self.unneeded);
             number
         });
-        if !message.on_disk.note_copied(self.series.load(Ordering::Relaxed)) || known.is_none() {
+        if !message.on_disk.note_copied(self.series()) || known.is_none() {
             changes.put(MESSAGES, &number.to_be_bytes(), SavedMessage::write(message, clocks));
         }
         number
@@ -233,8 +244,7 @@ impl Storage {
                 self.unsaved.begin(changed.len());
                 std::mem::take(&mut *changed)
             };
-            let how =
-                Collecting { batch, series: unsaved.series.load(Ordering::Relaxed), has_messages, clocks };
+            let how = Collecting { batch, series: unsaved.series(), has_messages, clocks };
             let all = changed.into_iter().chain(full_sync.take_next());
             let compared = all.filter_map(|client| Some((compare(&client, how, &self.context)?, client)));
             (turns, compared.collect::<Vec<_>>())

@@ -1,8 +1,11 @@
 //! A stored session without a connection sleeps, and nobody can tell.
 
+use std::task::{Context, Waker};
+
 use super::unsaved::{collect, release};
 use crate::backlog::Budget;
 use crate::broker::endings::Kick;
+use crate::store::Table;
 
 use super::*;
 
@@ -65,6 +68,34 @@ fn a_publish_for_sleepers_wakes_none_and_is_written_once_before_its_puback() {
     let device = return_as(&broker, "0");
     save(&broker);
     assert_eq!((written(&device.client), counts(&broker)), (vec!["CONNACK present", "PUBLISH"], [2, 6, 2]));
+}
+
+#[test]
+fn a_publish_to_all_is_saved_in_turns_between_which_sessions_wake_and_get_more() {
+    let (broker, clients, mut publisher) = fleet(1000);
+    handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+    let (mut changes, mut context) = (Changes::default(), Context::from_waker(Waker::noop()));
+    let mut bundling = Box::pin(broker.storage.bundle_sleepers(&mut changes));
+    assert!(bundling.as_mut().poll(&mut context).is_pending());
+    let devices: Vec<_> = clients.iter().step_by(50).map(|client| return_as(&broker, client.id())).collect();
+    handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
+    while bundling.as_mut().poll(&mut context).is_pending() {}
+    drop(bundling);
+
+    let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut changes);
+    let values = |name| changes.iter().filter(move |it| it.0 == Table(name)).filter_map(|it| it.2);
+    let mut entries = values("queued").count();
+    for mut bundle in values("bundles") {
+        while let Ok((_, rest)) = postcard::take_from_bytes::<(u64, u64, &[u8], Option<&[u8]>)>(bundle) {
+            (entries, bundle) = (entries + 1, rest);
+        }
+    }
+    assert_eq!((values("messages").count(), entries, written(&publisher.client)), (2, 2000, vec![]));
+    release(&broker, saving);
+    assert_eq!(written(&publisher.client), ["PUBACK"; 2]);
+    for device in devices {
+        assert_eq!(written(&device.client), ["CONNACK present", "PUBLISH", "PUBLISH"]);
+    }
 }
 
 #[test]

@@ -28,6 +28,11 @@ impl Streams {
         (positions.collect(), read())
     }
 
+    /// Blocks until the forwards that are being delivered are in their sessions.
+    pub fn await_deliveries(&self) {
+        self.inbound.all().iter().for_each(|(_, stream)| drop(stream.lock()));
+    }
+
     /// Returns the positions up to which stored sessions have acknowledged their messages, or these are written.
     pub fn settled_positions(&self) -> BTreeMap<ReplicaId, StreamPosition> {
         self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect()

@@ -83,7 +83,7 @@ impl Driver {
     pub async fn run(mut self, mut requests: mpsc::UnboundedReceiver<Request>) {
         let mut timer = std::pin::pin!(tokio::time::sleep_until(self.tick_at.into()));
         loop {
-            let due = self.step(clock::now()).into();
+            let due = self.step(clock::now()).await.into();
             if due != timer.deadline() {
                 timer.as_mut().reset(due);
             }
@@ -98,7 +98,7 @@ impl Driver {
                 biased;
                 request = requests.recv() => match request {
                     Some(Request::Flush(done)) => {
-                        self.save_all();
+                        self.save_all().await;
                         self.flushes.push(self.saver.collected(), vec![done]);
                     }
                     Some(Request::CopyAll(done)) => {
@@ -124,7 +124,7 @@ impl Driver {
     }
 
     /// Does all that is due. Returns when to call again, unless something happens before.
-    fn step(&mut self, now: Instant) -> Instant {
+    async fn step(&mut self, now: Instant) -> Instant {
         self.read_answer(now);
         let gate = &self.broker.storage.gate;
         let turns_due = gate.poll_turns(now);
@@ -133,7 +133,7 @@ impl Driver {
         let is_wanted = (is_tick || self.saver.has_room())
             && (gate.take_wants_batch() || self.saver.copy.as_ref().is_some_and(CopyWindow::wants_batch));
         if is_tick || is_wanted {
-            self.save();
+            self.save().await;
         }
         if is_tick {
             self.tick_at = self.next_tick(now);
@@ -154,13 +154,13 @@ impl Driver {
     }
 
     /// Collects a batch with all new messages.
-    fn save_all(&mut self) {
+    async fn save_all(&mut self) {
         self.broker.storage.gate.want_messages();
-        self.save();
+        self.save().await;
     }
 
     /// Collects a batch.
-    fn save(&mut self) {
+    async fn save(&mut self) {
         let (before, clocks) = (self.clocks, Clocks::read());
         self.clocks = clocks;
         let step = Duration::from_millis(before.to_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
@@ -173,6 +173,7 @@ impl Driver {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }
         let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
+        self.broker.storage.bundle_sleepers(&mut changes).await;
         let fills = self.saver.copy.as_ref().is_some_and(CopyWindow::may_fill);
         let full_sync = self.copy.as_mut().filter(|_| fills).map_or(&mut nothing, |(_, full_sync)| full_sync);
         let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
@@ -370,7 +371,7 @@ impl Driver {
         self.stop_copying();
         if keeps_state {
             self.broker.storage.let_qos0_wait(Duration::ZERO);
-            self.save_all();
+            self.save_all().await;
         }
         let Some(mut disk) = self.disk else { return };
         while let Some(done) = disk.finished().await {
