@@ -47,6 +47,8 @@ pub struct Return {
     keepers: Option<BTreeSet<NodeName>>,
     /// The origins whose streams to this node sessions still need.
     needs: BTreeSet<u64>,
+    /// The needs that each member has named last.
+    told: BTreeMap<NodeName, BTreeSet<u64>>,
     /// The number of nodes that it has reached in the last round.
     reached: usize,
     /// The rounds in succession that were quiet, and those in which all copies were whole.
@@ -67,6 +69,10 @@ pub struct Round {
     pub peers_reach: usize,
     /// The origins that sessions have named.
     pub needs: BTreeSet<u64>,
+    /// The same for each other node that has answered, and is not busy.
+    pub told: BTreeMap<NodeName, BTreeSet<u64>>,
+    /// The members, also those that are away.
+    pub members: BTreeSet<NodeName>,
     /// The origins that cannot be reached.
     pub away: BTreeSet<u64>,
     /// Whether a member is away that [may have a copy](Return::may_have_copy).
@@ -98,6 +104,7 @@ impl Return {
             heard: BTreeMap::new(),
             keepers: None,
             needs: BTreeSet::new(),
+            told: BTreeMap::new(),
             reached: 0,
             quiet: 0,
             whole: 0,
@@ -136,7 +143,10 @@ impl Return {
     pub fn handle_round(&mut self, round: Round, now: Instant) -> Vec<ReturnStep> {
         // A session that moves, or whose node restarts, is in no answer. Its need ends only when the origin is back.
         self.needs.retain(|origin| round.away.contains(origin));
-        self.needs.extend(round.needs);
+        // Nor does it end by the silence of its node, which may be cut off just when the origin returns.
+        self.told.extend(round.told);
+        self.told.retain(|member, _| round.members.contains(member));
+        self.needs.extend(round.needs.iter().chain(self.told.values().flatten()));
         let has_met_more = round.reached > std::mem::replace(&mut self.reached, round.reached);
         let count = |rounds: u8, holds: bool| if holds { (rounds + 1).min(QUIET_ROUNDS) } else { 0 };
         self.quiet = count(if has_met_more { 0 } else { self.quiet }, round.is_quiet);
@@ -222,6 +232,23 @@ mod tests {
         assert_eq!(rounds.handle_round(away(), now + 2 * WEEK), [Resume, Admit]);
         rounds.handle_answers([(keeper.clone(), false)].into(), None);
         assert!(!rounds.may_have_copy(&keeper, true));
+    }
+
+    #[test]
+    fn the_need_of_a_silent_member_lasts_until_it_answers_or_has_left() {
+        let (now, member) = (Instant::now(), NodeName::parse("m@h").expect("a name"));
+        let silent = Round { members: [member.clone()].into(), ..quiet() };
+        let telling = |needs: BTreeSet<u64>| Round {
+            told: [(member.clone(), needs.clone())].into(),
+            needs,
+            ..silent.clone()
+        };
+        for last in [telling([].into()), quiet()] {
+            let mut rounds = Return::new(now);
+            rounds.handle_round(Round { away: [7].into(), ..telling([7].into()) }, now);
+            assert_eq!(rounds.handle_round(silent.clone(), now + WEEK).last(), Some(&released(&[7])));
+            assert_eq!(rounds.handle_round(last, now + WEEK).last(), Some(&released(&[])));
+        }
     }
 
     #[test]

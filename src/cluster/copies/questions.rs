@@ -40,6 +40,8 @@ pub(super) struct Answers {
     pub held: Held,
     /// The nodes that have answered, each with whether it is busy.
     pub from: BTreeMap<NodeName, bool>,
+    /// The needs of each of them that is not busy.
+    pub told: BTreeMap<NodeName, BTreeSet<u64>>,
     /// Whether all have answered, none is busy, and no session waits for an origin that can be reached.
     pub is_quiet: bool,
     /// Whether all have answered.
@@ -107,6 +109,8 @@ impl Copies {
             answers.len() >= reachable.len(),
             answers.iter().map(|(from, it)| (from.name.clone(), it.is_busy)).collect(),
         );
+        let idle = answers.iter().filter(|(_, it)| !it.is_busy);
+        let told = idle.map(|(from, it)| (from.name.clone(), it.needs.clone())).collect();
         let lags = answers.values().any(|it| !it.needs.is_empty() && it.reaches < reachable.len());
         for (from, answer) in answers {
             held.is_busy |= answer.is_busy;
@@ -125,7 +129,7 @@ impl Copies {
         held.is_whole &= has_all;
         let is_waited_for =
             reachable.iter().chain([&me]).any(|origin| held.needs.contains(&origin_of(origin)));
-        Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, has_all, lags, held, from }
+        Answers { is_quiet: has_all && !held.is_busy && !is_waited_for, has_all, lags, held, from, told }
     }
 
     /// Answers a peer's question. The link does not wait while the sessions are searched for their needs.

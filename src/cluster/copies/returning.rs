@@ -187,7 +187,7 @@ async fn run(copies: Arc<Copies>, mut ready: Option<oneshot::Sender<()>>) {
 /// Asks a round of questions. Also returns the nodes that can be reached after it.
 async fn ask(copies: &Copies, rounds: &mut Return, began: Instant) -> (Round, Vec<ReplicaId>) {
     let joins_late = copies.age.has_to_ask();
-    let Answers { held, from, is_quiet, has_all, .. } =
+    let Answers { held, from, told, is_quiet, has_all, .. } =
         copies.ask_all(&CustodyQuestion::Returned(copies.disk_state())).await;
     let (now, reachable) = (clock::now(), copies.context.reachable());
     copies.sets.note_former_groups(held.groups);
@@ -210,12 +210,15 @@ async fn ask(copies: &Copies, rounds: &mut Return, began: Instant) -> (Round, Ve
             copies.ask_for_all_topics();
         }
     }
+    let members = copies.sets.node().replicas().map(|it| it.name.clone()).collect();
     let round = Round {
         is_quiet,
         is_whole: held.is_whole,
         reached: reachable.len(),
         peers_reach: held.reaches,
         needs: held.needs,
+        told,
+        members,
         away: copies.away_origins(&reachable),
         awaits_keeper,
         has_stranded: copies.has_stranded_sessions(),
