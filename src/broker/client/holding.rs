@@ -28,7 +28,8 @@ impl ClientState {
         let ancestry = Ancestry::clone(&self.record.lineage.ancestry);
         let own_ancestry = self.record.lineage.ancestry.allocate();
         own_ancestry.version.fork();
-        own_ancestry.fresh = None;
+        // The image may reach nobody. Only a later message lets the next receiver tell whether it has had this one.
+        own_ancestry.fresh.take_if(|fresh| fresh.last >= ancestry.version.last());
         let head = self.head(client, now);
         SessionImage { head, body: self.session.export(own, reached), ancestry }
     }

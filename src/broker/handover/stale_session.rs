@@ -148,6 +148,7 @@ impl Installer {
             return Err(MalformedSession);
         }
         let mut had_below = BTreeMap::new();
+        other.ancestry.spoil_if_known_to(&state.record.lineage.ancestry);
         if let Some(fresh) = &mut other.ancestry.fresh
             && state.record.lineage.ancestry.version.has_moved_from(other.head.claim)
         {
@@ -159,6 +160,7 @@ impl Installer {
         if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {
             other = self.replace_holding(client, &mut state, other)?;
             let own = &state.record.lineage.ancestry;
+            other.ancestry.spoil_if_known_to(own);
             (descends, former_filters) = (own.includes(&other.ancestry), None);
             // Origins send a restarted node again what its disk lacks.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();

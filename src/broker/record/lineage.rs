@@ -151,6 +151,13 @@ impl Ancestry {
         other.version.is_known() && self.version.includes(&other.version, last)
     }
 
+    /// Ends this holding's freshness if `owner` has had an image of it since then. That owner includes this holding, but may
+    /// have begun too late for origins to send it the same messages.
+    pub fn spoil_if_known_to(&mut self, owner: &Ancestry) {
+        let first_later = self.fresh.and_then(|fresh| self.version.dot(fresh.last.saturating_add(1)));
+        self.fresh.take_if(|_| first_later.is_some_and(|dot| owner.version.has_had(dot)));
+    }
+
     /// Notes that the subscriptions of `other` are merged into this holding.
     pub fn merge_notes(&mut self, other: &Ancestry) {
         self.notes.since = Some(self.since().max(other.since()));
