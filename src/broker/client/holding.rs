@@ -26,10 +26,7 @@ impl ClientState {
     ) -> SessionImage {
         self.record.lineage.advance(&mut self.session);
         let ancestry = Ancestry::clone(&self.record.lineage.ancestry);
-        let own_ancestry = self.record.lineage.ancestry.allocate();
-        own_ancestry.version.fork();
-        // The image may reach nobody. Only a later message lets the next receiver tell whether it has had this one.
-        own_ancestry.fresh.take_if(|fresh| fresh.last >= ancestry.version.last());
+        self.record.lineage.ancestry.allocate().note_exported();
         let head = self.head(client, now);
         SessionImage { head, body: self.session.export(own, reached), ancestry }
     }

@@ -151,6 +151,13 @@ impl Ancestry {
         other.version.is_known() && self.version.includes(&other.version, last)
     }
 
+    /// Notes that another holding may go on from an image of this one.
+    pub fn note_exported(&mut self) {
+        self.version.fork();
+        // The image may reach nobody. Only a later message lets the next receiver tell whether it has had this one.
+        self.fresh.take_if(|fresh| fresh.last >= self.version.last());
+    }
+
     /// Ends this holding's freshness if `owner` has had an image of it since then. That owner includes this holding, but may
     /// have begun too late for origins to send it the same messages.
     pub fn spoil_if_known_to(&mut self, owner: &Ancestry) {
@@ -167,5 +174,28 @@ impl Ancestry {
             }
         }
         self.notes.will_of = self.notes.will_of.max(other.notes.will_of);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_second_offer_is_fresh_only_for_an_owner_that_has_certainly_missed_the_first() {
+        for (last, is_merged, is_fresh) in [(9, false, true), (9, true, false), (5, true, false)] {
+            let mut owner = Ancestry::EMPTY.clone();
+            owner.version.advance(5, || 1);
+            let fresh = Some(Fresh { last: 5, restored_on: Some(1), since: None, is_merged: false });
+            let mut stale = Ancestry { fresh, ..owner.clone() };
+            stale.version.fork();
+            stale.version.advance(last, || 2);
+            stale.note_exported();
+            if is_merged {
+                owner.version.merge(&stale.version);
+            }
+            stale.spoil_if_known_to(&owner);
+            assert_eq!(stale.fresh.is_some(), is_fresh, "{last} {is_merged}");
+        }
     }
 }
