@@ -105,6 +105,8 @@ pub struct Cluster {
     pub handovers: Arc<Handovers>,
     /// Sessions that are behind.
     pub readers: Arc<Readers>,
+    /// Sessions that have left, and may still read the streams to this node.
+    pub pins: Arc<Pins>,
     heirs: Arc<Heirs>,
     /// Copies of sessions.
     pub copies: Arc<Copies>,
@@ -173,6 +175,7 @@ impl Cluster {
                 shared,
                 admin_rpc,
                 readers,
+                pins,
                 heirs,
                 handovers,
                 copies,

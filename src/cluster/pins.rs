@@ -1,14 +1,14 @@
 //! Sets and ends the pins that make up this node's [floors](crate::custody::Floors).
 //!
 //! A session that moves away gets a pin for each origin that this node could not reach, or in which the session is behind.
-//! This node keeps the session's routes for so long, because the origin may not know the owner's yet.
+//! This node keeps the session's routes for so long, also through a restart, because the origin may not know the owner's yet.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::ReplicaId;
+use rumormq_gossip::{Incarnation, ReplicaId};
 
 use super::context::ClusterContext;
 use super::fences::FenceResult;
@@ -26,7 +26,8 @@ const ASK_EVERY: (Duration, usize) = (Duration::from_secs(1), 10 * PINS_MAX);
 
 #[derive(Debug, Default)]
 struct Table {
-    routes: HashMap<Box<str>, Vec<SubscriptionFilter>>,
+    /// The restored routes, while they also lead into the stream of this node to itself.
+    own_routes: Vec<TopicFilter>,
     asked: Option<Instant>,
 }
 
@@ -121,12 +122,46 @@ impl Pins {
     pub(super) fn keep_routes(&self, client: &str, pins: &[PinId], filters: Vec<TopicFilter>) {
         let present = if pins.is_empty() { return } else { self.sets.present_replicas() };
         if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
-            let routes: Vec<_> =
-                filters.into_iter().map(|filter| SubscriptionFilter { share: None, filter }).collect();
-            self.sets.add_interest(&routes, &[], true, clock::now());
-            self.table.lock().routes.entry(client.into()).or_default().extend(routes);
+            self.sets.add_interest(&unshared(&filters), &[], true, clock::now());
+            self.streams.floors().keep_routes(client, filters);
             self.drop_routes_without_pins(client);
         }
+    }
+
+    /// Announces the routes of the restored pins. This start is a new origin, which may learn only old routes of the owners,
+    /// from a node that was cut off. So it keeps its own publishes for these sessions, too.
+    pub(crate) fn restore_routes(&self, mut filters: Vec<TopicFilter>) {
+        if filters.is_empty() {
+            return;
+        }
+        self.sets.add_interest(&unshared(&filters), &[], true, clock::now());
+        self.streams.floors().meet(self.streams.number());
+        self.streams.open_own_stream();
+        if let Some(index) = self.context.peers.index_of(&self.stand_in()) {
+            filters.sort_unstable();
+            filters.dedup();
+            self.context.host.insert_routes(&filters, index);
+            self.table.lock().own_routes = filters;
+        }
+    }
+
+    /// Keeps no further publishes of this node, if the sessions of the restored pins have read them.
+    fn drop_own_routes(&self) {
+        if self.streams.floors().of(self.streams.number()).is_some() {
+            return;
+        }
+        let filters = std::mem::take(&mut self.table.lock().own_routes);
+        if !filters.is_empty()
+            && let Some(index) = self.context.peers.index_of(&self.stand_in())
+        {
+            filters.iter().for_each(|filter| self.context.host.remove_route(filter, index));
+            self.context.peers.release_index(&self.stand_in());
+        }
+    }
+
+    /// Returns the replica that has these routes in the trie. Incarnation 1 has a node's route for all topics.
+    fn stand_in(&self) -> ReplicaId {
+        ReplicaId { name: self.context.name_of_node().clone(), incarnation: Incarnation(2) }
     }
 
     /// Removes pins that sessions do not need any more. Origins learn of the new floors with the next round.
@@ -135,13 +170,13 @@ impl Pins {
             pins.iter().for_each(|pin| self.streams.floors().unpin(pin));
             self.drop_routes_without_pins(&pins[0].client);
         }
+        self.drop_own_routes();
     }
 
     fn drop_routes_without_pins(&self, client: &str) {
-        let has_pins = self.streams.floors().has(client);
-        let routes = (!has_pins).then(|| self.table.lock().routes.remove(client));
-        if let Some(routes) = routes.flatten() {
-            self.sets.remove_interest(&routes, clock::now());
+        let filters = self.streams.floors().take_routes(client);
+        if let Some(filters) = filters {
+            self.sets.remove_interest(&unshared(&filters), clock::now());
         }
     }
 
@@ -188,4 +223,8 @@ impl Pins {
             self.context.send(&replica, &HandoverMessage::NotNeeded { pins });
         }
     }
+}
+
+fn unshared(filters: &[TopicFilter]) -> Vec<SubscriptionFilter> {
+    filters.iter().cloned().map(|filter| SubscriptionFilter { share: None, filter }).collect()
 }

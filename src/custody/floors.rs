@@ -9,6 +9,7 @@ use std::ops::Bound;
 use serde::{Deserialize, Serialize};
 
 use super::SessionPart;
+use crate::topic::TopicFilter;
 
 /// The position after which a session needs an origin's stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,6 +38,8 @@ pub struct PinId {
 pub struct Floors {
     /// The positions by client, origin and claim. No client has none.
     pins: BTreeMap<Box<str>, BTreeMap<(u64, u64), u64>>,
+    /// The filters of sessions that have left, whose routes stay with their pins.
+    routes: BTreeMap<Box<str>, Vec<TopicFilter>>,
     /// The number of pins at each origin and position.
     counts: BTreeMap<(u64, u64), usize>,
     /// The number of pins for publishes that were passed over, by origin.
@@ -98,6 +101,22 @@ impl Floors {
         }
         assert_eq!(self.pins.is_empty(), self.counts.is_empty());
         self.note_unsaved(client);
+    }
+
+    /// Notes routes that stay for as long as a client has pins.
+    pub fn keep_routes(&mut self, client: &str, filters: Vec<TopicFilter>) {
+        self.routes.entry(client.into()).or_default().extend(filters);
+        self.note_unsaved(client);
+    }
+
+    /// Returns the routes that stay for a client.
+    pub fn routes(&self, client: &str) -> &[TopicFilter] {
+        self.routes.get(client).map_or(&[], Vec::as_slice)
+    }
+
+    /// Takes the routes of a client that has no pins any more.
+    pub fn take_routes(&mut self, client: &str) -> Option<Vec<TopicFilter>> {
+        if self.has(client) { None } else { self.routes.remove(client) }
     }
 
     /// Notes a new origin. Sessions that have moved away and are behind read its stream from the beginning, so that

@@ -1,6 +1,7 @@
 //! Histories in which a reader would miss messages, or get them out of order, if floors and positions were taken naively.
 
 use crate::isolation::isolated;
+use crate::layout::Layout;
 use crate::readers::{SHOP, assert_nothing_is_kept, drain, heal_thinly, payloads, publish};
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
@@ -97,6 +98,55 @@ fn a_node_that_starts_empty_releases_nothing_before_its_keeper_has_answered() {
         script.start(3);
         let device = script.connect(3, lasting("device"));
         gets(script, &device, &payloads(0..40), 60_000);
+    });
+}
+
+#[test]
+fn a_node_that_has_started_empty_releases_nothing_that_a_silent_member_needs() {
+    isolated(|seed| {
+        let script = &mut two_sites(seed, 3, |_| {});
+        begin_outage(script);
+        publish_in(script, SHOP, 0..30);
+        script.nodes.world.power_off(1);
+        script.nodes.world.disk(1).restore(Contents::new());
+        let device = script.connect(3, lasting("device"));
+        script.nodes.world.kill(device.host);
+        script.start(1);
+        script.nodes.world.run(20_000);
+        script.nodes.world.power_off(3);
+        script.separate(&CLOUD, &[SHOP], false);
+        script.nodes.world.run(50_000);
+        script.start(3);
+        let device = script.connect(3, lasting("device"));
+        gets(script, &device, &payloads(0..30), 60_000);
+    });
+}
+
+#[test]
+fn the_routes_of_a_session_that_has_left_outlive_a_restart_of_its_former_node() {
+    isolated(|seed| {
+        let script = &mut Script::with_layout(seed, 3, Some(Layout { sites: 3, ..Layout::TWO }), |_| {});
+        let device = script.connect(1, lasting("device"));
+        script.subscribe(&device, "t");
+        script.subscriber(2, "other", "other");
+        script.nodes.world.run(10_000);
+        script.separate(&[3], &[1, 2], true);
+        script.nodes.world.run(20_000);
+        let device = script.connect(2, lasting("device"));
+        script.nodes.world.run(SOON);
+        script.separate(&[2], &[1], true);
+        script.nodes.world.kill(1);
+        script.start(1);
+        script.separate(&[3], &[1], false);
+        script.nodes.world.run(30_000);
+        publish_in(script, 3, 0..10);
+        publish_in(script, 1, 10..20);
+        script.separate(&[2], &[1, 3], false);
+        script.nodes.world.run(30_000);
+        let (mut got, mut expected) = (script.payloads(&device), payloads(0..20));
+        [&mut got, &mut expected].into_iter().for_each(|it| it.sort());
+        assert!(got == expected, "{} of 20", got.len());
+        assert_nothing_is_kept(script);
     });
 }
 

@@ -3,13 +3,14 @@
 use rumormq_gossip::ReplicaId;
 
 use super::Storage;
-use super::entries::{for_each_raw, write};
+use super::entries::{for_each_raw, read_both, write};
 use crate::cluster::Cluster;
 use crate::custody::Pin;
 use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::topic::TopicFilter;
 
-/// The pins by client identifier, after a zero byte. Earlier releases have written a list that is never empty, in which
-/// each pin also has its origin as a replica.
+/// The pins by client identifier, after a zero byte and before their routes. Earlier releases have written a list that is
+/// never empty, in which each pin also has its origin as a replica.
 const SLOTS: Table = Table("slots");
 
 impl Storage {
@@ -18,30 +19,40 @@ impl Storage {
         let mut floors = cluster.streams.floors();
         self.unsaved.begin(floors.unsaved());
         for (client, pins) in floors.take_unsaved() {
-            changes.set(SLOTS, client.as_bytes(), (!pins.is_empty()).then(|| write(&(0u8, pins))));
+            changes.set(
+                SLOTS,
+                client.as_bytes(),
+                (!pins.is_empty()).then(|| write(&(0u8, pins, floors.routes(&client)))),
+            );
         }
     }
 
     /// Restores the pins of the last start, and notes changes from then on.
     pub(super) fn restore_floors(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
-        let mut floors = cluster.streams.floors();
+        let (mut floors, mut routes) = (cluster.streams.floors(), Vec::new());
         for_each_raw(state, SLOTS, unreadable, |client, pins| {
             let client = std::str::from_utf8(client).ok()?;
-            read_pins(pins)?.into_iter().for_each(|pin| floors.pin(client, pin));
+            let (pins, filters) = read_pins(pins)?;
+            pins.into_iter().for_each(|pin| floors.pin(client, pin));
+            routes.extend_from_slice(&filters);
+            floors.keep_routes(client, filters);
             Some(())
         })?;
         floors.begin_saving();
+        drop(floors);
+        cluster.pins.restore_routes(routes);
         Ok(())
     }
 }
 
-fn read_pins(bytes: &[u8]) -> Option<Vec<Pin>> {
+fn read_pins(bytes: &[u8]) -> Option<(Vec<Pin>, Vec<TopicFilter>)> {
     if let [0, pins @ ..] = bytes {
-        return postcard::from_bytes(pins).ok();
+        return read_both(pins);
     }
     let pins: Vec<(u64, u64, ReplicaId, u64)> = postcard::from_bytes(bytes).ok()?;
-    Some(pins.into_iter().map(|(claim, origin, _, position)| Pin { claim, origin, position }).collect())
+    let pins = pins.into_iter().map(|(claim, origin, _, position)| Pin { claim, origin, position });
+    Some((pins.collect(), Vec::new()))
 }
 
 #[cfg(test)]
@@ -55,7 +66,8 @@ mod tests {
         let replica =
             ReplicaId { name: NodeName::parse("a@b").expect("a name"), incarnation: Incarnation(5) };
         let pins = vec![Pin { claim: 1, origin: 2, position: 3 }];
-        assert_eq!(read_pins(&write(&vec![(1u64, 2u64, replica, 3u64)])).as_ref(), Some(&pins));
-        assert_eq!(read_pins(&write(&(0u8, &pins))), Some(pins));
+        assert_eq!(read_pins(&write(&vec![(1u64, 2u64, replica, 3u64)])), Some((pins.clone(), Vec::new())));
+        let routes = vec![TopicFilter::parse("t/#").expect("a filter")];
+        assert_eq!(read_pins(&write(&(0u8, &pins, &routes))), Some((pins, routes)));
     }
 }

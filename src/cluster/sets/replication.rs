@@ -299,6 +299,7 @@ impl Replication {
                     tracing::warn!(%replica, "too many replicas have routes, so those of this one are ignored: give nodes a --data-dir and fixed names, so that they return as the same replica");
                     return;
                 };
+                tracing::trace!(%replica, added = change.added.len(), removed = change.removed.len(), "routes change");
                 apply_to_routes(&change, &replica, index, host);
             }
             Event::Settled { set, seq, missed } => {
