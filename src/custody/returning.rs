@@ -132,6 +132,11 @@ impl Return {
         self.keepers.iter().flatten()
     }
 
+    /// Returns the members whose sessions have needed streams to this node when they last answered.
+    pub fn needing(&self) -> BTreeSet<NodeName> {
+        self.told.iter().filter(|(_, needs)| !needs.is_empty()).map(|(member, _)| member.clone()).collect()
+    }
+
     /// Returns whether a member may have a copy that is not accounted for. `is_likely` decides if no node knows an
     /// earlier start.
     pub fn may_have_copy(&self, member: &NodeName, is_likely: bool) -> bool {

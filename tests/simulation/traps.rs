@@ -114,11 +114,14 @@ fn a_node_that_has_started_empty_releases_nothing_that_a_silent_member_needs() {
         script.start(1);
         script.nodes.world.run(20_000);
         script.nodes.world.power_off(3);
+        script.nodes.world.kill(SHOP);
+        script.start(SHOP);
+        publish_in(script, SHOP, 30..40);
         script.separate(&CLOUD, &[SHOP], false);
-        script.nodes.world.run(50_000);
+        script.nodes.world.run(40_000);
         script.start(3);
         let device = script.connect(3, lasting("device"));
-        gets(script, &device, &payloads(0..30), 60_000);
+        gets(script, &device, &payloads(0..40), 60_000);
     });
 }
 

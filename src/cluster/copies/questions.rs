@@ -32,6 +32,8 @@ pub(super) struct OpenQuestions {
     answers: Mutex<BTreeMap<u64, BTreeMap<ReplicaId, Held>>>,
     /// The questions of other nodes for which the sessions are being searched.
     searches: Mutex<BTreeSet<(ReplicaId, u64)>>,
+    /// See [`Return::needing`](crate::custody::Return::needing).
+    needing: Mutex<BTreeSet<NodeName>>,
 }
 
 /// The answers of all nodes that can be reached, and of this one.
@@ -58,6 +60,10 @@ impl Answers {
 }
 
 impl OpenQuestions {
+    pub fn note_needing(&self, members: BTreeSet<NodeName>) {
+        *self.needing.lock() = members;
+    }
+
     pub fn handle_answer(&self, number: u64, from: &ReplicaId, held: Held) {
         self.answers.lock().get_mut(&number).map(|answers| answers.insert(from.clone(), held));
     }
@@ -301,11 +307,11 @@ impl Copies {
         (has_all && !held.is_busy && held.reaches <= reachable.len()).then_some(held.needs)
     }
 
-    /// Like [`Copies::ask_needs`], for the streams to this node, as far as members can be reached.
+    /// Like [`Copies::ask_needs`], for the streams to this node. Members that have needed none may be away.
     pub(in crate::cluster) async fn ask_own_needs(&self) -> Option<BTreeSet<u64>> {
-        let Answers { held, has_all, lags, .. } =
-            self.ask_all(&CustodyQuestion::Returned(self.disk_state())).await;
-        (has_all && !held.is_busy && !lags).then_some(held.needs)
+        let answers = self.ask_all(&CustodyQuestion::Returned(self.disk_state())).await;
+        let has_all = answers.has_all && answers.are_from(&self.questions.needing.lock());
+        (has_all && !answers.held.is_busy && !answers.lags).then_some(answers.held.needs)
     }
 
     /// Returns the members that may have inherited the streams of an origin that has ended: those of its site, unless its

@@ -176,6 +176,7 @@ async fn run(copies: Arc<Copies>, mut ready: Option<oneshot::Sender<()>>) {
                 }
             }
         }
+        copies.questions.note_needing(rounds.needing());
         tracing::trace!(target: "rumormq::custody", machine = "return", state = rounds.state());
         if is_released && ready.is_none() {
             return;
