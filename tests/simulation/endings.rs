@@ -545,3 +545,21 @@ fn a_node_does_not_leave_with_messages_that_no_other_one_has() {
         assert_eq!(script.payloads(&subscriber), ["acknowledged"]);
     });
 }
+
+#[test]
+fn a_node_that_runs_on_after_it_was_forgotten_announces_what_its_clients_have_missed() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let subscriber = script.subscriber(3, "s", "a");
+        script.separate(&[1, 2], &[3], true);
+        script.nodes.world.run(SOON);
+        assert!(script.nodes.forget(3));
+        script.nodes.world.run(SOON);
+        publish(script, 1, "a", 0..10);
+        script.separate(&[1, 2], &[3], false);
+        script.awaits("it is announced", 12 * SOON, |script| lost(script, "abandoned") == 1);
+        script.await_converged(12 * SOON);
+        publish(script, 1, "a", 10..20);
+        gets(script, &subscriber, 10..20, SOON);
+    });
+}

@@ -98,6 +98,7 @@ impl Replication {
     /// Announces that clients of this node have missed messages, because other nodes have dropped its routes. That counts as
     /// one message: these nodes could not know that the clients were still connected.
     pub(super) fn note_missed(&self, context: &ClusterContext) {
+        tracing::info!(node = %self.node.me(), "other nodes have forgotten this node, so it begins a new incarnation");
         if self.routes_of(self.node.me()).next().is_some() {
             let receiver = Receiver::Node(self.node.me().name.as_str());
             context.blocks().note_exit(Exit::Loss(LossReason::Abandoned), receiver, || Publishes::unnamed(1));

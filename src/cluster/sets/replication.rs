@@ -351,10 +351,12 @@ impl Replication {
                 let node = self.node.me();
                 match reason {
                     RestartReason::Forgotten => self.note_missed(context),
+                    // Other nodes have ended this very incarnation, because the operator has had it forgotten.
+                    RestartReason::Outdone if after == node.incarnation => self.note_missed(context),
                     RestartReason::Outdone => tracing::warn!(
                         %node,
                         ?after,
-                        "other nodes know a later start of this node, so it begins a new incarnation: unless `rumormq forget` was said of it, check its clock, or give it a --data-dir"
+                        "other nodes know a later start of this node, so it begins a new incarnation: check its clock, or give it a --data-dir"
                     ),
                     RestartReason::IncarnationReused => {
                         tracing::error!(%node, "this incarnation was used before, so a new one begins: check the clock, and make sure that the data directory is not a copy");
