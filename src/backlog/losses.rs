@@ -128,8 +128,8 @@ impl Losses {
     pub(super) fn add(&self, reason: LossReason, receiver: String, publishes: &Publishes) {
         // The batch that stores the loss also stores that it is unseen.
         let Ledger { new, unseen, is_unsaved } = &mut *self.0.lock();
-        *unseen =
-            UnseenLosses { messages: unseen.messages + publishes.count(), last_ms: Clocks::read().wall_ms };
+        unseen.messages = unseen.messages.saturating_add(publishes.count());
+        unseen.last_ms = Clocks::read().wall_ms;
         *is_unsaved = true;
         let named = (reason, Some(receiver));
         let key = if new.len() < NAMED_MAX || new.contains_key(&named) { named } else { (reason, None) };
@@ -151,6 +151,14 @@ impl Losses {
     pub fn set_unseen(&self, unseen: UnseenLosses) {
         let mut ledger = self.0.lock();
         (ledger.unseen, ledger.is_unsaved) = (unseen, true);
+    }
+
+    /// Adds the unseen losses of a node that leaves. That node has announced them.
+    pub fn inherit(&self, other: UnseenLosses) {
+        let Ledger { unseen, is_unsaved, .. } = &mut *self.0.lock();
+        unseen.messages = unseen.messages.saturating_add(other.messages);
+        unseen.last_ms = unseen.last_ms.max(other.last_ms);
+        *is_unsaved = true;
     }
 
     /// Returns the unseen losses if they have changed since the last call.

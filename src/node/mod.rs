@@ -541,6 +541,7 @@ impl Node {
         self.cluster.copies.hand_over().await;
         self.cluster.finish_work(clock::now() + GOODBYE_MAX).await;
         self.cluster.copies.await_fetches(None).await;
+        self.cluster.copies.hand_over_losses().await;
         self.cluster.leave(clock::now() + GOODBYE_MAX).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;

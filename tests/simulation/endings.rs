@@ -563,3 +563,21 @@ fn a_node_that_runs_on_after_it_was_forgotten_announces_what_its_clients_have_mi
         gets(script, &subscriber, 10..20, SOON);
     });
 }
+
+#[test]
+fn a_loss_stays_in_view_when_its_node_leaves() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |it| it.limits.max_session_expiry = Duration::from_secs(10));
+        leave_session(script, 2, "capped", "a");
+        publish(script, 2, "a", 0..10);
+        script.awaits("it is announced", 6 * SOON, |script| lost(script, "abandoned") == 10);
+        assert_eq!(script.nodes.metric(1, "unseen_losses"), Some(0.0));
+        assert!(script.nodes.leave(2, false));
+        script.awaits("its end", 12 * SOON, |script| !script.nodes.world.is_running(2));
+        assert_eq!(script.nodes.metric(1, "unseen_losses"), Some(10.0));
+        script.nodes.world.run(1000);
+        script.nodes.world.kill(1);
+        script.start(1);
+        assert_eq!(script.nodes.metric(1, "unseen_losses"), Some(10.0));
+    });
+}

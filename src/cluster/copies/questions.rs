@@ -211,6 +211,14 @@ impl Copies {
                 held.needs = self.streams.inherited_origins().iter().map(origin_of).collect();
                 return held;
             }
+            CustodyQuestion::Losses(unseen) => {
+                held.is_busy = self.is_stopping();
+                if !held.is_busy {
+                    self.context.blocks().losses.inherit(*unseen);
+                    self.context.host.want_batch();
+                }
+                return held;
+            }
             CustodyQuestion::Forget(name) => {
                 self.end_membership(name);
                 return held;
@@ -374,6 +382,26 @@ impl Copies {
             quiet = if self.ask_all(&question).await.is_quiet { quiet + 1 } else { 0 };
             pause(began).await;
         }
+    }
+
+    /// Passes the losses that no operator has seen to a node that stays, because this one leaves.
+    pub async fn hand_over_losses(&self) {
+        let (unseen, mut others) = (self.context.blocks().losses.unseen(), self.context.reachable());
+        if unseen.messages == 0 {
+            return;
+        }
+        others.retain(|it| self.context.protocol_of(it) >= Some(6));
+        others.sort_by_key(|it| self.context.is_far(&it.name));
+        for other in others {
+            let answers = self.ask(&[other], &CustodyQuestion::Losses(unseen)).await;
+            if answers.values().any(|held| !held.is_busy) {
+                return;
+            }
+        }
+        tracing::warn!(
+            messages = unseen.messages,
+            "this node has lost acknowledged messages, and no other node shows that in its place: look for them in this log"
+        );
     }
 
     /// Ends the membership of a node that will not come back on all nodes, as if it had left. Its keeper takes over

@@ -10,6 +10,7 @@ use rumormq_gossip::{NodeName, ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::forward::Publication;
+use crate::backlog::UnseenLosses;
 use crate::custody::{CopyEvidence, Read, ReadStream, Reply, StreamPosition};
 use crate::message::PortableMessage;
 use crate::store::KnownPeer;
@@ -115,6 +116,8 @@ pub enum CustodyQuestion {
     Needs(NodeName),
     /// The sender has to know all heirs of an origin that has ended. Link protocol 5 lacks this.
     Heirs,
+    /// The sender leaves, and the receiver shows these losses in its place. Link protocol 5 lacks this.
+    Losses(UnseenLosses),
 }
 
 /// The state that a node has of its earlier starts.
