@@ -1,7 +1,10 @@
 //! Sleeping devices whose short queues share blocks. The budget is small, so that a few devices are enough for that.
 
+use rumormq::codec::packet::{PacketId, QoS};
+
 use crate::isolation::isolated;
 use crate::kills::{kill, sleeper};
+use crate::mqtt::{self, Connection};
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
 
@@ -60,5 +63,40 @@ fn a_publish_to_all_sleepers_outlives_a_kill_of_all_nodes_and_a_lost_disk() {
             let device = script.connect(1, lasting(id));
             assert_eq!(script.payloads(&device), ["0", "1", "2", "3"]);
         }
+    });
+}
+
+#[test]
+#[ignore = "long"]
+fn a_keeper_that_restarts_after_a_takeover_still_spreads_the_sessions() {
+    const DEVICES: usize = 2100;
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        for host in 200..221 {
+            script.nodes.world.start(host, async move {
+                for number in 0..DEVICES / 21 {
+                    let id = format!("d{host}-{number}").leak();
+                    let (mut device, _) = Connection::open(1, lasting(id)).await.expect("CONNACK");
+                    let subscribe = mqtt::subscribe(&["a"], QoS::AtLeastOnce, PacketId::MIN);
+                    device.send(subscribe).await.expect("connected");
+                    device.receive().await.expect("SUBACK");
+                }
+            });
+        }
+        let has = |script: &mut Script, node, sessions: usize| {
+            script.nodes.labelled(node, "sessions", "disconnected") == Some(sessions as f64)
+        };
+        script.awaits("all sleep", 12 * SOON, |script| has(script, 1, DEVICES));
+        let keeper = script.keeper_of(1);
+        script.nodes.world.run(SOON);
+        script.nodes.world.power_off(1);
+        script.awaits("the takeover", 24 * SOON, |script| has(script, keeper, DEVICES));
+        script.nodes.world.run(SOON);
+        script.nodes.world.kill(keeper);
+        script.start(keeper);
+        assert!(script.nodes.forget(1));
+        script.awaits("each node has half", 24 * SOON, |script| {
+            [2, 3].into_iter().all(|node| has(script, node, DEVICES / 2))
+        });
     });
 }

@@ -33,6 +33,10 @@ impl Installer {
             }
             state.note_record_unsaved();
         }
+        // The client has not chosen this node, and the last start may have ended before it had spread such sessions.
+        if let Some(client) = self.sessions.find(&client).filter(|_| connected != Stamp(claim)) {
+            self.sessions.note_adopted(&client);
+        }
         if let Some(cluster) = self.context.cluster() {
             cluster.sets.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
             if may_be_behind {

@@ -26,7 +26,7 @@ pub struct Sessions {
     /// The timers of sessions without a connection. This lock is taken under a client's lock, never the other way
     /// round.
     timers: Mutex<Timers<Weak<Client>>>,
-    /// The sessions that have gone on from copies.
+    /// The sessions that have come without their clients: from copies, or before the last start.
     adopted: Mutex<Vec<Weak<Client>>>,
 }
 
@@ -40,12 +40,12 @@ impl Sessions {
         self.registry.first_client()
     }
 
-    /// Notes that a session goes on from the copy of a lost node.
+    /// Notes that a session is here although its client has not chosen this node.
     pub(super) fn note_adopted(&self, client: &Arc<Client>) {
         self.adopted.lock().push(Arc::downgrade(client));
     }
 
-    /// Returns the sessions that have gone on from copies since the last call.
+    /// Returns the sessions that have come without their clients since the last call.
     pub fn take_adopted(&self) -> Vec<Weak<Client>> {
         std::mem::take(&mut self.adopted.lock())
     }
