@@ -112,3 +112,19 @@ fn no_further_crate_is_there_twice() {
     known.sort_unstable();
     assert_eq!(several, known, "the list in this test has to fit");
 }
+
+/// Otherwise the second command of the README compiles the program again.
+#[test]
+fn the_command_and_the_tests_share_their_libraries() {
+    let features = |arguments: &[&str]| {
+        let mut command = Command::new(std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned()));
+        command.args(["tree", "--locked", "--offline", "--prefix=none", "--format={p} {f}"]).args(arguments);
+        let output = command.current_dir(env!("CARGO_MANIFEST_DIR")).output().expect("cargo runs");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let text = String::from_utf8_lossy(&output.stdout).replace(" (*)", "");
+        text.lines().filter(|line| !line.is_empty()).map(str::to_owned).collect::<BTreeSet<_>>()
+    };
+    let (of_command, of_tests) = (features(&["--edges=no-dev"]), features(&["--workspace"]));
+    let different: Vec<_> = of_command.difference(&of_tests).collect();
+    assert!(different.is_empty(), "add what the tests need to tests/features/Cargo.toml: {different:?}");
+}
