@@ -9,7 +9,7 @@ use rumormq::codec::packet::{Packet, Publish};
 use crate::clients::{connect, message, subscriber, time_of_puback};
 use crate::identity::{Disk, identity};
 use crate::p5_partitions::hosts_with;
-use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits, start_cluster};
+use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits, free_address, start_cluster};
 use crate::support::client::{Q0, Q1, options, publish};
 
 /// Runs the command. Returns its exit code and output.
@@ -63,7 +63,8 @@ fn a_leave_is_known_everywhere_at_once_and_takes_nothing_along_that_is_everybody
     // It knows no other nodes, and they do not know it. If it is started again, it is a new node.
     let written = identity(&disk.of("n3"));
     assert_eq!(written.peers, []);
-    leaving.restart_with(Launch::without_seeds);
+    // The others still call its old address, as they do for any machine that may come back.
+    leaving.restart_with(|launch| launch.without_seeds().cluster_addr(free_address()));
     assert_eq!(names(&leaving), ["n3@127.0.0.1"]);
     leaving.terminate();
     leaving.wait();
