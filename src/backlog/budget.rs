@@ -25,13 +25,14 @@ pub struct Budget {
     /// Blocks in the data directory. `None` without one.
     pub disk: Option<usize>,
     /// The policy for a budget that is used up.
-    pub overflow: BacklogOverflow,
+    pub overflow: Overflow,
 }
 
-/// The policy for a budget for backlogs that is used up.
+/// The policy for a budget for backlogs that is used up, or a forward buffer that is full.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum BacklogOverflow {
-    /// The largest backlog loses its oldest messages: first of absent clients, then of slow ones, and last of nodes.
+pub enum Overflow {
+    /// The oldest messages are dropped. Under a budget, they are those of the largest backlog: first of absent clients,
+    /// then of slow ones, and last of nodes.
     #[default]
     DropOldest,
     /// Publishes that would have to wait are refused, as far as their node can know.
@@ -76,7 +77,7 @@ impl<T: Entry> Backlog<T> {
 
 impl Default for Budget {
     fn default() -> Budget {
-        Budget { memory: usize::MAX, disk: None, overflow: BacklogOverflow::default() }
+        Budget { memory: usize::MAX, disk: None, overflow: Overflow::default() }
     }
 }
 
@@ -107,7 +108,7 @@ impl Budget {
 
     /// Returns whether publishes that would have to wait are refused.
     pub fn refuses(&self, usage: Usage) -> bool {
-        self.overflow == BacklogOverflow::Refuse && self.excess(usage, REFUSE_AT) > 0
+        self.overflow == Overflow::Refuse && self.excess(usage, REFUSE_AT) > 0
     }
 
     /// Returns how many bytes have to be dropped. A node that refuses publishes leaves room for those that other nodes
@@ -116,8 +117,8 @@ impl Budget {
         let (memory, disk) =
             (usage.memory.saturating_sub(UNDER_WAY / 4), usage.disk.saturating_sub(UNDER_WAY));
         match self.overflow {
-            BacklogOverflow::DropOldest => self.excess(usage, 100),
-            BacklogOverflow::Refuse => self.excess(Usage { memory, disk, ..usage }, 150),
+            Overflow::DropOldest => self.excess(usage, 100),
+            Overflow::Refuse => self.excess(Usage { memory, disk, ..usage }, 150),
         }
     }
 
@@ -133,15 +134,15 @@ impl Budget {
     }
 }
 
-impl BacklogOverflow {
+impl Overflow {
     /// All values, in the order of the documentation.
-    pub const ALL: [BacklogOverflow; 2] = [BacklogOverflow::DropOldest, BacklogOverflow::Refuse];
+    pub const ALL: [Overflow; 2] = [Overflow::DropOldest, Overflow::Refuse];
 
     /// Returns the value as operators write it.
     pub fn name(self) -> &'static str {
         match self {
-            BacklogOverflow::DropOldest => "drop_oldest",
-            BacklogOverflow::Refuse => "refuse",
+            Overflow::DropOldest => "drop_oldest",
+            Overflow::Refuse => "refuse",
         }
     }
 }

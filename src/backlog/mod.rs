@@ -32,7 +32,7 @@ mod tests;
 
 pub use block_ref::BlockRef;
 pub use blocks::{Blocks, UnusedBlock};
-pub use budget::{BacklogOverflow, BacklogSize, Budget, UNLIMITED, Usage};
+pub use budget::{BacklogSize, Budget, Overflow, UNLIMITED, Usage};
 pub use clock_steps::{ClockSteps, ClockWatch};
 pub use entries::{Backlog, Entry, Item, interleave};
 pub use exit::{EndReason, Exit, Receiver, trace_name};

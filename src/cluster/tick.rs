@@ -9,7 +9,7 @@ use super::stamps::wall_clock_ms;
 use super::transport::ROUND;
 use super::wire::{FULL, WORK_LEFT};
 use super::{Cluster, protocol_5, wakeups};
-use crate::backlog::BacklogOverflow;
+use crate::backlog::Overflow;
 use crate::machine::clock;
 
 /// Does the due work of the replicated sets, and the periodic work.
@@ -83,7 +83,7 @@ impl Cluster {
         if self.streams.unsaved_forwards() > 0 {
             self.context.host.want_batch();
         }
-        if self.context.blocks().budget().overflow == BacklogOverflow::Refuse {
+        if self.context.blocks().budget().overflow == Overflow::Refuse {
             self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
         }
         self.age.review(&self.context, &self.transport);

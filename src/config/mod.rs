@@ -66,8 +66,8 @@ pub use crate::access::Authenticator;
 pub use crate::access::acl::Acl;
 pub use crate::access::jwt::JwtKeys;
 pub use crate::access::password::file::PasswordFile;
-pub use crate::backlog::BacklogOverflow;
 use crate::backlog::UNLIMITED;
+pub use crate::backlog::{Overflow as BacklogOverflow, Overflow as ForwardOverflow};
 pub use crate::bridge::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, ResponseTopic, RewriteRule, ServerReference,
@@ -75,7 +75,6 @@ pub use crate::broker::{
 use crate::cluster::link::LinkTlsFiles;
 use crate::cluster::sites::DEFAULT_SITE;
 pub use crate::cluster::sites::WaitFor;
-pub use crate::cluster::stream::ForwardOverflow;
 pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::ClientCertificates;

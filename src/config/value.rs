@@ -9,15 +9,13 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{
-    AdminToken, ClientCertificates, Cookie, ForwardOverflow, Fsync, HostPort, LogFilter, LogFormat, NodeName,
-};
+use super::{AdminToken, ClientCertificates, Cookie, Fsync, HostPort, LogFilter, LogFormat, NodeName};
 use super::{SecretSource, TopicFilter, WaitFor};
 use crate::access::Authenticator;
 use crate::access::acl::Acl;
 use crate::access::jwt::JwtKeys;
 use crate::access::password::file::PasswordFile;
-use crate::backlog::BacklogOverflow;
+use crate::backlog::Overflow;
 use crate::broker::{ResponseTopic, ServerReference};
 use crate::codec::packet::QoS;
 use crate::http_client::{ServiceHeaders, ServiceUrl};
@@ -86,9 +84,8 @@ texts! {
     LogFilter: parse_explained, ToString::to_string;
     LogFormat: |text| parse_word(text, "text or json"), ToString::to_string;
     Strategy: |text| one_of(text, Strategy::ALL, Strategy::name), |it| it.name().to_owned();
-    ForwardOverflow: |text| one_of(text, ForwardOverflow::ALL, ForwardOverflow::name), |it| it.name().to_owned();
     WaitFor: |text| one_of(text, WaitFor::ALL, WaitFor::name), |it| it.name().to_owned();
-    BacklogOverflow: |text| one_of(text, BacklogOverflow::ALL, BacklogOverflow::name), |it| it.name().to_owned();
+    Overflow: |text| one_of(text, Overflow::ALL, Overflow::name), |it| it.name().to_owned();
     Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
 
     Option<String>: |text| Ok((!text.is_empty()).then(|| text.to_owned())), |it| show_all(it);

@@ -10,10 +10,10 @@ use rumormq_gossip::ReplicaId;
 use super::inherited::StreamName;
 use super::loss_alarms::Loss;
 use super::streams::Streams;
+use crate::backlog::Overflow;
 use crate::backlog::{LossReason, Publishes};
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::membership::{Destinations, Peer};
-use crate::cluster::stream::ForwardOverflow;
 use crate::cluster::wire::forward::Publication;
 use crate::message::Message;
 use crate::router::PeerSet;
@@ -61,7 +61,7 @@ impl Streams {
 
     /// Returns whether new publishes are refused when a buffer is full, instead of dropping old ones.
     pub fn may_refuse(&self) -> bool {
-        self.context.config.forward.overflow == ForwardOverflow::Refuse
+        self.context.config.forward.overflow == Overflow::Refuse
     }
 
     /// Returns whether another node may have asked for publishes to be refused, because it has no room for backlogs.

@@ -24,7 +24,7 @@ mod tests;
 
 pub use budget::ForwardBudget;
 pub use inbound::{ForwardVerdict, InboundStreams, Received, Way};
-pub use limits::{ForwardLimits, ForwardOverflow};
+pub use limits::ForwardLimits;
 pub use log::{Forward, ForwardLog, Forwards, SavedForward};
 pub use outbound::{ForwardStream, Forwarding, Outgoing};
 pub use scan::Scan;

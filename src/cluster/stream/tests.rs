@@ -8,9 +8,10 @@ use parking_lot::Mutex;
 
 use super::budget::ForwardBudget;
 use super::inbound::{ForwardVerdict, HighWater};
-use super::limits::{ForwardLimits, ForwardOverflow};
+use super::limits::ForwardLimits;
 use super::outbound::{ForwardStream, Outgoing};
 use crate::backlog::BacklogSize;
+use crate::backlog::Overflow;
 use crate::cluster::host::{Confirm, Receipt, confirm_all};
 use crate::cluster::wire::forward::{ForwardAck, Publication};
 use crate::codec::packet::{PropertySet, QoS};
@@ -392,7 +393,7 @@ fn as_much_is_under_way_as_is_acknowledged_soon() {
 
 #[test]
 fn a_stream_that_refuses_keeps_what_it_has() {
-    let limits = ForwardLimits { messages: 3, overflow: ForwardOverflow::Refuse, ..ForwardLimits::default() };
+    let limits = ForwardLimits { messages: 3, overflow: Overflow::Refuse, ..ForwardLimits::default() };
     let mut world = World::new(limits);
     for _ in 0..5 {
         world.step(Step::Push);

@@ -3,9 +3,10 @@
 use std::time::Instant;
 
 use super::ForwardStream;
+use crate::backlog::Overflow;
 use crate::backlog::{Entry, Exit, LossReason, Publishes, Receiver};
 use crate::cluster::host::Receipt;
-use crate::cluster::stream::limits::{ForwardLimits, ForwardOverflow};
+use crate::cluster::stream::limits::ForwardLimits;
 use crate::cluster::stream::log::Forward;
 
 /// How many messages a live peer's buffer may hold beyond twice its limit. Clients may already have sent them when it
@@ -15,12 +16,12 @@ const LIVE_SLACK: usize = 4096;
 impl ForwardStream {
     /// Drops the oldest forwards until the limits are kept. Returns how many were dropped. For a live peer there is
     /// twice as much room and a little more, because its publishers are slowed down. With
-    /// [`ForwardOverflow::Refuse`], the room is doubled, too, because acknowledged messages must not be dropped. The
+    /// [`Overflow::Refuse`], the room is doubled, too, because acknowledged messages must not be dropped. The
     /// receipts of the dropped forwards are added to `done`, because no acknowledgement will confirm them.
     #[inline]
     pub fn trim(&mut self, live: bool, done: &mut Vec<Receipt>) -> u64 {
         let ForwardLimits { messages, bytes, overflow, .. } = self.limits;
-        let lenient = live || overflow == ForwardOverflow::Refuse;
+        let lenient = live || overflow == Overflow::Refuse;
         let (messages, bytes) =
             if lenient { (2 * messages + LIVE_SLACK, 2 * bytes) } else { (messages, bytes) };
         let mut dropped = 0;
