@@ -26,7 +26,8 @@ impl Installer {
         let (client, source) =
             (image.head.client.clone(), ImageSource::Disk(number, Box::new(SavedMessages::of(&image.body))));
         self.create_from_image(image, Stamp(claim), source)?;
-        if let Some(client) = self.sessions.find(&client).filter(|_| is_changed || may_be_behind) {
+        let installed = self.sessions.find(&client);
+        if let Some(client) = installed.as_ref().filter(|_| is_changed || may_be_behind) {
             let mut state = client.lock();
             if reserves_ids {
                 state.session.avoid_ids();
@@ -34,7 +35,7 @@ impl Installer {
             state.note_record_unsaved();
         }
         // The client has not chosen this node, and the last start may have ended before it had spread such sessions.
-        if let Some(client) = self.sessions.find(&client).filter(|_| connected != Stamp(claim)) {
+        if let Some(client) = installed.filter(|_| connected != Stamp(claim)) {
             self.sessions.note_adopted(&client);
         }
         if let Some(cluster) = self.context.cluster() {

@@ -26,6 +26,7 @@ mod saved_message;
 mod sessions;
 mod shares;
 mod sleepers;
+mod stored_session;
 mod wills;
 
 use std::collections::{BTreeMap, HashMap};

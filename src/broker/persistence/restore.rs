@@ -7,19 +7,17 @@ use std::time::Instant;
 
 use rumormq_gossip::Stamp;
 
-use super::entries::{for_each, for_each_raw, read_both, read_number};
+use super::entries::{for_each, for_each_raw, read_number};
 use super::saved_message::{SavedDelayed, SavedMessage};
-use super::sessions::{
-    MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_progress, read_queued, read_queued_key,
-};
+use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_queued_key};
 use super::shares::RestoredShare;
+use super::stored_session::{StoredQueued, StoredSession};
 use super::{ACCESS, DELAYED, Storage};
 use crate::backlog::Run;
-use crate::broker::record::{Ancestry, ForkNotes, SessionHead, SessionImage};
+use crate::broker::record::SessionImage;
 use crate::cluster::host::MalformedSession;
 use crate::machine::clock::Clocks;
 use crate::message::{Message, QueuedMessage};
-use crate::session::image::MessageImage;
 use crate::store::{PackedMap, StateFile, StoreError, Table};
 
 /// A session from the disk.
@@ -131,10 +129,10 @@ impl Storage {
         let mut queued: HashMap<u64, Messages> = HashMap::new();
         let mut shares: HashMap<u64, Vec<(u64, u64)>> = HashMap::new();
         let mut add = |(session, number), value: &[u8]| {
-            let (message, how, origin) = read_queued(value)?;
-            origin.into_iter().for_each(|origin| shares.entry(session).or_default().push((number, origin)));
-            if let Some(message) = messages.get(&message) {
-                let message = how.into_queued(number, message.clone())?;
+            let stored = StoredQueued::decode(value)?;
+            stored.origin.inspect(|origin| shares.entry(session).or_default().push((number, *origin)));
+            if let Some(message) = messages.get(&stored.message) {
+                let message = stored.into_queued(number, message.clone())?;
                 queued.entry(session).or_default().insert(number, message);
             }
             Some(())
@@ -163,36 +161,29 @@ impl Storage {
         // The newest session comes first. If two sessions belong to one client, the older one was about to end.
         for number in sessions.into_iter().rev() {
             let key = number.to_be_bytes();
-            let Some((head, notes)) = heads.get(&key).and_then(read_both::<SessionHead, ForkNotes>) else {
-                restored.unreadable += 1;
-                continue;
-            };
             let own = runs.from(&key).take_while(|run| run.key.starts_with(&key));
             let runs: Vec<Option<Run>> = own.map(|run| self.read_run(run.value)).collect();
             restored.unreadable += runs.iter().filter(|run| run.is_none()).count();
-            let messages = queued.remove(&number).unwrap_or_default();
-            let progress = progress
+            let (messages, runs) =
+                (queued.remove(&number).unwrap_or_default(), runs.into_iter().flatten().collect());
+            let decoded = heads
                 .get(&key)
-                .and_then(read_progress)
-                .filter(|_| !self.sessions.registry().contains(&head.client));
-            let shares = shares
-                .remove(&number)
-                .map(|messages| RestoredShare { client: head.client.clone(), messages });
+                .zip(progress.get(&key))
+                .and_then(|(head, progress)| StoredSession { head, progress, messages, runs }.decode());
+            let Some((mut image, reserves_ids)) = decoded else {
+                restored.unreadable += 1;
+                continue;
+            };
+            let client = &image.head.client;
+            let shares =
+                shares.remove(&number).map(|messages| RestoredShare { client: client.clone(), messages });
             self.unsaved.restored_shares.lock().extend(shares);
-            let reserves_ids = matches!(progress, Some((.., true)));
-            let image = progress.map(|(progress, version, _)| {
-                let version = if is_damaged { version.damaged() } else { version };
-                let ancestry = Ancestry { version, notes, ..Ancestry::default() };
-                SessionImage {
-                    head,
-                    body: MessageImage::new(progress, messages)
-                        .with_runs(runs.into_iter().flatten().collect()),
-                    ancestry,
-                }
-            });
-            match image.map(|image| {
-                install(RestoredSession { number, image, reserves_ids, is_damaged, now: clocks.now })
-            }) {
+            let is_newest = !self.sessions.registry().contains(client);
+            if is_damaged {
+                image.ancestry.version = image.ancestry.version.damaged();
+            }
+            let session = RestoredSession { number, image, reserves_ids, is_damaged, now: clocks.now };
+            match is_newest.then(|| install(session)) {
                 Some(Ok(())) => restored.sessions += 1,
                 _ => restored.unreadable += 1,
             }

@@ -474,11 +474,6 @@ pub(super) fn read_progress(value: &[u8]) -> Option<(MessageProgress, Version, b
     Some((progress, version, reserves_ids))
 }
 
-/// Returns the three parts of a value in [`QUEUED`].
-pub(super) fn read_queued(value: &[u8]) -> Option<(u64, SavedQueued, Option<u64>)> {
-    read_both(value).map(|((message, how), origin)| (message, how, origin))
-}
-
 pub(super) fn queued_key(session: u64, number: u64) -> [u8; 16] {
     let mut key = [0; 16];
     key[..8].copy_from_slice(&session.to_be_bytes());

@@ -11,21 +11,22 @@ use super::{ONLY_WILLS, place_of};
 use crate::backlog::{Blocks, Run};
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::bundles::{BUNDLES, additions, bundle_of};
-use crate::broker::persistence::entries::{read_both, read_number, write};
+use crate::broker::persistence::entries::{read_number, write};
 use crate::broker::persistence::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
 use crate::broker::persistence::positions::POSITIONS;
 use crate::broker::persistence::saved_message::SavedMessage;
 use crate::broker::persistence::sessions::{
-    MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_queued, read_queued_key,
+    MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_progress, read_queued_key,
 };
 use crate::broker::persistence::shares::SHARED_RUNS;
-use crate::broker::record::{Ancestry, SessionHead, SessionImage};
+use crate::broker::persistence::stored_session::{StoredQueued, StoredSession};
+use crate::broker::record::{SessionHead, SessionImage};
 use crate::cluster::host::CopyHead;
 use crate::cluster::wire::custody::Outdated;
 use crate::custody::StreamPosition;
 use crate::machine::clock::Clocks;
 use crate::message::Message;
-use crate::session::image::{Accept, MessageImage, MessageProgress};
+use crate::session::image::Accept;
 use crate::session::version::Version;
 use crate::store::{Key, PackedMap, Table};
 use crate::topic::SubscriptionFilter;
@@ -237,9 +238,8 @@ impl Copy {
     /// Returns the claim of a client's session, and that of the client's last connection.
     pub fn claims(&self, client: &str) -> Option<(Stamp, Stamp)> {
         let (number, claim) = self.session_of(client)?;
-        let progress =
-            self.value(PROGRESS, &number.to_be_bytes()).and_then(read_both::<MessageProgress, Version>);
-        let version = progress.map(|(_, version)| version).filter(Version::is_known);
+        let progress = self.value(PROGRESS, &number.to_be_bytes()).and_then(read_progress);
+        let version = progress.map(|(_, version, _)| version).filter(Version::is_known);
         Some((claim, version.map_or(claim, |version| Stamp(version.rank.connected))))
     }
 
@@ -316,26 +316,19 @@ impl Copy {
         let queued: BTreeMap<u64, &[u8]> =
             single.chain(bundled.iter().map(|it| (it.number, it.queued))).collect();
         let messages = queued.iter().filter_map(|(&in_session, value)| {
-            let (message, how, origin) = read_queued(value)?;
-            let message =
-                self.message(message, clocks).filter(|_| origin.is_none_or(|it| !live.contains(&it)))?;
-            Some((in_session, how.into_queued(in_session, accept.accept_message(message))?))
+            let stored =
+                StoredQueued::decode(value).filter(|it| it.origin.is_none_or(|it| !live.contains(&it)))?;
+            let message = accept.accept_message(self.message(stored.message, clocks)?);
+            Some((in_session, stored.into_queued(in_session, message)?))
         });
-        let progress = bundled.iter().rev().find_map(|it| it.progress).or(self.value(PROGRESS, &key));
-        let (progress, mut version): (_, Version) = read_both(progress?)?;
-        // The session has had the messages that are left out.
-        let last = queued.keys().next_back().copied();
+        let progress = bundled.iter().rev().find_map(|it| it.progress).or(self.value(PROGRESS, &key))?;
         let runs: Vec<Run> = self.runs(RUNS, &key).map(|(_, run)| run).collect();
-        version.advance(last.unwrap_or(0).max(runs.last().map_or(0, Run::last)), || {
-            getrandom::u64().unwrap_or_default()
-        });
-        let (head, notes) = read_both(self.value(SESSIONS, &key)?)?;
-        let ancestry = Ancestry { version, notes, ..Ancestry::default() };
-        Some(SessionImage {
-            head,
-            body: MessageImage::new(progress, messages.collect()).with_runs(runs),
-            ancestry,
-        })
+        // The session has had the messages that are left out.
+        let last = queued.keys().next_back().copied().unwrap_or(0).max(runs.last().map_or(0, Run::last));
+        let head = self.value(SESSIONS, &key)?;
+        let (mut image, _) = StoredSession { head, progress, messages: messages.collect(), runs }.decode()?;
+        image.ancestry.version.advance(last, || getrandom::u64().unwrap_or_default());
+        Some(image)
     }
 
     /// Returns the values of a table whose keys are numbers.
