@@ -48,7 +48,7 @@ macro_rules! properties {
             omit: Omit,
             out: &mut Vec<u8>,
         ) -> Result<(), EncodeError> {
-            $(if $carriers & carrier != 0 && !omit.covers($id) {
+            $(if $carriers & carrier != 0 && !omit.omits($id) {
                 set.$field.write($id, out)?;
             })*
             Ok(())
@@ -99,7 +99,7 @@ impl Omit {
     pub(super) const STEPS: [Omit; 3] =
         [Omit::Nothing, Omit::ReasonString, Omit::ReasonStringAndUserProperties];
 
-    fn covers(self, id: u8) -> bool {
+    fn omits(self, id: u8) -> bool {
         match self {
             Omit::Nothing => false,
             Omit::ReasonString => id == REASON_STRING,

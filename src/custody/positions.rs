@@ -216,7 +216,7 @@ impl Positions {
 
     /// Begins to take the reply to a read. Returns `false` if the session wants more by now than that has asked for.
     pub fn begin(&mut self, read: &Read, own: OwnStream<'_>, filters: Vec<TopicFilter>) -> bool {
-        self.reading = read.covers(&self.wants(read.origin, own, filters)).then_some(read.origin);
+        self.reading = read.includes(&self.wants(read.origin, own, filters)).then_some(read.origin);
         self.reading.is_some()
     }
 

@@ -68,7 +68,7 @@ impl Read {
         if wanted.iter().flat_map(|it| &it.filters).map(bytes).sum::<usize>() > FILTER_BYTES {
             wanted.iter_mut().for_each(|it| it.filters = it.filters.iter().map(widened).collect());
         }
-        if *used > FILTER_BYTES && !self.covers(&wanted) {
+        if *used > FILTER_BYTES && !self.includes(&wanted) {
             return false;
         }
         for stream in wanted {
@@ -85,8 +85,8 @@ impl Read {
     }
 
     /// Returns whether the answer has all that a session wants, as far as it goes.
-    pub fn covers(&self, wanted: &[ReadStream]) -> bool {
-        wanted.iter().all(|stream| self.streams.iter().any(|own| own.covers(stream)))
+    pub fn includes(&self, wanted: &[ReadStream]) -> bool {
+        wanted.iter().all(|stream| self.streams.iter().any(|own| own.includes(stream)))
     }
 }
 
@@ -98,7 +98,7 @@ impl ReadStream {
         self.filters.extend(filters);
     }
 
-    fn covers(&self, other: &ReadStream) -> bool {
+    fn includes(&self, other: &ReadStream) -> bool {
         self.to == other.to
             && self.position.sequence <= other.position.sequence
             && self.position.from <= other.position.from
@@ -140,15 +140,15 @@ mod tests {
         let (mut read, mut used) = (Read::default(), 0);
         let added = (0..10_000).take_while(|session| read.add(of(*session), &mut used)).count() as u64;
         assert!((4000..4200).contains(&added), "{added}");
-        assert!((0..added).all(|session| read.covers(&of(session))) && !read.covers(&of(added)));
-        assert!(!read.covers(&wants(993, ["devices/000000/#".into()])), "it begins later");
+        assert!((0..added).all(|session| read.includes(&of(session))) && !read.includes(&of(added)));
+        assert!(!read.includes(&wants(993, ["devices/000000/#".into()])), "it begins later");
     }
 
     #[test]
     fn a_session_with_very_many_filters_reads_whole_streams() {
         let wanted = wants(0, (0..100_000).map(|it| format!("t/{it}")).chain(["$a/b".into()]));
         let mut read = Read::default();
-        assert!(read.add(wanted.clone(), &mut 0) && read.covers(&wanted));
+        assert!(read.add(wanted.clone(), &mut 0) && read.includes(&wanted));
         assert_eq!(read.streams, wants(0, ["#".into(), "$a/#".into()]));
     }
 }

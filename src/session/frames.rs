@@ -24,7 +24,7 @@ const CACHE_LINE: usize = 64;
 
 /// The options of one subscriber's copy of a message.
 #[derive(Clone, Copy, Debug)]
-pub struct Copy<'a> {
+pub struct CopyOptions<'a> {
     /// Protocol version of the subscriber's connection.
     pub version: ProtocolVersion,
     /// The subscriber's Maximum Packet Size, in bytes.
@@ -169,7 +169,7 @@ impl<'a> Frames<'a> {
 
     /// Appends the subscriber's copy to `outbox`.
     #[inline(always)]
-    pub fn append(&mut self, copy: &Copy<'_>, outbox: &mut Outbox) -> Result<(), TooLarge> {
+    pub fn append(&mut self, copy: &CopyOptions<'_>, outbox: &mut Outbox) -> Result<(), TooLarge> {
         // Most messages have one subscriber, so the first copy is encoded in place and not kept.
         let is_first = !std::mem::replace(&mut self.has_copy, true);
         if is_first || !copy.identifiers.is_empty() || copy.dup || matches!(copy.naming, Naming::Set(_)) {
@@ -203,7 +203,7 @@ impl Encodings {
     fn append(
         &mut self,
         application: &ApplicationMessage<'_>,
-        copy: &Copy<'_>,
+        copy: &CopyOptions<'_>,
         now: Instant,
         out: &mut Vec<u8>,
     ) -> Result<(), TooLarge> {
@@ -242,7 +242,7 @@ impl Encodings {
         &mut self,
         variant: Variant,
         application: &ApplicationMessage<'_>,
-        copy: &Copy<'_>,
+        copy: &CopyOptions<'_>,
         now: Instant,
     ) -> Result<usize, TooLarge> {
         let start = self.bytes.len();
@@ -279,7 +279,7 @@ fn prefetch_room(buffer: &[u8]) {
 /// Appends a queued message to `outbox`.
 pub fn append_queued(
     queued: &QueuedMessage,
-    copy: &Copy<'_>,
+    copy: &CopyOptions<'_>,
     now: Instant,
     outbox: &mut Outbox,
 ) -> Result<(), TooLarge> {
@@ -301,7 +301,7 @@ fn is_shared(application: &ApplicationMessage<'_>) -> bool {
 /// Appends a subscriber's packet, without a payload that [is shared](is_shared).
 fn append_inline_part(
     application: &ApplicationMessage<'_>,
-    copy: &Copy<'_>,
+    copy: &CopyOptions<'_>,
     now: Instant,
     out: &mut Vec<u8>,
 ) -> Result<(), TooLarge> {
@@ -323,13 +323,13 @@ fn append_inline_part(
 
 /// Returns whether the subscriber's packet has the whole topic and no properties.
 #[inline]
-fn is_plain(application: &ApplicationMessage<'_>, copy: &Copy<'_>) -> bool {
+fn is_plain(application: &ApplicationMessage<'_>, copy: &CopyOptions<'_>) -> bool {
     copy.hidden == 0 && !has_properties(application, copy)
 }
 
 /// Returns whether the subscriber's packet has properties if its version carries them.
 #[inline]
-fn has_properties(application: &ApplicationMessage<'_>, copy: &Copy<'_>) -> bool {
+fn has_properties(application: &ApplicationMessage<'_>, copy: &CopyOptions<'_>) -> bool {
     application.expires_at.is_some()
         || !copy.identifiers.is_empty()
         || !matches!(copy.naming, Naming::Name)
@@ -339,7 +339,7 @@ fn has_properties(application: &ApplicationMessage<'_>, copy: &Copy<'_>) -> bool
 #[inline(never)]
 fn encode_head(
     application: &ApplicationMessage<'_>,
-    copy: &Copy<'_>,
+    copy: &CopyOptions<'_>,
     now: Instant,
     out: &mut Vec<u8>,
 ) -> Result<PublishHead, TooLarge> {
@@ -378,7 +378,7 @@ fn encode_head(
 #[inline(always)]
 fn encode_publish(
     application: &ApplicationMessage<'_>,
-    copy: &Copy<'_>,
+    copy: &CopyOptions<'_>,
     topic: Option<Topic<'_>>,
     properties: Properties<'_>,
     out: &mut Vec<u8>,

@@ -44,7 +44,7 @@ use hashbrown::HashSet;
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::sparse::Sparse;
 use ack_ring::{AckRing, Owed, Slot};
-use frames::{Copy, Frames, TooLarge, append_queued};
+use frames::{CopyOptions, Frames, TooLarge, append_queued};
 pub use limits::SessionLimits;
 use outbound_alias::{Naming, OutboundAliases};
 use outbox::Outbox;
@@ -403,7 +403,7 @@ impl Session {
                 _ => self.enqueue(frames, qos, delivery),
             };
         };
-        let mut copy = Copy {
+        let mut copy = CopyOptions {
             version: negotiated.version,
             max_packet_size: negotiated.max_packet_size,
             qos,
@@ -615,12 +615,12 @@ impl Session {
     }
 
     #[inline(always)]
-    fn append_frame(&mut self, frames: &mut Frames<'_>, copy: &Copy<'_>) -> Result<(), TooLarge> {
+    fn append_frame(&mut self, frames: &mut Frames<'_>, copy: &CopyOptions<'_>) -> Result<(), TooLarge> {
         match &mut self.aliases {
             None => frames.append(copy, &mut self.outbox)?,
             Some(aliases) => {
                 let (topic, hash) = (frames.application().topic, frames.topic_hash());
-                let append = |naming| frames.append(&Copy { naming, ..*copy }, &mut self.outbox);
+                let append = |naming| frames.append(&CopyOptions { naming, ..*copy }, &mut self.outbox);
                 aliases.append(topic, hash, append)?;
             }
         }
@@ -717,7 +717,7 @@ impl Session {
         negotiated: Negotiated,
         now: Instant,
     ) -> bool {
-        let copy = Copy {
+        let copy = CopyOptions {
             version: negotiated.version,
             max_packet_size: negotiated.max_packet_size,
             qos: queued.qos,
@@ -732,7 +732,8 @@ impl Session {
             None => append_queued(queued, &copy, now, &mut self.outbox),
             Some(aliases) => {
                 let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
-                let append = |naming| append_queued(queued, &Copy { naming, ..copy }, now, &mut self.outbox);
+                let append =
+                    |naming| append_queued(queued, &CopyOptions { naming, ..copy }, now, &mut self.outbox);
                 aliases.append(topic, outbound_alias::hash(topic), append)
             }
         };

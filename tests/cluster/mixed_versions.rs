@@ -295,11 +295,8 @@ fn both_nodes_report_that_they_have_no_common_version() {
         awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
     }
     one.logs(&["WARN", "the peer speaks protocol 7 to 9, this node 5 to 6"]);
-    assert!(!one.has_logged(&["5ee85b1"]));
-    two.logs(&[
-        "WARN",
-        "protocol 3 to 4, this node 5 to 6; upgrade the peer through the release 5ee85b1 first",
-    ]);
+    assert!(!one.has_logged(&["upgrade the peer"]));
+    two.logs(&["WARN", "protocol 3 to 4, this node 5 to 6; upgrade the peer one release at a time"]);
     await_converged(&[&one, &two]);
     let mut client = subscriber(&two, "c", &["t"], Q1);
     time_of_puback(&mut connect(&one, "p"), "t", "x");

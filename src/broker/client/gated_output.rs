@@ -67,8 +67,8 @@ impl DurabilityGate {
     }
 
     /// Sets whether a sync stands in for a missing keeper.
-    pub fn cover_rows(&self, covers: bool) {
-        self.for_rows.store(covers, Ordering::Relaxed);
+    pub fn sync_for_rows(&self, syncs: bool) {
+        self.for_rows.store(syncs, Ordering::Relaxed);
     }
 
     /// Returns how far a batch has to be on its way to the disk before output follows from it.

@@ -219,7 +219,7 @@ impl Copies {
             // A node that the operator has had forgotten may only be cut off.
             let is_gone = has_left && !copy.has_published
                 || since(watch.away_since) >= self.context.config.gossip.forget_after;
-            if is_gone || !copy.has_published && !head.is_untold {
+            if is_gone || !copy.has_published && !head.has_to_report {
                 host.forget_copy(copy.id);
             }
         }

@@ -283,7 +283,7 @@ impl Copies {
             match question {
                 CustodyQuestion::Returned(disk) => {
                     self.judge_copy(copy, asker.incarnation, disk);
-                    held.is_busy |= copy.has_published || copy.head.is_untold;
+                    held.is_busy |= copy.has_published || copy.head.has_to_report;
                 }
                 CustodyQuestion::Needs(_) => {}
                 _ => self.change_watch(copy.id, |watch| watch.is_wanted = true),

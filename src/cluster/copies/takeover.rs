@@ -24,7 +24,7 @@ impl Copies {
     pub(super) fn handle_told(&self, copy: CopyId, wills: &[u64], is_whole: bool) {
         self.context.host.forget_published(copy, wills);
         if is_whole {
-            self.context.host.change_copy(copy, |head| head.is_untold = false);
+            self.context.host.change_copy(copy, |head| head.has_to_report = false);
         }
     }
 
@@ -73,14 +73,14 @@ impl Copies {
 
     /// Tells the present incarnation of a copy's node what was taken from the copy. Returns whether there is anything.
     pub(super) fn tell_taken(&self, to: &ReplicaId, copy: &KeptCopy, outdates: Outdated) -> bool {
-        if !copy.has_published && !copy.head.is_untold {
+        if !copy.has_published && !copy.head.has_to_report {
             return false;
         }
         let notice = TakenNotice {
             copy: copy.id,
             of: copy.head.of.clone(),
             wills: self.context.host.published_wills(copy.id, WILLS_MAX),
-            whole: copy.head.is_untold.then_some((copy.head.delayed_through, outdates)),
+            whole: copy.head.has_to_report.then_some((copy.head.delayed_through, outdates)),
             positions: self.context.host.copied_positions(copy.id),
             shares: copy.head.taken_shares.clone(),
         };

@@ -209,7 +209,7 @@ impl Streams {
     pub(crate) fn tidy_inherited(&self) {
         let is_saved = self.saved_forwards.is_on();
         self.inherited.lock().streams.retain(|_, stream| {
-            stream.tend(self.context.blocks());
+            stream.page(self.context.blocks());
             !stream.log.is_empty() || is_saved && stream.unsaved() > 0
         });
     }

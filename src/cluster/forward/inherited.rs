@@ -167,7 +167,7 @@ impl InheritedStream {
     }
 
     /// Seals the forwards if there are many in memory. Call this periodically.
-    pub fn tend(&mut self, blocks: &Arc<Blocks>) {
+    pub fn page(&mut self, blocks: &Arc<Blocks>) {
         let budget = blocks.budget();
         if self.log.has_run_to_seal(budget.window_bytes(), budget.run_bytes()) {
             self.log.seal((self.next(None), budget.window_bytes()), blocks);

@@ -65,13 +65,13 @@ impl Streams {
             let last = stream.log.last_within(0, bytes)?;
             let dropped = stream.log.publishes(0..=last);
             stream.remove_through(last);
-            stream.tend(self.context.blocks());
+            stream.page(self.context.blocks());
             return Some((name.to.clone(), dropped));
         }
         drop(inherited);
         let ((_, peer), mut done, now) = (own?, Vec::new(), clock::now());
         let dropped = peer.stream().free(bytes, &mut done);
-        peer.stream().tend(peer.is_reached(), now);
+        peer.stream().page(peer.is_reached(), now);
         peer.counters.dropped_total_overflow.inc_by(dropped.count());
         confirm_all(done, now);
         Some((peer.name().clone(), dropped))

@@ -30,8 +30,8 @@ pub struct CopyHead {
     pub delayed_through: u64,
     /// The places of the messages for shared subscriptions that were taken over.
     pub taken_shares: Vec<RangeInclusive<u64>>,
-    /// Whether its node has still to learn that it was taken over.
-    pub is_untold: bool,
+    /// Whether the keeper has still to report the takeover to the copy's node.
+    pub has_to_report: bool,
     /// Whether sessions were left out because its node's disk has them.
     pub is_partial: bool,
 }

@@ -98,7 +98,7 @@ pub enum HelloError {
     /// The two nodes have no protocol version in common.
     #[error(
         "the peer speaks protocol {} to {}, this node {} to {}{}", theirs.min, theirs.max, mine.min, mine.max,
-        if theirs.max < mine.min { "; upgrade the peer through the release 5ee85b1 first" } else { "" }
+        if theirs.max < mine.min { "; upgrade the peer one release at a time, see docs/operations.md#upgrades" } else { "" }
     )]
     NoCommonProtocol {
         /// The versions of this node.

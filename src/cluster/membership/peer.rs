@@ -214,7 +214,7 @@ impl Peer {
             state.stream.note_loss(LossReason::Limit, self.name.as_str());
         }
         if !reachable {
-            state.stream.tend(false, now);
+            state.stream.page(false, now);
         }
         self.fill(&mut state, now);
     }
@@ -373,7 +373,7 @@ impl Peer {
         let reachable = state.is_reachable();
         let aged = state.stream.tidy(reachable, now, &mut done);
         state.stream.review_accepted(reachable, now);
-        state.stream.tend(reachable, now);
+        state.stream.page(reachable, now);
         state.stream.note_loss(LossReason::Abandoned, self.name.as_str());
         let expired = state.stream.take_expired();
         drop(state);

@@ -174,8 +174,9 @@ impl Driver {
         }
         let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
         self.broker.storage.bundle_sleepers(&mut changes).await;
-        let fills = self.saver.copy.as_ref().is_some_and(CopyWindow::may_fill);
-        let full_sync = self.copy.as_mut().filter(|_| fills).map_or(&mut nothing, |(_, full_sync)| full_sync);
+        let with_full_sync = self.saver.copy.as_ref().is_some_and(CopyWindow::may_fill);
+        let full_sync =
+            self.copy.as_mut().filter(|_| with_full_sync).map_or(&mut nothing, |(_, full_sync)| full_sync);
         let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
         self.handle_batch(changes, saving);
     }

@@ -33,7 +33,7 @@ use crate::topic::SubscriptionFilter;
 
 /// The copied state of one node.
 #[derive(Debug)]
-pub struct Copy {
+pub struct CopiedState {
     pub head: CopyHead,
     /// The values by the index of their table, followed by their key.
     values: PackedMap,
@@ -66,9 +66,9 @@ pub fn key_in(table: Table, key: &[u8]) -> Key {
     Key::joined(&[place_of(table)], key)
 }
 
-impl Copy {
-    pub fn new(head: CopyHead, has_disk: bool, blocks: Arc<Blocks>) -> Copy {
-        Copy {
+impl CopiedState {
+    pub fn new(head: CopyHead, has_disk: bool, blocks: Arc<Blocks>) -> CopiedState {
+        CopiedState {
             head,
             values: PackedMap::default(),
             unwritten: has_disk.then(Default::default),

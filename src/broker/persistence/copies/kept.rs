@@ -10,7 +10,7 @@ use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::ReplicaId;
 
-use super::copy::{Copy, ON_DISK, key_in};
+use super::copy::{CopiedState, ON_DISK, key_in};
 use super::{BLOCKS, Change, FOLLOWED, KEPT, PUBLISHED, append, place_of};
 use crate::backlog::{BlockRef, Blocks};
 use crate::broker::persistence::batches::BATCHES;
@@ -36,7 +36,7 @@ pub(in crate::broker) struct CopiedStates(Mutex<Kept>);
 #[derive(Debug, Default)]
 pub struct Kept {
     blocks: Arc<Blocks>,
-    copies: BTreeMap<CopyId, Copy>,
+    copies: BTreeMap<CopyId, CopiedState>,
     /// The copies that are passed on, each with the last key that was sent if there are more.
     passed: BTreeMap<CopyId, Option<Box<[u8]>>>,
     /// The changes for the disk, if there is one, without those that each copy notes itself.
@@ -68,7 +68,7 @@ impl CopiedStates {
         state.for_each(KEPT, |key, value| {
             match key.split_first_chunk().map(|(id, key)| (u64::from_be_bytes(*id), key)) {
                 Some((id, [])) if let Ok(head) = postcard::from_bytes(value) => {
-                    drop(kept.copies.insert(id, Copy::new(head, true, kept.blocks.clone())))
+                    drop(kept.copies.insert(id, CopiedState::new(head, true, kept.blocks.clone())))
                 }
                 Some((id, key)) if let Some(copy) = kept.copies.get_mut(&id) => {
                     copy.set(key.into(), Some(value), false)
@@ -94,12 +94,12 @@ impl CopiedStates {
             .for_each(|copy| kept.pass_on(copy.id, true));
     }
 
-    /// Takes the changes for the disk and those for the keeper. With `fills`, these have the next part of the copies
+    /// Takes the changes for the disk and those for the keeper. With `with_full_sync`, these have the next part of the copies
     /// that the keeper has still to get. Also returns whether there was such a part.
-    pub(in crate::broker) fn take_unsaved(&self, fills: bool) -> (Changes, Vec<u8>, bool) {
+    pub(in crate::broker) fn take_unsaved(&self, with_full_sync: bool) -> (Changes, Vec<u8>, bool) {
         let mut kept = self.lock();
         let is_filling = kept.passed.values().any(Option::is_some);
-        if fills && is_filling {
+        if with_full_sync && is_filling {
             kept.fill();
         }
         if let Some(id) = kept.dropped.keys().next().copied() {
@@ -112,27 +112,27 @@ impl CopiedStates {
 }
 
 impl Kept {
-    pub fn get(&self, id: CopyId) -> Option<&Copy> {
+    pub fn get(&self, id: CopyId) -> Option<&CopiedState> {
         self.copies.get(&id)
     }
 
-    pub fn get_mut(&mut self, id: CopyId) -> Option<&mut Copy> {
+    pub fn get_mut(&mut self, id: CopyId) -> Option<&mut CopiedState> {
         self.copies.get_mut(&id)
     }
 
-    pub fn all_mut(&mut self) -> impl Iterator<Item = &mut Copy> {
+    pub fn all_mut(&mut self) -> impl Iterator<Item = &mut CopiedState> {
         self.copies.values_mut()
     }
 
     /// Returns the node of a copy, and then the keepers that have passed it on.
-    fn nodes(&self, copy: &Copy) -> Vec<ReplicaId> {
+    fn nodes(&self, copy: &CopiedState) -> Vec<ReplicaId> {
         let chain = std::iter::successors(Some(copy), |copy| self.copies.get(&copy.head.parent?));
         chain.take(DEPTH_MAX + 1).map(|copy| copy.head.of.clone()).collect()
     }
 
     /// Returns the copies, each after its parent.
     pub fn list(&self) -> Vec<KeptCopy> {
-        let describe = |(id, copy): (&CopyId, &Copy)| KeptCopy {
+        let describe = |(id, copy): (&CopyId, &CopiedState)| KeptCopy {
             id: *id,
             head: copy.head.clone(),
             nodes: self.nodes(copy),
@@ -185,7 +185,7 @@ impl Kept {
                 stage: CopyStage::Intact,
                 delayed_through: 0,
                 taken_shares: Vec::new(),
-                is_untold: false,
+                has_to_report: false,
                 is_partial: false,
             };
             self.set_head(id, head);
@@ -267,7 +267,7 @@ impl Kept {
         let copy = self
             .copies
             .entry(id)
-            .or_insert_with(|| Copy::new(head.clone(), self.for_disk.is_some(), self.blocks.clone()));
+            .or_insert_with(|| CopiedState::new(head.clone(), self.for_disk.is_some(), self.blocks.clone()));
         copy.head = head;
         self.pass_head(id);
     }
@@ -389,7 +389,7 @@ impl Kept {
     }
 }
 
-fn take_unwritten(id: CopyId, copy: &mut Copy, changes: &mut Changes) {
+fn take_unwritten(id: CopyId, copy: &mut CopiedState, changes: &mut Changes) {
     copy.take_unwritten(|key, value| {
         changes.set(KEPT, &Key::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
     });

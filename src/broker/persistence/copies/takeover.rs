@@ -98,7 +98,8 @@ impl Storage {
         }
         kept.clear(id, &[BATCHES, POSITIONS, WILLS, PUBLISHED]);
         kept.change_head(id, |head| {
-            (head.stage, head.delayed_through, head.is_untold) = (CopyStage::Taken, delayed_through, true);
+            (head.stage, head.delayed_through, head.has_to_report) =
+                (CopyStage::Taken, delayed_through, true);
             head.taken_shares = taken_shares;
         });
     }
@@ -152,7 +153,7 @@ impl Kept {
 
     /// Removes a copy, except for the parts of which its node has still to be told.
     pub fn retire(&mut self, copy: CopyId) {
-        if self.get(copy).is_some_and(|copy| !copy.has(PUBLISHED) && !copy.head.is_untold) {
+        if self.get(copy).is_some_and(|copy| !copy.has(PUBLISHED) && !copy.head.has_to_report) {
             return self.forget(copy);
         }
         self.children(copy).into_iter().for_each(|child| self.forget(child));

@@ -13,7 +13,7 @@ pub(super) const RELEASED_WITHIN: Duration = Duration::from_secs(1);
 impl ForwardStream {
     /// Seals forwards that will wait for some time, and asks for the next run. Call this when forwards that no publisher
     /// waits for were appended or sent, and periodically.
-    pub fn tend(&mut self, is_reachable: bool, now: Instant) {
+    pub fn page(&mut self, is_reachable: bool, now: Instant) {
         let blocks = self.charge.budget().blocks().clone();
         let budget = blocks.budget();
         let window = if is_reachable { budget.window_bytes() + self.under_way } else { 0 };
