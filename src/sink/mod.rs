@@ -19,6 +19,7 @@ mod credentials;
 mod dead_letters;
 mod delivery;
 mod inquiry;
+mod keys;
 mod targets;
 #[cfg(test)]
 mod tests;

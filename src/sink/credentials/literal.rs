@@ -6,7 +6,7 @@
 use percent_encoding::percent_decode_str;
 
 use super::reference::{TextPart, parts};
-use crate::sink::config::SinkTable;
+use crate::sink::keys::SinkTable;
 
 /// The ends of words that name a credential, as in `apikey`.
 const ENDINGS: [&str; 15] = [
@@ -55,15 +55,15 @@ const GENERATED_MIN: usize = 20;
 pub fn literal_secrets(table: &SinkTable) -> Vec<String> {
     let by_reference = "write ${env:NAME} or ${file:/path} in its place";
     let mut found = Vec::new();
-    for place in table.http.iter().flat_map(|address| places_in_address(address)) {
+    for place in table.http.http.iter().flat_map(|address| places_in_address(address)) {
         found.push(format!("{place} of http: {by_reference}"));
     }
-    for (name, value) in table.headers.iter().flatten() {
+    for (name, value) in table.headers.headers.iter().flatten() {
         if is_secret(name, &literal(value)) {
             found.push(format!("the header {name}: {by_reference}"));
         }
     }
-    if table.postgres.as_deref().is_some_and(has_password) {
+    if table.postgres.postgres.as_deref().is_some_and(has_password) {
         found.push("the address of postgres: give password_file or password_env in its place".to_owned());
     }
     found.iter().map(|found| format!("sink {} has a secret in {found}", table.name)).collect()

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::times::in_rfc3339;
 use crate::rules::{Row, RowTemplate, RuleFailure};
-use crate::sink::config::SinkTable;
+use crate::sink::keys::ContentKeys;
 
 /// The keys `value` and `times` of a sink.
 #[derive(Clone)]
@@ -15,8 +15,9 @@ pub(super) struct Content {
 }
 
 impl Content {
-    pub fn of(table: &SinkTable) -> Result<Content, String> {
-        Ok(Content { value: table.value()?, times: table.times.clone().unwrap_or_default() })
+    pub fn of(keys: &ContentKeys) -> Result<Content, String> {
+        let value = keys.value.as_deref().map(field_named).transpose()?;
+        Ok(Content { value, times: keys.times.clone().unwrap_or_default() })
     }
 
     /// Returns whether the bytes are the row as JSON.
@@ -39,5 +40,17 @@ impl Content {
             Some(field) => Ok(field?.to_bytes()?.into_owned()),
             None => serde_json::to_vec(&fields).map_err(|error| RuleFailure(error.to_string())),
         }
+    }
+}
+
+/// Returns the template of the field that is sent in place of the whole row.
+fn field_named(value: &str) -> Result<RowTemplate, String> {
+    let name = value.strip_prefix("${").and_then(|rest| rest.strip_suffix('}')).unwrap_or(value);
+    match name.contains(['$', '{', '}']) {
+        true => {
+            Err("value names one field, such as \"payload\": make it in the rule, with concat or json_encode"
+                .to_owned())
+        }
+        false => RowTemplate::parse(&format!("${{{name}}}")),
     }
 }

@@ -9,8 +9,9 @@ use super::service::{Declined, Service, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::config::{SinkTable, one_of};
+use crate::sink::config::one_of;
 use crate::sink::credentials::{RESERVED, Secrets, replace_references};
+use crate::sink::keys::{ContentKeys, HeaderKeys, HttpKeys, ServerKeys};
 use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
 
 /// The codes of ClickHouse's errors that call a row bad. It sends them with the status 500, too.
@@ -48,22 +49,27 @@ pub struct Webhook {
 pub struct HttpItem(Option<ServiceUrl>, RowId, Vec<u8>);
 
 impl HttpConfig {
-    pub(in crate::sink) fn of(table: &SinkTable) -> Result<HttpConfig, String> {
-        let address = table.http.clone().unwrap_or_default();
+    pub(in crate::sink) fn of(
+        keys: &HttpKeys,
+        server: &ServerKeys,
+        content: &ContentKeys,
+        constant: &HeaderKeys,
+    ) -> Result<HttpConfig, String> {
+        let address = keys.http.clone().unwrap_or_default();
         if address.split_once("${").is_some_and(|(before, _)| before.matches('/').count() < 3) {
             return Err(
                 "http has a ${...} before its path: rows and references cannot choose the host".to_owned()
             );
         }
         let url = RowTemplate::parse(&replace_references(&address, |_| "x".to_owned()))?;
-        check_url("http", &url.example("x"), table)?;
+        check_url("http", &url.example("x"), server)?;
         let formats = [("array", Format::Array), ("lines", Format::Lines), ("row", Format::Row)];
-        let (format, content) = (one_of("format", table.format.as_deref(), &formats)?, Content::of(table)?);
+        let (format, content) = (one_of("format", keys.format.as_deref(), &formats)?, Content::of(content)?);
         if !content.is_row() && format != Format::Row {
             return Err("value needs format = \"row\"".to_owned());
         }
         let mut headers = Vec::new();
-        for (name, value) in constant_headers(table)? {
+        for (name, value) in constant_headers(constant)? {
             let header = name.parse::<HeaderName>().ok().zip(value.parse::<HeaderValue>().ok());
             let is_own = |(name, _): &(HeaderName, _)| {
                 !matches!(name.as_str(), "content-length" | "transfer-encoding")
@@ -75,12 +81,12 @@ impl HttpConfig {
         Ok(HttpConfig {
             method: one_of(
                 "method",
-                table.method.as_deref(),
+                keys.method.as_deref(),
                 &[("POST", Method::POST), ("PUT", Method::PUT)],
             )?,
             headers,
             address,
-            refused_statuses: table.refused_statuses.clone(),
+            refused_statuses: keys.refused_statuses.clone(),
             url,
             format,
             content,
@@ -89,8 +95,8 @@ impl HttpConfig {
 }
 
 /// Returns the headers of a table, which rows cannot fill. They may refer to secrets.
-pub(super) fn constant_headers(table: &SinkTable) -> Result<Vec<(String, String)>, String> {
-    let headers: Vec<_> = table.headers.clone().into_iter().flatten().collect();
+pub(super) fn constant_headers(keys: &HeaderKeys) -> Result<Vec<(String, String)>, String> {
+    let headers: Vec<_> = keys.headers.clone().into_iter().flatten().collect();
     match headers.iter().find(|(_, value)| replace_references(value, |_| "x".to_owned()).contains("${")) {
         Some((name, _)) => {
             Err(format!("the header {name} has a ${{...}}: headers are the same for all rows"))

@@ -19,8 +19,9 @@ use crate::machine::spawn_blocking;
 use crate::pki::{FileError, files};
 use crate::rules::{ROW_BYTES_MAX, Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::config::{SinkTable, one_of};
+use crate::sink::config::one_of;
 use crate::sink::credentials::{Credentials, Secrets};
+use crate::sink::keys::{ContentKeys, HeaderKeys, KafkaKeys, ServerKeys};
 use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
 
 /// The longest wait for the partitions of a topic.
@@ -56,18 +57,23 @@ pub struct KafkaProducer {
 }
 
 impl KafkaConfig {
-    pub(in crate::sink) fn of(table: &SinkTable) -> Result<KafkaConfig, String> {
-        let servers = table.kafka.as_deref().unwrap_or_default();
+    pub(in crate::sink) fn of(
+        keys: &KafkaKeys,
+        server: &ServerKeys,
+        content: &ContentKeys,
+        headers: &HeaderKeys,
+    ) -> Result<KafkaConfig, String> {
+        let servers = keys.kafka.as_deref().unwrap_or_default();
         let is_address = |it: &String| {
             it.rsplit_once(':').is_some_and(|(host, port)| !host.contains('/') && port.parse::<u16>().is_ok())
         };
         if servers.is_empty() || !servers.iter().all(is_address) {
             return Err("kafka is a list such as [\"host:9092\"]".to_owned());
         }
-        let topic = RowTemplate::parse(table.topic.as_deref().ok_or("kafka needs topic")?)?;
+        let topic = RowTemplate::parse(keys.topic.as_deref().ok_or("kafka needs topic")?)?;
         check_topic(topic.example("x").as_bytes()).map_err(|failure| failure.0)?;
-        let has_files = table.tls_ca_file.is_some() || table.tls_certificate_file.is_some();
-        if table.sasl.is_some() && table.username.is_none() || has_files && table.tls == Some(false) {
+        let has_files = server.has_certificates();
+        if keys.sasl.is_some() && server.username.is_none() || has_files && keys.tls == Some(false) {
             return Err("sasl needs username, and certificates need tls".to_owned());
         }
         let logins: [(_, Login); 3] = [
@@ -85,12 +91,12 @@ impl KafkaConfig {
         Ok(KafkaConfig {
             servers: servers.join(","),
             topic,
-            key: table.key.as_deref().map(RowTemplate::parse).transpose()?,
-            content: Content::of(table)?,
-            headers: constant_headers(table)?,
-            has_tls: table.tls.unwrap_or(has_files),
-            login: one_of("sasl", table.sasl.as_deref(), &logins)?,
-            compression: one_of("compression", table.compression.as_deref(), &compressions)?,
+            key: keys.key.as_deref().map(RowTemplate::parse).transpose()?,
+            content: Content::of(content)?,
+            headers: constant_headers(headers)?,
+            has_tls: keys.tls.unwrap_or(has_files),
+            login: one_of("sasl", keys.sasl.as_deref(), &logins)?,
+            compression: one_of("compression", keys.compression.as_deref(), &compressions)?,
         })
     }
 }

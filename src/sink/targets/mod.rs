@@ -15,8 +15,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::SinkConfig;
-use super::config::SinkTable;
 use super::credentials::Secrets;
+use super::keys::SinkTable;
 use super::writing::{Attempt, Away, Purpose, attempt};
 use crate::broker::Broker;
 use crate::machine::spawn_blocking;
@@ -47,14 +47,23 @@ pub(super) enum Connection {
 
 impl TargetConfig {
     pub fn of(kind: &str, table: &SinkTable) -> Result<TargetConfig, String> {
+        let SinkTable { name, server, content, headers, .. } = table;
         match kind {
-            "http" => http::HttpConfig::of(table).map(TargetConfig::Http),
-            "influxdb" => influxdb::InfluxConfig::of(table).map(TargetConfig::InfluxDb),
+            "http" => http::HttpConfig::of(&table.http, server, content, headers).map(TargetConfig::Http),
+            "influxdb" => {
+                influxdb::InfluxConfig::of(&table.influxdb, server, name).map(TargetConfig::InfluxDb)
+            }
             #[cfg(feature = "kafka")]
-            "kafka" => kafka::KafkaConfig::of(table).map(TargetConfig::Kafka),
+            "kafka" => {
+                kafka::KafkaConfig::of(&table.kafka, server, content, headers).map(TargetConfig::Kafka)
+            }
             #[cfg(feature = "postgres")]
-            "postgres" => postgres::PostgresConfig::of(table).map(Box::new).map(TargetConfig::Postgres),
-            "republish" => republish::RepublishConfig::of(table).map(TargetConfig::Republish),
+            "postgres" => postgres::PostgresConfig::of(&table.postgres, server)
+                .map(Box::new)
+                .map(TargetConfig::Postgres),
+            "republish" => {
+                republish::RepublishConfig::of(&table.republish, content).map(TargetConfig::Republish)
+            }
             _ => Err(format!("this program is built without {kind}: build it with --features {kind}")),
         }
     }

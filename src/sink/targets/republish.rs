@@ -12,7 +12,8 @@ use crate::codec::packet::QoS;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
 use crate::rules::{EVENT_MARK, PublishProperties, Row, RowOrigin, RowTemplate, RuleFailure};
-use crate::sink::config::{SinkTable, check_topic};
+use crate::sink::config::check_topic;
+use crate::sink::keys::{ContentKeys, RepublishKeys};
 use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
 use crate::topic::{Topic, discouraged_character};
 
@@ -34,19 +35,22 @@ pub struct Republisher {
 }
 
 impl RepublishConfig {
-    pub(in crate::sink) fn of(table: &SinkTable) -> Result<RepublishConfig, String> {
-        let topic = RowTemplate::parse(table.republish.as_deref().unwrap_or_default())?;
+    pub(in crate::sink) fn of(
+        keys: &RepublishKeys,
+        content: &ContentKeys,
+    ) -> Result<RepublishConfig, String> {
+        let topic = RowTemplate::parse(keys.republish.as_deref().unwrap_or_default())?;
         check_topic("republish", &topic.example("x"))?;
         if topic.beginning().starts_with('$') && !topic.is_constant() && !topic.beginning().contains('/') {
             return Err("republish begins with $, so its first level cannot have a ${...}".to_owned());
         }
-        let qos = QoS::from_bits(table.qos.unwrap_or(1)).ok_or("qos is 0, 1 or 2")?;
-        let keeps_properties = table.keep_properties.unwrap_or(false);
+        let qos = QoS::from_bits(keys.qos.unwrap_or(1)).ok_or("qos is 0, 1 or 2")?;
+        let keeps_properties = keys.keep_properties.unwrap_or(false);
         Ok(RepublishConfig {
             topic,
-            content: Content::of(table)?,
+            content: Content::of(content)?,
             qos,
-            retain: table.retain,
+            retain: keys.retain,
             keeps_properties,
         })
     }

@@ -9,8 +9,8 @@ use hyper::{HeaderMap, Method};
 use crate::http_client::{Connector, HttpClient, HttpError, ServiceUrl, read_body};
 use crate::machine::clock;
 use crate::sink::SinkConfig;
-use crate::sink::config::SinkTable;
 use crate::sink::credentials::{Redaction, Secrets};
+use crate::sink::keys::ServerKeys;
 use crate::sink::writing::{Away, Blame, Failure};
 
 /// The most bytes of an answer that are read, and that an error shows.
@@ -35,9 +35,9 @@ pub(super) struct Declined {
 }
 
 /// Checks the address of a service, and that it uses the certificates of the table.
-pub(super) fn check_url(key: &str, url: &str, table: &SinkTable) -> Result<ServiceUrl, String> {
+pub(super) fn check_url(key: &str, url: &str, server: &ServerKeys) -> Result<ServiceUrl, String> {
     let advice = "is not an address such as https://example.org/path, without a user and a password";
-    match url.starts_with("http:") && (table.tls_ca_file.is_some() || table.tls_certificate_file.is_some()) {
+    match url.starts_with("http:") && server.has_certificates() {
         true => Err(format!("{key} has no TLS, so the certificates would not be used: write https://")),
         false => url.parse().map_err(|_| format!("{key} {advice}")),
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use crate::rules::{Fields, Row, RowTemplate, RuleFailure, Value};
-use crate::sink::config::SinkTable;
+use crate::sink::keys::InfluxKeys;
 use crate::sink::targets::times::{A_TIME, nanoseconds};
 
 /// The longest name of a nested value, in bytes. A longer one is only in its object's JSON.
@@ -25,8 +25,8 @@ pub struct LineFormat {
 }
 
 impl LineFormat {
-    pub(super) fn of(table: &SinkTable) -> Result<LineFormat, String> {
-        let name = table.measurement.as_deref().unwrap_or(&table.name);
+    pub(super) fn of(keys: &InfluxKeys, sink: &str) -> Result<LineFormat, String> {
+        let name = keys.measurement.as_deref().unwrap_or(sink);
         let measurement = RowTemplate::parse(name)?;
         let example = measurement.example("x");
         if append_measurement(&mut String::new(), &example).is_err() || example.contains('$') {
@@ -34,7 +34,7 @@ impl LineFormat {
                 "measurement {name:?} is not a plain name, or a template such as \"${{kind}}\""
             ));
         }
-        let renamed = table.field_names.iter().flatten().map(|(field, name)| {
+        let renamed = keys.field_names.iter().flatten().map(|(field, name)| {
             let template = RowTemplate::parse(name)?;
             append_name(&mut String::new(), &template.example("x"))
                 .map_err(|it| format!("field_names: {it}"))?;
@@ -43,9 +43,9 @@ impl LineFormat {
         Ok(LineFormat {
             measurement,
             field_names: renamed.collect::<Result<_, String>>()?,
-            tags: table.tags.clone().unwrap_or_default(),
-            integers: table.integers.clone().unwrap_or_default(),
-            time: table.time.clone(),
+            tags: keys.tags.clone().unwrap_or_default(),
+            integers: keys.integers.clone().unwrap_or_default(),
+            time: keys.time.clone(),
         })
     }
 

@@ -13,8 +13,8 @@ use super::service::{Declined, Service, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::config::SinkTable;
 use crate::sink::credentials::{RESERVED, Secrets};
+use crate::sink::keys::{InfluxKeys, ServerKeys};
 use crate::sink::writing::{Away, Failure, Purpose, Sent, Target};
 
 #[derive(Clone)]
@@ -30,8 +30,12 @@ pub struct InfluxDb {
 }
 
 impl InfluxConfig {
-    pub(in crate::sink) fn of(table: &SinkTable) -> Result<InfluxConfig, String> {
-        let base = table.influxdb.as_deref().unwrap_or_default().trim_end_matches('/');
+    pub(in crate::sink) fn of(
+        keys: &InfluxKeys,
+        server: &ServerKeys,
+        sink: &str,
+    ) -> Result<InfluxConfig, String> {
+        let base = keys.influxdb.as_deref().unwrap_or_default().trim_end_matches('/');
         if base.contains('?') || base.ends_with("/write") {
             return Err(
                 "influxdb is only the server, such as http://localhost:8086: name the database with database"
@@ -40,17 +44,17 @@ impl InfluxConfig {
         }
         let escaped = |text: &str| utf8_percent_encode(text, RESERVED).to_string();
         let database = escaped(
-            table.database.as_deref().ok_or("influxdb needs database, which version 2 calls a bucket")?,
+            keys.database.as_deref().ok_or("influxdb needs database, which version 2 calls a bucket")?,
         );
-        let version = table.version.unwrap_or(if table.org.is_some() { 2 } else { 1 });
-        let path = match (version, table.org.as_deref()) {
+        let version = keys.version.unwrap_or(if keys.org.is_some() { 2 } else { 1 });
+        let path = match (version, keys.org.as_deref()) {
             (1, None) => format!("write?db={database}&precision=n"),
             (2, Some(org)) => format!("api/v2/write?org={}&bucket={database}&precision=ns", escaped(org)),
             (3, None) => format!("api/v3/write_lp?db={database}&precision=nanosecond"),
             _ => return Err("version is 1, 2 or 3, and 2 alone has an org".to_owned()),
         };
-        let url = check_url("influxdb", &format!("{base}/{path}"), table)?;
-        Ok(InfluxConfig { url, version, format: LineFormat::of(table)? })
+        let url = check_url("influxdb", &format!("{base}/{path}"), server)?;
+        Ok(InfluxConfig { url, version, format: LineFormat::of(keys, sink)? })
     }
 }
 

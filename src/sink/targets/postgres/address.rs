@@ -13,8 +13,8 @@ use tokio_postgres::{Client, Config};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 use super::errors::cause;
-use crate::sink::config::SinkTable;
 use crate::sink::credentials::Secrets;
+use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::Away;
 
 /// The next server is asked after this time, while the sink still waits for the former ones.
@@ -31,17 +31,20 @@ static FILE_PARAMETER: LazyLock<Regex> = LazyLock::new(|| {
 pub(super) struct Servers(Config);
 
 /// Moves libpq's parameters for certificates from the address to the keys that mean the same.
-pub(in crate::sink) fn move_files_to_keys(table: &mut SinkTable) -> Result<(), String> {
-    let Some(address) = &mut table.postgres else { return Ok(()) };
+pub(in crate::sink) fn move_files_to_keys(
+    keys: &mut PostgresKeys,
+    server: &mut ServerKeys,
+) -> Result<(), String> {
+    let Some(address) = &mut keys.postgres else { return Ok(()) };
     while let Some(found) = FILE_PARAMETER.captures(address) {
         let (before, name, value) = match found.get(1) {
             Some(before) => (before.as_str(), &found[2], percent_decode_str(&found[3]).decode_utf8_lossy()),
             None => ("", &found[5], found[6].trim_matches('\'').into()),
         };
         let (key, file) = match name {
-            "sslrootcert" => ("tls_ca_file", &mut table.tls_ca_file),
-            "sslcert" => ("tls_certificate_file", &mut table.tls_certificate_file),
-            _ => ("tls_key_file", &mut table.tls_key_file),
+            "sslrootcert" => ("tls_ca_file", &mut server.tls_ca_file),
+            "sslcert" => ("tls_certificate_file", &mut server.tls_certificate_file),
+            _ => ("tls_key_file", &mut server.tls_key_file),
         };
         if file.is_some() {
             return Err(format!("give {name} in the address or {key}, and not both"));
@@ -53,9 +56,9 @@ pub(in crate::sink) fn move_files_to_keys(table: &mut SinkTable) -> Result<(), S
 }
 
 impl Servers {
-    pub fn of(table: &SinkTable) -> Result<Servers, String> {
+    pub fn of(keys: &PostgresKeys, server: &ServerKeys) -> Result<Servers, String> {
         // The certificate and the name of a server are checked with any TLS.
-        let url = table.postgres.as_deref().unwrap_or_default();
+        let url = keys.postgres.as_deref().unwrap_or_default();
         let url = url
             .replace("sslmode=verify-full", "sslmode=require")
             .replace("sslmode=verify-ca", "sslmode=require");
@@ -69,7 +72,7 @@ impl Servers {
         {
             return Err(format!("{advice}: it has not one port and one hostaddr for each host"));
         }
-        let has_files = table.tls_ca_file.is_some() || table.tls_certificate_file.is_some();
+        let has_files = server.has_certificates();
         match all.get_ssl_mode() {
             SslMode::Disable if has_files => {
                 return Err("with sslmode=disable, the certificates would not be used".to_owned());
@@ -80,7 +83,7 @@ impl Servers {
             SslMode::Prefer => all.ssl_mode(SslMode::Require),
             _ => &mut all,
         };
-        table.username.as_ref().inspect(|user| _ = all.user(*user));
+        server.username.as_ref().inspect(|user| _ = all.user(*user));
         if hosts > 1 {
             // A standby takes no rows.
             all.target_session_attrs(TargetSessionAttrs::ReadWrite);

@@ -32,8 +32,8 @@ use self::table::{Table, TableConfig};
 use crate::machine::clock;
 use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::config::SinkTable;
 use crate::sink::credentials::Secrets;
+use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::{Away, Failure, Purpose, Sent, Target};
 
 /// A connection reads the columns again after this time, even for rows that are older than its last reading.
@@ -61,8 +61,8 @@ pub struct PostgresTable {
 }
 
 impl PostgresConfig {
-    pub(in crate::sink) fn of(table: &SinkTable) -> Result<PostgresConfig, String> {
-        Ok(PostgresConfig { servers: Servers::of(table)?, table: TableConfig::of(table)? })
+    pub(in crate::sink) fn of(keys: &PostgresKeys, server: &ServerKeys) -> Result<PostgresConfig, String> {
+        Ok(PostgresConfig { servers: Servers::of(keys, server)?, table: TableConfig::of(keys)? })
     }
 }
 

@@ -6,7 +6,7 @@ use tokio_postgres::types::Type;
 use super::errors::cause;
 use super::item::Shape;
 use crate::machine::clock;
-use crate::sink::config::SinkTable;
+use crate::sink::keys::PostgresKeys;
 use crate::sink::writing::Away;
 
 /// A row for each column that can be written: its name and its type, for which a domain counts as its base. Each also has
@@ -67,9 +67,9 @@ pub(super) enum ColumnKind {
 }
 
 impl TableConfig {
-    pub fn of(table: &SinkTable) -> Result<TableConfig, String> {
-        let name = table.table.clone().ok_or("postgres needs table")?;
-        match (&table.update_on, &table.newer_by) {
+    pub fn of(keys: &PostgresKeys) -> Result<TableConfig, String> {
+        let name = keys.table.clone().ok_or("postgres needs table")?;
+        match (&keys.update_on, &keys.newer_by) {
             _ if name.contains("${") => Err("table has a ${...}: rows cannot choose the table".to_owned()),
             (Some(keys), _) if keys.is_empty() => Err("update_on names no column".to_owned()),
             (None, Some(_)) => Err("newer_by needs update_on".to_owned()),
