@@ -8,6 +8,13 @@
 
 mod broker;
 mod client;
+#[path = "../../tests/support"]
+#[allow(dead_code, reason = "the tests use the rest")]
+mod support {
+    pub mod client;
+    pub mod describe;
+    pub mod packets;
+}
 
 use std::time::{Duration, Instant};
 

@@ -23,6 +23,7 @@ mod stand;
 mod support {
     pub mod client;
     pub mod describe;
+    pub mod packets;
     pub mod random;
     pub mod tokens;
 }

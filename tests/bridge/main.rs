@@ -25,4 +25,5 @@ mod site;
 mod support {
     pub mod client;
     pub mod describe;
+    pub mod packets;
 }

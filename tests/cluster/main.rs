@@ -52,5 +52,6 @@ mod support {
     pub mod certificates;
     pub mod client;
     pub mod describe;
+    pub mod packets;
     pub mod random;
 }

@@ -19,6 +19,7 @@ mod support {
     pub mod certificates;
     pub mod client;
     pub mod describe;
+    pub mod packets;
 }
 mod unit;
 

@@ -39,6 +39,7 @@ mod scenarios;
 mod support {
     pub mod client;
     pub mod describe;
+    pub mod packets;
     pub mod random;
 }
 #[allow(dead_code, reason = "scenarios use it")]

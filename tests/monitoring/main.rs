@@ -20,6 +20,7 @@ mod support {
     pub mod certificates;
     pub mod client;
     pub mod describe;
+    pub mod packets;
 }
 mod prometheus;
 mod rules;

@@ -25,5 +25,6 @@ mod support {
     pub mod certificates;
     pub mod client;
     pub mod describe;
+    pub mod packets;
     pub mod tokens;
 }

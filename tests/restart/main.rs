@@ -18,6 +18,7 @@ mod processes;
 mod support {
     pub mod client;
     pub mod describe;
+    pub mod packets;
     pub mod random;
 }
 

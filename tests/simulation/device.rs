@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use crate::features::Feature;
 use crate::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
 use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
+use crate::packets::Frame;
 use crate::random::Random;
 use crate::world::{self, HostId, Millis};
 
@@ -390,8 +391,8 @@ impl Device {
             .await
     }
 
-    async fn handle(&mut self, connection: &mut Connection, frame: &[u8]) -> io::Result<()> {
-        let answer = match connection.decode(frame) {
+    async fn handle(&mut self, connection: &mut Connection, frame: &Frame) -> io::Result<()> {
+        let answer = match frame.packet() {
             Packet::Publish(publish) => {
                 let packet_id = publish.packet_id.expect("no message has QoS 0");
                 if publish.qos == QoS::AtLeastOnce || self.unreleased.insert(packet_id) {

@@ -147,7 +147,7 @@ fn a_repeated_qos_2_publish_is_not_acknowledged_while_it_cannot_be_written() {
                     Publish { dup, ..mqtt::publish("a", &payload, QoS::ExactlyOnce, PacketId::MIN) };
                 connection.send(Packet::Publish(publish)).await.expect("the node reads");
                 if let Ok(frame) = connection.receive().await {
-                    let answer = connection.decode(&frame);
+                    let answer = frame.packet();
                     assert!(matches!(answer, Packet::Disconnect(_)), "{answer:?}");
                 }
             }

@@ -47,7 +47,7 @@ pub fn publish_expiring(
             }
             for _ in part {
                 let frame = connection.receive().await.expect("the node answers");
-                assert!(matches!(connection.decode(&frame), Packet::PubAck(ack) if !ack.reason.is_error()));
+                assert!(matches!(frame.packet(), Packet::PubAck(ack) if !ack.reason.is_error()));
             }
         }
     });

@@ -37,6 +37,9 @@ mod newcomers;
 mod nodes;
 mod operator;
 #[allow(dead_code, reason = "other tests use the rest")]
+#[path = "../support/packets.rs"]
+mod packets;
+#[allow(dead_code, reason = "other tests use the rest")]
 #[path = "../support/random.rs"]
 mod random;
 mod readers;

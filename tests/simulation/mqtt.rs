@@ -3,17 +3,15 @@
 use std::io;
 use std::time::Duration;
 
-use rumormq::codec::packet::{
-    Ack, Connect, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
-    RetainHandling, Subscribe, SubscriptionOptions, Will,
-};
-use rumormq::codec::{self, Packet};
+use rumormq::codec::Packet;
+use rumormq::codec::packet::{Ack, Connect, PacketId, PropertySet, ProtocolVersion, Publish, QoS, Will};
 use rumormq::machine::socket::{self, SocketStream};
 use rumormq::topic::Topic;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
 use crate::nodes::MQTT_PORT;
+use crate::packets::{self, Frame, Input};
 use crate::world::{HostId, address_of};
 
 /// The Keep Alive of all clients.
@@ -25,8 +23,7 @@ const CONNECT_MAX: Duration = Duration::from_secs(10);
 
 pub struct Connection {
     stream: SocketStream,
-    version: ProtocolVersion,
-    input: Vec<u8>,
+    input: Input,
 }
 
 /// The content of a CONNECT.
@@ -72,10 +69,10 @@ impl Connection {
         };
         let opening = async {
             let stream = socket::connect(address_of(node, MQTT_PORT)).await?;
-            let mut connection = Connection { stream, version, input: Vec::new() };
+            let mut connection = Connection { stream, input: Input::new(version) };
             connection.send(Packet::Connect(Box::new(connect))).await?;
             let frame = connection.receive().await?;
-            match connection.decode(&frame) {
+            match frame.packet() {
                 Packet::ConnAck(ack) if !ack.reason.is_error() => Ok((connection, ack.session_present)),
                 _ => Err(io::ErrorKind::ConnectionRefused.into()),
             }
@@ -84,27 +81,21 @@ impl Connection {
     }
 
     pub async fn send(&mut self, packet: Packet<'_>) -> io::Result<()> {
-        let mut bytes = Vec::new();
-        codec::encode(&packet, self.version, u32::MAX, &mut bytes).expect("a valid packet");
-        self.stream.write_all(&bytes).await
+        self.stream.write_all(&packets::encode([packet], self.input.version)).await
     }
 
-    /// Returns the bytes of the next packet. Nothing is lost if the future is dropped.
-    pub async fn receive(&mut self) -> io::Result<Vec<u8>> {
+    /// Returns the next packet. Nothing is lost if the future is dropped.
+    pub async fn receive(&mut self) -> io::Result<Frame> {
         loop {
-            let length = codec::frame_len(&self.input, u32::MAX).expect("the node sends valid packets");
-            if let Some(length) = length.filter(|length| *length <= self.input.len()) {
-                return Ok(self.input.drain(..length).collect());
+            if let Some(frame) = self.input.pop() {
+                return Ok(frame);
             }
-            self.input.reserve(1024);
-            if self.stream.read_buf(&mut self.input).await? == 0 {
+            let mut buffer = Vec::with_capacity(4096);
+            if self.stream.read_buf(&mut buffer).await? == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
+            self.input.push(&buffer);
         }
-    }
-
-    pub fn decode<'a>(&self, frame: &'a [u8]) -> Packet<'a> {
-        codec::decode(frame, self.version).expect("the node sends valid packets")
     }
 }
 
@@ -113,28 +104,14 @@ fn topic(name: &str) -> Topic<'_> {
 }
 
 pub fn ack(packet_id: PacketId) -> Ack<'static> {
-    Ack { packet_id, reason: ReasonCode::Success, properties: Properties::NONE }
+    packets::ack(packet_id.get())
 }
 
 pub fn publish<'a>(name: &'a str, payload: &'a str, qos: QoS, packet_id: PacketId) -> Publish<'a> {
-    Publish {
-        dup: false,
-        qos,
-        retain: false,
-        topic: Some(topic(name)),
-        packet_id: Some(packet_id),
-        properties: Properties::NONE,
-        payload: payload.as_bytes(),
-    }
+    packets::publish(packet_id.get(), qos, name, payload)
 }
 
 pub fn subscribe<'a>(filters: &[&'a str], qos: QoS, packet_id: PacketId) -> Packet<'a> {
-    let options = SubscriptionOptions {
-        qos,
-        no_local: false,
-        retain_as_published: false,
-        retain_handling: RetainHandling::Send,
-    };
-    let filters = filters.iter().map(|filter| (*filter, options)).collect();
-    Packet::Subscribe(Subscribe { packet_id, filters, properties: Properties::NONE })
+    let filters: Vec<_> = filters.iter().map(|filter| (*filter, packets::options(qos))).collect();
+    Packet::Subscribe(packets::subscribe(packet_id.get(), &filters))
 }

@@ -203,7 +203,7 @@ async fn read_retained(node: HostId, plant: Arc<Mutex<Plant>>) {
     connection.send(subscribe).await.expect("the connection is open");
     let mut retained = BTreeMap::new();
     while let Ok(Ok(frame)) = timeout(Duration::from_millis(500), connection.receive()).await {
-        if let Packet::Publish(publish) = connection.decode(&frame) {
+        if let Packet::Publish(publish) = frame.packet() {
             let topic = publish.topic.expect("no aliases").as_str().to_owned();
             retained.insert(topic, String::from_utf8_lossy(publish.payload).into_owned());
         }

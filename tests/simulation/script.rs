@@ -224,7 +224,7 @@ async fn serve(
                     connection.send(Packet::Publish(publish)).await?;
                 }
             },
-            frame = connection.receive() => match connection.decode(&frame?) {
+            frame = connection.receive() => match frame?.packet() {
                 Packet::Publish(publish) => {
                     seen.lock().payloads.push(String::from_utf8_lossy(publish.payload).into_owned());
                     connection.send(Packet::PubAck(mqtt::ack(publish.packet_id.expect("QoS 1")))).await?;

@@ -2,35 +2,23 @@
 
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
-use std::num::{NonZeroU16, NonZeroU32};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use rumormq::codec;
 use rumormq::codec::packet::{
-    Ack, Connect, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS,
-    ReasonCode, RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe,
+    Connect, Disconnect, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
+    SubscriptionOptions,
 };
-use rumormq::topic::Topic;
 
 use super::describe::describe;
+pub use super::packets::*;
 
 /// Longest time to wait for something that must happen.
 pub const PATIENCE: Duration = Duration::from_secs(10);
 
-pub const V310: ProtocolVersion = ProtocolVersion::V310;
-pub const V311: ProtocolVersion = ProtocolVersion::V311;
-pub const V500: ProtocolVersion = ProtocolVersion::V500;
-pub const Q0: QoS = QoS::AtMostOnce;
-pub const Q1: QoS = QoS::AtLeastOnce;
-pub const Q2: QoS = QoS::ExactlyOnce;
-
 /// A connection to a broker, with its protocol version.
 pub struct Client<S = TcpStream> {
     stream: S,
-    version: ProtocolVersion,
-    input: Vec<u8>,
-    /// Number of bytes in `input` that have been read already.
-    taken: usize,
+    input: Input,
 }
 
 /// The transport of a client. Reads and writes fail after [`PATIENCE`].
@@ -60,23 +48,6 @@ pub fn tcp(address: SocketAddr) -> TcpStream {
     stream
 }
 
-/// A packet as it was received.
-pub struct Frame {
-    bytes: Vec<u8>,
-    version: ProtocolVersion,
-}
-
-impl Frame {
-    #[track_caller]
-    pub fn packet(&self) -> Packet<'_> {
-        codec::decode(&self.bytes, self.version).expect("the broker sends what the codec reads")
-    }
-
-    pub fn bytes(&self) -> &[u8] {
-        &self.bytes
-    }
-}
-
 impl Client {
     /// Opens the TCP connection, and sends nothing.
     pub fn open(address: SocketAddr, version: ProtocolVersion) -> Client {
@@ -99,12 +70,27 @@ impl Client {
     pub fn stream(&self) -> &TcpStream {
         &self.stream
     }
+
+    /// Returns the next packet, or `None` if it is not complete in time. The end of the connection is an error.
+    pub fn frame_until(&mut self, until: Instant) -> io::Result<Option<Frame>> {
+        if let Some(frame) = self.received_frame() {
+            return Ok(Some(frame));
+        }
+        let left = until.saturating_duration_since(Instant::now()).max(Duration::from_micros(100));
+        self.stream.set_read_timeout(Some(left))?;
+        match self.try_frame() {
+            Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
+                Ok(None)
+            }
+            other => other.map(Some),
+        }
+    }
 }
 
 impl<S: Stream> Client<S> {
     /// Uses this stream, and sends nothing.
     pub fn over(stream: S, version: ProtocolVersion) -> Client<S> {
-        Client { stream, version, input: Vec::new(), taken: 0 }
+        Client { stream, input: Input::new(version) }
     }
 
     pub fn stream_mut(&mut self) -> &mut S {
@@ -138,11 +124,7 @@ impl<S: Stream> Client<S> {
     /// Sends packets in one write.
     #[track_caller]
     pub fn sends_together<'a>(&mut self, packets: impl IntoIterator<Item = Packet<'a>>) {
-        let mut bytes = Vec::new();
-        for packet in packets {
-            codec::encode(&packet, self.version, u32::MAX, &mut bytes).expect("a valid packet");
-        }
-        self.sends_bytes(&bytes);
+        self.sends_bytes(&encode(packets, self.input.version));
     }
 
     #[track_caller]
@@ -152,9 +134,7 @@ impl<S: Stream> Client<S> {
 
     /// Sends a packet. The broker may have closed the connection before.
     pub fn try_sends(&mut self, packet: Packet<'_>) -> io::Result<()> {
-        let mut bytes = Vec::new();
-        codec::encode(&packet, self.version, u32::MAX, &mut bytes).expect("a packet of this version");
-        self.stream.write_all(&bytes)
+        self.stream.write_all(&encode([packet], self.input.version))
     }
 
     /// Sends a publish. For QoS 1 and 2, completes the exchange.
@@ -191,27 +171,36 @@ impl<S: Stream> Client<S> {
     /// Returns the next packet, or `None` if the connection was closed.
     #[track_caller]
     pub fn frame(&mut self) -> Option<Frame> {
-        loop {
-            let rest = &self.input[self.taken..];
-            if let Some(length) = codec::frame_len(rest, u32::MAX).expect("a frame")
-                && rest.len() >= length
-            {
-                self.taken += length;
-                return Some(Frame { bytes: rest[..length].to_vec(), version: self.version });
+        match self.try_frame() {
+            Ok(frame) => Some(frame),
+            Err(error) if is_closed(&error) => {
+                let is_clean = error.raw_os_error().is_some() || self.input.rest().is_empty();
+                assert!(is_clean, "closed within a packet: {:x?}", self.input.rest());
+                None
             }
-            self.input.drain(..std::mem::take(&mut self.taken));
+            Err(error) => panic!("nothing comes: {error}"),
+        }
+    }
+
+    /// Returns the next packet. The end of the connection is an error.
+    pub fn try_frame(&mut self) -> io::Result<Frame> {
+        loop {
+            if let Some(frame) = self.input.pop() {
+                return Ok(frame);
+            }
             let mut buffer = [0; 64 << 10];
             match self.stream.read(&mut buffer) {
-                Ok(0) => {
-                    assert!(self.input.is_empty(), "closed within a packet: {:x?}", self.input);
-                    return None;
-                }
-                Ok(count) => self.input.extend_from_slice(&buffer[..count]),
-                Err(error) if is_closed(&error) => return None,
+                Ok(0) => return Err(io::ErrorKind::UnexpectedEof.into()),
+                Ok(count) => self.input.push(&buffer[..count]),
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-                Err(error) => panic!("nothing comes: {error}"),
+                Err(error) => return Err(error),
             }
         }
+    }
+
+    /// Returns the next packet if it has been received already.
+    pub fn received_frame(&mut self) -> Option<Frame> {
+        self.input.pop()
     }
 
     /// Expects this packet next, in the form of [`describe`].
@@ -288,79 +277,4 @@ impl<S: Stream> Client<S> {
 fn is_closed(error: &io::Error) -> bool {
     use io::ErrorKind::{BrokenPipe, ConnectionReset, UnexpectedEof};
     matches!(error.kind(), ConnectionReset | BrokenPipe | UnexpectedEof)
-}
-
-/// Returns a CONNECT of 5.0 with clean start and no keep alive.
-pub fn connect(client_id: &str) -> Connect<'_> {
-    Connect {
-        version: V500,
-        clean_start: true,
-        keep_alive_secs: 0,
-        client_id,
-        will: None,
-        username: None,
-        password: None,
-        properties: Properties::NONE,
-    }
-}
-
-/// Returns a CONNECT that asks for a session with this expiry, and resumes it if it exists.
-pub fn lasting(client_id: &str, expiry_secs: u32) -> Connect<'_> {
-    let properties =
-        PropertySet { session_expiry_interval_secs: Some(expiry_secs), ..PropertySet::EMPTY }.into();
-    Connect { clean_start: false, properties, ..connect(client_id) }
-}
-
-/// Returns a publish without flags and properties, with this packet identifier if the QoS needs one.
-pub fn publish<'a>(id: u16, qos: QoS, topic: &'a str, payload: &'a str) -> Publish<'a> {
-    Publish {
-        dup: false,
-        qos,
-        retain: false,
-        topic: Some(Topic::new(topic).expect("a topic name")),
-        packet_id: (qos != QoS::AtMostOnce).then(|| NonZeroU16::new(id).expect("not zero")),
-        properties: Properties::NONE,
-        payload: payload.as_bytes(),
-    }
-}
-
-pub fn subscribe<'a>(id: u16, filters: &[(&'a str, SubscriptionOptions)]) -> Subscribe<'a> {
-    Subscribe {
-        packet_id: NonZeroU16::new(id).expect("not zero"),
-        filters: filters.to_vec(),
-        properties: Properties::NONE,
-    }
-}
-
-/// Returns a SUBSCRIBE with this subscription identifier.
-pub fn subscribe_as<'a>(identifier: u32, filter: &'a str, options: SubscriptionOptions) -> Subscribe<'a> {
-    let identifiers = vec![NonZeroU32::new(identifier).expect("not zero")];
-    let set = PropertySet { subscription_identifiers: identifiers, ..PropertySet::EMPTY };
-    Subscribe { properties: set.into(), ..subscribe(1, &[(filter, options)]) }
-}
-
-pub fn unsubscribe<'a>(id: u16, filters: &[&'a str]) -> Unsubscribe<'a> {
-    Unsubscribe {
-        packet_id: NonZeroU16::new(id).expect("not zero"),
-        filters: filters.to_vec(),
-        properties: Properties::NONE,
-    }
-}
-
-/// Returns subscription options with this QoS and defaults otherwise.
-pub fn options(qos: QoS) -> SubscriptionOptions {
-    SubscriptionOptions {
-        qos,
-        no_local: false,
-        retain_as_published: false,
-        retain_handling: RetainHandling::Send,
-    }
-}
-
-pub fn ack(id: u16) -> Ack<'static> {
-    Ack {
-        packet_id: NonZeroU16::new(id).expect("not zero"),
-        reason: ReasonCode::Success,
-        properties: Properties::NONE,
-    }
 }

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::io;
+use std::net::TcpStream;
 use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,15 +16,17 @@ use rumormq::codec::packet::{
 use rumormq::topic::Topic;
 
 use super::Site;
-use super::wire::Wire;
 use crate::history::{
     Acked, ClientNumber, Connected, Connection, Delivered, Disconnected, Ending, Event, MessageId, Moment,
     Node, NotConnected, Published, Recorder, Sent, Subscribed, Unsubscribed, micros,
 };
+use crate::support::client::{Client, Frame};
 use crate::support::random::Random;
 
 /// Longest time until a node answers a CONNECT. It may have to wait for a session and for routes.
 const CONNACK_PATIENCE: Duration = Duration::from_secs(10);
+/// Longest time until a node accepts a connection, and until the system accepts written bytes.
+const SOCKET_PATIENCE: Duration = Duration::from_secs(3);
 /// If SUBACK takes less time, it did not time out while waiting for other nodes.
 const SUBACK_PROMPT: Duration = Duration::from_millis(400);
 /// Lifetime of sessions that outlive their connections, in seconds.
@@ -63,7 +66,7 @@ pub struct Agent {
 }
 
 struct Line {
-    wire: Wire,
+    wire: Client,
     connection: Connection,
     node: Node,
 }
@@ -189,8 +192,8 @@ impl Agent {
         self.connect(node)
     }
 
-    fn try_connect(&mut self, node: Node) -> Result<(Wire, bool), Option<u8>> {
-        let mut wire = Wire::open(&self.sites[node], self.version).map_err(|_| None)?;
+    fn try_connect(&mut self, node: Node) -> Result<(Client, bool), Option<u8>> {
+        let mut wire = open(&self.sites[node], self.version).map_err(|_| None)?;
         let mut set = PropertySet::EMPTY;
         if self.lasting && self.version == ProtocolVersion::V500 {
             set.session_expiry_interval_secs = Some(EXPIRY_SECS);
@@ -205,20 +208,20 @@ impl Agent {
             password: None,
             properties: set.into(),
         };
-        wire.send(&Packet::Connect(Box::new(connect))).map_err(|_| None)?;
+        wire.try_sends(Packet::Connect(Box::new(connect))).map_err(|_| None)?;
         let until = Instant::now() + CONNACK_PATIENCE;
         loop {
             if self.line.is_some() {
                 self.turn(Instant::now() + Duration::from_millis(5));
             }
             let look = Instant::now() + Duration::from_millis(if self.line.is_some() { 5 } else { 100 });
-            let Some(frame) = wire.next(look).map_err(|_| None)? else {
+            let Some(frame) = wire.frame_until(look).map_err(|_| None)? else {
                 if Instant::now() < until {
                     continue;
                 }
                 return Err(None);
             };
-            return match wire.read(&frame).map_err(|_| None)? {
+            return match frame.packet() {
                 Packet::ConnAck(connack) if connack.reason == ReasonCode::Success => {
                     Ok((wire, connack.session_present))
                 }
@@ -357,7 +360,7 @@ impl Agent {
         let now = self.recorder.now();
         let (Some(line), flight) = (&mut self.line, &mut self.flights[at]) else { return };
         let sent = if flight.released {
-            line.wire.send(&Packet::PubRel(ack(NonZeroU16::new(flight.packet).expect("not zero"))))
+            line.wire.try_sends(Packet::PubRel(ack(NonZeroU16::new(flight.packet).expect("not zero"))))
         } else {
             let qos = QoS::from_bits(flight.published.qos).expect("a QoS");
             let publish = Publish {
@@ -370,7 +373,7 @@ impl Agent {
                 payload: flight.payload.as_bytes(),
             };
             flight.published.sent.push(Sent { connection: line.connection, node: line.node, at: now });
-            line.wire.send(&Packet::Publish(publish))
+            line.wire.try_sends(Packet::Publish(publish))
         };
         if sent.is_err() {
             self.lose(Ending::Closed);
@@ -378,7 +381,7 @@ impl Agent {
     }
 
     fn send(&mut self, packet: &Packet<'_>) {
-        let sent = self.line.as_mut().map(|line| line.wire.send(packet));
+        let sent = self.line.as_mut().map(|line| line.wire.try_sends(packet.clone()));
         if let Some(Err(_)) = sent {
             self.lose(Ending::Closed);
         }
@@ -425,7 +428,7 @@ impl Agent {
     /// Handles one packet, if one arrives in time. Returns `false` if the client is not connected any more.
     fn turn(&mut self, until: Instant) -> bool {
         let Some(line) = &mut self.line else { return false };
-        match line.wire.next(until) {
+        match line.wire.frame_until(until) {
             Ok(None) => true,
             Ok(Some(frame)) => match self.handle(&frame) {
                 Ok(()) => self.line.is_some(),
@@ -441,9 +444,8 @@ impl Agent {
         }
     }
 
-    fn handle(&mut self, frame: &[u8]) -> io::Result<()> {
-        let Some(line) = &self.line else { return Ok(()) };
-        match line.wire.read(frame)? {
+    fn handle(&mut self, frame: &Frame) -> io::Result<()> {
+        match frame.packet() {
             Packet::Publish(publish) => self.handle_publish(&publish),
             Packet::PubRel(pubrel) => {
                 self.received.remove(&pubrel.packet_id.get());
@@ -551,6 +553,15 @@ impl Agent {
             at,
         }));
     }
+}
+
+/// Opens a connection from the node's host.
+fn open(site: &Site, version: ProtocolVersion) -> io::Result<Client> {
+    let open = || TcpStream::connect_timeout(&site.mqtt, SOCKET_PATIENCE);
+    let stream = site.host.as_ref().map_or_else(open, |host| host.enter(open))?;
+    stream.set_nodelay(true)?;
+    stream.set_write_timeout(Some(SOCKET_PATIENCE))?;
+    Ok(Client::over(stream, version))
 }
 
 fn ack(packet_id: NonZeroU16) -> Ack<'static> {

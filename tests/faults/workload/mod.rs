@@ -7,7 +7,6 @@
 mod agent;
 mod roles;
 mod watch;
-mod wire;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
