@@ -7,30 +7,17 @@ import json
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import threading
-import time
 import urllib.parse
 import urllib.request
 from pathlib import Path
 
+from kit.nodes import listens, until
+
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", Path(__file__).parents[2] / "target")).resolve()
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PASSWORD = "a-password"
-
-
-def until(what, holds, seconds=120):
-    end = time.monotonic() + seconds
-    while not (result := holds()):
-        assert time.monotonic() < end, f"not within {seconds} s: {what}"
-        time.sleep(0.05)
-    return result
-
-
-def listens(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
 class Server:

@@ -6,22 +6,20 @@ import os
 import shutil
 import ssl
 import subprocess
-import sys
 import tempfile
 import threading
 import unittest
+from contextlib import closing
 from pathlib import Path
 from unittest import mock
 
-sys.path.append(str(Path(__file__).parents[1] / "week"))
-from publisher import Publisher
-from servers import listens, make_secrets, until
-
-from cluster import Cluster, free_ports
+from kit import nodes
+from kit.mqtt import Client
+from kit.nodes import listens, until
+from servers import make_secrets
 
 BINARY = os.environ["RUMORMQ_BINARY"]
 PATIENCE = int(os.environ.get("PATIENCE", "120"))
-PORTS = free_ports()
 
 
 def require(is_there, what):
@@ -48,16 +46,11 @@ class Node:
         directory = Path(test.enterContext(tempfile.TemporaryDirectory()))
         self.file, self.environment = directory / "rumormq.toml", environment or {}
         self.file.write_text(configuration)
-        self.cluster = Cluster(BINARY, directory, True, False)
-        self.node = self.cluster.nodes[0]
-        test.addCleanup(self.cluster.close)
+        self.node = nodes.Node(BINARY, "n", directory, f"--config={self.file}")
+        test.addCleanup(self.node.end)
 
     def start(self):
-        settings = {"node": "n@127.0.0.1", "data-dir": self.node.disk, "config": self.file}
-        settings |= {name: f"127.0.0.1:{getattr(self.node, name)}" for name in ("mqtt", "cluster", "http")}
-        command = [BINARY, "run", *(f"--{name}={value}" for name, value in settings.items())]
-        with open(self.node.log, "a") as log:
-            self.node.process = subprocess.Popen(command, stdout=log, stderr=log, env=os.environ | self.environment)
+        self.node.spawn(env=os.environ | self.environment)
         until("the node is ready", lambda: self.node.process.poll() is not None or self.node.get("/readyz"))
         assert self.node.process.poll() is None, self.node.log.read_text()
         return self
@@ -73,8 +66,7 @@ class Node:
         return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
     def publish(self, topic, payloads):
-        publisher = Publisher(self.node.mqtt, "device")
-        with publisher.socket, publisher.answers:
+        with closing(Client(self.node.mqtt).connect("device")) as publisher:
             publisher.publish([(topic, json.dumps(payload).encode()) for payload in payloads])
 
     def await_sink(self, name, what, holds):

@@ -9,8 +9,9 @@ import threading
 import urllib.parse
 from pathlib import Path
 
+from kit.nodes import PORTS
 from servers import TARGET
-from stand import PORTS, Case, Node, numbers, program, require, sink
+from stand import Case, Node, numbers, program, require, sink
 
 TAKEN = (204, "", {})
 

@@ -2,8 +2,9 @@
 
 import json
 
+from kit.nodes import PORTS
 from servers import Kafka
-from stand import PORTS, Case, Node, require, sink
+from stand import Case, Node, require, sink
 
 
 class KafkaCases(Case):

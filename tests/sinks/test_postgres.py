@@ -5,8 +5,9 @@ import socket
 import subprocess
 import time
 
+from kit.nodes import PORTS
 from servers import PASSWORD, Postgres
-from stand import PORTS, Case, Node, numbers, program, require, sink
+from stand import Case, Node, numbers, program, require, sink
 
 
 class PostgresCases(Case):
