@@ -34,6 +34,8 @@ pub enum LossReason {
     Session,
     /// A new or emptied node took them before it knew the subscriptions of its cluster.
     Unjoined,
+    /// Another user has connected with the client identifier of their session.
+    OtherUser,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -69,7 +71,7 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 10] = [
+    pub const ALL: [LossReason; 11] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
@@ -80,6 +82,7 @@ impl LossReason {
         LossReason::Site,
         LossReason::Session,
         LossReason::Unjoined,
+        LossReason::OtherUser,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -95,6 +98,7 @@ impl LossReason {
             LossReason::Site => "site",
             LossReason::Session => "session",
             LossReason::Unjoined => "unjoined",
+            LossReason::OtherUser => "other_user",
         }
     }
 
@@ -113,6 +117,7 @@ impl LossReason {
             LossReason::NoMember => "give a member of the group a session that outlives its connection",
             LossReason::Downtime => "check the clock of this node (NTP), and start nodes again sooner",
             LossReason::Site => "check that no two sites have clients with the same identifier",
+            LossReason::OtherUser => "check that no two users have clients with the same identifier",
             LossReason::Unjoined => {
                 "let a new or emptied node reach its cluster before clients publish to it"
             }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::Connector;
 use crate::access::Identity;
-use crate::backlog::EndReason;
+use crate::backlog::{EndReason, Exit, LossReason, Receiver};
 use crate::broker::auth::{Proof, Refused};
 use crate::broker::client::{Attachment, Client, ClientGuard, ClientState};
 use crate::broker::context::Batch;
@@ -122,6 +122,10 @@ impl Connector {
                 // A session without expiry ends with its connection, whatever ends that [MQTT-3.1.2-6 of 3.1.1].
                 // Another user never gets the session, even with the same client identifier.
                 state.take_over();
+                if state.record.identity != identity && !state.record.expiry.is_zero() {
+                    let (exit, receiver) = (Exit::Loss(LossReason::OtherUser), Receiver::Client(client.id()));
+                    self.context.blocks.note_exit(exit, receiver, || state.session.owed());
+                }
                 self.endings.note_session_end(&client, &state, EndReason::SessionEnded);
                 self.endings.end_session(&client, state, batch); // [MQTT-3.1.2-4]
             } else {
