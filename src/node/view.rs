@@ -354,7 +354,9 @@ impl NodeView for View {
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused> {
         let needs_another =
             request.drain && !self.departure.is_draining() || self.cluster.copies.must_hand_over();
-        if needs_another && self.cluster.handovers.drain_targets().is_empty() {
+        // The last node would delete the only place of acknowledged messages.
+        let has_messages = || self.backlogs(1).backlogs.iter().any(|it| it.messages > 0);
+        if (needs_another || has_messages()) && self.cluster.handovers.drain_targets().is_empty() {
             return Err(LeaveRefused::NoOtherNode);
         }
         self.departure.ask(request, self.broker.context.metrics.connected());

@@ -71,7 +71,7 @@ pub enum DrainStage {
 pub enum LeaveRefused {
     /// There is no other node for its clients and sessions.
     #[error(
-        "no other live node takes this one's clients and sessions: start one. Once all others are forgotten, a leave without a drain ends them"
+        "no other live node takes this one's clients and sessions: start one. Once all others are forgotten and no message waits, a leave without a drain ends them"
     )]
     NoOtherNode,
 }

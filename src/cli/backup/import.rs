@@ -87,6 +87,12 @@ impl ImportBackup {
             add(all.get_or_insert_default(), restored);
         }
         self.tell_notes(&reader.finish().map_err(|error| unread(error, all))?);
+        if let Some(RestoredView { sessions_kept: kept @ 1.., .. }) = all {
+            tell(&format!(
+                "rumormq: the messages of {kept} sessions are not imported: if their clients have connected since, kick and \
+                 ban these, and import again"
+            ));
+        }
         print(&report(all.unwrap_or_default()))
     }
 
