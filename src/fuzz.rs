@@ -31,7 +31,9 @@ pub type FuzzTarget = (&'static str, fn(&[u8]));
 pub const TARGETS: &[FuzzTarget] = &[
     ("acl", acl),
     ("backup", crate::cli::backup::fuzz),
+    ("compressed", crate::net::compression::fuzz),
     ("configuration", crate::config::fuzz),
+    ("edge", crate::edge::fuzz),
     ("http_parameters", crate::admin::parameters::fuzz),
     ("import", crate::cli::import::fuzz),
     ("line", crate::cluster::fuzz_line),

@@ -41,6 +41,7 @@
 //   config       the settings of a node               admin    HTTP API, metrics and console, over a view of a node
 //   bridge       a client of this node and of another broker        bench    clients that measure a broker
 //   sink         takes rows from their backlogs to databases, services and topics
+//   edge         what the link between an edge and its hub adds to a bridge: tokens, dialling, retained messages
 //   net          sockets: one accept loop, one driver for each connection
 //   broker       connects sessions, router and cluster, and decides the effects of each packet
 //   cluster      interest, links, and forwarding between nodes
@@ -90,6 +91,8 @@ pub mod codec;
 pub mod config;
 #[doc(hidden)]
 pub mod custody;
+#[doc(hidden)]
+pub mod edge;
 #[doc(hidden)]
 pub mod expiring_map;
 #[cfg(any(test, fuzzing))]

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 29] = [
+const LAYERS: [&str; 30] = [
     "machine",
     "expiring_map",
     "log_throttle",
@@ -27,6 +27,7 @@ const LAYERS: [&str; 29] = [
     "cluster",
     "broker",
     "net",
+    "edge",
     "sink",
     "bridge",
     "bench",

@@ -268,3 +268,35 @@ tests:
             exp_annotations:
               summary: "The sink air has dead letters"
               description: Look at them with `rumormq sinks --show`, and then retry or discard them.
+
+  - name: an edge is away and then cloned, and its queue has no worker
+    interval: 10m
+    input_series:
+      - {series: 'rumormq_edge_away_seconds{cluster="c", node="n1@h", edge="shop17"}', values: "0+600x10 0x10"}
+      - {series: 'rumormq_edge_fault{cluster="c", node="n1@h", edge="shop17"}', values: "0x10 1x10"}
+      - {series: 'rumormq_queue_oldest_seconds{cluster="c", node="n1@h", queue="billing"}', values: "0+600x10 0x10"}
+    alert_rule_test:
+      - {eval_time: 50m, alertname: RumorMQEdgeAway}
+      - {eval_time: 50m, alertname: RumorMQQueueBehind}
+      - {eval_time: 100m, alertname: RumorMQEdgeFault}
+      - eval_time: 100m
+        alertname: RumorMQEdgeAway
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, edge: shop17}
+            exp_annotations:
+              summary: "The edge shop17 has been away for an hour"
+              description: Its messages wait on both sides. `rumormq edges --away` has all such edges.
+      - eval_time: 100m
+        alertname: RumorMQQueueBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, queue: billing}
+            exp_annotations:
+              summary: "Messages have waited in the queue billing for an hour"
+              description: Its workers are away or too slow. `rumormq queues` has their number.
+      - eval_time: 120m
+        alertname: RumorMQEdgeFault
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, edge: shop17}
+            exp_annotations:
+              summary: "The edge shop17 needs an operator"
+              description: Two boxes claim to be it, or its grant is gone. `rumormq edges` says which.

@@ -127,6 +127,30 @@ groups:
           summary: "The sink {{ $labels.sink }} has dead letters"
           description: Look at them with `rumormq sinks --show`, and then retry or discard them.
 
+      - alert: RumorMQEdgeAway
+        expr: min by (cluster, edge) (rumormq_edge_away_seconds) > 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "The edge {{ $labels.edge }} has been away for an hour"
+          description: Its messages wait on both sides. `rumormq edges --away` has all such edges.
+
+      - alert: RumorMQEdgeFault
+        expr: max by (cluster, edge) (rumormq_edge_fault) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The edge {{ $labels.edge }} needs an operator"
+          description: Two boxes claim to be it, or its grant is gone. `rumormq edges` says which.
+
+      - alert: RumorMQQueueBehind
+        expr: max by (cluster, queue) (rumormq_queue_oldest_seconds) > 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "Messages have waited in the queue {{ $labels.queue }} for an hour"
+          description: Its workers are away or too slow. `rumormq queues` has their number.
+
       - alert: RumorMQSettingDiffers
         expr: >-
           rumormq_setting_checksum != on (cluster, site, setting) group_left

@@ -88,12 +88,24 @@ pub enum Refusal {
     /// The service of the operator denies it, or does not answer.
     #[error("the service at acl_url denies it, or does not answer")]
     Service,
+    /// The subscription is to a queue that is not known, or of which the client may not read everything.
+    #[error("there is no such queue, or the rules do not allow all of its filter")]
+    PartOfQueue,
+    /// The client is an edge, and its grant does not have the topic.
+    #[error("the grant of the edge does not have it")]
+    NotGranted,
 }
 
 impl Refusal {
     /// Returns whether a subscription is refused for this reason, even if those that are wider than the rules are not.
     pub fn refuses_subscription(self) -> bool {
         matches!(self, Refusal::Disconnected(_) | Refusal::FilterDenied(_) | Refusal::FilterDeniedByToken)
+            || self.ends_subscription()
+    }
+
+    /// Returns whether a subscription that exists ends for this reason, whatever the settings say.
+    pub fn ends_subscription(self) -> bool {
+        matches!(self, Refusal::PartOfQueue | Refusal::NotGranted)
     }
 }
 

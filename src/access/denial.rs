@@ -33,11 +33,13 @@ pub enum Denial {
     Banned,
     /// The client's names do not fit into the mountpoint of its listener.
     Mountpoint,
+    /// The client is not the edge that it claims to be, or the edge has no grant.
+    Edge,
 }
 
 impl Denial {
     /// All reasons, with one example of those that concern tokens.
-    pub const ALL: [Denial; 11] = [
+    pub const ALL: [Denial; 12] = [
         Denial::WrongPassword,
         Denial::Anonymous,
         Denial::Method,
@@ -49,6 +51,7 @@ impl Denial {
         Denial::Banned,
         Denial::Mountpoint,
         Denial::NoKeys,
+        Denial::Edge,
     ];
 
     /// Returns the value of the metrics' `result` label.
@@ -65,6 +68,7 @@ impl Denial {
             Denial::NoKeys => "no_keys",
             Denial::Banned => "banned",
             Denial::Mountpoint => "no_mountpoint",
+            Denial::Edge => "no_edge",
         }
     }
 
@@ -87,6 +91,7 @@ impl Denial {
             Denial::Banned => 8,
             Denial::Mountpoint => 9,
             Denial::NoKeys => 10,
+            Denial::Edge => 11,
         }
     }
 
@@ -106,6 +111,9 @@ impl Denial {
             Denial::NoKeys => "have it try again, and check the service at jwt_key_url",
             Denial::Banned => "`rumormq bans` says why, and `rumormq unban` lets it in",
             Denial::Mountpoint => "give it names without /, + and #, or the listener another mountpoint",
+            Denial::Edge => {
+                "look at `rumormq edges`, and give the box a new token with `rumormq edges add --replace`"
+            }
         }
     }
 }
@@ -123,6 +131,7 @@ impl fmt::Display for Denial {
             Denial::NoService => "the authentication service does not answer",
             Denial::NoKeys => "the keys for its token have not been fetched",
             Denial::Banned => "it is banned",
+            Denial::Edge => "the edge is unknown or revoked, has no grant, or another box has used its token",
             Denial::Mountpoint => {
                 "the mountpoint of its listener has its user name or client identifier, which is missing or no topic level"
             }

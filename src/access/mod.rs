@@ -7,6 +7,7 @@ pub mod actions;
 pub mod bans;
 pub mod callout;
 pub mod client_id;
+pub mod edge;
 pub mod explanation;
 pub mod jwt;
 pub mod method;

@@ -11,7 +11,7 @@ use axum::response::{IntoResponse, Response};
 use super::endpoint::{ApiEndpoint, document};
 use super::guard::{self, Guard};
 use super::handlers::{backlogs, backup, bans, clients, leaving, routes, stream, top_topics, trace, users};
-use super::handlers::{configuration, diagnosis, sinks, tables, topics};
+use super::handlers::{configuration, diagnosis, edges, sinks, tables, topics};
 use super::parameters::LimitParameter;
 use super::parameters::{
     AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, RetainedMessagesParameters,
@@ -28,6 +28,7 @@ use super::view::{
     AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoryView, MessagesView,
     OverviewView, RightsView, RuleTestRequest, RuleTestView, SearchView,
 };
+use super::view::{AddedEdgeView, EdgeRequest, EdgesView, PurgedQueueView, QueuesView, RevokedEdgeView};
 use super::view::{BacklogsView, SeenLossesView, SitesView};
 use super::view::{
     BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
@@ -226,6 +227,24 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .body::<SinkRequest>()
             .answers::<SinkActedView>(OK, "It is done on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such sink."),
+        ApiEndpoint::get("/api/v1/edges", "edges", "The edges: which are away, and what waits on each side.", edges::list)
+            .answers::<EdgesView>(OK, "All of them.")
+            .refuses(NOT_FOUND, "The node has no such function."),
+        ApiEndpoint::post("/api/v1/edges", "addEdge", "Adds an edge on all nodes, and makes the token for its box.", edges::add)
+            .body::<EdgeRequest>()
+            .answers::<Confirmed<AddedEdgeView>>(OK, "The box can enrol at all nodes but the missing ones.")
+            .refuses(StatusCode::CONFLICT, "There is such an edge, or there are as many as there may be."),
+        ApiEndpoint::delete("/api/v1/edges/{id}", "revokeEdge", "Ends the secret, the connection and the session of an edge.", edges::revoke)
+            .in_path("id", "The name of the edge.")
+            .answers::<Confirmed<RevokedEdgeView>>(OK, "It is out on all nodes but the missing ones.")
+            .refuses(NOT_FOUND, "There is no such edge."),
+        ApiEndpoint::get("/api/v1/queues", "queues", "The queues, with their workers and what waits.", edges::queues)
+            .answers::<QueuesView>(OK, "All of them.")
+            .refuses(NOT_FOUND, "The node has no such function."),
+        ApiEndpoint::delete("/api/v1/queues/{id}", "purgeQueue", "Drops the messages that wait in a queue.", edges::purge)
+            .in_path("id", "The name of the queue.")
+            .answers::<PurgedQueueView>(OK, "It is done on all nodes but the missing ones.")
+            .refuses(NOT_FOUND, "There is no such queue."),
         ApiEndpoint::get("/api/v1/leave", "leaving", "How far a node is that is drained.", leaving::leaving)
             .answers::<LeavingView>(OK, "How far."),
         ApiEndpoint::post("/api/v1/leave", "leave", "Has the node leave its cluster for good, and end.", leaving::leave)

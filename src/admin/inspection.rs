@@ -7,11 +7,12 @@ use serde::{Deserialize, Serialize};
 
 use super::refusal::ApiError;
 use super::view::{
-    ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, RetainedMessagesView,
-    Sample,
+    ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MessageView, OverviewView,
+    PurgedQueueView, QueuesView, RetainedMessagesView, Sample,
 };
 use super::{Later, NodeView};
 use crate::access::explanation::Attempt;
+use crate::broker::EdgeRefused;
 use crate::config::JsonTable;
 use crate::topic::TopicFilter;
 
@@ -53,6 +54,16 @@ pub trait Inspection: Send + Sync + 'static {
     fn check_config(&self, text: &str, site: &str) -> Vec<String>;
     /// Replaces the cluster's configuration at once. The result resolves when it is in force on this node.
     fn revise(self: Arc<Self>, text: String, by: String) -> Later<()>;
+    /// Returns the edges of the cluster.
+    fn edges(self: Arc<Self>) -> Later<EdgesView>;
+    /// Adds an edge on all nodes, and returns its token.
+    fn add_edge(&self, request: &EdgeRequest) -> Result<String, EdgeRefused>;
+    /// Revokes an edge on all nodes. Returns false if there is none.
+    fn revoke_edge(&self, name: &str) -> bool;
+    /// Returns the queues of the cluster.
+    fn queues(self: Arc<Self>) -> Later<QueuesView>;
+    /// Drops the waiting messages of a queue on all nodes. Returns `None` if there is no such queue.
+    fn purge_queue(self: Arc<Self>, name: String) -> Later<Option<PurgedQueueView>>;
 }
 
 /// A search among the retained messages.

@@ -760,9 +760,19 @@ async fn answers_match_the_openapi_description() {
             {
                 continue;
             }
-            // Only a real node answers these: see `tests/monitoring/console.rs` and `tests/cluster/configuration.rs`.
+            // Only a real node answers these: see `tests/monitoring/console.rs`, `tests/cluster/configuration.rs` and
+            // `tests/operator`.
             let inspects = ["overview", "history", "search", "diagnosis", "messages", "access", "config"];
-            let also_inspects = ["/topics", "system-topics", "tables", "test-sink"];
+            let also_inspects = [
+                "/topics",
+                "system-topics",
+                "tables",
+                "test-sink",
+                "edges",
+                "edges/{id}",
+                "queues",
+                "queues/{id}",
+            ];
             if inspects.iter().chain(&also_inspects).any(|end| path.ends_with(end)) {
                 continue;
             }

@@ -12,6 +12,7 @@ mod clients;
 mod configuration;
 mod confirmed;
 mod diagnosis;
+mod edges;
 mod events;
 mod leaving;
 mod overview;
@@ -40,6 +41,10 @@ pub use diagnosis::{
     AccessView, CheckedSubscription, DecisionView, DiagnosisView, IncidentKind, IncidentView, MessageView,
     MessagesView, RetainedMessagesView, RetainedTopicsView, RightsView, RuleTestRequest, RuleTestView,
     SearchView, SystemTopicsView, TestMessage, TestResult, TopicAction,
+};
+pub use edges::{
+    AddedEdgeView, EdgeRequest, EdgeState, EdgeView, EdgesView, PurgedQueueView, QueueView, QueuesView,
+    RevokedEdgeView,
 };
 pub use events::{EventKind, EventView, EventsView};
 pub use leaving::{

@@ -106,7 +106,9 @@ impl LossReason {
     pub fn advice(self) -> &'static str {
         match self {
             LossReason::Budget => "see `rumormq backlogs`, and raise backlog_disk or backlog_memory",
-            LossReason::Limit => "raise or remove the limits max_queued_*, forward_* and shared_buffer_bytes",
+            LossReason::Limit => {
+                "raise or remove the limits max_queued_*, forward_* and shared_buffer_bytes, or those of its [[queue]] or [[grant]]"
+            }
             LossReason::Abandoned => {
                 "bring nodes and clients back sooner, or raise forward_buffer_age, forget_after or max_session_expiry"
             }

@@ -265,7 +265,9 @@ impl BridgeExchange {
             false => self.relay.handle_remote(&Packet::Publish(publish.clone()), now)?,
         }
         let after = self.relay.counts;
-        if let Some(topic) = publish.topic.filter(|_| after.unmatched > before.unmatched) {
+        if let Some(topic) =
+            publish.topic.filter(|_| after.unmatched > before.unmatched && !self.relay.peer().is_hub)
+        {
             lasting.subscriptions.handle_unmatched(topic);
         }
         if let Some(message) = message {

@@ -43,6 +43,8 @@ pub struct Gate {
     answered_at: Instant,
     /// Bytes for the other broker.
     pub to_remote: Vec<u8>,
+    /// Messages wait while `to_remote` has this many bytes, so that pings and acknowledgements can overtake them.
+    pub room: usize,
     /// The outcomes since they were last taken.
     pub events: Vec<(GateSubject, GateOutcome)>,
 }
@@ -120,6 +122,7 @@ impl Gate {
             trial: None,
             answered_at: now,
             to_remote: Vec::new(),
+            room: usize::MAX,
             events: Vec::new(),
         }
     }
@@ -177,13 +180,13 @@ impl Gate {
                 self.waiting.push_front(item);
             }
         }
-        while self.advance(suspects, now) {}
+        while self.to_remote.len() < self.room && self.advance(suspects, now) {}
         if self.needs_ping && self.is_ping_answered() {
             self.ping();
         }
     }
 
-    /// Returns the bytes that wait for a suspect.
+    /// Returns the bytes that wait for a suspect, or for room.
     pub fn waiting_bytes(&self) -> usize {
         self.waiting_bytes
     }

@@ -49,6 +49,7 @@ impl Accepted {
                 retain: said.retain_available != Some(false),
                 is_rumormq: mark(connack).is_some(),
                 cluster: cluster.map(str::to_owned),
+                is_hub: false,
             },
             receive_maximum,
             session_present: connack.session_present,

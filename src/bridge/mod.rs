@@ -45,6 +45,7 @@ pub use remote::RemoteError;
 
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
 use crate::broker::{BRIDGE_CLIENTS, Broker};
+use crate::edge::Uplink;
 use crate::machine::{clock, spawn_blocking};
 use crate::store::DataDir;
 
@@ -108,6 +109,15 @@ impl Bridges {
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
         bridges.node = Some(node.clone());
         Ok((bridges, common, BridgeStates(node)))
+    }
+
+    /// Adds the bridge that makes this node an edge.
+    ///
+    /// # Errors
+    /// Like [`Bridges::new`].
+    pub fn add_uplink(&mut self, uplink: Uplink) -> Result<(), RemoteError> {
+        self.prepared.extend(self.node.clone().map(|node| run::Bridge::to_hub(uplink, node)).transpose()?);
+        Ok(())
     }
 
     /// Lets the bridges keep their files in the node's data directory, if it has one.

@@ -35,6 +35,8 @@ pub struct RemoteBroker {
     pub is_rumormq: bool,
     /// The name of its cluster, if it states one.
     pub cluster: Option<String>,
+    /// Whether it is the hub of this edge. Each topic then has one direction, so no message can come back.
+    pub is_hub: bool,
 }
 
 /// Passes packets between this side and the other.
@@ -288,12 +290,19 @@ impl BridgeRelay {
 
     fn handle_publish(&mut self, from: Side, publish: &Publish<'_>, now: Instant) {
         let users = &publish.properties.user_properties;
-        let (way, to) = match from {
-            Side::Local => (&mut self.outward, Side::Remote),
-            Side::Remote => (&mut self.inward, Side::Local),
+        let (way, back, to) = match from {
+            Side::Local => (&mut self.outward, &self.inward, Side::Remote),
+            Side::Remote => (&mut self.inward, &self.outward, Side::Local),
         };
+        // The answer to a request takes the other way, and is renamed there.
+        let response = publish
+            .properties
+            .response_topic
+            .filter(|_| self.peer.is_hub)
+            .and_then(|it| back.topics.source(it));
         let peer = self.peer.cluster.as_deref();
         let seen = match from {
+            _ if self.peer.is_hub => false,
             // A message that has arrived in this cluster and has not left it may leave.
             Side::Local => {
                 has_mark(users, &self.cluster)
@@ -322,7 +331,10 @@ impl BridgeRelay {
         let mut set = PropertySet::clone(&publish.properties);
         set.subscription_identifiers = Vec::new();
         set.topic_alias = None;
+        set.response_topic = response.as_deref().and_then(|it| Topic::new(it).ok()).or(set.response_topic);
         let marks = match from {
+            // All boxes may have the same name. The hub marks their messages.
+            _ if self.peer.is_hub => [None; 2],
             Side::Local => [None, Some(self.cluster.as_str())],
             Side::Remote => [peer.filter(|peer| !has_mark(users, peer)), Some(self.arrival.as_str())],
         };

@@ -43,6 +43,9 @@ pub enum RemoteError {
         /// The error.
         reason: String,
     },
+    /// The node cannot be an edge.
+    #[error("edge_token_file: {0}")]
+    Edge(String),
 }
 
 /// The address of the other broker, and the configuration of TLS.

@@ -1,5 +1,7 @@
 //! The task of a bridge. It opens both connections, relays packets between them, and starts again when one breaks.
 
+mod hub;
+
 use std::convert::Infallible;
 use std::io;
 use std::num::NonZeroU32;
@@ -9,9 +11,10 @@ use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tracing::Instrument;
 
+use self::hub::Batcher;
 use super::Node;
 use super::backoff::Backoff;
-use super::config::{BridgeConfig, BridgeTopic};
+use super::config::BridgeConfig;
 use super::exchange::{BridgeExchange, Lasting};
 use super::gate::{Gate, GateWindow};
 use super::greeting::{Accepted, mark};
@@ -30,6 +33,7 @@ use crate::codec::packet::{
     Connect, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode, RetainHandling,
 };
 use crate::codec::{self, DecodeError};
+use crate::edge::Uplink;
 use crate::machine::{clock, spawn_blocking};
 use crate::net::packet_stream::{PacketStream, StreamProgress};
 use crate::store::DataDir;
@@ -70,6 +74,8 @@ pub struct Bridge {
     backoff: Backoff,
     lasting: Lasting,
     memory: Option<Memory>,
+    /// Set if the other broker is the hub of this edge.
+    uplink: Option<Uplink>,
 }
 
 /// The reason why the connections of a bridge end.
@@ -81,6 +87,10 @@ enum RunError {
     Silent,
     #[error("the other broker refuses the bridge: {0:?}")]
     Refused(ReasonCode),
+    #[error(
+        "the hub does not take this box: its edge is revoked or has no grant, or another box has used its token"
+    )]
+    NoEdge,
     #[error("the other broker does not know the bridge bit of 3.1.1")]
     NoBridgeBit,
     #[error("the other broker did not answer CONNECT with CONNACK")]
@@ -136,22 +146,14 @@ impl Bridge {
     pub fn new(config: BridgeConfig, node: Node) -> Result<Bridge, RemoteError> {
         let plain = |name: &str| name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-.".contains(c), "-");
         let default_id = || format!("bridge-{}-{}", config.name, plain(&node.name));
-        let pick = |goes: fn(&BridgeTopic) -> bool, name: fn(&BridgeTopic) -> String| {
-            let topics = config.topics.iter().filter(|topic| goes(topic));
-            topics.map(|topic| (name(topic), topic.qos)).collect()
-        };
+        let inward = config.topics.iter().filter(|topic| topic.into);
         Ok(Bridge {
             remote: Remote::new(&config)?,
             password: password(&config)?,
             client_id: config.client_id.clone().unwrap_or_else(default_id),
-            local: LocalSession::new(
-                node.broker.clone(),
-                &config.name,
-                &node.name,
-                pick(|topic| topic.out, BridgeTopic::local),
-            ),
+            local: LocalSession::new(node.broker.clone(), &config.name, &node.name, outward_filters(&config)),
             own_mark: format!("{}/{:016x}", node.cluster, random()),
-            inward: pick(|topic| topic.into, BridgeTopic::remote),
+            inward: inward.map(|topic| (topic.remote(), topic.qos)).collect(),
             bridge_bit: config.version == ProtocolVersion::V311,
             is_new: true,
             was_overloaded: false,
@@ -162,6 +164,7 @@ impl Bridge {
                 suspects: Suspects::default(),
             },
             memory: None,
+            uplink: None,
             config,
             node,
         })
@@ -179,7 +182,8 @@ impl Bridge {
         preparing: mpsc::Sender<()>,
         mut stopping: watch::Receiver<bool>,
     ) {
-        self.prepare(dir).await;
+        // The module `edge` compares the retained messages of an edge, and needs no file for that.
+        self.prepare(dir.filter(|_| self.uplink.is_none())).await;
         drop(preparing);
         tokio::select! {
             () = self.keep_connected() => {}
@@ -239,7 +243,14 @@ impl Bridge {
                 self.backoff.reset();
             }
             let pause = self.backoff.pause();
-            tracing::warn!(bridge = name, retry_in = ?pause, "{error}; the bridge tries again: check [[bridge]] and the other broker");
+            match &self.uplink {
+                None => {
+                    tracing::warn!(bridge = name, retry_in = ?pause, "{error}; the bridge tries again: check [[bridge]] and the other broker")
+                }
+                Some(_) => {
+                    tracing::warn!(hub = self.config.address, retry_in = ?pause, "{error}; the edge tries again: check its line, and `rumormq edges` at the hub")
+                }
+            }
             if let Some(memory) = &mut self.memory {
                 memory.flush(&mut self.lasting).await;
             }
@@ -248,8 +259,12 @@ impl Bridge {
     }
 
     async fn connect_and_relay(&mut self) -> Result<Infallible, RunError> {
-        let opening = tokio::time::timeout(CONNECT_MAX, self.connect_remote());
-        let (mut remote, accepted) = opening.await.unwrap_or(Err(RunError::Silent))?;
+        let (mut remote, accepted) = match self.uplink {
+            Some(_) => self.connect_hub().await?,
+            None => tokio::time::timeout(CONNECT_MAX, self.connect_remote())
+                .await
+                .unwrap_or(Err(RunError::Silent))?,
+        };
         self.is_new = false;
         let (mut local, _) = self.local.connect(accepted.receive_maximum).await?;
         self.local.subscribe(&mut local, accepted.peer.maximum_qos);
@@ -267,7 +282,9 @@ impl Bridge {
         self.was_overloaded = error.cause().is_overload() || exchange.outward.is_throttled(ended);
         local.output.extend_from_slice(&exchange.take_for_local(ended));
         local::close(local).await;
-        if exchange.handle_break(error.cause(), &mut self.lasting, &self.local, ended) {
+        if self.uplink.is_some() {
+            self.lasting.ledger = Ledger::default();
+        } else if exchange.handle_break(error.cause(), &mut self.lasting, &self.local, ended) {
             self.backoff.reset();
         }
         Err(error)
@@ -290,9 +307,12 @@ impl Bridge {
         let (outward, inward) =
             (BridgedTopics::outward(&self.config.topics), BridgedTopics::inward(&self.config.topics));
         let (backlog, local) = (self.local.backlog(), self.local.clone());
-        let topics = spawn_blocking(move || local.retained_topics()).await.unwrap_or_default();
+        let topics = match peer.is_hub {
+            true => Vec::new(),
+            false => spawn_blocking(move || local.retained_topics()).await.unwrap_or_default(),
+        };
         let if_retained = |topics: &BridgedTopics, retains: bool| {
-            if retains { topics.clone() } else { BridgedTopics::default() }
+            if retains && !peer.is_hub { topics.clone() } else { BridgedTopics::default() }
         };
         let ways = (if_retained(&outward, retain && peer.retain), if_retained(&inward, retain));
         let catch_up = CatchUp::new(&mut self.lasting.ledger, ways, topics, session_present, clock::now());
@@ -425,25 +445,39 @@ impl Bridge {
         let mut heard = clock::now();
         let mut pings = tokio::time::interval(keep_alive);
         pings.tick().await;
+        let mut batcher = self.uplink.as_ref().map(|_| Batcher::new(heard));
+        let waiting_max = if batcher.is_some() { hub::WAITING_MAX } else { BACKLOG_MAX };
+        if let Some(uplink) = &mut self.uplink {
+            remote.output.extend_from_slice(&uplink.report(self.local.backlog(), true));
+        }
         // Messages that have waited there may have come together with CONNACK.
         self.read_remote(exchange, remote)?;
         loop {
             while let Some(frame) = local.next_frame().map_err(LocalError::Lost)? {
                 exchange.handle_local(&frame, &mut self.lasting, &self.local, clock::now())?;
             }
+            if batcher.is_some() {
+                exchange.gate.room = Batcher::room(remote.output.len());
+            }
             let due = exchange.poll(&mut self.lasting, &self.local, clock::now());
             let write_due =
                 self.memory.as_mut().and_then(|memory| memory.poll(&mut self.lasting, clock::now()));
-            let due = due.into_iter().chain(write_due).min();
-            remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
+            let held_until = batcher.as_mut().and_then(|batcher| batcher.hold(&exchange.gate, clock::now()));
+            let due = due.into_iter().chain(write_due).chain(held_until).min();
+            if held_until.is_none() {
+                remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
+            }
             local.output.extend_from_slice(&exchange.take_for_local(clock::now()));
             self.node.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
             let read_remote = local.output.len() < BACKLOG_MAX && exchange.inward.bytes() < UNACCEPTED_MAX;
-            let read_local = remote.output.len() + exchange.gate.waiting_bytes() < BACKLOG_MAX;
+            let read_local = remote.output.len() + exchange.gate.waiting_bytes() < waiting_max;
             tokio::select! {
                 progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == StreamProgress::Read {
                     heard = clock::now();
                     self.read_remote(exchange, remote)?;
+                } else if batcher.is_some() && remote.output.len() > Batcher::room(0) {
+                    // A large message may take minutes, and the system takes its bytes only as they arrive.
+                    heard = clock::now();
                 },
                 progress = local.progress(read_local) => drop(progress.map_err(LocalError::Lost)?),
                 () = tokio::time::sleep_until(due.unwrap_or(heard).into()), if due.is_some() => {}
@@ -452,6 +486,9 @@ impl Bridge {
                         return Err(RunError::Silent);
                     }
                     exchange.gate.ping();
+                    if let Some(uplink) = &mut self.uplink {
+                        exchange.gate.to_remote.extend(uplink.report(self.local.backlog(), false));
+                    }
                 }
             }
             if !read_remote {
@@ -494,6 +531,11 @@ impl Bridge {
             }
         }
     }
+}
+
+/// Returns the filters on this node of the topics that go out.
+fn outward_filters(config: &BridgeConfig) -> Vec<(String, QoS)> {
+    config.topics.iter().filter(|topic| topic.out).map(|topic| (topic.local(), topic.qos)).collect()
 }
 
 fn random() -> u64 {

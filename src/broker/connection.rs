@@ -11,6 +11,8 @@ use super::auth::{Authorizer, Decision, ReAuthentication, Target, auth};
 use super::client::Client;
 use super::connect::{Connected, Ending};
 use super::context::Batch;
+use super::edges::{Admission, EdgeGuard};
+use super::naming::edge_topic;
 use super::publish::{Publisher, RecentTopics, Rejection, Source, acknowledge};
 use super::settings::Limits;
 use super::subscribe::LongRequest;
@@ -49,6 +51,8 @@ pub struct ClientConnection {
     /// Whether the client has sent [`KEEP_ORDER`](super::KEEP_ORDER), and the refused publish that it has to repeat.
     keeps_order: bool,
     first_refused: Option<PacketId>,
+    /// `None` unless the connection is an end of the link of an edge.
+    edge: Option<Box<EdgeGuard>>,
 }
 
 /// The reason why a connection ends after a packet.
@@ -87,19 +91,21 @@ impl ClientConnection {
             is_bridge: false,
             keeps_order: false,
             first_refused: None,
+            edge: None,
         }
     }
 
     /// Creates the state of a connection that was just accepted, with the rules for its client.
     pub fn of(broker: &Broker, connected: Connected) -> ClientConnection {
         let reauthentication = connected.method.map(|method| Box::new(ReAuthentication::new(method)));
-        let Connected { client, epoch, limits, is_bridge, keeps_order, .. } = connected;
+        let Connected { client, epoch, limits, is_bridge, keeps_order, edge, .. } = connected;
         let authorizer = Authorizer::new(&broker.permissions, &client);
         ClientConnection {
             authorizer,
             reauthentication,
             is_bridge,
             keeps_order,
+            edge: broker.edges.open(&client, epoch, edge),
             ..ClientConnection::new(client, epoch, limits)
         }
     }
@@ -108,6 +114,11 @@ impl ClientConnection {
     /// queued.
     pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut Batch) {
         broker.subscriptions.auto_subscribe(&self.client, self.epoch, batch);
+        if let Some(name) = self.edge.as_ref().and_then(|guard| guard.edge()) {
+            // The grant may have changed while the session was on its way.
+            broker.subscriptions.apply_rules_to(&self.client, false, batch);
+            broker.publishing.publish_state(&edge_topic(name, "state"), b"1");
+        }
     }
 
     /// Returns whether the packet has to wait until the operator's service has said whether the client may do this.
@@ -131,9 +142,10 @@ impl ClientConnection {
             }
             Packet::Subscribe(subscribe) => {
                 let filters = subscribe.filters.iter().take(self.limits.max_filters_per_subscribe);
-                let questions =
-                    filters.map(|(filter, _)| (Action::Subscribe, broker.routing.filter_for_service(filter)));
-                self.authorizer.request(questions, now)
+                let filters: Vec<_> = filters
+                    .map(|(filter, _)| broker.routing.filter_for_service(&self.client, filter))
+                    .collect();
+                self.authorizer.request(filters.iter().map(|filter| (Action::Subscribe, &**filter)), now)
             }
             _ => false,
         }
@@ -238,8 +250,8 @@ impl ClientConnection {
                     self.limits.capabilities.check_subscribe(subscribe).map_err(End::Violation)?;
                 }
                 let mut is_forbidden = |filter: &str| {
-                    let target =
-                        Target { written: broker.routing.filter_for_service(filter), resolved: None };
+                    let written = &*broker.routing.filter_for_service(&self.client, filter);
+                    let target = Target { written, resolved: None };
                     self.authorizer.authorize(&broker.permissions, &self.client, Action::Subscribe, target)
                         != Decision::Allow
                 };
@@ -424,6 +436,9 @@ impl ClientConnection {
             return Err(End::Violation(ReasonCode::ProtocolError)); // [MQTT-3.3.4-6]
         }
         self.limits.capabilities.check_publish(publish).map_err(End::Violation)?;
+        if self.edge.as_mut().is_some_and(|guard| guard.is_outdated(&broker.edges)) {
+            return Err(End::Violation(ReasonCode::AdministrativeAction));
+        }
         batch.count_received(publish.qos);
         // If only the packet identifier were on disk, a crash would lose the message. If only the message were on disk,
         // it would be delivered twice.
@@ -453,7 +468,22 @@ impl ClientConnection {
         let expiry = properties.message_expiry_interval_secs.map(|secs| Duration::from_secs(secs.into()));
         let Publish { payload, qos, retain, .. } = *publish;
         let expires_at = expiry.map(|expiry| batch.now + expiry);
-        let message = ApplicationMessage { topic, payload, backing, qos, retain, properties, expires_at };
+        let stamped;
+        let mut message = ApplicationMessage { topic, payload, backing, qos, retain, properties, expires_at };
+        if let Some(guard) = &mut self.edge {
+            std::hint::cold_path();
+            match guard.admit(&broker.edges, &message, batch.now) {
+                Admission::Unchanged => {}
+                Admission::Stamped(properties, retain) => {
+                    stamped = properties;
+                    (message.properties, message.retain) = (&stamped, retain);
+                }
+                Admission::Answered(reason) => {
+                    acknowledge(publisher, qos, reason, batch);
+                    return Ok(());
+                }
+            }
+        }
         let source = Source::Connection {
             client: &self.client,
             publisher,
@@ -503,6 +533,10 @@ impl ClientConnection {
     }
 
     fn handle_disconnect(&self, disconnect: &Disconnect<'_>) -> End {
+        // The will and the expiry of an edge are the hub's.
+        if self.edge.is_some() {
+            return End::Disconnected(Ending { publish_will: true, expiry_secs: None, cause: "normal" });
+        }
         let expiry_secs = disconnect.properties.session_expiry_interval_secs;
         let had_none = self.client.lock().record.expiry.is_zero();
         if had_none && expiry_secs.is_some_and(|secs| secs > 0) {

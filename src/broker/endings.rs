@@ -7,6 +7,7 @@ use rumormq_gossip::Stamp;
 
 use super::client::{Client, ClientGuard, ClientState, Close};
 use super::context::{Batch, BrokerContext};
+use super::naming::is_of_edge_link;
 use super::publish::Publishing;
 use super::record::{Due, OwedRetained};
 use super::routing::Routing;
@@ -100,7 +101,7 @@ impl SessionEndings {
     /// connection may still be open beyond a cut.
     fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
         // The client has not chosen the operator's limit.
-        if state.record.expiry >= self.context.limits().max_session_expiry {
+        if state.record.expiry >= self.context.limits().max_session_expiry || is_of_edge_link(client.id()) {
             let (exit, receiver) = (Exit::Loss(LossReason::Abandoned), Receiver::Client(client.id()));
             self.context.blocks.note_exit(exit, receiver, || state.session.owed());
         }

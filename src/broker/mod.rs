@@ -8,6 +8,7 @@
 //! | module | part | job |
 //! |---|---|---|
 //! | `host`, [`connection`] | | pass the calls of the cluster and of connections to the parts |
+//! | `edges` | `EdgeLinks` | holds the connections of edges to their grants |
 //! | `backlogs` | `BudgetWatch` | keeps backlogs within their budgets, and announces losses |
 //! | `backup` | `Imports` | writes and takes backups |
 //! | `connect` | `Intake`, `Connector` | accepts or refuses connections, and opens and closes them |
@@ -39,6 +40,7 @@ pub mod connection;
 pub mod context;
 mod delayed;
 mod delivery;
+mod edges;
 mod endings;
 pub mod handover;
 mod host;
@@ -65,7 +67,10 @@ use crate::cluster::Cluster;
 use crate::cluster::host::Host;
 use crate::router::Router;
 use crate::store::{StateFile, StoreError};
-pub use auth::{AccessNotRestored, BansFull, Permissions, Refused, Revision, UserRefused};
+pub use auth::{
+    AccessNotRestored, BansFull, EdgeRefused, EdgeRights, KnownEdge, Permissions, Refused, Revision,
+    UserRefused,
+};
 use backlogs::BudgetWatch;
 use backup::Imports;
 pub use backup::{NotRestored, RestoredMessages, SessionsBackup};
@@ -73,19 +78,20 @@ use client::Subscriber;
 pub use client::{ClientSummary, DurabilityGate, Lag};
 use connect::Connector;
 pub use connect::{
-    BRIDGE_MARK, ConnectProgress, Connected, Ending, Intake, KEEP_ORDER, Load, PendingConnect, Request,
-    Whereabouts,
+    BRIDGE_MARK, COMPRESSION, ConnectProgress, Connected, EDGE_GRANT, Ending, Intake, KEEP_ORDER, Load,
+    PendingConnect, Request, Whereabouts, asks_for_compression,
 };
 use context::Batch;
 pub use context::{BrokerContext, DisconnectReason, Disconnected, Incident, IncidentKind};
 pub use delayed::Delayed;
 use delivery::Deliverer;
+pub use edges::{EdgeLink, EdgeLinks};
 pub use endings::Kick;
 use endings::SessionEndings;
 use handover::{Departures, Installer};
 use host::ClusterHost;
 use naming::Rewrite;
-pub use naming::{BRIDGE_CLIENTS, RewriteRule};
+pub use naming::{BRIDGE_CLIENTS, EDGE_CONTROL, RewriteRule, edge_topic};
 use persistence::Restored;
 pub use persistence::{FullSync, Saving, Storage, Stored, Waiting, write_blocks, write_changes};
 use publish::Publishing;
@@ -97,7 +103,8 @@ use rules::RuleRunner;
 pub use rules::StoredRow;
 pub use sessions::Sessions;
 pub use settings::{
-    AutoSubscription, Capabilities, Extras, Limits, RateLimits, ResponseTopic, ServerReference,
+    AutoSubscription, Capabilities, Extras, Limits, QueueConfig, QueueTerms, RateLimits, ResponseTopic,
+    ServerReference,
 };
 pub use shared::ShareGroups;
 use subscribe::Subscriptions;
@@ -154,6 +161,8 @@ pub struct Broker {
     pub imports: Arc<Imports>,
     /// The budgets of backlogs.
     pub budgets: Arc<BudgetWatch>,
+    /// The links to edges, and to the hub.
+    pub edges: EdgeLinks,
 }
 
 impl Broker {
@@ -199,8 +208,13 @@ impl Broker {
             retained.clone(),
             rules.clone(),
         ));
-        let shares =
-            Arc::new(ShareGroups::new(context.clone(), storage.clone(), delivery.clone(), router.clone()));
+        let shares = Arc::new(ShareGroups::new(
+            context.clone(),
+            permissions.clone(),
+            storage.clone(),
+            delivery.clone(),
+            router.clone(),
+        ));
         let topics =
             Arc::new(TopicResolver::new(context.clone(), rewrite.clone(), extras.max_delayed_messages > 0));
         let route_barrier = Arc::new(RouteBarrier::new(context.clone()));
@@ -296,6 +310,7 @@ impl Broker {
         let budgets =
             Arc::new(BudgetWatch::new(context.clone(), sessions.clone(), storage.clone(), shares.clone()));
         Broker {
+            edges: EdgeLinks::new(context.clone(), permissions.clone(), retained.clone()),
             context,
             router,
             sessions,
@@ -351,6 +366,7 @@ impl Broker {
         self.context.top_topics.tidy(now);
         self.permissions.tidy_access(now);
         self.permissions.apply_users();
+        self.edges.handle_tick();
         self.storage.publish_orphaned_wills(now, |id, claim, will| {
             self.publishing.publish_orphaned_will(id, claim, will, &mut batch)
         });

@@ -55,6 +55,8 @@ fn execute() -> ExitCode {
         Command::Apply(apply) => apply.execute(),
         Command::Get(get) => get.execute(),
         Command::Sites(sites) => sites.execute(),
+        Command::Edges(edges) => edges.execute(),
+        Command::Queues(queues) => queues.execute(),
         Command::Backlogs(backlogs) => backlogs.execute(),
         Command::Sinks(sinks) => sinks.execute(),
         Command::Rules(rules) => rules.execute(),
@@ -118,12 +120,16 @@ enum Command {
     Clients(remote::lists::ClientsArgs),
     /// List the clients' subscriptions
     Subscriptions(remote::lists::SubscriptionsArgs),
-    /// Set access rules, rules, sinks, bridges and limits once, for all nodes
+    /// Set access rules, rules, sinks, bridges, queues, grants and limits once, for all nodes
     Apply(remote::configuration::Apply),
     /// Print the configuration that was applied
     Get(remote::configuration::Get),
     /// List the other sites, and the lines to them
     Sites(remote::sites::Sites),
+    /// List, add and revoke the edges of this cluster
+    Edges(remote::edges::Edges),
+    /// List the queues, or purge one
+    Queues(remote::queues::Queues),
     /// List who has how many messages waiting on a node
     Backlogs(remote::backlogs::Backlogs),
     /// List the sinks and the rules; show, retry or drop dead letters

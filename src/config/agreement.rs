@@ -50,6 +50,8 @@ impl Config {
                 summary("rules", self.rule.iter().map(|it| format!("{} {} {:?}", it.name, it.sql, it.to))),
             ),
             ("[[sink]]", summary("sinks", self.sink.iter().map(|it| format!("{it:?}")))),
+            ("[[queue]]", summary("queues", self.queue.iter().map(|it| format!("{it:?}")))),
+            ("[[grant]]", summary("grants", self.grant.iter().map(|it| format!("{it:?}")))),
             ("[[rewrite]]", checksum(Some(format!("{:?}", self.extras.rewrite)).filter(|it| it != "[]"))),
             (
                 "[[auto_subscribe]]",

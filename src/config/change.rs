@@ -68,7 +68,11 @@ impl Config {
         let lists = LISTS.iter().filter(|list| (list.show)(self) != (list.show)(new)).map(|list| Change {
             key: format!("[[{}]]", list.name),
             values: None,
-            counts: if matches!(list.name, "rule" | "sink") { Counts::Now } else { Counts::Restart },
+            counts: if matches!(list.name, "rule" | "sink" | "queue" | "grant") {
+                Counts::Now
+            } else {
+                Counts::Restart
+            },
         });
         settings.chain(lists).chain(self.changes_on_listeners(new)).collect()
     }
@@ -89,7 +93,13 @@ impl Config {
 
     /// Returns this configuration with all changes of `new` that can take effect without a restart.
     pub fn adopting(&self, new: &Config) -> Config {
-        let mut adopting = Config { rule: new.rule.clone(), sink: new.sink.clone(), ..self.clone() };
+        let mut adopting = Config {
+            rule: new.rule.clone(),
+            sink: new.sink.clone(),
+            queue: new.queue.clone(),
+            grant: new.grant.clone(),
+            ..self.clone()
+        };
         // A file that is no longer named may still have a secret that other nodes accept.
         adopting
             .secret_files

@@ -19,7 +19,7 @@ use crate::text_file::{self, Kind};
 pub const TEXT_MAX: usize = 1 << 20;
 const NOT_INCLUDED: &str = "give the rules themselves as acl, or use `rumormq apply`, which reads the file";
 
-/// The settings, access rules, rules, sinks and bridges of all nodes.
+/// The settings, access rules, rules, sinks, bridges, queues and grants of all nodes.
 #[derive(Default)]
 pub struct CommonConfig {
     /// The values. Of its settings, only the `given` ones count.
@@ -58,7 +58,8 @@ impl CommonConfig {
                 Err(reason) => mistakes.push(format!("{origin}: {reason}")),
             }
         }
-        for (list, place) in file.lists.iter().filter(|(list, _)| !["rule", "sink", "bridge"].contains(list))
+        for (list, place) in
+            file.lists.iter().filter(|(list, _)| !["rule", "sink", "bridge", "queue", "grant"].contains(list))
         {
             mistakes.push(format!(
                 "{place}: [[{list}]] is set on each node, and not for the cluster: leave it out"
@@ -115,6 +116,10 @@ impl CommonConfig {
         config.rule.extend(common.rule.iter().cloned());
         config.sink.retain(|own| common.sink.iter().all(|sink| sink.name != own.name));
         config.sink.extend(common.sink.iter().cloned());
+        config.queue.retain(|own| common.queue.iter().all(|queue| queue.name != own.name));
+        config.queue.extend(common.queue.iter().cloned());
+        config.grant.retain(|own| common.grant.iter().all(|grant| grant.name != own.name));
+        config.grant.extend(common.grant.iter().cloned());
         config
     }
 
@@ -125,11 +130,15 @@ impl CommonConfig {
         let acl = own.acl_file.is_some() && common.acl_file.is_some() && own.acl_file != common.acl_file;
         let rules = own.rule.iter().filter(|own| common.rule.iter().any(|rule| rule.name == own.name));
         let sinks = own.sink.iter().filter(|own| common.sink.iter().any(|sink| sink.name == own.name));
+        let queues = own.queue.iter().filter(|own| common.queue.iter().any(|queue| queue.name == own.name));
+        let grants = own.grant.iter().filter(|own| common.grant.iter().any(|grant| grant.name == own.name));
         settings
             .map(|setting| setting.key())
             .chain(acl.then(|| "[access] acl_file".to_owned()))
             .chain(rules.map(|rule| format!("[[rule]] {}", rule.name)))
             .chain(sinks.map(|sink| format!("[[sink]] {}", sink.name)))
+            .chain(queues.map(|queue| format!("[[queue]] {}", queue.name)))
+            .chain(grants.map(|grant| format!("[[grant]] {}", grant.name)))
             .collect()
     }
 

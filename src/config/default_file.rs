@@ -71,6 +71,7 @@ pub(super) fn documentation(setting: &str) -> String {
     let field = match setting {
         // These fields hold the content of the file.
         "cookie_file" => "cookies",
+        "edge_token_file" => "edge_token",
         "http_token_file" => "http_token",
         "http_read_token_file" => "http_read_token",
         name => name,

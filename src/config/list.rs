@@ -86,6 +86,20 @@ pub(super) const LISTS: &[List] = &[
         read: |config, table| push(&mut config.sink, table),
         example: &[],
     },
+    List {
+        name: "queue",
+        keys: keys_of::<super::QueueConfig>,
+        show: |config| format!("{:?}", config.queue),
+        read: |config, table| push(&mut config.queue, table),
+        example: &[],
+    },
+    List {
+        name: "grant",
+        keys: keys_of::<super::GrantConfig>,
+        show: |config| format!("{:?}", config.grant),
+        read: |config, table| push(&mut config.grant, table),
+        example: &[],
+    },
 ];
 
 fn push<T: DeserializeOwned>(list: &mut Vec<T>, table: Spanned<DeValue<'_>>) -> Result<(), Mistake> {

@@ -64,17 +64,19 @@ pub(crate) use unit::duration;
 
 pub use crate::access::Authenticator;
 pub use crate::access::acl::Acl;
+pub use crate::access::edge::GrantConfig;
 pub use crate::access::jwt::JwtKeys;
 pub use crate::access::password::file::PasswordFile;
 use crate::backlog::UNLIMITED;
 pub use crate::backlog::{Overflow as BacklogOverflow, Overflow as ForwardOverflow};
 pub use crate::bridge::{BridgeConfig, BridgeTls, BridgeTopic};
 pub use crate::broker::{
-    AutoSubscription, Capabilities, Extras, Limits, ResponseTopic, RewriteRule, ServerReference,
+    AutoSubscription, Capabilities, Extras, Limits, QueueConfig, ResponseTopic, RewriteRule, ServerReference,
 };
 use crate::cluster::link::LinkTlsFiles;
 use crate::cluster::sites::DEFAULT_SITE;
 pub use crate::cluster::sites::WaitFor;
+pub use crate::edge::EdgeToken;
 pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::ClientCertificates;
@@ -366,6 +368,12 @@ pub struct Config {
     pub rule: Vec<RuleConfig>,
     /// The sinks to which rules send their rows.
     pub sink: Vec<SinkConfig>,
+    /// The queues, which collect this node's publishes for their workers. Give all nodes the same.
+    pub queue: Vec<QueueConfig>,
+    /// The rights of edges at this cluster. Give all nodes the same.
+    pub grant: Vec<GrantConfig>,
+    /// The token from `rumormq edges add` at a hub. With it, this node is an edge of that hub. It needs a data directory.
+    pub edge_token: Option<EdgeToken>,
 
     /// The least severe events that are logged: `off`, `error`, `warn`, `info`, `debug` or `trace`. `info` adds starts,
     /// stops and changes of membership, `debug` a line for each connection, and `trace` more. Modules may have their
@@ -466,6 +474,9 @@ impl Default for Config {
             bridge: Vec::new(),
             rule: Vec::new(),
             sink: Vec::new(),
+            queue: Vec::new(),
+            grant: Vec::new(),
+            edge_token: None,
             log_level: LevelFilter::INFO.into(),
             log_format: LogFormat::Text,
         }

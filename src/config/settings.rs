@@ -53,6 +53,9 @@ const LARGEST_PACKET: u64 = (crate::cluster::wire::frame::MAX_BODY_LEN - (1 << 2
 pub const SETTINGS: &[Setting] = &[
     text(Top, "node", "NAME@HOST", "The node's name, unique in the cluster", |c| &mut c.node),
     text(Top, "data_dir", "DIR", "The directory where the node keeps its state", |c| &mut c.data_dir),
+    text(Top, "edge_token_file", "FILE", "The token that makes this node an edge of a hub", |c| {
+        &mut c.edge_token
+    }),
     text(Top, "fsync", "WHEN", "When changes there reach the disk: always, interval (50 ms) or never", |c| {
         &mut c.fsync
     }),

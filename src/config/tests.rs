@@ -50,7 +50,8 @@ fn file_with(setting: &Setting, value: &str, test: &str) -> TempFile {
 }
 
 /// Settings whose value is the content of a file. Such a value cannot be shown as text.
-const READ_FROM_FILES: [&str; 9] = [
+const READ_FROM_FILES: [&str; 10] = [
+    "edge_token_file",
     "acl_file",
     "acl_header_file",
     "auth_header_file",
@@ -195,6 +196,7 @@ fn every_field_has_a_setting() {
         .filter(|name| *name != "secret_files") // It follows from the settings.
         .map(|name| match name {
             "cookies" => "cookie_file",
+            "edge_token" => "edge_token_file",
             "http_token" => "http_token_file",
             "http_read_token" => "http_read_token_file",
             name => name,

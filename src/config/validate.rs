@@ -93,6 +93,20 @@ impl Config {
             }
         }
         found.extend(self.mistakes_in_rules());
+        let mut queues = std::collections::BTreeSet::new();
+        for queue in self.queue.iter().filter(|queue| !queues.insert(&queue.name)) {
+            found.push(field("queue", format!("two queues are called {:?}: rename one", queue.name)));
+        }
+        if self.queue.len() > super::QueueConfig::MAX {
+            found.push(field("queue", format!("there can be {} queues", super::QueueConfig::MAX)));
+        }
+        found.extend(super::GrantConfig::check_all(&self.grant).err().map(|reason| field("grant", reason)));
+        if self.edge_token.is_some() && self.data_dir.is_none() {
+            found.push(field(
+                "edge_token_file",
+                "an edge keeps its secret on disk: give --data-dir DIR".to_owned(),
+            ));
+        }
         let name = match self.node_name() {
             Ok(name) => name,
             Err(error) => {

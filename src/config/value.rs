@@ -107,6 +107,7 @@ texts! {
     // The text is the path of a file. The content may be secret, and is never shown.
     Vec<Cookie>: |path| read_binary_file(path, Kind::SECRET, Cookie::parse_file), hide;
     Option<AdminToken>: |path| read_file(path, Kind::SECRET, |it| AdminToken::parse_file(it.as_bytes())).map(Some), hide;
+    Option<super::EdgeToken>: |path| read_file(path, Kind::SECRET, super::EdgeToken::parse).map(Some), hide;
     Option<ServiceHeaders>: |path| read_file(path, Kind::SECRET, ServiceHeaders::parse).map(Some), hide;
     Option<Arc<PasswordFile>>: |path| read_file(path, Kind::PASSWORDS, PasswordFile::parse).map(shared), hide;
     Option<Arc<Acl>>: |path| read_file(path, Kind::ACL, Acl::parse).map(shared), hide;

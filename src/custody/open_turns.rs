@@ -36,7 +36,7 @@ impl<T> OpenTurns<T> {
         self.0.len() == 1
     }
 
-    /// Forgets the turns that are settled. Returns when the others have to be saved.
+    /// Forgets the turns that are settled. Returns when the others have to be saved, by the oldest of them.
     pub fn poll_due(&mut self, is_settled: impl Fn(&T) -> bool) -> Option<Instant> {
         self.0.retain(|open| !is_settled(&open.turn));
         let deliveries = self.0.iter().map(|open| open.deliveries).fold(0, u32::saturating_add);

@@ -26,6 +26,11 @@ impl Connector {
         self
     }
 
+    /// Returns whether the way to this server leads through a proxy.
+    pub fn has_proxy_for(&self, server: &Uri) -> bool {
+        self.proxies.as_ref().is_some_and(|proxies| proxies.intercept(server).is_some())
+    }
+
     /// Returns a connector that obeys `HTTPS_PROXY`, `HTTP_PROXY`, `ALL_PROXY` and `NO_PROXY`, in either letter case.
     pub fn with_proxies_of_environment(self) -> Connector {
         Connector { proxies: Some(Arc::new(Matcher::from_env())), ..self }

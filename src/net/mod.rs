@@ -7,6 +7,7 @@
 
 mod addresses;
 mod admission;
+pub mod compression;
 mod connection;
 mod listener;
 mod opening;

@@ -44,6 +44,13 @@ impl PacketStream {
         PacketStream { read, write, input, output, unflushed: false, max_packet_size, skipped: 0 }
     }
 
+    /// Puts bytes that were read from the transport before in front of all others.
+    #[must_use]
+    pub fn after(mut self, received: &[u8]) -> PacketStream {
+        self.input.extend_from_slice(received);
+        self
+    }
+
     /// Reads or writes, whichever is possible first. If `may_read` is `false`, it only writes. No data is lost if the
     /// future is dropped.
     pub async fn progress(&mut self, may_read: bool) -> io::Result<StreamProgress> {

@@ -227,6 +227,10 @@ pub struct TlsStream {
 }
 
 impl Transport for TlsStream {
+    fn tune_for_line(&self) {
+        self.stream.get_ref().0.tune_for_line();
+    }
+
     fn has_unread(&self) -> bool {
         self.stream.get_ref().0.has_unread()
     }

@@ -40,6 +40,9 @@ pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
     fn certificate(&self) -> Option<&Arc<ShownCertificate>> {
         None
     }
+
+    /// Prepares the connection for a long or thin line.
+    fn tune_for_line(&self) {}
 }
 
 /// Plain TCP.
@@ -62,6 +65,10 @@ impl Tcp {
 }
 
 impl Transport for Tcp {
+    fn tune_for_line(&self) {
+        self.write.control().tune_for_line();
+    }
+
     fn direct(&self) -> Option<Arc<dyn DirectWrite>> {
         Some(self.write.clone())
     }

@@ -52,6 +52,7 @@ use crate::cluster::sites::{SiteConfig, SiteGreeting};
 use crate::cluster::stream::ForwardLimits;
 use crate::cluster::{Answerer, Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS, advertised};
+use crate::edge::{self, Uplink};
 use crate::machine::{clock, socket, spawn_blocking};
 pub use crate::message::Message;
 use crate::net::tls::TlsError;
@@ -290,6 +291,14 @@ impl Node {
         let (bridges, common_bridges, bridge_states) =
             Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
         let mut bridges = bridges.with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
+        let mut own_topics = None;
+        if let Some((token, (dir, _))) = config.edge_token.clone().zip(dir.clone()) {
+            let opened =
+                spawn_blocking(move || Uplink::open(token, dir)).await.map_err(|error| error.to_string());
+            let uplink = opened.flatten().map_err(RemoteError::Edge)?;
+            own_topics = Some(uplink.topics());
+            bridges.add_uplink(uplink)?;
+        }
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
         let departure = Arc::new(NodeExit::new(plan));
         let (sinks, serving) = Sinks::new(broker.clone(), cluster.clone());
@@ -342,6 +351,8 @@ impl Node {
         preflight::warn_of_doubts(&configuration.in_force().config, &broker);
         view.set_ready();
         note(&cluster, "ready for clients");
+        broker.permissions.remember_queues();
+        tasks.push(tokio::spawn(edge::serve(broker.clone(), own_topics)));
         bridges.start();
         bridges.ready().await;
         tasks.push(tokio::spawn(placement.clone().run()));

@@ -4,14 +4,14 @@ use rumormq_gossip::NodeName;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::inspection::Inspector;
+use super::inspection::{Inspector, edges, queues};
 use super::members::sites;
 use super::sinks;
 use crate::admin::view::SinkAction;
 use crate::cluster::Cluster;
 
 /// A question to another node.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum NodeQuestion {
     Sites,
@@ -23,6 +23,11 @@ pub(super) enum NodeQuestion {
     /// `settings` is the checksum of the asking node's settings.
     Report {
         settings: u32,
+    },
+    Edges,
+    Queues,
+    PurgeQueue {
+        name: String,
     },
 }
 
@@ -54,6 +59,9 @@ impl NodeQuestion {
                 &tokio::runtime::Handle::current().block_on(sinks::act_here(&node.sinks, name, *action)),
             ),
             NodeQuestion::Report { settings } => serde_json::to_vec(&inspector.answer(*settings)),
+            NodeQuestion::Edges => serde_json::to_vec(&edges::sessions(&node.broker)),
+            NodeQuestion::Queues => serde_json::to_vec(&queues::of_node(&node.broker, &node.cluster)),
+            NodeQuestion::PurgeQueue { name } => serde_json::to_vec(&queues::purge(&node.broker, name)),
         };
         answer.unwrap_or_default()
     }

@@ -268,6 +268,7 @@ impl NodeView for View {
         self.broker.permissions.apply_users();
         self.broker.permissions.enforce_bans();
         self.inspector.node.configuration.update(None);
+        crate::edge::end_revoked(&self.broker);
         has_all
     }
 

@@ -28,6 +28,14 @@ pub fn client_config(
         Some(path) => roots = files::authorities(path, "tls_ca_file")?,
         None => _ = roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs),
     }
+    client_config_with(roots, identity)
+}
+
+/// Like [`client_config`], with these authorities.
+pub fn client_config_with(
+    roots: RootCertStore,
+    identity: Option<&(PathBuf, PathBuf)>,
+) -> Result<ClientConfig, ClientTlsError> {
     let builder =
         ClientConfig::builder_with_provider(tls_cryptography()).with_safe_default_protocol_versions()?;
     let builder = builder.with_root_certificates(roots);

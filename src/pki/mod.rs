@@ -15,7 +15,7 @@ mod pem;
 
 use std::sync::Arc;
 
-pub use client::{ClientTlsError, client_config};
+pub use client::{ClientTlsError, client_config, client_config_with};
 pub use files::FileError;
 pub use handshake_failure::explain;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};

@@ -140,7 +140,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
     pub(super) fn add(&mut self, entry: &Entry<S>) {
         self.peers.extend(entry.peers.iter().copied());
         if let Some(groups) = &entry.groups {
-            self.groups.extend(groups.iter().cloned());
+            self.groups.extend(groups.iter().filter(|group| group.share.queue().is_none()).cloned());
         }
         // Subscribers are distinct within an entry, so the first entry needs no search.
         let first = self.locals.is_empty();
@@ -154,6 +154,10 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
                 None => self.locals.push(subscriber.clone(), CombinedOptions::of(subscription)),
             }
         }
+    }
+
+    pub(super) fn add_queues(&mut self, queues: impl Iterator<Item = Arc<ShareGroup<S>>>) {
+        self.groups.extend(queues);
     }
 
     pub(super) fn finish(self, rules: Box<[Arc<Rule>]>, stamp: CacheStamp) -> Match<S> {

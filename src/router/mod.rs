@@ -19,7 +19,7 @@ pub(crate) mod tests;
 use std::hash::Hash;
 use std::num::NonZeroU32;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use parking_lot::RwLock;
 use prefetch_index::prefetch_index;
@@ -34,7 +34,7 @@ use crate::codec::packet::QoS;
 use crate::rules::RuleSet;
 use crate::topic::level_hash::{LevelHasher, Prefixes};
 use crate::topic::level_tree::NodeId;
-use crate::topic::{ShareName, Topic, TopicFilter};
+use crate::topic::{ShareName, SubscriptionFilter, Topic, TopicFilter};
 use filter_trie::{Entry, FilterTrie};
 use matched::Collector;
 use stamp::Stamps;
@@ -75,6 +75,9 @@ pub struct Router<S> {
     rules: RwLock<Arc<RuleSet>>,
     /// The number of the rules' filters, and of those that begin with `$`. They are written like a shard's number.
     rule_filters: (AtomicUsize, AtomicUsize),
+    /// The filter and the group of each declared queue. The trie has these groups under the names of their queues.
+    queues: RwLock<Arc<[(TopicFilter, SubscriptionFilter)]>>,
+    has_queues: AtomicBool,
 }
 
 /// A part of the trie. Readers write to its lock word, so it has its own cache lines.
@@ -109,6 +112,8 @@ impl<S> Default for Router<S> {
             system_filters: AtomicUsize::new(0),
             rules: RwLock::default(),
             rule_filters: Default::default(),
+            queues: RwLock::default(),
+            has_queues: AtomicBool::new(false),
         }
     }
 }
@@ -188,7 +193,7 @@ impl<S: SubscriberKey> Router<S> {
         connected: bool,
         now_ms: u64,
     ) -> bool {
-        self.change(filter, |trie, hasher| {
+        self.change_group(name, filter, |trie, hasher| {
             let join = |group: &mut ShareGroup<S>| group.join(subscriber, subscription, connected, now_ms);
             let old = trie.change_group(hasher, name, filter, join);
             (old != Some(subscription), old.is_none())
@@ -214,7 +219,7 @@ impl<S: SubscriberKey> Router<S> {
 
     /// Sets the members that a group has on a peer. Returns whether they have changed.
     pub fn set_peer_members(&self, name: &ShareName, filter: &TopicFilter, members: PeerMembers) -> bool {
-        self.change(filter, |trie, hasher| {
+        self.change_group(name, filter, |trie, hasher| {
             let altered = trie.change_group(hasher, name, filter, |group| group.set_peer(members));
             (altered, altered)
         })
@@ -225,9 +230,13 @@ impl<S: SubscriberKey> Router<S> {
         self.take_from_group(name, filter, |group| group.remove_peer(peer))
     }
 
-    /// Returns the group of a shared subscription, if it has members.
+    /// Returns the group of a shared subscription, if it has members. That of a queue also exists without them.
     pub fn group(&self, name: &ShareName, filter: &TopicFilter) -> Option<Arc<ShareGroup<S>>> {
-        self.shards[self.locate(filter).shard].trie.read().group(&self.hasher, name, filter).cloned()
+        let group =
+            self.shards[self.locate(filter).shard].trie.read().group(&self.hasher, name, filter).cloned();
+        let empty =
+            || ShareGroup::new(SubscriptionFilter { share: Some(name.clone()), filter: filter.clone() });
+        group.or_else(|| name.is_of_queues().then(|| Arc::new(empty())))
     }
 
     /// Returns the number of groups that have members.
@@ -242,7 +251,7 @@ impl<S: SubscriberKey> Router<S> {
         filter: &TopicFilter,
         take: impl FnOnce(&mut ShareGroup<S>) -> bool,
     ) -> bool {
-        self.change(filter, |trie, hasher| {
+        self.change_group(name, filter, |trie, hasher| {
             let taken = trie.take_from_group(hasher, name, filter, take);
             (taken, taken)
         })
@@ -255,6 +264,13 @@ impl<S: SubscriberKey> Router<S> {
         let stamp = self.stamps.stamp(&prefixes);
         let mut collector = Collector::new(publisher);
         self.visit_matching(topic, &prefixes, |_, _, entry| collector.add(entry));
+        if self.has_queues.load(Ordering::Acquire) {
+            let queues = self.queues.read().clone();
+            let matching = queues.iter().filter(|(filter, _)| filter.matches(topic));
+            collector.add_queues(
+                matching.filter_map(|(_, queue)| self.group(queue.share.as_ref()?, &queue.filter)),
+            );
+        }
         let has_rules = self.rule_filters.0.load(Ordering::Acquire) > 0;
         collector.finish(if has_rules { self.rules.read().of_topic(topic) } else { Box::default() }, stamp)
     }
@@ -268,7 +284,32 @@ impl<S: SubscriberKey> Router<S> {
             .1
             .store(filters().filter(|it| it.as_str().starts_with('$')).count(), Ordering::Release);
         *rules = set;
+        self.outdate_matches();
+    }
+
+    /// Replaces the queues that matches name, each given by its filter and its group.
+    pub fn replace_queues(&self, queues: Vec<(TopicFilter, SubscriptionFilter)>) {
+        self.has_queues.store(!queues.is_empty(), Ordering::Release);
+        *self.queues.write() = queues.into();
+        self.outdate_matches();
+    }
+
+    fn outdate_matches(&self) {
         self.stamps.raise(self.locate(&TopicFilter::everything()).prefix);
+    }
+
+    /// Like [`Router::change`], for a group. That of a queue may be in the match of any topic.
+    fn change_group(
+        &self,
+        name: &ShareName,
+        filter: &TopicFilter,
+        change: impl FnOnce(&mut FilterTrie<S>, &LevelHasher) -> (bool, bool),
+    ) -> bool {
+        let answer = self.change(filter, change);
+        if name.is_of_queues() {
+            self.outdate_matches();
+        }
+        answer
     }
 
     /// Returns the filters that match this topic, with their subscribers and peers, in no order.

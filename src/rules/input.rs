@@ -2,6 +2,7 @@
 
 use std::cell::OnceCell;
 
+use super::event::EDGE_FIELDS;
 use super::{Fields, RuleEvent, RuleFailure, Value};
 use crate::message::ApplicationMessage;
 
@@ -44,7 +45,9 @@ impl<'a> Input<'a> {
 
     /// Returns all fields but `id`.
     pub fn fields(&self) -> Fields {
-        self.event.fields().filter(|name| *name != "id").map(|name| (name.into(), self.field(name))).collect()
+        let all = self.event.fields().filter(|name| *name != "id").map(|name| (name, self.field(name)));
+        let had = all.filter(|(name, value)| !(value.is_null() && EDGE_FIELDS.contains(name)));
+        had.map(|(name, value)| (name.into(), value)).collect()
     }
 
     /// Returns the payload as JSON. It is parsed once. An empty payload, which clears a retained message, is null.

@@ -29,14 +29,14 @@ mod tests;
 mod trial;
 mod value;
 
-pub use event::RuleEvent;
+pub use event::{EDGE_CLIENT, EDGE_TIME, RuleEvent};
 pub use functions::time::{parse_rfc3339, rfc3339};
 pub use futility::why_unseen;
 pub use input::{Input, PublishFields};
 pub use mistake::{RuleFailure, SqlMistake, nearest};
 pub use properties::PublishProperties;
 pub use row::{ROW_BYTES_MAX, Row, RowId, RowIds, RowOrigin};
-pub use set::{Rule, RuleConfig, RuleCounts, RuleSet, SinkKeys, check_name};
+pub use set::{Rule, RuleConfig, RuleCounts, RuleSet, SinkKeys};
 pub use syntax::Statement;
 pub use template::RowTemplate;
 pub use trial::{TrialError, TrialMessage};

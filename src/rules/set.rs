@@ -8,6 +8,7 @@ use serde::Deserialize;
 use smol_str::SmolStr;
 
 use super::{RuleEvent, Statement};
+use crate::topic::check_name;
 use crate::topic::{FilterIndex, Level, NodeId, SubscriptionFilter, Topic};
 
 /// The beginning of the names of sinks' backlogs. They are no shared subscriptions, so no client can have them.
@@ -79,15 +80,6 @@ pub struct RuleSet {
     index: FilterIndex<Vec<usize>>,
     root: Option<NodeId>,
     by_event: [Vec<Arc<Rule>>; RuleEvent::NAMED.len() + 1],
-}
-
-/// Checks the name of a rule or a sink, which is a level of topics and a label of metrics.
-pub fn check_name(name: &str) -> Result<(), String> {
-    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
-    match (1..=64).contains(&name.len()) && name.bytes().all(fits) && !name.starts_with('.') {
-        true => Ok(()),
-        false => Err(format!("name {name:?} is not 1 to 64 letters, digits, -, _ and .")),
-    }
 }
 
 impl RuleConfig {

@@ -11,8 +11,8 @@ use super::credentials::{Credentials, Secret, SecretGate, literal_secrets, refer
 use super::keys::{SinkTable, kind_of};
 use super::targets::TargetConfig;
 use crate::cluster::sites::SiteGreeting;
-use crate::rules::{RuleConfig, Statement, check_name};
-use crate::topic::{Topic, TopicFilter, discouraged_character};
+use crate::rules::{RuleConfig, Statement};
+use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 
 /// A table `[[sink]]`. A program makes one by deserializing such a table.
 #[derive(Clone, Deserialize)]

@@ -43,3 +43,13 @@ fn find(text: &str) -> Option<char> {
     };
     text.chars().find(|&character| character.is_control() || is_noncharacter(character))
 }
+
+/// Checks the name of a rule, a sink, a queue, a grant or an edge, which is a level of topics and a label of metrics.
+#[doc(hidden)]
+pub fn check_name(name: &str) -> Result<(), String> {
+    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
+    match (1..=64).contains(&name.len()) && name.bytes().all(fits) && !name.starts_with('.') {
+        true => Ok(()),
+        false => Err(format!("name {name:?} is not 1 to 64 letters, digits, -, _ and .")),
+    }
+}

@@ -12,6 +12,8 @@ pub(crate) mod level_tree;
 mod name;
 mod share;
 
+#[doc(hidden)]
+pub use character::check_name;
 pub use character::discouraged_character;
 pub use filter::{FilterError, Level, TopicFilter};
 pub(crate) use filter_index::{FilterIndex, NodeId};

@@ -24,6 +24,9 @@ pub struct SubscriptionFilter {
 }
 
 impl ShareName {
+    /// The name of the groups that stand for declared queues. The filter of such a group is the name of its queue.
+    pub(crate) const OF_QUEUES: &str = "$queued";
+
     /// Parses a name and copies the text.
     pub fn parse(name: &str) -> Result<Self, FilterError> {
         if name.is_empty() || name.len() > MAX_LEN || name.contains(['/', '+', '#', '\0']) {
@@ -36,9 +39,30 @@ impl ShareName {
     pub fn as_str(&self) -> &str {
         &self.0
     }
+
+    /// Returns whether this is the name of the groups that stand for declared queues.
+    #[doc(hidden)]
+    pub fn is_of_queues(&self) -> bool {
+        &*self.0 == ShareName::OF_QUEUES
+    }
 }
 
 impl SubscriptionFilter {
+    /// Returns the group of the declared queue with this name.
+    #[doc(hidden)]
+    pub fn of_queue(name: &str) -> Result<Self, FilterError> {
+        Ok(SubscriptionFilter {
+            share: Some(ShareName(ShareName::OF_QUEUES.into())),
+            filter: TopicFilter::parse(name)?,
+        })
+    }
+
+    /// Returns the name of the queue, if this is the group of one.
+    #[doc(hidden)]
+    pub fn queue(&self) -> Option<&str> {
+        self.share.as_ref().is_some_and(ShareName::is_of_queues).then(|| self.filter.as_str())
+    }
+
     /// Parses a filter and copies its parts. A text that begins with `$share/` is a shared subscription or an error;
     /// `$share` alone is an ordinary filter.
     pub fn parse(text: &str) -> Result<Self, FilterError> {

@@ -9,7 +9,8 @@ use std::process::{Child, Command, Stdio};
 use crate::is_installed;
 use crate::processes::ports::KeptPort;
 use crate::processes::{Launch, PATIENCE, Process, awaits};
-use crate::support::client::{Client, Q1, connect, publish};
+use crate::support::client::{Client, Q1, connect, options, publish};
+use crate::support::describe::describe;
 
 const TOKEN: &str = "the-token-of-this-node";
 const BEARER: &str = "Authorization: Bearer the-token-of-this-node\r\n";
@@ -103,6 +104,44 @@ fn send(to: SocketAddr, request: &str, headers: &str, body: &str) -> TcpStream {
 #[track_caller]
 fn has(answer: &str, status: u16, words: &str) {
     assert!(answer.starts_with(&format!("HTTP/1.1 {status} ")) && answer.contains(words), "{answer:.2000}");
+}
+
+#[test]
+fn a_box_reaches_its_hub_through_the_example() {
+    if !is_installed("nginx", true) {
+        return;
+    }
+    let directory = directory("edge");
+    let path = |name: &str| directory.join(name).to_string_lossy().into_owned();
+    fs::write(path("hub.toml"), "[[grant]]\nname = 'g'\nprefix = 'e/${edge}/'\nup = ['a']").expect("written");
+    let hub = Launch::new("n1").flag("--config", &path("hub.toml")).flag("--ws", "127.0.0.1:0");
+    let hub = hub.flag("--http-token-file", &path("token")).start();
+    let nginx =
+        Nginx::start(&directory, &EXAMPLE.replace("127.0.0.1:8083", &hub.listener("ws").to_string()), &hub);
+    let address = format!("--address=wss://{}/mqtt", nginx.tls.address());
+    let (is_added, said) = nginx.command(
+        "",
+        &[
+            "edges",
+            "add",
+            "shop",
+            "--grant=g",
+            &address,
+            "--ca-file=example.org.pem",
+            "--http-token-file=token",
+        ],
+    );
+    assert!(is_added, "{said}");
+    fs::write(path("edge"), said.lines().next().expect("a token")).expect("written");
+    let shop = Launch::new("shop")
+        .flag("--edge-token-file", &path("edge"))
+        .flag("--data-dir", &path("data"))
+        .start();
+    let mut service = Client::connect(hub.mqtt_addr(), connect("service"));
+    service.subscribes(&[("e/#", options(Q1))], "0x01");
+    Client::connect(shop.mqtt_addr(), connect("till")).publishes(publish(1, Q1, "a", "x"));
+    let frame = service.frame().expect("a message");
+    assert!(describe(&frame.packet()).starts_with("PUBLISH 1 q1 e/shop/a x "));
 }
 
 #[test]

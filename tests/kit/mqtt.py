@@ -56,6 +56,7 @@ class ThreadedClient(Client):
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.lock, self.answers, self.packet_id, self.is_open = threading.Lock(), threading.Semaphore(0), 0, True
         self.messages: list[bytes] = []
+        self.pairs: set[tuple[bytes, bytes]] = set()  # The different pairs of a topic and a payload.
         threading.Thread(target=self.read, daemon=True).start()
 
     def post(self, topic: str, payload: bytes, retain: bool = False) -> None:
@@ -95,10 +96,12 @@ class ThreadedClient(Client):
                     self.answers.release()
                     continue
                 start = 2 + int.from_bytes(body[:2], "big")
+                topic = body[2:start]
                 if first & 6:
                     self.send(packet(0x40, body[start : start + 2]))
                     start += 2
                 self.messages.append(body[start:])
+                self.pairs.add((topic, body[start:]))
         self.is_open = False
 
 

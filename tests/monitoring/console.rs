@@ -159,6 +159,29 @@ fn the_console_follows_a_cut_between_two_sites() {
 }
 
 #[test]
+fn a_fleet_shows_its_most_urgent_edges_and_finds_the_others() {
+    if !browser::is_there() {
+        return;
+    }
+    let node = Launch::new("n1").start();
+    apply(
+        &node,
+        "[[grant]]\nname = 'g'\nprefix = 'e/${edge}/'\nup = ['a']\n[[queue]]\nname = 'billing'\nfilter = 'e/#'",
+    );
+    for number in 0..120 {
+        let edge =
+            json!({"name": format!("shop{number:03}"), "grant": "g", "addresses": ["wss://hub.example.org"]});
+        assert_eq!(node.call("POST", "/api/v1/edges", &edge.to_string()).0, 200);
+    }
+    let mut browser = Browser::on("edges", &node);
+    browser.click("Edges");
+    ["50 most urgent of 120", "billing"].into_iter().for_each(|text| browser.shows(text));
+    browser.is_accessible();
+    browser.fill("search", "shop119");
+    browser.click("shop119");
+}
+
+#[test]
 fn two_clicks_say_why_a_client_gets_no_messages() {
     if !browser::is_there() {
         return;

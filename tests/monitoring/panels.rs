@@ -3,12 +3,19 @@
 mod broker;
 mod cluster;
 mod convergence;
+mod edges;
 mod sinks;
 mod sites;
 
 /// All dashboards.
-pub const DASHBOARDS: &[Dashboard] =
-    &[convergence::DASHBOARD, cluster::DASHBOARD, broker::DASHBOARD, sites::DASHBOARD, sinks::DASHBOARD];
+pub const DASHBOARDS: &[Dashboard] = &[
+    convergence::DASHBOARD,
+    cluster::DASHBOARD,
+    broker::DASHBOARD,
+    sites::DASHBOARD,
+    sinks::DASHBOARD,
+    edges::DASHBOARD,
+];
 
 /// A page of panels.
 pub struct Dashboard {

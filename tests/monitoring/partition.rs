@@ -127,10 +127,10 @@ impl View {
 
     fn every_expression_has_data(&self) {
         let Moments { before, during, after, relayed, .. } = self.moments;
-        // This cluster has no sites and no sinks.
+        // This cluster has no sites, sinks, edges and queues.
         for panel in DASHBOARDS
             .iter()
-            .filter(|it| !["sites", "sinks"].contains(&it.name))
+            .filter(|it| !["sites", "sinks", "edges"].contains(&it.name))
             .flat_map(|dashboard| dashboard.panels)
         {
             for query in panel.queries {
@@ -242,8 +242,11 @@ impl View {
         for rule in &rules {
             assert_eq!(rule["health"], "ok", "{rule}");
             let expression = rule["query"].as_str().expect("a query");
-            if expression.contains("rumormq_site_backlog") || expression.contains("rumormq_sink_") {
-                continue; // This cluster has no sites and no sinks.
+            if ["site_backlog", "sink_", "edge_", "queue_"]
+                .iter()
+                .any(|it| expression.contains(&format!("rumormq_{it}")))
+            {
+                continue; // This cluster has no sites, sinks, edges and queues.
             }
             // Without the comparison, the expression always has a value.
             let bound = [" > ", " < ", " == ", " != "].iter().find_map(|sign| expression.split_once(sign));

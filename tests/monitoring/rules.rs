@@ -49,19 +49,28 @@ fn names(text: &str) -> BTreeSet<String> {
         .collect()
 }
 
+/// A sink, a queue and a grant, each of which has metrics of its own.
+const TABLES: &str = "[[sink]]\nname = 's'\ntopics = ['a']\nrepublish = 'b'\n[[queue]]\nname = 'q'\nfilter = 'a'\n\
+                      [[grant]]\nname = 'g'\nprefix = 'e/${edge}/'\nup = ['a']\n";
+
 #[test]
 fn the_metrics_of_panels_and_alerts_exist() {
     let authority = Authority::new();
     let identity = authority.server();
     let file = identity.key.with_file_name("sink.toml");
-    fs::write(&file, "[[sink]]\nname = 's'\ntopics = ['a']\nrepublish = 'b'\n")
-        .expect("a writable directory");
+    fs::write(&file, TABLES).expect("a writable directory");
     let config = file.to_string_lossy();
     let nodes =
         processes::start_cluster_with(2, |launch| with_tls(launch, &identity).flag("--config", &config));
     let _far = processes::Launch::new("far").flag("--site", "plant").join(nodes[0].cluster_addr()).start();
-    processes::awaits("the site is known", processes::PATIENCE, || {
-        nodes[0].page("/metrics").contains("rumormq_site_up")
+    let edge = serde_json::json!({"name": "e", "grant": "g", "addresses": [format!("mqtt://{}", nodes[0].mqtt_addr())]});
+    let (_, added) = nodes[0].call("POST", "/api/v1/edges", &edge.to_string());
+    let [token, data] = ["token", "box"].map(|name| file.with_file_name(name).to_string_lossy().into_owned());
+    fs::write(&token, added["token"].as_str().expect("a token")).expect("a writable directory");
+    let _box =
+        processes::Launch::new("box").flag("--edge-token-file", &token).flag("--data-dir", &data).start();
+    processes::awaits("the site and the edge are known", processes::PATIENCE, || {
+        ["rumormq_site_up", "rumormq_edge_info{"].iter().all(|name| nodes[0].page("/metrics").contains(name))
     });
     let page = Exposition::parse(&nodes[0].page("/metrics"));
     let known: BTreeSet<&str> = page.samples.iter().map(|sample| sample.name.as_str()).collect();

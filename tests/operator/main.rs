@@ -6,6 +6,7 @@ mod certificates;
 mod confirmed;
 mod decisions;
 mod directory;
+mod edges;
 mod huge_files;
 mod listeners;
 mod logs;
@@ -14,6 +15,7 @@ mod old_tls;
 #[path = "../processes/mod.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod processes;
+mod queues;
 mod reload;
 mod service;
 mod service_requests;

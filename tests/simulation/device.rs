@@ -13,6 +13,7 @@ use rumormq::codec::packet::{
 };
 use tokio::time::{Instant, sleep, sleep_until};
 
+use crate::boxes::{FROM_BOXES, QUEUE, box_of};
 use crate::features::Feature;
 use crate::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
 use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
@@ -34,7 +35,7 @@ const BULKY_MAX: usize = 250;
 /// The group of the sleeping devices, and that of the worker with a clean session.
 pub const WORKERS: &str = "$share/workers/jobs";
 pub const CREW: &str = "$share/crew/tasks";
-/// The device that gets what the sink writes.
+/// The device that gets what the sink writes, and what boxes send up.
 pub const ROW_READER: DeviceId = 1;
 
 /// How a device uses the cluster.
@@ -56,17 +57,21 @@ pub enum Habit {
     Worker,
     /// It stays in its site and is mostly away. A device in another site has the same client identifier.
     Twin,
+    /// It is steady, on a box of its own, and only uses the topics of the grant.
+    Boxed,
+    /// It is the only worker of the queue, has a clean session, and is mostly away.
+    QueueWorker,
 }
 
 impl Habit {
-    /// Returns whether the device only subscribes. It has no will either.
+    /// Returns whether the device has no will, and publishes nothing at the cluster.
     pub fn is_guest(self) -> bool {
-        matches!(self, Habit::Forgotten | Habit::Worker | Habit::Twin)
+        matches!(self, Habit::Forgotten | Habit::Worker | Habit::Twin | Habit::Boxed | Habit::QueueWorker)
     }
 
     /// Returns whether the session outlives its connection.
     pub fn lasts(self) -> bool {
-        !matches!(self, Habit::Transient | Habit::Worker)
+        !matches!(self, Habit::Transient | Habit::Worker | Habit::QueueWorker)
     }
 }
 
@@ -145,7 +150,7 @@ impl Device {
             self.record(|connection| _ = connection.ended.get_or_insert((now(), end)));
             let back = match self.habit {
                 _ if end == End::Lost => now(),
-                Habit::Sleeping => now() + self.between(20_000, 150_000),
+                Habit::Sleeping | Habit::QueueWorker => now() + self.between(20_000, 150_000),
                 Habit::Worker | Habit::Twin => now() + self.between(1_000, 30_000),
                 Habit::Forgotten => Millis::MAX,
                 _ => now(),
@@ -171,7 +176,8 @@ impl Device {
             {
                 nodes.retain(|node| layout.site_of(*node) == self.id % layout.sites);
             }
-            let node = *self.random.one_of(&nodes);
+            let node =
+                if self.habit == Habit::Boxed { box_of(self.id).0 } else { *self.random.one_of(&nodes) };
             self.connection = plant.history.connections.len();
             let asked = now();
             let connection = history::Connection {
@@ -231,18 +237,19 @@ impl Device {
                 Habit::Forgotten => vec!["#"],
                 Habit::Worker => vec![CREW],
                 Habit::Twin => vec!["local/print"],
+                Habit::Boxed => vec!["down"],
+                Habit::QueueWorker => vec![QUEUE],
                 _ => vec![&*inbox, "all"],
             };
             let reads_rows = self.id == ROW_READER && self.plant.lock().history.has(Feature::Sink);
             filters.extend(reads_rows.then_some("written"));
+            let reads_boxes = self.id == ROW_READER && self.plant.lock().history.has(Feature::Edges);
+            filters.extend(reads_boxes.then_some(FROM_BOXES));
             filters.extend((self.id == 0).then_some("status/+"));
             filters.extend((self.habit == Habit::Sleeping).then_some(WORKERS));
             connection.send(mqtt::subscribe(&filters, QoS::ExactlyOnce, PacketId::MIN)).await?;
         }
-        if self.habit.is_guest() {
-            return Ok(());
-        }
-        if !self.option.1 {
+        if !self.option.1 && !self.habit.is_guest() {
             self.send_option(connection).await?;
         }
         for (packet_id, message) in self.unfinished.clone() {
@@ -251,16 +258,19 @@ impl Device {
                 None => connection.send(Packet::PubRel(ack(packet_id))).await?,
             }
         }
+        if self.habit.is_guest() {
+            return Ok(());
+        }
         self.publish(connection, Kind::Online(self.connection), QoS::AtLeastOnce).await
     }
 
     async fn work(&mut self, connection: &mut Connection) -> io::Result<End> {
         let keep_alive = Duration::from_secs(KEEP_ALIVE_SECS.into());
         let leaves = match self.habit {
-            Habit::Steady | Habit::Slow | Habit::Transient => Millis::MAX,
+            Habit::Steady | Habit::Slow | Habit::Transient | Habit::Boxed => Millis::MAX,
             Habit::Forgotten => now() + 1_000,
             Habit::Moving | Habit::Worker => now() + self.between(5_000, 50_000),
-            Habit::Sleeping | Habit::Twin => now() + self.between(2_000, 15_000),
+            Habit::Sleeping | Habit::Twin | Habit::QueueWorker => now() + self.between(2_000, 15_000),
         };
         let (mut next, mut heard, mut pinged) = (Instant::now(), Instant::now(), Instant::now());
         loop {
@@ -284,6 +294,9 @@ impl Device {
             match self.stage() {
                 Stage::Working if now() >= leaves => {
                     return Ok(*self.random.one_of(&[End::Goodbye, End::Vanished]));
+                }
+                Stage::Working if self.habit == Habit::Boxed => {
+                    self.publish(connection, Kind::Up, QoS::AtLeastOnce).await?
                 }
                 _ if self.habit.is_guest() => {}
                 Stage::Working if self.unfinished.len() < UNFINISHED_MAX => self.act(connection).await?,
@@ -314,6 +327,11 @@ impl Device {
             7 | 8 if has(Feature::Sink) => Kind::Row,
             9 | 10 if has(Feature::CleanWorker) => Kind::Task,
             11 if has(Feature::Twins) => Kind::Local,
+            12..=14 if has(Feature::Edges) => {
+                let boxed = self.plant.lock().history.devices_with(Habit::Boxed);
+                let kind = Kind::Down(*self.random.one_of(&boxed));
+                return self.publish(connection, kind, QoS::AtLeastOnce).await;
+            }
             _ => Kind::Direct(self.random.below(devices)),
         };
         let qos = *self.random.one_of(&[QoS::AtLeastOnce, QoS::ExactlyOnce]);
@@ -383,6 +401,8 @@ impl Device {
             Kind::Row => "rows".to_owned(),
             Kind::Task => "tasks".to_owned(),
             Kind::Local => "local/print".to_owned(),
+            Kind::Up => "up".to_owned(),
+            Kind::Down(to) => format!("edges/{}/down", box_of(to).1),
         };
         let (payload, retain) =
             (self.plant.lock().history.payload(id), matches!(kind, Kind::Reading | Kind::Online(_)));

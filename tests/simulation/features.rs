@@ -26,11 +26,13 @@ pub enum Feature {
     ThinLines,
     /// Two of the sites have only one node.
     LoneNodes,
+    /// Two devices are behind [boxes](crate::boxes). A queue collects what they send, for a worker that is mostly away.
+    Edges,
 }
 
 impl Feature {
     /// Each feature, with the share of the seeds that have it.
-    const SHARES: [(Feature, f64); 10] = [
+    const SHARES: [(Feature, f64); 11] = [
         (Feature::RareFaults, 0.7),
         (Feature::Sink, 0.25),
         (Feature::Delayed, 0.35),
@@ -41,6 +43,7 @@ impl Feature {
         (Feature::Twins, 0.3),
         (Feature::ThinLines, 0.4),
         (Feature::LoneNodes, 0.35),
+        (Feature::Edges, 0.3),
     ];
 
     /// Returns the features of a seed.
@@ -81,6 +84,7 @@ impl Feature {
                 session.max_inflight = 4.try_into().expect("not 0");
                 config.extras.max_delayed_messages = 6;
             }
+            Feature::Edges => crate::boxes::configure_hub(config),
             Feature::QueueLimit => session.max_queued_messages = 30,
             Feature::Twins => config.local_topics = vec![TopicFilter::parse("local/#").expect("a filter")],
             _ => {}

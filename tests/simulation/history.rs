@@ -106,6 +106,10 @@ pub enum Kind {
     Task,
     /// For the printer of its publisher's site.
     Local,
+    /// From behind a box, for the queue and for [`ROW_READER`].
+    Up,
+    /// For one device behind a box.
+    Down(DeviceId),
 }
 
 /// A fault as it has happened.
@@ -150,6 +154,10 @@ impl History {
         self.features.contains(&feature)
     }
 
+    pub fn devices_with(&self, habit: Habit) -> Vec<DeviceId> {
+        (0..self.devices.len()).filter(|it| self.devices[*it] == habit).collect()
+    }
+
     pub fn client_id(&self, device: DeviceId) -> String {
         if self.devices[device] == Habit::Twin { "printer".to_owned() } else { format!("d{device}") }
     }
@@ -168,10 +176,13 @@ impl History {
     /// Returns whether a device has a subscription of its own for this kind of message, from its first connection on.
     pub fn is_for(&self, kind: Kind, device: DeviceId) -> bool {
         match (self.devices[device], kind) {
-            (Habit::Worker | Habit::Twin, _) | (_, Kind::Online(_) | Kind::Local) => false,
+            (Habit::Worker | Habit::QueueWorker | Habit::Twin, _) | (_, Kind::Online(_) | Kind::Local) => {
+                false
+            }
+            (Habit::Boxed, kind) => kind == Kind::Down(device),
             (Habit::Forgotten, _) | (_, Kind::Broadcast) => true,
             (_, Kind::Direct(to) | Kind::Delayed(to, _)) => to == device,
-            (_, kind) => kind == Kind::Row && device == ROW_READER,
+            (_, kind) => matches!(kind, Kind::Row | Kind::Up) && device == ROW_READER,
         }
     }
 

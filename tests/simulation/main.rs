@@ -7,22 +7,25 @@
 //! | [`layout`] | puts them into sites |
 //! | [`device`] | is a client with a lasting session and a will |
 //! | [`operator`] | causes faults at random |
+//! | [`boxes`] | are edges of the cluster, with faults of their own |
 //! | [`features`] | has the settings and clients that only some scenarios have |
 //! | [`journal`] | has what the nodes have logged of their custody |
 //! | [`history`] | has what the clients and the operator have done and seen |
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`endings`], [`kills`], [`laws`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`edges`], [`endings`], [`kills`], [`laws`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
 
 mod backlogs;
+mod boxes;
 mod bridges;
 mod check;
 mod custody;
 mod device;
+mod edges;
 mod endings;
 mod features;
 mod fleet;

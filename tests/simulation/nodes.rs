@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq::admin::{ForgetRefused, LeaveRequest, NodeView};
-use rumormq::config::Config;
+use rumormq::config::{Config, EdgeToken};
 use rumormq::node::Node;
 use rumormq_gossip::NodeName;
 use tokio::sync::Notify;
@@ -57,15 +57,10 @@ impl Nodes {
     /// Starts a node, which joins all other members.
     pub fn start(&mut self, node: HostId) {
         let others = self.members.keys().filter(|other| **other != node);
-        let cluster = address_of(node, CLUSTER_PORT);
         let mut config = Config {
-            node: Some(name_of(node)),
             join: others.map(|other| address_of(*other, CLUSTER_PORT).into()).collect(),
             data_dir: self.have_disks.then(|| "/data".into()),
-            cluster,
-            mqtt: address_of(node, MQTT_PORT),
-            http: address_of(node, HTTP_PORT),
-            ..Config::default()
+            ..config_of(node)
         };
         if let Some(layout) = self.layout {
             config.site = layout.name_of(node);
@@ -77,6 +72,12 @@ impl Nodes {
         let process = Arc::new(Process::default());
         self.members.insert(node, process.clone());
         self.world.start(node, run(config, process));
+    }
+
+    /// Starts the only node of an edge. It is no member.
+    pub fn start_box(&mut self, host: HostId, token: EdgeToken) {
+        let config = Config { data_dir: Some("/data".into()), edge_token: Some(token), ..config_of(host) };
+        self.world.start(host, run(config, Arc::default()));
     }
 
     /// Sends a node SIGTERM.
@@ -154,6 +155,11 @@ impl Nodes {
 
 pub fn name_of(node: HostId) -> NodeName {
     NodeName::parse(&format!("n{node}@{}", address_of(node, CLUSTER_PORT).ip())).expect("a name")
+}
+
+fn config_of(node: HostId) -> Config {
+    let [cluster, mqtt, http] = [CLUSTER_PORT, MQTT_PORT, HTTP_PORT].map(|port| address_of(node, port));
+    Config { node: Some(name_of(node)), cluster, mqtt, http, ..Config::default() }
 }
 
 /// Does what the command `rumormq run` does.

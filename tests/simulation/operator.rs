@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-use crate::device::Plant;
+use crate::boxes::{BALANCER, Boxes};
+use crate::device::{Habit, Plant};
 use crate::history::Incident;
 use crate::nodes::Nodes;
 use crate::random::Random;
@@ -152,6 +153,7 @@ impl Step {
 
 pub struct Operator {
     pub nodes: Nodes,
+    pub boxes: Boxes,
     plant: Arc<Mutex<Plant>>,
     /// The faults that are not over, by their node.
     open: BTreeMap<HostId, OpenFault>,
@@ -174,14 +176,16 @@ struct OpenFault {
 
 impl Operator {
     /// Starts a cluster with this many nodes.
-    pub fn new(mut nodes: Nodes, count: usize, plant: Arc<Mutex<Plant>>) -> Operator {
+    pub fn new(mut nodes: Nodes, count: usize, plant: Arc<Mutex<Plant>>, seed: u64) -> Operator {
         for node in 1..=count {
             nodes.start(node);
             assert!(nodes.run_until(PATIENCE, |nodes| nodes.is_ready(node)), "n{node} does not start");
         }
         plant.lock().nodes = nodes.members();
+        let boxed = plant.lock().history.devices_with(Habit::Boxed);
+        let boxes = Boxes::start(&mut nodes, &boxed, plant.clone(), seed);
         let (open, rolling, later, snapshots) = Default::default();
-        Operator { nodes, plant, open, rolling, later, snapshots, last_node: count }
+        Operator { nodes, boxes, plant, open, rolling, later, snapshots, last_node: count }
     }
 
     pub fn now(&self) -> Millis {
@@ -194,6 +198,7 @@ impl Operator {
         while self.now() < end {
             let is_busy = !self.open.is_empty() || !self.rolling.0.is_empty();
             self.nodes.world.run((end - self.now()).min(if is_busy { 50 } else { 1000 }));
+            self.boxes.review(&mut self.nodes);
             let now = self.now();
             for (_, step) in self.later.extract_if(.., |(at, _)| *at <= now).collect::<Vec<_>>() {
                 self.take(step);
@@ -211,6 +216,7 @@ impl Operator {
 
     /// Waits until all faults are over, and has all former members forgotten.
     pub fn finish(&mut self) {
+        self.boxes.is_troubled = false;
         while !self.open.is_empty() || !self.rolling.0.is_empty() || !self.later.is_empty() {
             self.wait(1000);
         }
@@ -369,7 +375,7 @@ impl Operator {
         let others = match fault {
             Fault::CutFrom(other) => other..other + 1,
             Fault::Unplug => 0..usize::from(u8::MAX),
-            _ => 1..usize::from(u8::MAX),
+            _ => 1..BALANCER,
         };
         let ways = others
             .filter(|other| *other != node && fault != Fault::Split(*other))

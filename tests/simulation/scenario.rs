@@ -96,6 +96,8 @@ impl Scenario {
     pub fn with_features(mut self, mut features: Vec<Feature>) -> Scenario {
         let has_sites = self.layout.is_some();
         features.retain(|feature| has_sites || !feature.needs_sites());
+        // A hub without disks forgets its edges when all its nodes end.
+        features.retain(|feature| self.have_disks || *feature != Feature::Edges);
         let has = |feature| features.contains(&feature);
         for step in self.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
             let rare = Step::rare(self.seed, step.number, has_sites);
@@ -123,6 +125,7 @@ impl Scenario {
             Feature::Forgotten => &[Habit::Forgotten][..],
             Feature::CleanWorker => &[Habit::Worker],
             Feature::Twins => &[Habit::Twin; 2],
+            Feature::Edges => &[Habit::Boxed, Habit::Boxed, Habit::QueueWorker],
             _ => &[],
         });
         HABITS.iter().chain(guests).copied().collect()
@@ -145,13 +148,14 @@ impl Scenario {
             Room::Small => |config| config.backlog_memory = 200 << 10,
             Room::Tight => |config| (config.backlog_memory, config.backlog_disk) = (24 << 10, 3 << 10),
         };
-        let mut operator = Operator::new(nodes, self.nodes, plant.clone());
+        let mut operator = Operator::new(nodes, self.nodes, plant.clone(), self.seed);
         let devices: Vec<_> = (0..count).map(|id| Device::new(id, plant.clone(), self.seed)).collect();
         operator.nodes.world.start(DEVICES, async move {
             devices.into_iter().for_each(|device| drop(tokio::spawn(device.live())));
             std::future::pending().await
         });
-        operator.wait(if is_thin { 20_000 } else { 3_000 });
+        operator.wait(if is_thin || self.features.contains(&Feature::Edges) { 20_000 } else { 3_000 });
+        operator.boxes.is_troubled = true;
         plant.lock().stage = Stage::Working;
         operator.wait(15_000);
         operator.take_snapshots();

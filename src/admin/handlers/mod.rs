@@ -7,6 +7,7 @@ pub(super) mod clients;
 pub(super) mod configuration;
 pub(super) mod confirmation;
 pub(super) mod diagnosis;
+pub(super) mod edges;
 pub(super) mod leaving;
 pub(super) mod routes;
 pub(super) mod sinks;

@@ -41,6 +41,7 @@ fn relay_to(here: Here, version: ProtocolVersion, cluster: Option<&str>) -> Brid
         retain: true,
         is_rumormq,
         cluster,
+        is_hub: false,
     };
     BridgeRelay::new(
         BridgedTopics::outward(&topics),

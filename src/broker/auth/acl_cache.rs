@@ -7,6 +7,7 @@ use super::authorizer::Decision;
 use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
+use crate::access::edge::edge_name;
 use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client, ClientState};
 use crate::broker::naming::{Remembered, TopicMemo, is_own_bridge_state};
@@ -44,6 +45,10 @@ impl Remembered for Actions {}
 impl AclCache {
     /// Returns the rules for a connection of this client, or `None` if everything is allowed.
     pub fn of(permissions: &Permissions, client: &Client) -> Option<Box<AclCache>> {
+        // The connection of an edge has a guard of its own.
+        if edge_name(client.id()).is_some() {
+            return None;
+        }
         let identity = permissions.identity_for_rules(client);
         let acl = permissions.access_of(&identity).acl().cloned();
         Rules::of(acl.as_deref(), &identity)?;
@@ -106,6 +111,14 @@ impl Permissions {
         id: &str,
         operation: Operation<'_>,
     ) -> Result<(), Refusal> {
+        if let Some(name) = edge_name(id) {
+            // Without its rights an edge cannot connect, and a mistake in the grants must not empty its session.
+            let Some(rights) = self.edge_rights(name) else { return Ok(()) };
+            // An edge has only its automatic subscriptions.
+            let is_granted =
+                matches!(operation, Operation::Receive(topic, _) if rights.topics.goes_down(topic));
+            return if is_granted { Ok(()) } else { Err(Refusal::NotGranted) };
+        }
         let access = self.access_of(identity);
         let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), identity) else { return Ok(()) };
         match operation {

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 
 use super::Permissions;
 use super::refused::Refused;
+use crate::access::edge::edge_name;
 use crate::access::jwt::looks_like_token;
 use crate::access::method::{AuthStep, Exchange};
 use crate::access::password::hashing::Verification;
@@ -49,6 +50,11 @@ impl Permissions {
         attachment: &Attachment,
     ) -> Result<Authentication, Refused> {
         let peer = attachment.peer;
+        if edge_name(connect.client_id).is_some() {
+            self.admit_edge(connect).ok_or_else(|| self.deny(Denial::Edge, connect, peer))?;
+            let identity = Identity::user(connect.client_id.into());
+            return Ok(Authentication::Proved(Proof { identity, said: None }));
+        }
         let access = self.access().on(attachment.listener.as_deref());
         if let Some(name) = connect.properties.authentication_method {
             let Some(method) = access.method(name) else {
@@ -80,6 +86,10 @@ impl Permissions {
         connect: &Connect<'_>,
         attachment: &Attachment,
     ) -> Result<Identity, Refused> {
+        // The grant alone decides about an edge, on any listener.
+        if edge_name(id).is_some() {
+            return Ok(identity.clone());
+        }
         let scoped = self.access().scoped(identity, id, attachment.listener.as_deref());
         let mut identity = scoped.map_err(|denial| self.deny(denial, connect, attachment.peer))?;
         let access = self.access_of(&identity);
@@ -148,7 +158,7 @@ pub(crate) fn auth<'a>(reason: ReasonCode, method: &'a str, data: &'a [u8]) -> P
 pub(super) fn reason_code(denial: Denial) -> ReasonCode {
     match denial {
         Denial::WrongPassword => ReasonCode::BadUserNameOrPassword,
-        Denial::Anonymous | Denial::Proof | Denial::Mountpoint => ReasonCode::NotAuthorized,
+        Denial::Anonymous | Denial::Proof | Denial::Mountpoint | Denial::Edge => ReasonCode::NotAuthorized,
         Denial::Method => ReasonCode::BadAuthenticationMethod,
         Denial::Busy => ReasonCode::QuotaExceeded,
         Denial::Token(fault) if fault.is_for_others() => ReasonCode::NotAuthorized,

@@ -15,6 +15,7 @@ use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::callout::actions::{Action, ActionService, Actor, ServiceVerdict};
+use crate::access::edge::edge_name;
 use crate::access::rules::Rules;
 use crate::broker::client::{Attachment, Client};
 use crate::broker::naming::is_own_bridge_state;
@@ -65,6 +66,9 @@ impl AuthzCallout {
         identity: &Identity,
         attachment: Option<&Attachment>,
     ) -> Option<AuthzCallout> {
+        if edge_name(client_id).is_some() {
+            return None;
+        }
         let access = permissions.access_of(identity);
         Some(AuthzCallout {
             service: access.action_service(identity)?.clone(),

@@ -1,8 +1,8 @@
 //! Decisions of operators about clients while the nodes run. They are in a replicated set, so all nodes have them.
 //!
 //! A key of the set says what its value is: `ban/TARGET` has a [`Ban`] in JSON, `user/NAME` a [`SavedUser`], and
-//! `config/ID` a [`Revision`]. An empty value takes the decision back. Other keys, and fields that are not known here, belong to later versions: they
-//! are kept and have no effect.
+//! `config/ID` a [`Revision`]. [`super::queues`] and [`super::edges`] have further keys. An empty value takes the decision
+//! back. Other keys, and fields that are not known here, belong to later versions: they are kept and have no effect.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -13,6 +13,8 @@ use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
 use super::Permissions;
+use super::edges::{EDGE, EdgeRegister};
+use super::queues::{KnownQueues, QUEUE};
 use super::revisions::{REVISION, Revision, Revisions};
 use crate::access::AddedUsers;
 use crate::access::bans::{Ban, BanTarget, Bans};
@@ -47,6 +49,8 @@ pub(crate) struct ReplicatedAccess {
     pub applying_users: Mutex<()>,
     /// The revisions of the cluster's configuration.
     pub(super) revisions: Revisions,
+    pub(super) queues: KnownQueues,
+    pub(super) edges: EdgeRegister,
     /// The entries of the set that end by themselves.
     ending: Mutex<Ending>,
 }
@@ -167,7 +171,7 @@ impl ReplicatedAccess {
             let saved = serde_json::from_slice::<SavedUser>(value).ok();
             self.set_user(name, saved.and_then(|saved| User::parse(name, &saved.verifiers).ok()));
         }
-        self.revisions.show(key, value);
+        self.show_to_parts(key, value);
         let mut ending = self.ending.lock();
         match due_ms {
             Some(due_ms) => drop(ending.entries.insert(key.into(), EndingEntry { stamp, due_ms, withdraws })),
@@ -175,9 +179,17 @@ impl ReplicatedAccess {
         }
     }
 
+    fn show_to_parts(&self, key: &[u8], value: &[u8]) {
+        self.revisions.show(key, value);
+        if let Ok(key) = std::str::from_utf8(key) {
+            self.queues.show(key, value);
+            self.edges.show(key, value);
+        }
+    }
+
     fn hide(&self, key: &[u8]) {
         self.ending.lock().entries.remove(key);
-        self.revisions.show(key, &[]);
+        self.show_to_parts(key, &[]);
         if let Some(target) = ban_target(key) {
             self.bans.remove(&target);
         }
@@ -235,6 +247,8 @@ impl Permissions {
         let mut keys: Vec<_> = self.replicated.users().keys().map(|name| format!("{USER}{name}")).collect();
         self.for_each_ban(|target, _| keys.push(format!("{BAN}{target}")));
         keys.extend(self.revisions().first().map(|revision| format!("{REVISION}{}", revision.id())));
+        keys.extend(self.replicated.queues.keys());
+        keys.extend(self.replicated.edges.keys());
         keys
     }
 
@@ -262,6 +276,14 @@ impl Permissions {
             let is_new = self.revisions().is_empty();
             if is_new {
                 self.revise(text, by);
+            }
+            return Ok(is_new);
+        }
+        if key.starts_with(QUEUE) || key.starts_with(EDGE) {
+            let (value, is_new): (serde_json::Value, _) =
+                (serde_json::from_str(value)?, self.back_up_access(key).is_none_or(|it| it.is_empty()));
+            if is_new {
+                self.write_access(key, Some(&value));
             }
             return Ok(is_new);
         }

@@ -181,7 +181,7 @@ impl BudgetWatch {
             let mut largest: BinaryHeap<(usize, usize)> = sizes.zip(0..).collect();
             while let Some((_, at)) = largest.pop().filter(|_| bytes > 0) {
                 let paid = match clients.get(at) {
-                    Some((_, client)) => self.drop_oldest_of(client),
+                    Some((_, client)) => self.drop_oldest_of(client, LossReason::Budget),
                     None => self.drop_oldest_of_group(&groups[at - clients.len()].1),
                 };
                 bytes = bytes.saturating_sub(paid.freed);
@@ -200,15 +200,19 @@ impl BudgetWatch {
         }
     }
 
-    fn drop_oldest_of(&self, client: &Arc<Client>) -> Paid {
+    /// Drops the oldest messages of a client until no more than these bytes wait for it.
+    pub fn limit_backlog(&self, client: &Arc<Client>, bytes: usize) {
+        while client.queued_bytes().0 > bytes && self.drop_oldest_of(client, LossReason::Limit).messages > 0 {
+        }
+    }
+
+    fn drop_oldest_of(&self, client: &Arc<Client>, reason: LossReason) -> Paid {
         let mut state = client.lock();
         let (freed, dropped) = (state.session.backlog().cost_of_oldest(), state.session.drop_oldest());
         let messages = dropped.count();
         state.note_stored_form();
         self.context.page_backlog(client, &mut state);
-        self.context
-            .blocks
-            .note_exit(Exit::Loss(LossReason::Budget), Receiver::Client(client.id()), || dropped);
+        self.context.blocks.note_exit(Exit::Loss(reason), Receiver::Client(client.id()), || dropped);
         Paid { messages, freed, left: state.session.backlog().bytes() }
     }
 

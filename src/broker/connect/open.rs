@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Connector;
-use crate::access::Identity;
+use crate::access::edge::edge_name;
+use crate::access::{Denial, Identity};
 use crate::backlog::{EndReason, Exit, LossReason, Receiver};
-use crate::broker::auth::{Proof, Refused};
+use crate::broker::auth::{EdgeRights, Proof, Refused};
 use crate::broker::client::{Attachment, Client, ClientGuard, ClientState};
 use crate::broker::context::Batch;
 use crate::broker::naming::is_own_bridge_state;
@@ -37,6 +38,10 @@ pub struct Connected {
     pub is_bridge: bool,
     /// Whether the client has sent [`KEEP_ORDER`].
     pub keeps_order: bool,
+    /// The rights of the client, if it is an edge.
+    pub edge: Option<Box<EdgeRights>>,
+    /// Whether the client is an edge that has asked for [`COMPRESSION`].
+    pub is_compressed: bool,
 }
 
 impl Connected {
@@ -84,7 +89,18 @@ impl Connector {
         if assigned.is_some() {
             self.check_will(connect, id, &identity, attachment.peer)?;
         }
-        let limits = self.context.limits_on(attachment.listener.as_deref());
+        let mut limits = self.context.limits_on(attachment.listener.as_deref());
+        // The edge may have been revoked while its session was on its way.
+        let admit = |_| self.permissions.admit_edge(connect).map(Box::new).ok_or(Denial::Edge);
+        let edge = edge_name(id)
+            .map(admit)
+            .transpose()
+            .map_err(|it| self.permissions.deny(it, connect, attachment.peer))?;
+        let granted = edge.as_ref().map(|edge| serde_json::to_string(&edge.topics).expect("texts are JSON"));
+        if let Some(EdgeRights { grant, .. }) = edge.as_deref() {
+            let rates = &mut Arc::make_mut(&mut limits).rates;
+            (rates.max_message_rate, rates.max_byte_rate) = (grant.max_message_rate, grant.max_byte_rate);
+        }
         let capabilities = &limits.capabilities;
         let response = capabilities.response_information(connect, id, &identity);
         // A client inside this node needs no Keep Alive, because its connection cannot break unnoticed.
@@ -134,6 +150,7 @@ impl Connector {
                     authentication_method: said.as_ref().and(connect.properties.authentication_method), // [MQTT-4.12.0-5]
                     authentication_data: said.as_deref().filter(|said| !said.is_empty()),
                     response_information: response.as_deref(),
+                    user_properties: granted.iter().map(|granted| (EDGE_GRANT, &**granted)).collect(),
                     ..PropertySet::EMPTY
                 };
                 capabilities.announce(keep_alive_secs, connect, &mut set);
@@ -178,7 +195,18 @@ impl Connector {
                 let is_bridge = will.is_some_and(|will| is_own_bridge_state(will.topic.as_str(), id));
                 let limits = limits.clone();
                 let keeps_order = connect.properties.user_properties.contains(&KEEP_ORDER);
-                return Ok(Connected { client, epoch, silence_max, method, limits, is_bridge, keeps_order });
+                let is_compressed = asks_for_compression(connect);
+                return Ok(Connected {
+                    client,
+                    epoch,
+                    silence_max,
+                    method,
+                    limits,
+                    is_bridge,
+                    keeps_order,
+                    edge,
+                    is_compressed,
+                });
             }
         }
     }
@@ -322,7 +350,10 @@ impl Connector {
             (_, _) if connect.clean_start => Duration::ZERO,
             (_, _) => Duration::MAX,
         };
-        asked.min(self.context.limits().max_session_expiry)
+        match edge_name(connect.client_id).and_then(|name| self.permissions.edge_rights(name)) {
+            Some(rights) => rights.grant.max_away,
+            None => asked.min(self.context.max_expiry(connect.client_id)),
+        }
     }
 
     fn connack<'a>(
@@ -340,7 +371,12 @@ impl Connector {
         let name =
             asked_for_name.then(|| self.context.cluster().map_or("", |cluster| cluster.context.name()));
         let properties = Properties::from(PropertySet {
-            user_properties: name.map(|name| (BRIDGE_MARK, name)).into_iter().collect(),
+            user_properties: set
+                .user_properties
+                .iter()
+                .copied()
+                .chain(name.map(|name| (BRIDGE_MARK, name)))
+                .collect(),
             session_expiry_interval_secs: changed,
             receive_maximum: Some(limits.session.receive_maximum),
             maximum_packet_size: std::num::NonZeroU32::new(limits.max_packet_size),
@@ -371,3 +407,14 @@ pub const BRIDGE_MARK: &str = "rumormq-bridge";
 /// The user property of CONNECT with which a bridge promises to repeat a publish that is refused with 0x97. Until it
 /// does, the node refuses its later QoS 1 and 2 publishes as well, so that none of them overtakes.
 pub const KEEP_ORDER: (&str, &str) = ("rumormq-keep-order", "1");
+
+/// The user property of CONNACK with the topics of an edge, in JSON.
+pub const EDGE_GRANT: &str = "rumormq-grant";
+
+/// The user property of CONNECT with which an edge asks for compression, from a CONNACK that accepts it.
+pub const COMPRESSION: (&str, &str) = ("rumormq-compression", "zstd");
+
+/// Returns whether a CONNECT is that of an edge with [`COMPRESSION`].
+pub fn asks_for_compression(connect: &Connect<'_>) -> bool {
+    edge_name(connect.client_id).is_some() && connect.properties.user_properties.contains(&COMPRESSION)
+}

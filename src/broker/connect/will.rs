@@ -7,11 +7,12 @@ use super::Connector;
 use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
+use crate::access::edge::edge_name;
 use crate::access::rules::Rules;
 use crate::broker::auth::{Operation, Refused};
-use crate::broker::naming::{Names, Rewritten};
+use crate::broker::naming::{Names, Rewritten, edge_topic};
 use crate::broker::record::PendingWill;
-use crate::codec::packet::{Connect, Properties, ProtocolVersion, ReasonCode, Will};
+use crate::codec::packet::{Connect, Properties, ProtocolVersion, QoS, ReasonCode, Will};
 use crate::topic::{Topic, discouraged_character};
 
 impl Connector {
@@ -24,6 +25,10 @@ impl Connector {
         peer: Option<SocketAddr>,
     ) -> Result<(), Refused> {
         let Some(will) = &connect.will else { return Ok(()) };
+        if edge_name(id).is_some() {
+            self.permissions.report_will_denied(id, identity, peer, will.topic.as_str(), Refusal::NotGranted);
+            return Err(Refused(ReasonCode::NotAuthorized));
+        }
         self.context.limits().capabilities.check_will(will).map_err(Refused)?;
         let mut topics = [Some(will.topic), will.properties.response_topic].into_iter().flatten();
         // 3.1.1 has no return code for this. Its client is accepted, and the will is refused when it is due.
@@ -45,8 +50,13 @@ impl Connector {
             .unwrap_or(Err(Refused(ReasonCode::TopicNameInvalid)))
     }
 
-    /// Returns the will of a CONNECT with its whole topic.
+    /// Returns the will of a CONNECT with its whole topic. That of an edge is the hub's own.
     pub(super) fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
+        if let Some(topic) = edge_name(connect.client_id).map(|name| edge_topic(name, "state")) {
+            let (topic, qos) = (Topic::new(&topic).ok()?, QoS::AtLeastOnce);
+            let will = Will { topic, payload: b"0", qos, retain: true, properties: Properties::NONE };
+            return Some(Box::new(PendingWill::of(&will)));
+        }
         let will = connect.will.as_ref()?;
         let pending = |topic: Option<Topic<'_>>, properties: Properties<'_>| {
             let Will { payload, qos, retain, .. } = *will;

@@ -17,6 +17,7 @@ use parking_lot::RwLock;
 use rumormq_gossip::{MemberState, Stamp};
 
 use crate::backlog::Blocks;
+use crate::broker::naming::is_of_edge_link;
 use crate::broker::record::Fresh;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
@@ -116,6 +117,15 @@ impl BrokerContext {
     /// node.
     pub fn replace_listener_limits(&self, limits: HashMap<Arc<str>, Arc<Limits>>) {
         *self.listener_limits.write() = limits;
+    }
+
+    /// Returns the longest time for which a client's session may outlive its connection.
+    pub(super) fn max_expiry(&self, client_id: &str) -> Duration {
+        if is_of_edge_link(client_id) {
+            Duration::from_secs(u32::MAX.into())
+        } else {
+            self.limits().max_session_expiry
+        }
     }
 
     /// Returns the limits for clients that connect to this listener from now on.

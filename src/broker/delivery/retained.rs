@@ -92,6 +92,18 @@ impl Deliverer {
     /// Sends the retained message of a topic to a session, or a message that clears it if the topic has none. Returns
     /// `false` if the session cannot send a message at once.
     pub fn offer_retained(&self, client: &Arc<Client>, topic: Topic<'_>, qos: QoS, now: Instant) -> bool {
+        self.offer(client, topic, None, qos, now)
+    }
+
+    /// Like [`Deliverer::offer_retained`]. With a `payload`, it sends that in place of the retained message.
+    pub fn offer(
+        &self,
+        client: &Arc<Client>,
+        topic: Topic<'_>,
+        payload: Option<&[u8]>,
+        qos: QoS,
+        now: Instant,
+    ) -> bool {
         let state = client.lock();
         if !state.session.is_idle() {
             return false;
@@ -110,9 +122,9 @@ impl Deliverer {
         };
         // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so
         // the session gets it after this one.
-        match self.retained.find(topic, now) {
+        match self.retained.find(topic, now).filter(|_| payload.is_none()) {
             Some(found) => value::with_application(&found.entry, found.expires_at, deliver).unwrap_or(()),
-            None => deliver(&ApplicationMessage::plain(topic, &[], qos)),
+            None => deliver(&ApplicationMessage::plain(topic, payload.unwrap_or_default(), qos)),
         }
         batch.finish(&self.context.metrics);
         true

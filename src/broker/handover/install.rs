@@ -58,7 +58,7 @@ impl Installer {
         let owed_retained = std::mem::take(&mut portable.owed_retained);
         let mut record = portable.into_record()?;
         let limits = self.context.limits();
-        record.expiry = record.expiry.min(limits.max_session_expiry);
+        record.expiry = record.expiry.min(self.context.max_expiry(id));
         let mut subscriptions = std::mem::take(&mut record.subscriptions);
         let client = Arc::new(Client::new(id, Session::new(limits.session.clone()), record));
         let changing = client.change_subscriptions();

@@ -291,7 +291,7 @@ impl Installer {
         *state.record.lineage.ancestry.allocate() = ancestry;
         state.stored_copy.iter_mut().for_each(|copy| copy.messages.begin_anew());
         self.sessions.end_will(client, state);
-        state.record.expiry = record.expiry.min(self.context.limits().max_session_expiry);
+        state.record.expiry = record.expiry.min(self.context.max_expiry(client.id()));
         self.sessions.cancel_timer(state.record.timers.allocate().expiry.take());
         let ends = head.ends_ms.map_or(clocks.now + state.record.expiry, |at| clocks.to_instant(at));
         self.sessions.set_expiry_timer_at(client, state, ends);

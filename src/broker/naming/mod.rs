@@ -5,7 +5,10 @@ mod rewrite;
 mod template;
 mod topic_memo;
 
-pub use reserved::{BRIDGE_CLIENTS, ROOT, is_own_bridge_state, is_system};
+pub use reserved::{
+    BRIDGE_CLIENTS, EDGE_CONTROL, ROOT, UPLINK_CLIENTS, edge_topic, is_of_edge_link, is_own_bridge_state,
+    is_own_edge_state, is_system,
+};
 pub use rewrite::{Rewrite, RewriteCache, RewriteRule, Rewritten};
 pub use template::{Names, Template};
 pub(crate) use topic_memo::{Remembered, TopicMemo};

@@ -1,5 +1,6 @@
 //! The topics and client identifiers that the broker reserves.
 
+use crate::access::edge::edge_name;
 use crate::topic::TopicFilter;
 
 /// The first level of the broker's own topics.
@@ -7,6 +8,27 @@ pub const ROOT: &str = "$SYS";
 
 /// The prefix of client identifiers that are reserved for the node's own bridges.
 pub const BRIDGE_CLIENTS: &str = "$bridge/";
+
+/// The prefix of the client identifier of the bridge from this node to its hub.
+pub const UPLINK_CLIENTS: &str = "$bridge/$edge/";
+
+/// The topic on which an edge and its hub talk about their link. Its messages reach no subscriber.
+pub const EDGE_CONTROL: &str = "$SYS/edge";
+
+/// Returns the topic of a retained message about an edge: its `state`, which is 1 or 0, or its last `report`.
+pub fn edge_topic(name: &str, subject: &str) -> String {
+    format!("$SYS/edges/{name}/{subject}")
+}
+
+/// Returns whether this is the topic of the will that the hub gives the edge with this client identifier.
+pub fn is_own_edge_state(topic: &str, client_id: &str) -> bool {
+    edge_name(client_id).is_some_and(|name| topic == edge_topic(name, "state"))
+}
+
+/// Returns whether a session is at either end of the link of an edge. `max_session_expiry` does not limit those.
+pub fn is_of_edge_link(client_id: &str) -> bool {
+    edge_name(client_id).is_some() || client_id.starts_with(UPLINK_CLIENTS)
+}
 
 /// Returns whether a filter matches only topics of the broker.
 pub fn is_system(filter: &TopicFilter) -> bool {

@@ -3,6 +3,7 @@
 //! A publish is acknowledged only when all its receivers have it. The folder does not know how a session stores a message,
 //! nor how the cluster carries it.
 
+mod claims;
 mod distribution;
 mod inbound;
 mod mountpoint;

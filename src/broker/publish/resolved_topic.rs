@@ -4,10 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::claims::Claims;
 use crate::broker::client::Client;
 use crate::broker::context::BrokerContext;
 use crate::broker::delayed;
-use crate::broker::naming::{Names, ROOT, Rewrite, RewriteCache, Rewritten, is_own_bridge_state};
+use crate::broker::naming::{
+    Names, ROOT, Rewrite, RewriteCache, Rewritten, is_own_bridge_state, is_own_edge_state,
+};
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::topic::{Topic, TopicError, discouraged_character};
 
@@ -17,6 +20,8 @@ pub struct TopicResolver {
     rewrite: Arc<Rewrite>,
     /// Whether `$delayed/SECONDS/TOPIC` is a delayed publish, and not a topic like any other.
     delays: bool,
+    /// The topics whose messages name their publisher and their time.
+    pub claims: Claims,
 }
 
 /// The topic and time for a publish that is changed.
@@ -36,7 +41,7 @@ impl ResolvedTopic {
 
 impl TopicResolver {
     pub(crate) fn new(context: Arc<BrokerContext>, rewrite: Arc<Rewrite>, delays: bool) -> TopicResolver {
-        TopicResolver { context, rewrite, delays }
+        TopicResolver { context, rewrite, delays, claims: Claims::default() }
     }
 
     /// Returns the delay in a topic and the rest of it, if delayed publishes are on.
@@ -56,7 +61,10 @@ impl TopicResolver {
     /// Returns whether a publish could be changed or refused although others to its topic were delivered.
     #[inline]
     pub(super) fn may_resolve_otherwise(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
-        topic.is_system() || self.rewrite.concerns_publishes() || properties.response_topic.is_some()
+        topic.is_system()
+            || self.rewrite.concerns_publishes()
+            || self.claims.is_on()
+            || properties.response_topic.is_some()
     }
 
     /// Returns how a publish is changed, or `None` if it is not. An error has the reason code for its acknowledgement,
@@ -90,7 +98,9 @@ impl TopicResolver {
             (Rewritten::Unfit, _) => return Err(invalid()),
         };
         let destination = resolved.as_ref().map_or(Some(topic), ResolvedTopic::topic).ok_or_else(invalid)?;
-        let is_own_state = resolved.is_none() && is_own_bridge_state(topic.as_str(), client.own_id());
+        let is_own_state = resolved.is_none()
+            && (is_own_bridge_state(topic.as_str(), client.own_id())
+                || is_own_edge_state(topic.as_str(), client.id()));
         if destination.levels().next() == Some(ROOT) && !is_own_state {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));
         }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use rumormq_gossip::Stamp;
 
 use super::Publishing;
+use super::claims::with_claims;
 use super::distribution::{Publisher, acknowledge};
 use super::resolved_topic::{ResolvedTopic, TopicResolver};
 use crate::access::acl::Refusal;
@@ -15,7 +16,7 @@ use crate::broker::context::Batch;
 use crate::broker::delayed::Entry;
 use crate::broker::naming::RewriteCache;
 use crate::broker::record::{PendingWill, SessionRecord};
-use crate::cluster::RetainAt;
+use crate::cluster::{RetainAt, wall_clock_ms};
 use crate::codec::packet::{QoS, ReasonCode};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
@@ -101,7 +102,7 @@ impl Publishing {
         let (from, router) = (client.map(|client| &**client), &*self.router);
         let cause = if let Source::Operator { cause, .. } = source { cause } else { None };
         let mut cached = source.cache_position(message.topic);
-        let resolved;
+        let (resolved, time, claimed);
         let (mut message, mut delay) = (message, None);
         if cached.is_none() || self.topics.may_resolve_otherwise(message.topic, message.properties) {
             std::hint::cold_path();
@@ -113,6 +114,12 @@ impl Publishing {
             if let Some(resolved) = &resolved {
                 (message.topic, delay) = (resolved.topic().unwrap_or(message.topic), resolved.delay);
                 cached = source.cache_position(message.topic);
+            }
+            // A delayed message has got its claims when it was published.
+            if !matches!(source, Source::Delayed(_)) && self.topics.claims.concern(message.topic) {
+                time = wall_clock_ms().to_string();
+                claimed = with_claims(message.properties, from.map_or("", Client::own_id), &time);
+                message.properties = &claimed;
             }
         }
         source.check(self, &message)?;
@@ -174,6 +181,18 @@ impl Publishing {
         });
     }
 
+    /// Publishes a retained message of the broker itself, which all nodes keep.
+    pub fn publish_state(&self, topic: &str, payload: &[u8]) {
+        let (Ok(topic), mut batch) = (Topic::new(topic), Batch::new(clock::now())) else { return };
+        let message = ApplicationMessage {
+            retain: true,
+            ..ApplicationMessage::plain(topic, payload, QoS::AtLeastOnce)
+        };
+        // Only messages with a publisher are refused.
+        let _ = self.submit(Source::System, message, &mut batch);
+        batch.finish(&self.context.metrics);
+    }
+
     /// Publishes the messages that are due.
     pub(crate) fn publish_delayed(&self, batch: &mut Batch) {
         if self.context.is_returning() {
@@ -210,7 +229,11 @@ impl Publishing {
         };
         let peers = self.context.cluster().map(|cluster| cluster.context.destinations(&matches.peers));
         matches.locals.iter().any(|local| local.qos > QoS::AtMostOnce && is_behind(&local.subscriber))
-            || matches.groups.iter().any(|group| group.connected.is_empty() && !group.offline.is_empty())
+            || matches.groups.iter().any(|group| {
+                group.connected.is_empty()
+                    && (!group.offline.is_empty()
+                        || group.is_queue() && !self.shares.has_connected(&group.share))
+            })
             || matches.groups.iter().any(|group| self.shares.has_backlog(&group.share))
             || matches
                 .rules

@@ -21,6 +21,7 @@ use crate::broker::context::BrokerContext;
 use crate::broker::record::RetainedSearch;
 use crate::broker::settings::Limits;
 use crate::cluster::host::{HybridTime, RetainedSource};
+use crate::message::ApplicationMessage;
 use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
 use ahead::Ahead;
@@ -218,6 +219,34 @@ impl RetainedMessages {
         now: Instant,
         mut visit: impl FnMut(&Summary<'_>, Option<Instant>),
     ) {
+        self.for_each_stored(filter, now, |held| {
+            value::summary(&held.entry).iter().for_each(|it| visit(it, held.due))
+        });
+    }
+
+    /// Returns the number of the last change that subscribers have got as a live message.
+    pub fn last_change(&self) -> u64 {
+        self.kept.read().live
+    }
+
+    /// Like [`RetainedMessages::for_each`], with the message, and the number of the change if it was live.
+    pub fn for_each_application(
+        &self,
+        filter: &TopicFilter,
+        now: Instant,
+        mut visit: impl FnMut(&ApplicationMessage<'_>, u64),
+    ) {
+        self.for_each_stored(Some(filter), now, |held| {
+            value::with_application(&held.entry, None, |it| visit(it, held.number));
+        });
+    }
+
+    fn for_each_stored(
+        &self,
+        filter: Option<&TopicFilter>,
+        now: Instant,
+        mut visit: impl FnMut(&StoredMessage),
+    ) {
         let (all, mut rest) = (TopicFilter::everything(), router::Search::default());
         if filter.is_none() {
             rest = router::Search::unhidden();
@@ -227,11 +256,7 @@ impl RetainedMessages {
             let kept = self.kept.read();
             kept.topics.search_on(filter.unwrap_or(&all), &mut rest, &mut found, PIECE, STEPS);
             let held = found.drain(..).filter_map(|place| kept.topics.at(place));
-            for held in held.filter(|held| held.is_visible(now)) {
-                if let Some(summary) = value::summary(&held.entry) {
-                    visit(&summary, held.due);
-                }
-            }
+            held.filter(|held| held.is_visible(now)).for_each(|held| visit(held));
         }
     }
 

@@ -1,18 +1,23 @@
 //! The filter that a client's text stands for, and its route.
 
+use std::borrow::Cow;
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 
 use super::Routing;
 use crate::access::acl::Refusal;
+use crate::access::edge::edge_name;
 use crate::broker::auth::Operation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::{Names, Rewritten, is_system};
 use crate::cluster::wall_clock_ms;
-use crate::codec::packet::{QoS, ReasonCode, SubscriptionOptions};
+use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
 use crate::router::MatchOptions;
-use crate::topic::{SubscriptionFilter, TopicFilter};
+use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
+
+/// The beginning of a subscription to a queue.
+const QUEUE: &str = "$queue/";
 
 impl Routing {
     /// Returns the whole filter for a client's text after renaming, and whether the subscription is exclusive.
@@ -23,13 +28,22 @@ impl Routing {
     ) -> Result<(SubscriptionFilter, bool), ReasonCode> {
         let invalid = |_| ReasonCode::TopicFilterInvalid;
         let (text, exclusive) = self.exclusive.split(text);
-        let mut requested = SubscriptionFilter::parse(text).map_err(invalid)?;
+        let mut requested = match text.strip_prefix(QUEUE) {
+            Some(name) if self.queue_filter(client, name).is_some() => SubscriptionFilter::of_queue(name),
+            // This is how EMQX 5 reads it.
+            Some(filter) => SubscriptionFilter::parse(&format!("$share/{QUEUE}{filter}")),
+            None => SubscriptionFilter::parse(text),
+        }
+        .map_err(invalid)?;
         if exclusive && requested.share.is_some() {
             return Err(ReasonCode::TopicFilterInvalid);
         }
+        if requested.queue().is_some() {
+            return Ok((requested, false));
+        }
         let identity = client.lock().record.identity.clone();
         requested.filter = mounted_filter(identity.mountpoint(), requested.filter)?;
-        if self.rewrite.concerns_subscriptions() {
+        if self.rewrite.concerns_subscriptions() && edge_name(client.id()).is_none() {
             let names = Names { client_id: client.own_id(), user_name: identity.username() };
             requested.filter = match self.rewrite.filter(&requested.filter, names) {
                 Rewritten::Same => requested.filter,
@@ -41,10 +55,22 @@ impl Routing {
     }
 
     /// Returns the topic filter that the service is asked about, without the group of a shared subscription.
-    pub(crate) fn filter_for_service<'a>(&self, text: &'a str) -> &'a str {
-        let (filter, _) = self.exclusive.split(text);
-        let shared = filter.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
-        shared.map_or(filter, |(_, filter)| filter)
+    pub(crate) fn filter_for_service<'a>(&self, client: &Client, text: &'a str) -> Cow<'a, str> {
+        let (text, _) = self.exclusive.split(text);
+        let shared = text.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
+        let (group, filter) = match text.strip_prefix(QUEUE) {
+            Some(name) => (ShareName::OF_QUEUES, name),
+            None => shared.unwrap_or(("", text)),
+        };
+        let of_queue = (group == ShareName::OF_QUEUES).then(|| self.queue_filter(client, filter)).flatten();
+        of_queue.map_or(filter.into(), |filter| filter.to_string().into())
+    }
+
+    /// Returns the filter of the queue with this name, if there is one within the client's mountpoint.
+    fn queue_filter(&self, client: &Client, name: &str) -> Option<TopicFilter> {
+        let filter = self.permissions.queue(name)?.filter;
+        let is_within = filter.as_str().starts_with(client.lock().record.identity.mountpoint());
+        is_within.then_some(filter)
     }
 
     /// Adds a subscription to the router.
@@ -147,13 +173,31 @@ impl Routing {
         qos: QoS,
     ) -> Option<Refusal> {
         let identity = self.permissions.identity_for_rules(client);
-        let subscribe = Operation::Subscribe(&filter.filter, qos);
-        let refusal = self.permissions.check(&identity, client.own_id(), subscribe).err()?;
+        let check = |filter: &TopicFilter| {
+            self.permissions.check(&identity, client.own_id(), Operation::Subscribe(filter, qos))
+        };
+        let refusal = match filter.queue().map(|name| self.queue_filter(client, name)) {
+            Some(Some(of_queue)) => check(&of_queue).err().map(|_| Refusal::PartOfQueue),
+            Some(None) => Some(Refusal::PartOfQueue),
+            None => check(&filter.filter).err(),
+        }?;
         (!self.automatic_filters(client).contains(filter)).then_some(refusal)
     }
 
     /// Returns the automatic subscriptions of a client, without those whose template its names do not fit into.
     pub(crate) fn automatic(&self, client: &Client) -> Vec<(String, SubscriptionOptions)> {
+        if let Some(name) = edge_name(client.id()) {
+            let Some(rights) = self.permissions.edge_rights(name) else { return Vec::new() };
+            // Retained messages are compared, and not sent again.
+            let (qos, retain_handling) = (QoS::AtLeastOnce, RetainHandling::DoNotSend);
+            let options =
+                SubscriptionOptions { qos, no_local: false, retain_as_published: true, retain_handling };
+            return rights
+                .topics
+                .downward()
+                .map(|(prefix, filter)| (format!("{prefix}{filter}"), options))
+                .collect();
+        }
         if self.auto_subscribe.is_empty() {
             return Vec::new();
         }

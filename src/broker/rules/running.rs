@@ -8,6 +8,7 @@ use smallvec::SmallVec;
 
 use super::RuleRunner;
 use super::events::ClientFields;
+use crate::access::edge::edge_name;
 use crate::backlog::trace_name;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{Batch, TracedPublish};
@@ -16,7 +17,8 @@ use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::Match;
 use crate::rules::{
-    Input, PublishFields, PublishProperties, Row, RowId, RowOrigin, Rule, RuleEvent, RuleFailure, Value,
+    EDGE_CLIENT, EDGE_TIME, Input, PublishFields, PublishProperties, Row, RowId, RowOrigin, Rule, RuleEvent,
+    RuleFailure, Value,
 };
 
 /// The most rows of one rule for one message, and their bytes.
@@ -44,8 +46,16 @@ impl RuleRunner {
         } else {
             (RuleEvent::Publish, &*matches.rules)
         };
+        let edge = || edge_name(from?.id());
+        let claim = |property| {
+            let mut all = message.properties.user_properties.iter();
+            edge().and(all.find(|(name, _)| *name == property)).map(|(_, value)| *value)
+        };
         let field = |name: &str| match name {
             "reason" => "no_subscribers".into(),
+            "edge" => edge().into(),
+            "edge_clientid" => claim(EDGE_CLIENT).into(),
+            "edge_timestamp" => claim(EDGE_TIME).and_then(|time| time.parse::<u64>().ok()).into(),
             _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(from, name)),
         };
         let input = Input::new(event, message.payload, &field, clock::wall_ns());

@@ -4,8 +4,10 @@ mod auto_subscribe;
 mod capabilities;
 mod extras;
 mod limits;
+mod queue;
 
 pub use auto_subscribe::AutoSubscription;
 pub use capabilities::{Capabilities, ResponseTopic, ServerReference};
 pub use extras::Extras;
 pub use limits::{Limits, RateLimits};
+pub use queue::{QueueConfig, QueueTerms};

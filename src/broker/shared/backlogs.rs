@@ -33,6 +33,7 @@ impl ShareGroups {
             }
             return None;
         };
+        let has_dropped = self.limit_queue(share, now);
         let (mut batch, mut given) = (Batch::new(now), 0);
         while let Some(entry) = first_of(shared, share).filter(|_| given < TURN) {
             let (place, room) = (entry.place, self.room(&group, entry.message.qos));
@@ -45,7 +46,7 @@ impl ShareGroups {
             given += 1;
         }
         batch.finish(&self.context.metrics);
-        if given == TURN {
+        if given == TURN || has_dropped {
             shared.note_room(share);
         }
         // A group that takes nothing needs only its first message.

@@ -26,7 +26,7 @@ use crate::message::{
 use crate::router::{Choice, Match, MemberCount, PeerMembers, ShareGroup, ShareTarget, Strategy};
 use crate::session::frames::Frames;
 use crate::session::{Delivered, DropReason};
-use crate::topic::SubscriptionFilter;
+use crate::topic::{ShareName, SubscriptionFilter};
 
 /// The result of an offer.
 enum Outcome {
@@ -100,6 +100,10 @@ impl ShareGroups {
         let key = self.choice_key(application.topic.as_str(), from);
         let mut shares = Vec::new();
         for group in &matches.groups {
+            if application.qos == QoS::AtMostOnce && group.is_queue() {
+                self.keep_for_queue(&group.share, application, key, batch);
+                continue;
+            }
             let outcome = if application.qos != QoS::AtMostOnce && self.has_backlog(&group.share) {
                 Outcome::Waits
             } else {
@@ -113,7 +117,7 @@ impl ShareGroups {
                 Outcome::Delivered | Outcome::Denied => {}
                 Outcome::Dropped(reason) => {
                     batch.count_delivered(Delivered::Dropped(reason), application.qos);
-                    if reason == DropReason::QueueFull {
+                    if reason == DropReason::QueueFull || group.is_queue() {
                         let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&group.share));
                         self.context.blocks.note_exit(exit, receiver, || Publishes::one(publish));
                     }
@@ -175,7 +179,13 @@ impl ShareGroups {
                 return Some(kept);
             }
             Outcome::Delivered | Outcome::Denied => {}
-            Outcome::Dropped(reason) => batch.count_delivered(Delivered::Dropped(reason), message.qos),
+            Outcome::Dropped(reason) => {
+                batch.count_delivered(Delivered::Dropped(reason), message.qos);
+                if group.is_queue() {
+                    let (exit, receiver) = (Exit::Loss(LossReason::Limit), Receiver::Group(&group.share));
+                    self.context.blocks.note_exit(exit, receiver, || Publishes::one(message.publish));
+                }
+            }
             Outcome::Forward(replica, peer) => {
                 let (streams, share) = (&self.context.cluster()?.streams, kept.share.clone());
                 // Its place on disk stays with the copy if no receipt waits for the peer.
@@ -206,7 +216,11 @@ impl ShareGroups {
             let SubscriptionFilter { share: name, filter } = &*group.share;
             filter.as_str() == share.filter && name.as_ref().is_some_and(|name| name.as_str() == share.name)
         };
-        let Some(group) = matches.groups.iter().find(is_it) else {
+        // This node need not have the declaration of a queue.
+        let queue = (share.name == ShareName::OF_QUEUES)
+            .then(|| self.group(&SubscriptionFilter::of_queue(share.filter).ok()?))
+            .flatten();
+        let Some(group) = queue.as_ref().or_else(|| matches.groups.iter().find(is_it)) else {
             if share.copy > 0 {
                 origin.report(share.copy, ShareOutcome::Returned);
             }
@@ -224,6 +238,9 @@ impl ShareGroups {
         offer.room = Room::unlimited();
         if result.is_err() && offer.is_full {
             result = offer.give_connected(group);
+        }
+        if group.is_queue() {
+            return result.is_ok() || share.copy == 0;
         }
         // Connected members on other nodes may have been skipped because they may not read the message.
         if result.is_err() && (group.is_restricted() || !self.is_connected_elsewhere(group)) {
@@ -275,6 +292,13 @@ impl ShareGroups {
         let offline = |members: &MemberCount| members.offline;
         let at_most_once = offer.frames.application().qos == QoS::AtMostOnce;
         for (count, durable) in [(connected as fn(&MemberCount) -> u32, false), (offline, true)] {
+            if durable && group.is_queue() {
+                return if reason == DropReason::PacketTooLarge {
+                    Outcome::Dropped(reason)
+                } else {
+                    Outcome::Waits
+                };
+            }
             if durable && at_most_once {
                 break;
             }
@@ -336,11 +360,13 @@ impl ShareGroups {
     }
 
     /// Gives the shared messages of a client whose connection has closed to other members, if these are connected.
+    /// Those of a queue return to it.
     pub(crate) fn leave_to_others(&self, client: &Arc<Client>, batch: &mut Batch) {
         self.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
         let shares = client.lock().session.shares();
-        let others: HashSet<_> = shares.into_iter().filter(|share| self.has_connected(share)).collect();
+        let others: HashSet<_> =
+            shares.into_iter().filter(|share| share.queue().is_some() || self.has_connected(share)).collect();
         if others.is_empty() {
             return;
         }

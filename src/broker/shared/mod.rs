@@ -8,10 +8,12 @@ mod dispatch;
 mod groups;
 mod held_shares;
 mod offer;
+mod queues;
 mod room;
 
 use std::sync::Arc;
 
+use crate::broker::auth::Permissions;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
@@ -22,6 +24,7 @@ use held_shares::HeldShares;
 /// The groups of shared subscriptions.
 pub struct ShareGroups {
     context: Arc<BrokerContext>,
+    permissions: Arc<Permissions>,
     storage: Arc<Storage>,
     delivery: Arc<Deliverer>,
     router: Arc<Router<Subscriber>>,
@@ -32,6 +35,7 @@ pub struct ShareGroups {
 impl ShareGroups {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
+        permissions: Arc<Permissions>,
         storage: Arc<Storage>,
         delivery: Arc<Deliverer>,
         router: Arc<Router<Subscriber>>,
@@ -39,6 +43,7 @@ impl ShareGroups {
         ShareGroups {
             strategy: context.limits().shared_strategy,
             context,
+            permissions,
             storage,
             delivery,
             router,

@@ -39,9 +39,10 @@ impl Subscriptions {
         let subscriptions = client.lock().record.subscriptions.clone();
         let (mut forbidden, mut changed, mut is_restricted) = (Vec::new(), Vec::new(), false);
         for (filter, subscription) in subscriptions {
-            let restricted = self.routing.restriction(client, &filter, subscription.qos).is_some();
+            let refusal = self.routing.restriction(client, &filter, subscription.qos);
+            let restricted = refusal.is_some();
             is_restricted |= restricted;
-            if restricted && refuses {
+            if refusal.is_some_and(|refusal| refuses || refusal.ends_subscription()) {
                 forbidden.push(filter);
             } else if restricted != subscription.restricted {
                 changed.push((filter, MatchOptions { restricted, ..subscription }));
@@ -54,6 +55,14 @@ impl Subscriptions {
             self.remove_unreadable(client, batch);
         }
         ended
+    }
+
+    /// Gives the session of an edge the subscriptions of its grant, and no others.
+    pub fn apply_grant(self: &Arc<Self>, client: &Arc<Client>) {
+        let (mut batch, epoch) = (Batch::new(clock::now()), client.lock().epoch);
+        self.auto_subscribe(client, epoch, &mut batch);
+        self.apply_rules_to(client, false, &mut batch);
+        batch.finish(&self.context.metrics);
     }
 
     /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription

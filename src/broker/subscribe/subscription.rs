@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use super::Subscriptions;
 use crate::access::acl::Refusal;
+use crate::access::edge::edge_name;
 use crate::broker::client::{Client, Close, Subscriber};
 use crate::broker::context::Batch;
 use crate::broker::naming::is_system;
@@ -152,6 +153,11 @@ impl Subscriptions {
     ) -> Result<ReasonCode, ReasonCode> {
         if text.len() > limits.max_filter_len {
             return Err(ReasonCode::TopicFilterInvalid);
+        }
+        // The hub makes the subscriptions of an edge.
+        if subscribed.packet_id.is_some() && edge_name(subscribed.client.id()).is_some() {
+            self.permissions.report_denied(&subscribed.client, "subscribe", text, Refusal::NotGranted);
+            return Err(ReasonCode::NotAuthorized);
         }
         let (filter, exclusive) = self.routing.requested_filter(&subscribed.client, text)?;
         if filter.filter.levels().count() > limits.max_filter_levels {

@@ -16,6 +16,11 @@ impl DataDirs {
         Ok(DataDirs(path))
     }
 
+    /// Returns the path of a file beside the directories.
+    pub(super) fn file(&self, name: &str) -> PathBuf {
+        self.0.join(name)
+    }
+
     /// Returns the data directory of a node, which the node creates.
     pub(super) fn of(&self, index: u16) -> PathBuf {
         self.0.join(format!("node{}", index + 1))

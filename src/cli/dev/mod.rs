@@ -3,6 +3,7 @@
 mod cables;
 mod console;
 mod data;
+mod edges;
 mod lines;
 mod owner;
 mod ports;
@@ -38,6 +39,9 @@ pub(super) struct Dev {
     /// Number of sites, each with that many nodes and with a line of 150 ms to the others
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=8))]
     sites: u16,
+    /// Number of edges, each a node of its own with the cluster as its hub
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=20))]
+    edges: u16,
     /// MQTT port of the first node; the others follow, with cluster ports 6000 above, WebSocket ports 6200 above and HTTP ports 16200 above
     #[arg(long, value_name = "PORT", default_value_t = 1883, value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_BASE)))]
     base_port: u16,
@@ -48,17 +52,22 @@ pub(super) struct Dev {
 
 /// Longest time for a node to start. It waits at most `join_grace` for its peers.
 const START_MAX: Duration = Duration::from_secs(30);
+/// The file with the configuration of a cluster that has edges.
+const HUB_FILE: &str = "hub.toml";
 /// Longest time for the nodes to stop.
 const STOP_MAX: Duration = Duration::from_secs(15);
 
 impl Dev {
     pub(super) fn execute(mut self) -> Result<(), Failure> {
         self.nodes *= self.sites;
-        if self.nodes > Ports::MAX_NODES {
-            return Err(Failure::Children(format!("all sites together may have {} nodes", Ports::MAX_NODES)));
+        if self.nodes + self.edges > Ports::MAX_NODES {
+            return Err(Failure::Children(format!(
+                "all sites and edges together may have {} nodes",
+                Ports::MAX_NODES
+            )));
         }
         let ports = Ports::new(self.base_port);
-        if let Some((what, address, error)) = ports.taken(self.nodes) {
+        if let Some((what, address, error)) = ports.taken(self.nodes + self.edges) {
             return Err(Failure::Children(format!(
                 "cannot use {address} for {what}: {error}; stop what uses it, or give another --base-port (MQTT ports count \
                  from it, cluster ports from 6000 above, HTTP ports from 16200 above)"
@@ -71,7 +80,12 @@ impl Dev {
         let mut stop = StopSignals::new(false)?;
         let data = DataDirs::create()
             .map_err(|error| Failure::System("cannot make a directory for the nodes' data", error))?;
+        if self.edges > 0 {
+            std::fs::write(data.file(HUB_FILE), edges::HUB)
+                .map_err(|error| Failure::System("cannot write the configuration of the hub", error))?;
+        }
         let mut nodes = Nodes {
+            first_edge: (self.edges > 0).then_some(self.nodes),
             ports,
             data,
             has_sites: self.sites > 1,
@@ -98,7 +112,14 @@ impl Dev {
         for index in 0..self.nodes {
             nodes.start(index, &cables).await?;
         }
-        let _traffic = self.traffic.then(|| traffic::start(ports, self.nodes));
+        for index in self.nodes..self.nodes + self.edges {
+            let (name, hub) = (nodes.short_name(index), self.nodes);
+            let file = nodes.data.file(&name);
+            let added = tokio::task::spawn_blocking(move || edges::add(&name, ports, hub, &file)).await;
+            added.map_err(|error| Failure::Children(error.to_string()))??;
+            nodes.start(index, &cables).await?;
+        }
+        let _traffic = self.traffic.then(|| traffic::start(ports, self.nodes + self.edges));
         let mut lines = console::lines();
         self.print_how_to_use(ports, lines.is_some());
         loop {
@@ -114,9 +135,12 @@ impl Dev {
     }
 
     async fn obey(&self, line: &str, nodes: &mut Nodes, cables: &Cables) {
-        let done = match ConsoleCommand::parse(line, self.nodes) {
+        let done = match ConsoleCommand::parse(line, self.nodes + self.edges) {
             None => return,
             Some(Err(mistake)) => mistake,
+            Some(Ok(
+                ConsoleCommand::CutOff(node) | ConsoleCommand::Cut(node, _) | ConsoleCommand::Cut(_, node),
+            )) if node >= self.nodes => "an edge has no cable: kill it, or its hub".to_owned(),
             Some(Ok(ConsoleCommand::CutOff(node))) => {
                 cables.cut_off(node);
                 format!("node{} is cut off from all others; its clients still reach it", node + 1)
@@ -172,6 +196,12 @@ impl Dev {
             let (mqtt, http) = (ports.mqtt(index), ports.http(index));
             text += &format!("  {}  mqtt {mqtt}  console http://{http}/\n", name(index));
         }
+        for (edge, number) in (1..=self.edges).zip(self.nodes + 1..) {
+            let mqtt = ports.mqtt(number - 1);
+            text += &format!(
+                "  edge{edge} (node {number})  mqtt {mqtt}  its farm/# is farms/edge{edge}/farm/# at the hub, and in $queue/readings\n"
+            );
+        }
         text += &format!(
             "\nSubscribe on one node, publish on another:\n  \
              mosquitto_sub -h 127.0.0.1 -p {} -q 1 -t 'hello/#' -v\n  \
@@ -210,6 +240,8 @@ struct Nodes {
     ports: Ports,
     data: DataDirs,
     has_sites: bool,
+    /// The nodes from this index on are edges.
+    first_edge: Option<u16>,
     running: BTreeMap<u16, Running>,
     /// The tasks that each wait for one process. Dropping a task kills its process.
     processes: JoinSet<(u16, io::Result<ExitStatus>)>,
@@ -223,12 +255,25 @@ struct Running {
 }
 
 impl Nodes {
+    fn is_edge(&self, index: u16) -> bool {
+        self.first_edge.is_some_and(|first| index >= first)
+    }
+
+    fn short_name(&self, index: u16) -> String {
+        match self.first_edge.and_then(|first| index.checked_sub(first)) {
+            Some(edge) => format!("edge{}", edge + 1),
+            None => format!("node{}", index + 1),
+        }
+    }
+
     /// Starts a node, and waits until it listens.
     async fn start(&mut self, index: u16, cables: &Cables) -> Result<(), Failure> {
-        let name = name(index);
+        let name = format!("{}@127.0.0.1", self.short_name(index));
         let mut child = spawn(&name, index, self, cables)
             .map_err(|error| Failure::System("cannot start a process for a node", error))?;
-        cables.runs_as(index, child.id());
+        if !self.is_edge(index) {
+            cables.runs_as(index, child.id());
+        }
         self.running.insert(index, Running { id: child.id(), _input: child.stdin.take() });
         let ready = prefix_lines(&name, &mut child);
         let exit = self.processes.spawn(async move { (index, child.wait().await) });
@@ -246,7 +291,10 @@ impl Nodes {
     async fn next_exit(&mut self) -> Option<(String, String)> {
         let (index, status) = self.processes.join_next().await?.ok()?;
         self.running.remove(&index);
-        Some((name(index), status.map_or_else(|error| error.to_string(), |status| status.to_string())))
+        Some((
+            self.short_name(index),
+            status.map_or_else(|error| error.to_string(), |status| status.to_string()),
+        ))
     }
 
     /// Kills a node's process. Returns false if it does not run.
@@ -274,25 +322,24 @@ fn name(index: u16) -> String {
     format!("node{}@127.0.0.1", index + 1)
 }
 
-fn spawn(
-    name: &str,
-    index: u16,
-    Nodes { ports, data, has_sites, .. }: &Nodes,
-    cables: &Cables,
-) -> io::Result<Child> {
+fn spawn(name: &str, index: u16, nodes: &Nodes, cables: &Cables) -> io::Result<Child> {
+    let Nodes { ports, data, has_sites, first_edge, .. } = nodes;
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["run", "--until-stdin-ends", "--node", name]);
     command.arg(format!("--mqtt={}", ports.mqtt(index)));
     command.arg(format!("--ws={}", ports.websocket(index)));
     command.arg(format!("--cluster={}", ports.cluster(index)));
     command.arg(format!("--http={}", ports.http(index)));
-    command.arg(format!("--advertise-cluster={}", cables.plug(index)));
     command.arg("--data-dir").arg(data.of(index));
-    if *has_sites {
-        command.arg(format!("--site=site{}", cables.lines.site_of(index) + 1));
-    }
-    if index > 0 {
-        command.arg(format!("--join={}", cables.plug(index - 1)));
+    if nodes.is_edge(index) {
+        command.arg("--edge-token-file").arg(data.file(&nodes.short_name(index)));
+    } else {
+        command.arg(format!("--advertise-cluster={}", cables.plug(index)));
+        command.args(has_sites.then(|| format!("--site=site{}", cables.lines.site_of(index) + 1)));
+        command.args(index.checked_sub(1).map(|former| format!("--join={}", cables.plug(former))));
+        if first_edge.is_some() {
+            command.arg("--config").arg(data.file(HUB_FILE));
+        }
     }
     // Ctrl-C goes only to this process, which then stops the nodes itself.
     command.process_group(0);

@@ -17,7 +17,14 @@ pub struct SocketControl(Option<Socket>);
 impl SocketStream {
     /// Returns a second handle.
     pub fn control(&self) -> SocketControl {
-        let SocketWriter::System(writer) = &self.writer else { return SocketControl(None) };
+        self.writer.control()
+    }
+}
+
+impl SocketWriter {
+    /// Returns a second handle of the connection.
+    pub fn control(&self) -> SocketControl {
+        let SocketWriter::System(writer) = self else { return SocketControl(None) };
         SocketControl(SockRef::from(writer.as_ref()).try_clone().ok())
     }
 }
@@ -28,11 +35,14 @@ impl SocketControl {
         let Some(socket) = &self.0 else { return };
         let _ = socket.set_tcp_notsent_lowat(UNSENT_MAX);
         if let Err(error) = socket.set_tcp_congestion(b"bbr") {
-            tracing::warn!(
-                %error,
-                "the line cannot use BBR, and is slow if it loses packets: load the module tcp_bbr, and allow it in \
-                 net.ipv4.tcp_allowed_congestion_control"
-            );
+            static WARNED: Once = Once::new();
+            WARNED.call_once(|| {
+                tracing::warn!(
+                    %error,
+                    "the line cannot use BBR, and is slow if it loses packets: load the module tcp_bbr, and allow it in \
+                     net.ipv4.tcp_allowed_congestion_control"
+                );
+            });
         }
     }
 

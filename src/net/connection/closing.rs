@@ -5,7 +5,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use bytes::BytesMut;
-use tokio::io::ReadBuf;
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::{
     CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, SHORT_READ, try_write, wake_after_others,

@@ -3,13 +3,13 @@
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
-use tokio::io::ReadBuf;
+use tokio::io::{AsyncRead, ReadBuf};
 
 use super::{Connection, NEVER, Open, Phase, READ, try_write};
 use crate::broker::client::{Attachment, write_out};
 use crate::broker::connection::ClientConnection;
 use crate::broker::context::Batch;
-use crate::broker::{ConnectProgress, Connected, Refused, Request};
+use crate::broker::{ConnectProgress, Connected, Refused, Request, asks_for_compression};
 use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
 use crate::machine::clock;
@@ -57,7 +57,7 @@ impl<T: Transport> Connection<T> {
         let certificate = self.transport.certificate().cloned();
         let attachment = Attachment {
             certificate: certificate.clone(),
-            direct: self.transport.direct(),
+            direct: self.transport.direct().filter(|_| !asks_for_compression(connect)),
             signal: self.signal.clone(),
             peer: self.transport.peer(),
             listener: self.permit.listener.clone(),
@@ -136,6 +136,13 @@ impl<T: Transport> Connection<T> {
     }
 
     fn open(&mut self, version: ProtocolVersion, connected: Connected, batch: &mut Batch) {
+        if connected.edge.is_some() {
+            self.transport.tune_for_line();
+        }
+        // The edge sees from the first byte of CONNACK whether this has worked.
+        if connected.is_compressed {
+            let _ = self.transport.compress(&[]);
+        }
         let silence_max = connected.silence_max;
         self.timer.as_mut().reset((clock::now() + silence_max.unwrap_or(NEVER)).into());
         self.limits = connected.limits.clone();

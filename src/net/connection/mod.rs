@@ -13,9 +13,11 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use bytes::BytesMut;
+use tokio::io::AsyncWrite;
 use tokio::time::Sleep;
 
 use super::admission::ConnectionPermit;
+use super::compression::Compressible;
 use super::pace::Pace;
 use super::progress::PacketProgress;
 use super::stop::Stop;
@@ -32,7 +34,7 @@ use crate::session::outbox::Outbox;
 /// belongs to the thread, and the write buffer exists only while there is something to write.
 pub struct Connection<T> {
     broker: Arc<Broker>,
-    transport: T,
+    transport: Compressible<T>,
     signal: Arc<Signal>,
     phase: Phase,
     /// The beginning of an incomplete packet, or packets that had to wait.
@@ -113,7 +115,7 @@ impl<T: Transport> Connection<T> {
         let timer = Box::pin(tokio::time::sleep(limits.connect_timeout));
         Connection {
             broker,
-            transport,
+            transport: Compressible::new(transport),
             signal: Arc::new(Signal::of_task()),
             phase: Phase::Connecting,
             partial: BytesMut::new(),

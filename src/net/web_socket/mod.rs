@@ -8,6 +8,7 @@
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
+mod client;
 mod deframer;
 mod opening;
 
@@ -22,6 +23,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_tungstenite::tungstenite::protocol::frame::FrameHeader;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::{Control, Data, OpCode};
 
+pub use self::client::WebSocketClient;
 use self::deframer::Deframer;
 use super::opening_error::OpeningError;
 use super::origins::PageOrigins;
@@ -107,6 +109,10 @@ impl<S: Transport> WebSocket<S> {
 }
 
 impl<S: Transport> Transport for WebSocket<S> {
+    fn tune_for_line(&self) {
+        self.stream.tune_for_line();
+    }
+
     fn has_unread(&self) -> bool {
         self.stream.has_unread()
     }

@@ -67,7 +67,10 @@ impl InForce {
             let mistake = whole.validate().err().filter(|_| faults.is_empty());
             let errors = mistake.into_iter().chain(preflight::check_sinks(&config).err());
             faults.extend(errors.map(|error| match error {
-                ConfigError::Value { origin: Origin::Field("rule" | "sink" | "bridge"), reason } => reason,
+                ConfigError::Value {
+                    origin: Origin::Field("rule" | "sink" | "bridge" | "queue" | "grant"),
+                    reason,
+                } => reason,
                 error => error.to_string(),
             }));
         }
@@ -96,6 +99,8 @@ impl Configuration {
         broker: Arc<Broker>,
     ) -> Arc<Configuration> {
         warn_of_futile_rules(&own);
+        broker.shares.declare_queues(&own.queue);
+        broker.permissions.replace_grants(&own.grant);
         let in_force = watch::Sender::new(Arc::new(InForce::of(own, None)));
         Arc::new(Configuration {
             broker,
@@ -161,16 +166,20 @@ impl Configuration {
         next.log();
         let config = &next.config;
         self.sinks.get().inspect(|sinks| sinks.replace(&config.rule, &config.sink));
+        self.broker.shares.declare_queues(&config.queue);
+        self.broker.permissions.replace_grants(&config.grant);
         self.broker.context.replace_limits(config.limits.clone());
         self.broker.context.replace_listener_limits(listeners::limits(config));
         let former_access = services.access(&former.config);
         services.replace(&former.config, config);
         let access = services.access(config);
-        let has_other_rules = !access.has_rules_of(&former_access);
+        let has_other_rules = !access.has_rules_of(&former_access) || config.queue != former.config.queue;
         if access != former_access {
             self.broker.permissions.replace_access(access);
         }
         self.in_force.send_replace(next);
+        // Before the sinks start, the node is still reading its disk.
+        self.sinks.get().inspect(|_| self.broker.permissions.remember_queues());
         if has_other_rules && let ended @ 1.. = self.broker.subscriptions.apply_rules() {
             tracing::info!(ended, "subscriptions that the rules do not allow any more have ended");
         }

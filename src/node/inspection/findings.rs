@@ -10,7 +10,7 @@ use super::overview::Settings;
 use crate::admin::view::{
     DeclinedView, Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView, WorkView,
 };
-use crate::broker::Revision;
+use crate::broker::{KnownEdge, Revision};
 use crate::cluster::sites::SiteName;
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is away, expiry, and denial.
@@ -72,6 +72,18 @@ pub(super) fn of(
     }
     found.all.sort_by_key(|finding| !finding.critical);
     found.all
+}
+
+/// Adds a finding for each kind of fault that edges have, behind the other critical ones.
+pub(super) fn add_edges(findings: &mut Vec<Finding>, edges: &[KnownEdge]) {
+    for fault in edges.iter().filter_map(|edge| edge.fault).collect::<BTreeSet<_>>() {
+        let names = names(edges.iter().filter(|edge| edge.fault == Some(fault)).map(|edge| &*edge.name));
+        let advice = "Look at `rumormq edges`. Each box needs a token of its own, and each edge a [[grant]]."
+            .to_owned();
+        let text = format!("The edge {} needs an operator: {fault}.", names.unwrap_or_default());
+        let at = findings.partition_point(|finding| finding.critical);
+        findings.insert(at, Finding { critical: true, subject: "edges".to_owned(), text, advice });
+    }
 }
 
 /// Returns the settings that differ between the nodes of a site.

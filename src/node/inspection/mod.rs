@@ -1,25 +1,30 @@
 //! The data of the node for the console: the state of the cluster, its last hour, and explanations.
 
 mod clients;
+pub(super) mod edges;
 mod findings;
 mod history;
 mod overview;
+pub(super) mod queues;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use serde::de::DeserializeOwned;
+
 use self::history::History;
 use self::overview::Reports;
 use super::configuration::{BridgePlacement, Configuration};
+use super::questions::NodeQuestion;
 use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::{
-    ClientsPage, ConfigView, DecisionView, DiagnosisView, MessageView, OverviewView, RetainedMessagesView,
-    RevisionView, Sample, SinksView,
+    ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MessageView, Missing,
+    OverviewView, PurgedQueueView, QueuesView, RetainedMessagesView, RevisionView, Sample, SinksView,
 };
 use crate::admin::{Inspection, Later, RetainedSearch};
 use crate::bridge::BridgeStates;
-use crate::broker::{Broker, Revision};
+use crate::broker::{Broker, EdgeRefused, Revision};
 use crate::cluster::Cluster;
 use crate::config::{JsonTable, RuleConfig};
 use crate::machine::{clock, spawn_blocking};
@@ -56,6 +61,30 @@ impl Inspector {
     /// Returns the sinks and the rules of this node.
     pub fn sinks(&self) -> SinksView {
         super::sinks::of_node(&self.node.sinks, &self.node.broker, &self.name())
+    }
+
+    /// Asks this node and all others. Returns their answers by their names, and the nodes that give none.
+    async fn ask_all<T: DeserializeOwned>(
+        self: &Arc<Self>,
+        question: NodeQuestion,
+    ) -> (Vec<(String, T)>, Vec<Missing>) {
+        let (inspector, own) = (self.clone(), question.clone());
+        let (own, others) = tokio::join!(
+            spawn_blocking(move || own.answer(&inspector)),
+            question.ask(&self.node.cluster, |_| true)
+        );
+        let own = own
+            .ok()
+            .and_then(|own| serde_json::from_slice(&own).ok())
+            .ok_or_else(|| "it has failed".to_owned());
+        let (mut answers, mut missing) = (Vec::new(), Vec::new());
+        for (node, answer) in [(self.name(), own)].into_iter().chain(others) {
+            match answer {
+                Ok(answer) => answers.push((node, answer)),
+                Err(reason) => missing.push(Missing { node, reason }),
+            }
+        }
+        (answers, missing)
     }
 
     fn name(&self) -> String {
@@ -191,6 +220,44 @@ impl Inspection for Inspector {
         Box::pin(async move {
             self.node.configuration.catch_up().await;
             self.node.placement.review().await;
+        })
+    }
+
+    fn edges(self: Arc<Self>) -> Later<EdgesView> {
+        Box::pin(async move {
+            let (nodes, missing) = self.ask_all(NodeQuestion::Edges).await;
+            let edges = spawn_blocking(move || edges::list(&self.node.broker, &nodes)).await;
+            EdgesView { edges: edges.unwrap_or_default(), missing }
+        })
+    }
+
+    fn add_edge(&self, request: &EdgeRequest) -> Result<String, EdgeRefused> {
+        edges::add(&self.node.broker, request)
+    }
+
+    fn revoke_edge(&self, name: &str) -> bool {
+        self.node.broker.permissions.revoke_edge(name)
+    }
+
+    fn queues(self: Arc<Self>) -> Later<QueuesView> {
+        Box::pin(async move {
+            let (nodes, missing) = self.ask_all::<Vec<_>>(NodeQuestion::Queues).await;
+            QueuesView { queues: queues::sum(nodes.into_iter().flat_map(|(_, queues)| queues)), missing }
+        })
+    }
+
+    fn purge_queue(self: Arc<Self>, name: String) -> Later<Option<PurgedQueueView>> {
+        Box::pin(async move {
+            self.node.broker.permissions.queue(&name)?;
+            let (nodes, missing) =
+                self.ask_all::<(u64, bool)>(NodeQuestion::PurgeQueue { name: name.clone() }).await;
+            if missing.is_empty() && nodes.iter().all(|(_, (_, is_declared))| !is_declared) {
+                self.node.broker.permissions.forget_queue(&name);
+            }
+            Some(PurgedQueueView {
+                count: nodes.iter().map(|(_, (count, _))| *count).fold(0, u64::saturating_add),
+                missing,
+            })
         })
     }
 }

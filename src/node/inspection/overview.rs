@@ -217,6 +217,7 @@ impl Inspector {
             &cluster.nodes_kept_apart(),
             &cluster.sets.members_of_protocol_5(),
         );
+        findings::add_edges(&mut view.findings, &self.node.broker.permissions.edges());
         view.summary = findings::summary(&view);
         view
     }

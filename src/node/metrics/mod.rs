@@ -4,6 +4,7 @@ mod broker;
 mod certificates;
 mod configuration;
 mod convergence;
+mod edges;
 mod forwards;
 mod members;
 mod page;
@@ -20,10 +21,11 @@ use parking_lot::Mutex;
 use prometheus::TextEncoder;
 use prometheus::proto::MetricFamily;
 
+use super::inspection;
 use super::tls_files::TlsFilesInUse;
 use crate::admin::view::SinksView;
 use crate::broker::Broker;
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, wall_clock_ms};
 use crate::machine::clock;
 
 /// Returns all metrics in the text format of Prometheus. `agreed` has the settings that should be the same in a site, and
@@ -43,6 +45,9 @@ pub(super) fn render(
     page.forwards(cluster, now);
     page.sites(cluster, &snapshot);
     page.sinks(sinks);
+    let own = [(cluster.context.name_of_node().to_string(), inspection::edges::sessions(broker))];
+    page.edges(&inspection::edges::list(broker, &own), wall_clock_ms());
+    page.queues(&inspection::queues::of_node(broker, cluster));
     page.configuration(
         cluster.context.site().name(),
         agreed,

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::excuses::starts_empty;
 use super::{Broken, Finding, Judge};
+use crate::boxes::{QUEUE_GROUP, box_of};
 use crate::device::{CREW, Habit, ROW_READER, WORKERS};
 use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
@@ -35,8 +36,12 @@ impl<'a> Exits<'a> {
 
     /// Returns whether the loss of a message was announced for a device, or for a node that may have had its session.
     pub fn is_lost_for(&self, payload: &str, device: DeviceId) -> bool {
+        let is_boxed = self.history.devices[device] == Habit::Boxed;
         self.with(payload).filter(|it| it.is_loss()).any(|loss| match &*loss.kind {
+            "client" if is_boxed => loss.receiver == format!("$edge/{}", box_of(device).1),
             "client" => loss.receiver == self.history.client_id(device),
+            // The load balancer takes a box to any node.
+            "node" if is_boxed => true,
             "node" => self.may_have_session(loss, device),
             "sink" => device == ROW_READER,
             _ => false,
@@ -78,8 +83,8 @@ impl Judge<'_> {
     /// Balances all acknowledged messages.
     pub(super) fn balance(&mut self) {
         let history = self.history;
-        let with = |habit| (0..history.devices.len()).filter(|it| history.devices[*it] == habit).collect();
-        let (sleepers, workers): (Vec<_>, Vec<_>) = (with(Habit::Sleeping), with(Habit::Worker));
+        let [sleepers, workers, queue_workers] =
+            [Habit::Sleeping, Habit::Worker, Habit::QueueWorker].map(|habit| history.devices_with(habit));
         for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.acknowledged.is_some()) {
             for device in (0..history.devices.len()).filter(|device| history.is_for(message.kind, *device)) {
                 if history.arrivals(message, device).is_empty()
@@ -93,6 +98,7 @@ impl Judge<'_> {
             let (group, members) = match message.kind {
                 Kind::Job => (WORKERS, &sleepers),
                 Kind::Task => (CREW, &workers),
+                Kind::Up => (QUEUE_GROUP, &queue_workers),
                 _ => continue,
             };
             if members.iter().all(|it| history.arrivals(message, *it).is_empty() && self.is_owed(id, *it))
@@ -115,14 +121,26 @@ impl Judge<'_> {
         let mut times = vec![message.sent[0].0];
         times.extend(message.acknowledged);
         // A node publishes these by itself later.
-        if matches!(message.kind, Kind::Delayed(..) | Kind::Row) {
+        if matches!(message.kind, Kind::Delayed(..) | Kind::Row | Kind::Up) {
             times.extend(history.journal.names_of(&history.payload(id)).iter().map(|(at, _)| at));
         }
         let has_session = match history.devices[device] {
             Habit::Transient | Habit::Worker => self.has_clean_session(message, device),
+            Habit::QueueWorker => true,
+            Habit::Boxed => self.has_session_at_hub(message, device),
             _ => !self.is_forgotten(message, device),
         };
         has_session && !times.into_iter().any(|at| self.excuses.is_destroyed(at))
+    }
+
+    /// Returns whether the hub has had the session of a device's box since before a message. If all places of that may have
+    /// been destroyed, an earlier message that has arrived shows the next one.
+    fn has_session_at_hub(&self, message: &Message, device: DeviceId) -> bool {
+        let (sent, all) = (message.sent[0].0, self.history.messages.iter());
+        let arrived =
+            all.filter(|it| it.kind == message.kind && !self.history.arrivals(it, device).is_empty());
+        let known = arrived.filter_map(|it| it.acknowledged).filter(|at| *at < sent).max();
+        !self.excuses.may_forget(&(known.unwrap_or(0)..sent))
     }
 
     /// Returns whether a message was for a session that is gone, or came before the next one had its subscriptions. That

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use crate::boxes::QUEUE_GROUP;
 use crate::device::CREW;
 use crate::features::Feature;
 use crate::history::{DeviceId, History, Incident};
@@ -225,7 +226,11 @@ impl<'a> Excuses<'a> {
         let (history, before) = (self.history, 0..loss.at + 1);
         match &*loss.reason {
             "budget" => history.room == Room::Tight,
-            "limit" => history.has(Feature::QueueLimit),
+            // A queue may take half of the budget.
+            "limit" => {
+                history.has(Feature::QueueLimit)
+                    || history.room == Room::Tight && loss.receiver == QUEUE_GROUP
+            }
             "abandoned" => {
                 let is_forgotten =
                     |it: &Incident| it.fault == Fault::Forget && name_of(it.node).as_str() == loss.receiver;

@@ -98,8 +98,9 @@ pub fn findings(history: &History) -> Vec<Finding> {
         Judge { history, excuses: Excuses::of(history), exits: Exits::of(history), findings: Vec::new() };
     for (device, habit) in history.devices.iter().enumerate() {
         judge.deliveries(device);
-        // Twins take one session from each other, and a worker reads too slowly to keep its connection.
-        if !matches!(habit, Habit::Twin | Habit::Worker) {
+        // Twins take one session from each other, a worker reads too slowly to keep its connection, and the faults
+        // of boxes are no incidents.
+        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Boxed) {
             judge.connections(device);
         }
         if !habit.is_guest() {

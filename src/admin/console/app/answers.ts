@@ -233,3 +233,25 @@ export interface Rights {
   may_change: boolean;
   reason: string | null;
 }
+
+export interface Edge {
+  name: string;
+  grant: string;
+  state: "new" | "connected" | "away";
+  since_ms: number | null;
+  node: string | null;
+  version: string | null;
+  waiting_down: number;
+  waiting_up: number | null;
+  fault: string | null;
+}
+
+export interface Edges {
+  edges: Edge[];
+  missing: Missing[];
+}
+
+export interface Queues {
+  queues: { name: string; filter: string; declared: boolean; workers: number; waiting: number; oldest_ms: number }[];
+  missing: Missing[];
+}

@@ -1,0 +1,254 @@
+//! The rights of edges: clusters that a hub does not trust, and that it serves as one lasting client each. This module
+//! is pure.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
+
+/// The beginning of the client identifier and of the user name of an edge. No other client may have such an identifier.
+pub const EDGE_CLIENTS: &str = "$edge/";
+/// The level of a prefix that stands for the name of the edge.
+const NAME: &str = "${edge}";
+/// The most grants, and the most filters of each.
+const GRANTS_MAX: usize = 100;
+const FILTERS_MAX: usize = 100;
+/// The most bytes of a prefix, and of a filter.
+const TEXT_MAX: usize = 256;
+/// The longest time for which a hub waits for an edge.
+const AWAY_MAX_SECS: u64 = 3650 * 24 * 3600;
+
+/// Returns the name of the edge that has this client identifier.
+#[inline]
+pub fn edge_name(client_id: &str) -> Option<&str> {
+    client_id.strip_prefix(EDGE_CLIENTS)
+}
+
+/// A table `[[grant]]`: the topics and the limits of some edges. A program makes one by deserializing such a table.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(try_from = "Fields")]
+pub struct GrantConfig {
+    pub(crate) name: String,
+    /// Its prefix has [`NAME`] in place of a name.
+    topics: EdgeTopics,
+    /// How long the hub keeps messages for an edge that is away.
+    pub(crate) max_away: Duration,
+    pub(crate) max_message_rate: usize,
+    pub(crate) max_byte_rate: usize,
+    pub(crate) max_retained_messages: usize,
+    pub(crate) max_retained_bytes: usize,
+    pub(crate) max_backlog_bytes: usize,
+}
+
+/// The topics that one edge shares with its hub. The filters have the names that they have on the edge.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EdgeTopics {
+    /// What stands before the topics of `up` and `down` at the hub.
+    pub prefix: String,
+    /// The topics that go to the hub.
+    pub up: Vec<TopicFilter>,
+    /// The topics that come from the hub to this edge.
+    pub down: Vec<TopicFilter>,
+    /// The topics that come from the hub to all edges, without a prefix.
+    pub common: Vec<TopicFilter>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Fields {
+    name: String,
+    prefix: String,
+    #[serde(default)]
+    up: Vec<TopicFilter>,
+    #[serde(default)]
+    down: Vec<TopicFilter>,
+    #[serde(default)]
+    common: Vec<TopicFilter>,
+    max_away_secs: Option<u64>,
+    max_message_rate: Option<usize>,
+    max_byte_rate: Option<usize>,
+    max_retained_messages: Option<usize>,
+    max_retained_bytes: Option<usize>,
+    max_backlog_bytes: Option<usize>,
+}
+
+impl GrantConfig {
+    /// Returns the topics of the edge with this name.
+    pub(crate) fn topics_of(&self, edge: &str) -> EdgeTopics {
+        EdgeTopics { prefix: self.topics.prefix.replace(NAME, edge), ..self.topics.clone() }
+    }
+
+    /// Checks that no edge of any of these grants can read or write the topics of another edge.
+    pub(crate) fn check_all(grants: &[GrantConfig]) -> Result<(), String> {
+        if grants.len() > GRANTS_MAX {
+            return Err(format!("there can be {GRANTS_MAX} grants"));
+        }
+        for (index, grant) in grants.iter().enumerate() {
+            let (name, space) = (&grant.name, grant.space()?);
+            for (other_index, other) in grants.iter().enumerate() {
+                if other_index != index && other.name == *name {
+                    return Err(format!("two grants are called {name:?}: rename one"));
+                }
+                if other.topics.prefix != grant.topics.prefix && other.space()?.overlaps(&space) {
+                    return Err(format!(
+                        "edges of the grants {name} and {} could have the same topics: give these the same prefix, or prefixes \
+                         that differ in a fixed level",
+                        other.name
+                    ));
+                }
+                if let Some(common) = other.topics.common.iter().find(|common| common.overlaps(&space)) {
+                    return Err(format!(
+                        "grant {}: common has {common}, with which an edge would read the topics {space} of other edges",
+                        other.name
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the filter for all topics of all its edges.
+    fn space(&self) -> Result<TopicFilter, String> {
+        TopicFilter::parse(&format!("{}#", self.topics.prefix.replace(NAME, "+")))
+            .map_err(|error| error.to_string())
+    }
+}
+
+impl TryFrom<Fields> for GrantConfig {
+    type Error = String;
+
+    fn try_from(fields: Fields) -> Result<GrantConfig, String> {
+        let Fields { name, prefix, up, down, common, .. } = fields;
+        check_name(&name)?;
+        let grant = GrantConfig {
+            name,
+            topics: EdgeTopics { prefix, up, down, common },
+            max_away: Duration::from_secs(fields.max_away_secs.unwrap_or(90 * 24 * 3600)),
+            max_message_rate: fields.max_message_rate.unwrap_or(2000),
+            max_byte_rate: fields.max_byte_rate.unwrap_or(4 << 20),
+            max_retained_messages: fields.max_retained_messages.unwrap_or(10_000),
+            max_retained_bytes: fields.max_retained_bytes.unwrap_or(16 << 20),
+            max_backlog_bytes: fields.max_backlog_bytes.unwrap_or(1 << 30),
+        };
+        let check = || {
+            let prefix = &grant.topics.prefix;
+            if prefix.matches(NAME).count() != 1 || !prefix.split('/').any(|level| level == NAME) {
+                return Err(format!("prefix needs {NAME} as one of its levels, as in \"shops/{NAME}/\""));
+            }
+            if !(1..=AWAY_MAX_SECS).contains(&grant.max_away.as_secs()) || grant.max_backlog_bytes == 0 {
+                return Err(format!(
+                    "max_away_secs is from 1 to {AWAY_MAX_SECS}, and max_backlog_bytes at least 1"
+                ));
+            }
+            grant.topics_of("x").check()
+        };
+        check().map_err(|reason| format!("grant {}: {reason}", grant.name))?;
+        Ok(grant)
+    }
+}
+
+impl EdgeTopics {
+    /// Checks the prefix and the filters. An edge does so, too, with what its token and its hub say.
+    pub fn check(&self) -> Result<(), String> {
+        let is_plain = |text: &str| !text.starts_with('$') && discouraged_character(text).is_none();
+        let prefix = &self.prefix;
+        let is_topic = Topic::new(prefix).is_ok() && prefix.len() <= TEXT_MAX + 64 && !prefix.contains("${");
+        if !is_topic || !is_plain(prefix) || !prefix.ends_with('/') {
+            return Err("prefix is a short topic that ends with /, and does not begin with $".to_owned());
+        }
+        let lists = [("up", &self.up), ("down", &self.down), ("common", &self.common)];
+        let all: Vec<_> =
+            lists.iter().flat_map(|(list, filters)| filters.iter().map(move |it| (*list, it))).collect();
+        if !(1..=FILTERS_MAX).contains(&all.len()) {
+            return Err(format!("up, down and common together have 1 to {FILTERS_MAX} filters"));
+        }
+        for (list, filter) in &all {
+            if !is_plain(filter.as_str())
+                || filter.as_str().len() > TEXT_MAX
+                || filter.as_str().contains("${")
+            {
+                return Err(format!(
+                    "{list} has {:?}: write a plain filter of up to {TEXT_MAX} bytes",
+                    filter.as_str()
+                ));
+            }
+            if let Some((other_list, other)) = all.iter().find(|it| it.0 != *list && it.1.overlaps(filter)) {
+                return Err(format!(
+                    "{filter} of {list} and {other} of {other_list} have topics in common, and a topic has one direction"
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the filters of the way to the hub, each with its prefix there.
+    pub fn upward(&self) -> impl Iterator<Item = (&str, &TopicFilter)> {
+        self.up.iter().map(|filter| (&*self.prefix, filter))
+    }
+
+    /// Returns the filters of the way to the edge, each with its prefix at the hub.
+    pub fn downward(&self) -> impl Iterator<Item = (&str, &TopicFilter)> {
+        let common = self.common.iter().map(|filter| ("", filter));
+        self.down.iter().map(|filter| (&*self.prefix, filter)).chain(common)
+    }
+
+    /// Returns whether the edge may publish to this topic of the hub.
+    pub fn goes_up(&self, topic: Topic<'_>) -> bool {
+        self.upward().any(|way| name_on_edge(way, topic).is_some())
+    }
+
+    /// Returns whether the edge may read this topic of the hub.
+    pub fn goes_down(&self, topic: Topic<'_>) -> bool {
+        self.downward().any(|way| name_on_edge(way, topic).is_some())
+    }
+
+    /// Returns whether the edge may ask for an answer at this topic of the hub. No other edge reads it.
+    pub fn takes_answers(&self, topic: Topic<'_>) -> bool {
+        self.down.iter().any(|filter| name_on_edge((&self.prefix, filter), topic).is_some())
+    }
+}
+
+/// Returns a topic without the prefix, if the filter matches that.
+pub fn name_on_edge<'a>((prefix, filter): (&str, &TopicFilter), topic: Topic<'a>) -> Option<&'a str> {
+    let rest = topic.as_str().strip_prefix(prefix)?;
+    Topic::new(rest).is_ok_and(|rest| filter.matches(rest)).then_some(rest)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn grant(name: &str, prefix: &str, keys: &str) -> Result<GrantConfig, String> {
+        toml::from_str(&format!("name = '{name}'\nprefix = '{prefix}'\n{keys}")).map_err(|it| it.to_string())
+    }
+
+    #[test]
+    fn a_grant_with_which_edges_could_meet_is_refused() {
+        for (prefix, keys, expected) in [
+            ("shops/", "up = ['a']", "needs ${edge}"),
+            ("shop${edge}/", "up = ['a']", "needs ${edge}"),
+            ("shops/${edge}", "up = ['a']", "ends with /"),
+            ("+/${edge}/", "up = ['a']", "ends with /"),
+            ("$SYS/${edge}/", "up = ['a']", "ends with /"),
+            ("s/${edge}/", "", "1 to 100 filters"),
+            ("s/${edge}/", "common = ['$SYS/#']", "plain filter"),
+            ("s/${edge}/", "up = ['a/#']\ndown = ['+/b']", "one direction"),
+            ("s/${edge}/", "up = ['a']\nmax_away_secs = 0", "from 1"),
+        ] {
+            let error = grant("g", prefix, keys).unwrap_err();
+            assert!(error.contains(expected), "{prefix} {keys}: {error}");
+        }
+        let shop = grant("shop", "shops/${edge}/", "up = ['#']").unwrap();
+        for (prefix, keys, is_allowed) in [
+            ("shops/${edge}/", "down = ['a']", true),
+            ("ships/${edge}/", "common = ['prices/#']", true),
+            ("${edge}/", "up = ['a']", false),
+            ("shops/north/${edge}/", "up = ['a']", false),
+            ("ships/${edge}/", "common = ['+/+/sales']", false),
+        ] {
+            let both = [shop.clone(), grant("other", prefix, keys).unwrap()];
+            assert_eq!(GrantConfig::check_all(&both).is_ok(), is_allowed, "{prefix} {keys}");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! Requests about edges and queues.
+
+use axum::Json;
+use axum::body::Body;
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+
+use super::confirmation::confirmed;
+use crate::admin::body::{json, whole};
+use crate::admin::inspection;
+use crate::admin::refusal::ApiError;
+use crate::admin::shared::ApiView;
+use crate::admin::view::{
+    AddedEdgeView, Confirmed, EdgeRequest, EdgesView, PurgedQueueView, QueuesView, RevokedEdgeView,
+};
+use crate::broker::EdgeRefused;
+
+pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<EdgesView>, ApiError> {
+    Ok(Json(inspection::of(&shared.view)?.edges().await))
+}
+
+pub(in crate::admin) async fn add(
+    State(shared): ApiView,
+    body: Body,
+) -> Result<Json<Confirmed<AddedEdgeView>>, ApiError> {
+    let request: EdgeRequest = json(&whole(body).await?)?;
+    let token = inspection::of(&shared.view)?.add_edge(&request).map_err(|error| match error {
+        EdgeRefused::Invalid(reason) => ApiError::bad_request(reason),
+        EdgeRefused::Exists | EdgeRefused::Full => ApiError(StatusCode::CONFLICT, error.to_string()),
+    })?;
+    Ok(confirmed(&shared.view, AddedEdgeView { name: request.name, token }).await)
+}
+
+pub(in crate::admin) async fn revoke(
+    State(shared): ApiView,
+    name: Result<Path<String>, PathRejection>,
+) -> Result<Json<Confirmed<RevokedEdgeView>>, ApiError> {
+    let Path(name) = name?;
+    match inspection::of(&shared.view)?.revoke_edge(&name) {
+        true => Ok(confirmed(&shared.view, RevokedEdgeView { name }).await),
+        false => Err(ApiError::not_found(format!("there is no edge {name:?}"))),
+    }
+}
+
+pub(in crate::admin) async fn queues(State(shared): ApiView) -> Result<Json<QueuesView>, ApiError> {
+    Ok(Json(inspection::of(&shared.view)?.queues().await))
+}
+
+pub(in crate::admin) async fn purge(
+    State(shared): ApiView,
+    name: Result<Path<String>, PathRejection>,
+) -> Result<Json<PurgedQueueView>, ApiError> {
+    let Path(name) = name?;
+    let purged = inspection::of(&shared.view)?.purge_queue(name.clone()).await;
+    purged.map(Json).ok_or_else(|| ApiError::not_found(format!("there is no queue {name:?}")))
+}

@@ -1,0 +1,122 @@
+//! Edges and queues.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::Missing;
+
+/// `GET /api/v1/edges`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct EdgesView {
+    /// Sorted by name.
+    pub edges: Vec<EdgeView>,
+    /// The nodes that have not answered. The edges whose sessions they have count as away.
+    pub missing: Vec<Missing>,
+}
+
+/// An edge of this cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct EdgeView {
+    /// Its name.
+    pub name: String,
+    /// The name of its grant.
+    pub grant: String,
+    /// Its state.
+    pub state: EdgeState,
+    /// Since when it has that state, in milliseconds since 1970.
+    pub since_ms: Option<u64>,
+    /// The node that has its session.
+    pub node: Option<String>,
+    /// The release that its box has last named.
+    pub version: Option<String>,
+    /// The messages that wait at the hub for the edge.
+    pub waiting_down: u64,
+    /// The messages that waited on the edge for the hub when it last said so.
+    pub waiting_up: Option<u64>,
+    /// The reason why it needs an operator.
+    pub fault: Option<String>,
+}
+
+/// The state of an edge.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum EdgeState {
+    /// No box has used its token yet.
+    #[default]
+    New,
+    /// Its box is connected.
+    Connected,
+    /// Its box is not connected.
+    Away,
+}
+
+/// The body of `POST /api/v1/edges`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EdgeRequest {
+    /// The name of the edge: one plain level of a topic.
+    pub name: String,
+    /// The name of its grant.
+    pub grant: String,
+    /// The addresses at which the box reaches this cluster, such as `wss://hub.example.org`.
+    pub addresses: Vec<String>,
+    /// The certificates with which the box verifies them, each as DER in Base64. Without any, those of its system do.
+    #[serde(default)]
+    pub authorities: Vec<String>,
+    /// Whether an edge with this name gets a new token. Its present box is locked out, and its session stays.
+    #[serde(default)]
+    pub replace: bool,
+}
+
+/// The answer to `POST /api/v1/edges`.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AddedEdgeView {
+    /// The name of the edge.
+    pub name: String,
+    /// The token for its box. It cannot be shown again.
+    pub token: String,
+}
+
+/// `DELETE /api/v1/edges/{id}`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RevokedEdgeView {
+    /// The name of the edge.
+    pub name: String,
+}
+
+/// `GET /api/v1/queues`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct QueuesView {
+    /// Sorted by name.
+    pub queues: Vec<QueueView>,
+    /// The nodes that have not answered.
+    pub missing: Vec<Missing>,
+}
+
+/// A queue, with the numbers of all nodes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct QueueView {
+    /// Its name.
+    pub name: String,
+    /// Its filter.
+    pub filter: String,
+    /// Whether a node declares it. Otherwise it collects no more, and can still be read.
+    pub declared: bool,
+    /// The workers that are connected.
+    pub workers: u64,
+    /// The messages that no worker has got yet.
+    pub waiting: u64,
+    /// Their bytes.
+    pub waiting_bytes: u64,
+    /// How long the oldest of them has waited, in milliseconds.
+    pub oldest_ms: u64,
+}
+
+/// `DELETE /api/v1/queues/{id}`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PurgedQueueView {
+    /// The number of messages that were dropped.
+    pub count: u64,
+    /// The nodes that have not answered, and keep their part.
+    pub missing: Vec<Missing>,
+}

@@ -1,0 +1,129 @@
+//! The bridge from an edge to its hub. Its topics are those of the grant, and the hub makes its subscriptions there.
+//!
+//! It never takes a message for the cause of a hang-up: the hub answers for each, so only the line can be at fault.
+
+use std::time::{Duration, Instant};
+
+use super::{Bridge, RunError, outward_filters};
+use crate::access::edge::EdgeTopics;
+use crate::bridge::Node;
+use crate::bridge::config::{BridgeConfig, BridgeTopic};
+use crate::bridge::gate::Gate;
+use crate::bridge::greeting::Accepted;
+use crate::bridge::local::LocalSession;
+use crate::bridge::remote::RemoteError;
+use crate::broker::EDGE_CONTROL;
+use crate::codec;
+use crate::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
+use crate::edge::{KEEP_ALIVE, Uplink};
+use crate::net::packet_stream::PacketStream;
+use crate::topic::TopicFilter;
+
+/// The name of this bridge, which no other can have.
+const NAME: &str = "$edge";
+/// The longest time for a connect. It has several round trips of a poor line, and all boxes may return at once.
+const CONNECT_MAX: Duration = Duration::from_secs(30);
+/// The most bytes that are given to the connection at a time.
+const UNSENT_MAX: usize = 16 << 10;
+/// The most bytes of messages that wait for that. This node's acknowledgements come behind them.
+pub(super) const WAITING_MAX: usize = 1 << 20;
+/// Small writes cost more than their messages. After a few, they have this distance.
+const WRITE_EVERY: Duration = Duration::from_millis(100);
+const WRITES_AT_ONCE: u32 = 4;
+
+/// Gathers the output of one connection into few writes.
+pub(super) struct Batcher {
+    /// When all writes so far would have been made at their distance.
+    even_at: Instant,
+}
+
+impl Bridge {
+    /// Creates the bridge of an edge.
+    pub fn to_hub(uplink: Uplink, node: Node) -> Result<Bridge, RemoteError> {
+        let config = BridgeConfig {
+            name: NAME.to_owned(),
+            address: uplink.address(),
+            version: ProtocolVersion::V500,
+            client_id: None,
+            username: None,
+            password_file: None,
+            tls: None,
+            keep_alive: KEEP_ALIVE,
+            topics: Vec::new(),
+        };
+        let topics = uplink.topics().borrow().clone();
+        let mut bridge = Bridge { uplink: Some(uplink), ..Bridge::new(config, node)? };
+        bridge.take_grant(&topics);
+        Ok(bridge)
+    }
+
+    fn take_grant(&mut self, topics: &EdgeTopics) {
+        let bridged = |(prefix, filter): (&str, &TopicFilter), out, into| BridgeTopic {
+            filter: filter.clone(),
+            out,
+            into,
+            qos: QoS::AtLeastOnce,
+            local_prefix: String::new(),
+            remote_prefix: prefix.to_owned(),
+        };
+        let (up, down) = (topics.upward(), topics.downward());
+        self.config.topics =
+            up.map(|it| bridged(it, true, false)).chain(down.map(|it| bridged(it, false, true))).collect();
+        let Node { broker, name, .. } = &self.node;
+        self.local = LocalSession::new(broker.clone(), NAME, name, outward_filters(&self.config));
+        // These messages are put into the sessions without a subscription.
+        let control = TopicFilter::parse(EDGE_CONTROL).expect("it is a filter");
+        self.config.topics.push(bridged(("", &control), true, true));
+        broker.topics.claims.replace(topics.up.clone());
+    }
+
+    /// Opens the connection to the hub, up to CONNACK, and takes over the grant in that.
+    pub(super) async fn connect_hub(&mut self) -> Result<(PacketStream, Accepted), RunError> {
+        let (limits, uplink) =
+            (self.node.broker.context.limits(), self.uplink.as_mut().expect("it is an edge"));
+        let opened = tokio::time::timeout(CONNECT_MAX, uplink.connect(&limits)).await;
+        self.config.address = uplink.address();
+        let (remote, answer) = opened.map_err(|_| RunError::Silent)?.map_err(RunError::Unreachable)?;
+        let Ok(Packet::ConnAck(connack)) = codec::decode(&answer, ProtocolVersion::V500) else {
+            return Err(RunError::NoConnAck);
+        };
+        match connack.reason {
+            ReasonCode::Success => {}
+            ReasonCode::NotAuthorized => return Err(RunError::NoEdge),
+            reason => return Err(RunError::Refused(reason)),
+        }
+        if uplink.adopt(&connack).await.map_err(RunError::Unreachable)? {
+            let topics = uplink.topics().borrow().clone();
+            tracing::info!(?topics.prefix, "the hub has changed the grant of this edge");
+            self.take_grant(&topics);
+            self.prepare(None).await;
+        }
+        let mut accepted =
+            Accepted::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);
+        (accepted.peer.is_hub, accepted.peer.is_rumormq) = (true, true);
+        Ok((remote, accepted))
+    }
+}
+
+impl Batcher {
+    pub fn new(now: Instant) -> Batcher {
+        Batcher { even_at: now }
+    }
+
+    /// Returns how many bytes the gate may release, if the connection has still to write these.
+    pub fn room(unsent: usize) -> usize {
+        UNSENT_MAX.saturating_sub(unsent)
+    }
+
+    /// Returns until when the gate's output has to wait. Otherwise it counts as written.
+    pub fn hold(&mut self, gate: &Gate, now: Instant) -> Option<Instant> {
+        if gate.to_remote.is_empty() || gate.to_remote.len() + gate.waiting_bytes() >= UNSENT_MAX {
+            return None;
+        }
+        let early = self.even_at.saturating_duration_since(now).saturating_sub(WRITE_EVERY * WRITES_AT_ONCE);
+        if early.is_zero() {
+            self.even_at = self.even_at.max(now) + WRITE_EVERY;
+        }
+        (!early.is_zero()).then_some(now + early)
+    }
+}

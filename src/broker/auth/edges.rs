@@ -1,0 +1,297 @@
+//! The edges of this cluster, their grants and their secrets. All nodes have them, in the replicated set.
+//!
+//! `edge/NAME` has an [`EdgeRecord`], and `edge/NAME/DIGEST` an [`Enrolment`] for the secret with this digest. Each
+//! enrolment has a key of its own, so two boxes that have used one token in a split are both there afterwards.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use parking_lot::{Mutex, RwLock};
+use serde::{Deserialize, Serialize};
+use subtle::ConstantTimeEq;
+
+use super::Permissions;
+use crate::access::edge::{EdgeTopics, GrantConfig, edge_name};
+use crate::cluster::wall_clock_ms;
+use crate::codec::packet::Connect;
+use crate::topic::check_name;
+
+/// The prefix of the keys of edges.
+pub(super) const EDGE: &str = "edge/";
+/// The most edges that are not revoked.
+const EDGES_MAX: usize = 10_000;
+/// The fewest bytes of the secret that a box makes.
+const SECRET_MIN: usize = 32;
+
+/// An operator's decision about an edge.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+struct EdgeRecord {
+    grant: String,
+    /// The digest of the secret in its token. It is empty once the edge is revoked: the record stays, so that no node
+    /// which has been away brings the edge back.
+    token: String,
+    added_ms: u64,
+}
+
+/// The first use of a token by a box.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+struct Enrolment {
+    token: String,
+    at_ms: u64,
+    /// Whether two boxes have used this secret.
+    is_cloned: bool,
+}
+
+#[derive(Debug, Default)]
+struct Entry {
+    record: EdgeRecord,
+    /// By the digest of the box's secret.
+    enrolments: BTreeMap<String, Enrolment>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct EdgeRegister {
+    grants: RwLock<Vec<Arc<GrantConfig>>>,
+    edges: RwLock<BTreeMap<String, Entry>>,
+    /// The number of changes of both.
+    version: AtomicU64,
+    /// Held from the check of a token or a name until its use is written.
+    deciding: Mutex<()>,
+}
+
+/// The rights of an edge that is enrolled. Its connection ends when they change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EdgeRights {
+    /// The name of the edge.
+    pub name: String,
+    /// The digest of its box's secret.
+    pub secret: String,
+    /// Its grant.
+    pub grant: Arc<GrantConfig>,
+    /// Its topics by that grant.
+    pub topics: EdgeTopics,
+}
+
+/// An edge that is not revoked.
+#[derive(Clone, Debug)]
+pub struct KnownEdge {
+    /// Its name.
+    pub name: String,
+    /// The name of its grant.
+    pub grant: String,
+    /// When its token was made, in milliseconds since 1970.
+    pub added_ms: u64,
+    /// Whether a box has used that token.
+    pub is_enrolled: bool,
+    /// The reason why it needs an operator.
+    pub fault: Option<&'static str>,
+}
+
+/// The reason why an edge is not added.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum EdgeRefused {
+    /// The name or the grant is not valid.
+    #[error("{0}")]
+    Invalid(String),
+    /// There is such an edge.
+    #[error("there is such an edge: --replace makes a new token for it, and locks its present box out")]
+    Exists,
+    /// There are as many edges as there may be.
+    #[error("there can be {EDGES_MAX} edges: revoke some")]
+    Full,
+}
+
+impl Entry {
+    fn is_in_force(&self) -> bool {
+        !self.record.token.is_empty()
+    }
+
+    /// Returns the enrolments with the present token. The earliest one counts.
+    fn boxes(&self) -> impl Iterator<Item = (&String, &Enrolment)> {
+        self.enrolments.iter().filter(|(_, it)| self.is_in_force() && it.token == self.record.token)
+    }
+
+    fn secret(&self) -> Option<&String> {
+        self.boxes().min_by_key(|(_, it)| it.at_ms).map(|(secret, _)| secret)
+    }
+}
+
+impl EdgeRegister {
+    /// Notes the value of a key. An empty one removes it.
+    pub fn show(&self, key: &str, value: &[u8]) {
+        let Some(key) = key.strip_prefix(EDGE) else { return };
+        let (name, secret) = key.split_once('/').map_or((key, None), |(name, secret)| (name, Some(secret)));
+        let mut edges = self.edges.write();
+        let entry = edges.entry(name.to_owned()).or_default();
+        match secret.map(|secret| (secret.to_owned(), serde_json::from_slice(value))) {
+            None => entry.record = serde_json::from_slice(value).unwrap_or_default(),
+            Some((secret, Ok(enrolment))) => _ = entry.enrolments.insert(secret, enrolment),
+            Some((secret, Err(_))) => _ = entry.enrolments.remove(&secret),
+        }
+        self.version.fetch_add(1, Ordering::Release);
+    }
+
+    pub fn keys(&self) -> Vec<String> {
+        let mut keys = Vec::new();
+        for (name, entry) in self.edges.read().iter().filter(|(_, entry)| entry.is_in_force()) {
+            keys.push(format!("{EDGE}{name}"));
+            keys.extend(entry.boxes().map(|(secret, _)| format!("{EDGE}{name}/{secret}")));
+        }
+        keys
+    }
+
+    fn grant(&self, name: &str) -> Option<Arc<GrantConfig>> {
+        self.grants.read().iter().find(|grant| grant.name == name).cloned()
+    }
+}
+
+impl Permissions {
+    /// Puts these grants into force. With a mistake between them none is, because edges could reach each other's topics.
+    pub fn replace_grants(&self, grants: &[GrantConfig]) {
+        let grants = if GrantConfig::check_all(grants).is_ok() { grants } else { &[] };
+        let grants: Vec<_> = grants.iter().cloned().map(Arc::new).collect();
+        if std::mem::replace(&mut *self.replicated.edges.grants.write(), grants.clone()) != grants {
+            self.replicated.edges.version.fetch_add(1, Ordering::Release);
+        }
+    }
+
+    /// Returns a number that changes with the edges and the grants.
+    pub fn edges_version(&self) -> u64 {
+        self.replicated.edges.version.load(Ordering::Acquire)
+    }
+
+    /// Returns the topics that an edge with this name would have by this grant.
+    ///
+    /// # Errors
+    /// The name is not valid, or there is no such grant.
+    pub fn topics_by_grant(&self, name: &str, grant: &str) -> Result<EdgeTopics, EdgeRefused> {
+        check_name(name).map_err(EdgeRefused::Invalid)?;
+        let unknown = || {
+            EdgeRefused::Invalid(format!("there is no [[grant]] with the name {grant:?}: apply one first"))
+        };
+        Ok(self.replicated.edges.grant(grant).ok_or_else(unknown)?.topics_of(name))
+    }
+
+    /// Adds an edge on all nodes. `token` is the secret with which one box may enrol.
+    ///
+    /// # Errors
+    /// There is such an edge, unless it is to be replaced, or there are too many.
+    pub fn add_edge(&self, name: &str, grant: &str, token: &str, replaces: bool) -> Result<(), EdgeRefused> {
+        self.topics_by_grant(name, grant)?;
+        let register = &self.replicated.edges;
+        let _deciding = register.deciding.lock();
+        let edges = register.edges.read();
+        match edges.get(name).is_some_and(Entry::is_in_force) {
+            true if !replaces => return Err(EdgeRefused::Exists),
+            false if edges.values().filter(|it| it.is_in_force()).count() >= EDGES_MAX => {
+                return Err(EdgeRefused::Full);
+            }
+            _ => drop(edges),
+        }
+        let token = digest(token.as_bytes());
+        self.replace_edge(name, &EdgeRecord { grant: grant.to_owned(), token, added_ms: wall_clock_ms() });
+        tracing::info!(edge = name, grant, "an edge is added on all nodes");
+        Ok(())
+    }
+
+    /// Revokes an edge on all nodes. Returns `false` if there is none.
+    pub fn revoke_edge(&self, name: &str) -> bool {
+        let _deciding = self.replicated.edges.deciding.lock();
+        let is_known = self.replicated.edges.edges.read().get(name).is_some_and(Entry::is_in_force);
+        if is_known {
+            self.replace_edge(name, &EdgeRecord { added_ms: wall_clock_ms(), ..EdgeRecord::default() });
+            tracing::info!(edge = name, "an edge is revoked on all nodes");
+        }
+        is_known
+    }
+
+    fn replace_edge(&self, name: &str, record: &EdgeRecord) {
+        let secrets = |entry: &Entry| entry.enrolments.keys().cloned().collect::<Vec<_>>();
+        let former = self.replicated.edges.edges.read().get(name).map(secrets);
+        self.write_access(&format!("{EDGE}{name}"), Some(record));
+        for secret in former.into_iter().flatten() {
+            self.write_access(&format!("{EDGE}{name}/{secret}"), None::<&Enrolment>);
+        }
+    }
+
+    /// Returns the rights of an edge, if it is enrolled and its grant is in force here.
+    pub fn edge_rights(&self, name: &str) -> Option<EdgeRights> {
+        let register = &self.replicated.edges;
+        let (secret, grant) = {
+            let edges = register.edges.read();
+            edges.get(name).and_then(|entry| Some((entry.secret()?.clone(), entry.record.grant.clone())))?
+        };
+        let grant = register.grant(&grant)?;
+        Some(EdgeRights { name: name.to_owned(), secret, topics: grant.topics_of(name), grant })
+    }
+
+    /// Returns the rights of the edge that a CONNECT proves to be. Its password is the box's secret, followed by a dot and
+    /// the secret of the token. The first such CONNECT enrols the box, and may be repeated.
+    pub(crate) fn admit_edge(&self, connect: &Connect<'_>) -> Option<EdgeRights> {
+        let (name, register) = (edge_name(connect.client_id)?, &self.replicated.edges);
+        let password = std::str::from_utf8(connect.password?).ok()?;
+        let (secret, token) = password.split_once('.').unwrap_or((password, ""));
+        if connect.username != Some(connect.client_id) || secret.len() < SECRET_MIN {
+            return None;
+        }
+        let (secret, token) = (digest(secret.as_bytes()), digest(token.as_bytes()));
+        let is_equal = |one: &str, other: &str| bool::from(one.as_bytes().ct_eq(other.as_bytes()));
+        let deciding = register.deciding.lock();
+        let is_unused = |entry: &Entry| entry.secret().is_none() && is_equal(&entry.record.token, &token);
+        if register.edges.read().get(name).is_some_and(is_unused) {
+            let enrolment = Enrolment { token, at_ms: wall_clock_ms(), is_cloned: false };
+            self.write_access(&format!("{EDGE}{name}/{secret}"), Some(&enrolment));
+            tracing::info!(edge = name, "a box has enrolled");
+        }
+        drop(deciding);
+        self.edge_rights(name).filter(|rights| is_equal(&rights.secret, &secret))
+    }
+
+    /// Notes on all nodes that two boxes have the secret of an edge.
+    pub fn note_cloned_edge(&self, EdgeRights { name, secret, .. }: &EdgeRights) {
+        let enrolment =
+            self.replicated.edges.edges.read().get(name).and_then(|it| it.enrolments.get(secret).cloned());
+        if let Some(enrolment) = enrolment.filter(|it| !it.is_cloned) {
+            self.write_access(
+                &format!("{EDGE}{name}/{secret}"),
+                Some(&Enrolment { is_cloned: true, ..enrolment }),
+            );
+            tracing::error!(
+                edge = name,
+                "two boxes have the secret of this edge, or its disk is an older copy: give each box a token of its own"
+            );
+        }
+    }
+
+    /// Returns the edges that are not revoked, by name.
+    pub fn edges(&self) -> Vec<KnownEdge> {
+        let register = &self.replicated.edges;
+        let grants = register.grants.read().clone();
+        let known = |(name, entry): (&String, &Entry)| {
+            let EdgeRecord { grant, added_ms, .. } = entry.record.clone();
+            let fault = match entry.boxes().count() {
+                2.. => Some("two boxes have used its token"),
+                _ if entry.boxes().any(|(_, it)| it.is_cloned) => Some("two boxes have its secret"),
+                _ if grants.iter().all(|it| it.name != grant) => Some("its grant is not in force"),
+                _ => None,
+            };
+            KnownEdge { name: name.clone(), grant, added_ms, is_enrolled: entry.secret().is_some(), fault }
+        };
+        register.edges.read().iter().filter(|(_, entry)| entry.is_in_force()).map(known).collect()
+    }
+
+    /// Returns the names of the edges that are revoked.
+    pub fn revoked_edges(&self) -> Vec<String> {
+        let edges = self.replicated.edges.edges.read();
+        let revoked = edges.iter().filter(|(_, entry)| !entry.is_in_force() && entry.record.added_ms > 0);
+        revoked.map(|(name, _)| name.clone()).collect()
+    }
+}
+
+/// Returns the digest of a secret. Secrets are random and long, so it need not be slow.
+fn digest(secret: &[u8]) -> String {
+    hex::encode(ring::digest::digest(&ring::digest::SHA256, secret))
+}

@@ -1,0 +1,265 @@
+//! The connections at the two ends of an edge's link. At the hub, a guard holds each publish of the edge to its grant.
+//!
+//! Messages to [`EDGE_CONTROL`] wait in the inbox of their link, for the module `edge`.
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+
+use super::auth::{EdgeRights, Permissions};
+use super::client::{Client, Close};
+use super::context::BrokerContext;
+use super::naming::{EDGE_CONTROL, UPLINK_CLIENTS};
+use super::retained::{RetainedMessages, value};
+use crate::access::acl::Refusal;
+use crate::codec::packet::{PropertySet, ReasonCode};
+use crate::log_throttle::LogThrottle;
+use crate::message::ApplicationMessage;
+use crate::topic::TopicFilter;
+
+/// The user property in which the hub names the edge of a message.
+const EDGE_MARK: &str = "rumormq-edge";
+/// The most bytes and messages in the inbox of a link. Further ones are dropped, and the next comparison makes up for them.
+const INBOX_MAX: (usize, usize) = (8 << 20, 1024);
+/// The shortest time between two counts of an edge's retained messages.
+const COUNT_EVERY: Duration = Duration::from_secs(10);
+/// The bytes that a retained message takes beside its topic, its payload and its properties.
+const RETAINED_BYTES: usize = 250;
+
+/// The open links of this node: to its edges, and to its hub.
+pub struct EdgeLinks {
+    context: Arc<BrokerContext>,
+    permissions: Arc<Permissions>,
+    retained: Arc<RetainedMessages>,
+    opened: Mutex<Vec<Weak<EdgeLink>>>,
+    changed: Notify,
+    /// The version of the edges at the last tick.
+    version: AtomicU64,
+}
+
+/// One connection of a link. It is dropped with that connection.
+pub struct EdgeLink {
+    /// The session at this end.
+    pub client: Arc<Client>,
+    /// The rights with which the edge was let in. `None` if this node is the edge.
+    pub rights: Option<EdgeRights>,
+    epoch: u64,
+    inbox: Mutex<(usize, Vec<Vec<u8>>)>,
+    is_full: AtomicBool,
+}
+
+/// Checks the publishes of one such connection.
+pub(super) struct EdgeGuard {
+    link: Arc<EdgeLink>,
+    /// The version of the edges at which the rights were last found unchanged.
+    version: Option<u64>,
+    /// The number and the bytes of the edge's retained messages, and when they were counted.
+    retained: Option<(usize, usize, Instant)>,
+    warnings: LogThrottle<600>,
+}
+
+/// The verdict of an [`EdgeGuard`].
+pub(super) enum Admission<'a> {
+    /// The message is published as it is.
+    Unchanged,
+    /// The message is published with these properties and this retain flag.
+    Stamped(Box<PropertySet<'a>>, bool),
+    /// The message is not published: it is in the inbox, or refused.
+    Answered(ReasonCode),
+}
+
+impl EdgeLinks {
+    pub(super) fn new(
+        context: Arc<BrokerContext>,
+        permissions: Arc<Permissions>,
+        retained: Arc<RetainedMessages>,
+    ) -> EdgeLinks {
+        EdgeLinks {
+            context,
+            permissions,
+            retained,
+            opened: Mutex::default(),
+            changed: Notify::new(),
+            version: 0.into(),
+        }
+    }
+
+    /// Returns the guard of a new connection, if that is an end of a link.
+    pub(super) fn open(
+        &self,
+        client: &Arc<Client>,
+        epoch: u64,
+        rights: Option<Box<EdgeRights>>,
+    ) -> Option<Box<EdgeGuard>> {
+        if rights.is_none() && !client.id().starts_with(UPLINK_CLIENTS) {
+            return None;
+        }
+        let (client, rights) = (client.clone(), rights.map(|rights| *rights));
+        let link =
+            Arc::new(EdgeLink { client, rights, epoch, inbox: Mutex::default(), is_full: false.into() });
+        self.opened.lock().push(Arc::downgrade(&link));
+        self.changed.notify_one();
+        Some(Box::new(EdgeGuard { link, version: None, retained: None, warnings: LogThrottle::default() }))
+    }
+
+    /// Takes the links that have opened since the last call.
+    pub fn take_opened(&self) -> Vec<Weak<EdgeLink>> {
+        std::mem::take(&mut self.opened.lock())
+    }
+
+    /// Resolves when a link has opened or has got a message, or when edges or grants have changed. Only one task waits for this.
+    pub async fn changed(&self) {
+        self.changed.notified().await;
+    }
+
+    /// Notices changes of edges and grants. Call this periodically.
+    pub(super) fn handle_tick(&self) {
+        let version = self.permissions.edges_version();
+        if self.version.swap(version, Ordering::Relaxed) != version {
+            self.changed.notify_one();
+        }
+    }
+}
+
+impl EdgeLink {
+    /// Takes the payloads that the other end has sent to [`EDGE_CONTROL`].
+    pub fn take_inbox(&self) -> Vec<Vec<u8>> {
+        std::mem::take(&mut *self.inbox.lock()).1
+    }
+
+    /// Closes the connection, because the rights of its edge have changed.
+    pub fn close(&self) {
+        let state = self.client.lock();
+        state
+            .attachment
+            .iter()
+            .filter(|_| state.epoch == self.epoch)
+            .for_each(|it| it.signal.close(Close::Forbidden));
+    }
+
+    /// Returns whether the edge has retained more than its grant allows.
+    pub fn is_full(&self) -> bool {
+        self.is_full.load(Ordering::Relaxed)
+    }
+}
+
+impl EdgeGuard {
+    /// Returns the name of the edge, at the hub.
+    pub fn edge(&self) -> Option<&str> {
+        self.link.rights.as_ref().map(|rights| &*rights.name)
+    }
+
+    /// Returns whether the edge has other rights by now, or none. Then it must connect again before it publishes.
+    pub fn is_outdated(&mut self, links: &EdgeLinks) -> bool {
+        let (Some(rights), version) = (&self.link.rights, Some(links.permissions.edges_version())) else {
+            return false;
+        };
+        let is_outdated =
+            self.version != version && links.permissions.edge_rights(&rights.name).as_ref() != Some(rights);
+        self.version = version.filter(|_| !is_outdated);
+        is_outdated
+    }
+
+    /// Decides about a publish.
+    pub fn admit<'a>(
+        &'a mut self,
+        links: &EdgeLinks,
+        message: &ApplicationMessage<'a>,
+        now: Instant,
+    ) -> Admission<'a> {
+        let EdgeGuard { link, retained, warnings, .. } = self;
+        if message.topic.as_str() == EDGE_CONTROL {
+            let (bytes, inbox) = &mut *link.inbox.lock();
+            if *bytes < INBOX_MAX.0 && inbox.len() < INBOX_MAX.1 {
+                *bytes += message.payload.len();
+                inbox.push(message.payload.to_vec());
+            }
+            links.changed.notify_one();
+            return Admission::Answered(ReasonCode::Success);
+        }
+        let Some(rights) = &link.rights else { return Admission::Unchanged };
+        let (edge, topic) = (&*rights.name, message.topic.as_str());
+        if !rights.topics.goes_up(message.topic) {
+            links.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
+            links.permissions.report_denied(&link.client, "publish", topic, Refusal::NotGranted);
+            return Admission::Answered(ReasonCode::NotAuthorized);
+        }
+        let mut set = Box::new(message.properties.clone());
+        set.user_properties.retain(|(name, _)| *name != EDGE_MARK);
+        set.user_properties.push((EDGE_MARK, edge));
+        // Otherwise an edge could have a service of the hub write to another edge.
+        if let Some(response) = set.response_topic.take_if(|response| !rights.topics.takes_answers(*response))
+            && warnings.admit(now).is_some()
+        {
+            tracing::warn!(
+                edge,
+                response = ?response.as_str(),
+                "a request goes on without its response topic: give the edge's [[grant]] that topic in down"
+            );
+        }
+        let retain = message.retain && has_room(retained, links, rights, message, now);
+        if message.retain && !retain {
+            // The former value is not the last one any more.
+            links.retained.clear(message.topic, now);
+            links.context.metrics.messages_dropped.with_label_values(&["retained_full"]).inc();
+            if !link.is_full.swap(true, Ordering::Relaxed) {
+                tracing::warn!(
+                    edge,
+                    ?topic,
+                    "a message of an edge is not retained: raise max_retained_messages or max_retained_bytes of its [[grant]]"
+                );
+            }
+        }
+        Admission::Stamped(set, retain)
+    }
+}
+
+/// Returns whether the edge may retain this message, and counts it if so.
+fn has_room(
+    counted: &mut Option<(usize, usize, Instant)>,
+    links: &EdgeLinks,
+    rights: &EdgeRights,
+    message: &ApplicationMessage<'_>,
+    now: Instant,
+) -> bool {
+    let count = || {
+        let (mut messages, mut bytes) = (0, 0);
+        if let Ok(all) = TopicFilter::parse(&format!("{}#", rights.topics.prefix)) {
+            links.retained.for_each_application(&all, now, |held, _| {
+                let size = retained_size(held).filter(|_| rights.topics.goes_up(held.topic));
+                (messages, bytes) = (messages + size.iter().count(), bytes + size.unwrap_or(0));
+            });
+        }
+        (messages, bytes, now)
+    };
+    let held = links.retained.find(message.topic, now);
+    let former = held.and_then(|held| value::with_application(&held.entry, None, retained_size)?);
+    let new = retained_size(message);
+    loop {
+        let (messages, bytes, at) = counted.get_or_insert_with(count);
+        let rest =
+            (messages.saturating_sub(former.iter().count()), bytes.saturating_sub(former.unwrap_or(0)));
+        let after = (rest.0 + new.iter().count(), rest.1 + new.unwrap_or(0));
+        let fits = new.is_none()
+            || after.0 <= rights.grant.max_retained_messages && after.1 <= rights.grant.max_retained_bytes;
+        // Messages expire, and others may clear them.
+        if fits || now.saturating_duration_since(*at) < COUNT_EVERY {
+            (*messages, *bytes) = if fits { after } else { rest };
+            return fits;
+        }
+        *counted = None;
+    }
+}
+
+/// Returns about the memory of a retained message, or `None` if it clears its topic.
+fn retained_size(message: &ApplicationMessage<'_>) -> Option<usize> {
+    let set = message.properties;
+    let users = set.user_properties.iter().filter(|(name, _)| *name != EDGE_MARK);
+    let users: usize = users.map(|(name, value)| name.len() + value.len() + 5).sum();
+    let others = set.correlation_data.map_or(0, <[u8]>::len) + set.content_type.map_or(0, str::len);
+    let topics = message.topic.as_str().len() + set.response_topic.map_or(0, |topic| topic.as_str().len());
+    (!message.payload.is_empty()).then_some(RETAINED_BYTES + topics + message.payload.len() + users + others)
+}

@@ -1,0 +1,33 @@
+//! The edges of a development cluster.
+
+use std::path::Path;
+
+use super::ports::Ports;
+use crate::admin::view::{AddedEdgeView, EdgeRequest};
+use crate::cli::client::{AskedNode, parse, unparse};
+use crate::cli::failure::Failure;
+use crate::cli::remote::edges::EDGES;
+
+/// The configuration of the hub's nodes.
+pub(super) const HUB: &str = r#"
+[[grant]]
+name = "farm"
+prefix = "farms/${edge}/"
+up = ["farm/#"]
+down = ["cmd/#"]
+common = ["prices/#"]
+
+[[queue]]
+name = "readings"
+filter = "farms/+/farm/#"
+"#;
+
+/// Adds an edge at the hub with these many nodes, and writes its token to a file. It blocks.
+pub(super) fn add(name: &str, ports: Ports, nodes: u16, file: &Path) -> Result<(), Failure> {
+    let addresses = (0..nodes.min(3)).map(|node| format!("mqtt://{}", ports.mqtt(node))).collect();
+    let request =
+        EdgeRequest { name: name.to_owned(), grant: "farm".to_owned(), addresses, ..EdgeRequest::default() };
+    let hub = AskedNode { http: format!("http://{}", ports.http(0)), http_token_file: None };
+    let AddedEdgeView { token, .. } = parse(&hub.post(EDGES, &unparse(&request)?)?)?;
+    std::fs::write(file, token).map_err(|error| Failure::System("cannot write the token of an edge", error))
+}

@@ -1,0 +1,156 @@
+//! `rumormq edges`: lists, adds and revokes the edges of a hub.
+
+use std::path::PathBuf;
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use clap::{Args, Subcommand};
+
+use super::ask::{print, tell};
+use super::lists::name_missing;
+use super::slow::shown;
+use crate::admin::view::{
+    AddedEdgeView, Confirmed, EdgeRequest, EdgeState, EdgeView, EdgesView, RevokedEdgeView,
+};
+use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::failure::Failure;
+use crate::cli::table::{TextTable, terminal_width};
+use crate::cluster::wall_clock_ms;
+use crate::pki::files;
+
+pub(in crate::cli) const EDGES: &str = "/api/v1/edges";
+
+/// Arguments of `rumormq edges`.
+#[derive(Debug, Args)]
+#[command(args_conflicts_with_subcommands = true)]
+pub(in crate::cli) struct Edges {
+    #[command(subcommand)]
+    action: Option<Action>,
+    /// List only the edges that are not connected, or that need an operator
+    #[arg(long)]
+    away: bool,
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+#[derive(Debug, Subcommand)]
+enum Action {
+    /// Add an edge, and print the token with which one box enrols
+    Add(Add),
+    /// End the secret, the connection and the session of an edge
+    Revoke(Revoke),
+}
+
+#[derive(Debug, Args)]
+struct Add {
+    /// The name of the edge, which becomes a level of its topics
+    name: String,
+    /// The name of the grant with its rights
+    #[arg(long, value_name = "NAME")]
+    grant: String,
+    /// An address at which the box reaches the hub, such as wss://hub.example.org or mqtts://hub.example.org; may be repeated
+    #[arg(long, value_name = "URL", required = true, value_delimiter = ',')]
+    address: Vec<String>,
+    /// The authorities that verify the hub's certificate, in place of those of the box's system
+    #[arg(long, value_name = "FILE")]
+    ca_file: Option<PathBuf>,
+    /// Make a new token for an edge that exists, and lock its present box out; what waits for it stays
+    #[arg(long)]
+    replace: bool,
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+#[derive(Debug, Args)]
+struct Revoke {
+    /// The name of the edge
+    name: String,
+    #[command(flatten)]
+    client: ApiClient,
+}
+
+impl Edges {
+    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        match self.action {
+            Some(Action::Add(add)) => add.execute(),
+            Some(Action::Revoke(Revoke { name, client })) => {
+                let body = client.target.delete(&format!("{EDGES}/{}", percent_encoded(&name)), &[])?;
+                client
+                    .report(&body, |edge: RevokedEdgeView| format!("{} is revoked", edge.name.escape_debug()))
+            }
+            None => self.list(),
+        }
+    }
+
+    fn list(&self) -> Result<(), Failure> {
+        let mut view: EdgesView = parse(&self.client.ask(EDGES, &[])?)?;
+        let (all, connected) =
+            (view.edges.len(), view.edges.iter().filter(|it| it.state == EdgeState::Connected).count());
+        view.edges.retain(|edge| !self.away || edge.state != EdgeState::Connected || edge.fault.is_some());
+        if self.client.json {
+            return print(&unparse(&view)?);
+        }
+        match all {
+            0 => print("there is no edge")?,
+            _ => print(&format!(
+                "{}\n{connected} of {all} connected",
+                table(view.edges).within(terminal_width())
+            ))?,
+        }
+        name_missing(&view.missing);
+        Ok(())
+    }
+}
+
+impl Add {
+    fn execute(self) -> Result<(), Failure> {
+        let authorities = self.ca_file.as_ref().map(|path| files::certificates(path, "ca_file")).transpose();
+        let authorities = authorities.map_err(|error| Failure::Usage(error.to_string()))?;
+        let authorities = authorities.iter().flatten().map(|it| BASE64_STANDARD.encode(it)).collect();
+        let Add { name, grant, address: addresses, replace, client, .. } = self;
+        let body = client
+            .target
+            .post(EDGES, &unparse(&EdgeRequest { name, grant, addresses, authorities, replace })?)?;
+        if client.json {
+            return print(&body);
+        }
+        let Confirmed { change: AddedEdgeView { name, token }, missing } = parse(&body)?;
+        print(&token)?;
+        tell(&format!("{name} is added: start its box with this token as --edge-token-file"));
+        name_missing(&missing);
+        Ok(())
+    }
+}
+
+fn table(edges: Vec<EdgeView>) -> TextTable {
+    let mut table = TextTable::new(&[
+        "EDGE",
+        "GRANT",
+        "STATE",
+        "FOR",
+        "NODE",
+        "VERSION",
+        "WAITS UP",
+        "WAITS DOWN",
+        "FAULT",
+    ]);
+    for edge in edges {
+        let state = match edge.state {
+            EdgeState::New => "new",
+            EdgeState::Connected => "connected",
+            EdgeState::Away => "away",
+        };
+        let cells = [
+            Some(edge.name),
+            Some(edge.grant),
+            Some(state.to_owned()),
+            edge.since_ms.map(|since| shown(wall_clock_ms().saturating_sub(since))),
+            edge.node,
+            edge.version,
+            edge.waiting_up.map(|count| count.to_string()),
+            Some(edge.waiting_down.to_string()),
+            edge.fault,
+        ];
+        table.push(cells.map(|cell| cell.unwrap_or_else(|| "-".to_owned())).into());
+    }
+    table
+}

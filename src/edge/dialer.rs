@@ -1,0 +1,79 @@
+//! Opens the connections from an edge to its hub: TCP, perhaps through the HTTP proxy of the environment, then TLS and
+//! WebSocket.
+
+use std::io;
+use std::sync::Arc;
+
+use hyper::Uri;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::rustls::pki_types::ServerName;
+use tower_service::Service;
+
+use super::token::{EdgeToken, HubAddress};
+use crate::http_client::Connector;
+use crate::machine::socket::{self, SocketStream};
+use crate::net::packet_stream::Stream;
+use crate::net::web_socket::WebSocketClient;
+use crate::pki::{client_config, client_config_with, explain};
+
+/// The most bytes that wait in TLS. A ping cannot overtake them.
+const UNSENT_MAX: usize = 8 << 10;
+
+/// The ways to a hub.
+pub(super) struct Dialer {
+    addresses: Vec<HubAddress>,
+    /// Each attempt takes the next address. Boxes begin at different ones.
+    turn: usize,
+    tls: Option<TlsConnector>,
+    proxies: Connector,
+}
+
+impl Dialer {
+    /// It may read the authorities of the system.
+    pub fn new(token: &EdgeToken) -> Result<Dialer, String> {
+        let config = match token.authorities()? {
+            _ if token.addresses.iter().all(|address| !address.has_tls) => None,
+            Some(roots) => Some(client_config_with(roots, None)),
+            None => Some(client_config(None, None)),
+        };
+        Ok(Dialer {
+            addresses: token.addresses.clone(),
+            turn: getrandom::u32().unwrap_or_default() as usize / 2,
+            tls: config.transpose().map_err(|error| error.to_string())?.map(|it| Arc::new(it).into()),
+            proxies: Connector::default().with_proxies_of_environment(),
+        })
+    }
+
+    /// Returns the address of the last attempt.
+    pub fn address(&self) -> &HubAddress {
+        &self.addresses[self.turn % self.addresses.len()]
+    }
+
+    pub async fn connect(&mut self) -> io::Result<Box<dyn Stream>> {
+        self.turn += 1;
+        let address = self.address().clone();
+        let server = format!("{}:{}", address.url.host().unwrap_or_default(), address.port);
+        let as_https: Uri = format!("https://{server}").parse().map_err(io::Error::other)?;
+        let tcp = match address.has_tls && self.proxies.has_proxy_for(&as_https) {
+            true => {
+                let tunnel = self.proxies.call(as_https).await.map_err(io::Error::other)?.into_inner();
+                tunnel.set_nodelay(true)?;
+                SocketStream::from(tunnel)
+            }
+            false => socket::connect_by_name(&server).await?,
+        };
+        tcp.control().tune_for_line();
+        let stream: Box<dyn Stream> = match self.tls.as_ref().filter(|_| address.has_tls) {
+            None => Box::new(tcp),
+            Some(tls) => {
+                let name = ServerName::try_from(address.host().to_owned()).map_err(io::Error::other)?;
+                let opening = tls.connect_with(name, tcp, |it| it.set_buffer_limit(Some(UNSENT_MAX)));
+                Box::new(opening.await.map_err(|error| io::Error::new(error.kind(), explain(&error)))?)
+            }
+        };
+        match address.is_web_socket {
+            true => Ok(Box::new(WebSocketClient::open(address.url, stream).await?)),
+            false => Ok(stream),
+        }
+    }
+}

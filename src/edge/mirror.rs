@@ -1,0 +1,255 @@
+//! Makes the retained messages at the target of a topic equal to those at its source. This module is pure.
+//!
+//! Sessions carry all changes with QoS 1. This finds the rest: changes with QoS 0 during an outage, messages from before a
+//! grant, and what one end has lost. Each end is the source of some filters, and the target of the others. All output goes
+//! through the link's session, behind the messages that wait there. So a late round may repeat a message, but never
+//! brings back an older one.
+//!
+//! `handle_*` takes input, and `poll` fills `output`.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::{Duration, Instant};
+
+use super::Control;
+use crate::access::edge::{EdgeTopics, name_on_edge};
+use crate::topic::{Topic, TopicFilter};
+
+/// The time from a connect to the first round, in which backlogs show, and the time between two rounds.
+const ROUND_AFTER: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(600));
+/// The shortest time between two answers on one connection. Each reads all retained messages of the grant.
+const ANSWER_EVERY: Duration = Duration::from_secs(10);
+/// The most bytes of an inventory, of which each topic takes [`ENTRY_BYTES`] beside its name.
+const INVENTORY_MAX: usize = 32 << 20;
+const ENTRY_BYTES: usize = 64;
+/// The bytes after which a part of an inventory ends.
+const PART_BYTES: usize = 64 << 10;
+
+type Digest = [u8; 8];
+
+/// The retained messages of this end.
+pub(super) trait Store {
+    /// Calls `visit` with the topic and the payload of each one that a filter matches, and with the number of its change.
+    fn for_each(&self, filter: &TopicFilter, visit: &mut dyn FnMut(Topic<'_>, &[u8], u64));
+    /// Returns the number of the last change.
+    fn last_change(&self) -> u64;
+}
+
+/// Something to give to the link's session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum MirrorOutput {
+    Control(Control),
+    /// The present message of this topic, or one that clears it.
+    Value(String),
+}
+
+/// The comparisons of one connection.
+pub(super) struct Mirror {
+    /// The filters of which this end is the source and the target, each with its prefix here.
+    sent: Vec<(String, TopicFilter)>,
+    received: Vec<(String, TopicFilter)>,
+    round: Option<Round>,
+    next_round: Instant,
+    last_round: u32,
+    /// The other end's last round that has no answer yet.
+    question: Option<(u32, Vec<(String, Digest)>)>,
+    next_answer: Instant,
+    /// The digests of both ends at the last answer. If they are the same again, another answer would not help.
+    answered: Vec<(Digest, Digest)>,
+    pub output: VecDeque<MirrorOutput>,
+}
+
+/// A round of this end that waits for an answer. There is none if no digest differs.
+struct Round {
+    /// Later changes have reached the other end as live messages, or will.
+    last_change: u64,
+    inventory: BTreeMap<String, Digest>,
+    bytes: usize,
+    is_ended: Option<(Vec<String>, bool)>,
+}
+
+impl Mirror {
+    /// Creates the mirror of the hub's end or of the edge's. `seed` tells its rounds from those of other connections.
+    pub fn new(topics: &EdgeTopics, is_hub: bool, seed: u32, now: Instant) -> Mirror {
+        let own = |(prefix, filter): (&str, &TopicFilter)| {
+            (if is_hub { prefix } else { "" }.to_owned(), filter.clone())
+        };
+        let (up, down) = (topics.upward().map(own).collect(), topics.downward().map(own).collect());
+        let (sent, received) = if is_hub { (down, up) } else { (up, down) };
+        Mirror {
+            sent,
+            received,
+            round: None,
+            next_round: now + ROUND_AFTER.0,
+            last_round: seed,
+            question: None,
+            next_answer: now,
+            answered: Vec::new(),
+            output: VecDeque::new(),
+        }
+    }
+
+    pub fn handle_control(&mut self, control: Control, now: Instant) {
+        match (control, &mut self.round) {
+            (Control::Digests { round, digests }, _) => self.question = Some((round, digests)),
+            (Control::Inventory { round, digests }, Some(own)) if round == self.last_round => {
+                own.bytes += digests.iter().map(|(topic, _)| topic.len() + ENTRY_BYTES).sum::<usize>();
+                own.inventory.extend(digests);
+                // On a thin line, an inventory may take longer than the time between two rounds.
+                self.next_round = now + ROUND_AFTER.1;
+                self.round.take_if(|own| own.bytes > 2 * INVENTORY_MAX);
+            }
+            (Control::End { round, filters, count, is_full }, Some(own))
+                if round == self.last_round && count == own.inventory.len() =>
+            {
+                own.is_ended = Some((filters, is_full));
+            }
+            _ => {}
+        }
+    }
+
+    /// Does the work that is due. Call it only while no message waits in the link's session. With `is_full`, this end
+    /// retains no further topics.
+    pub fn poll(&mut self, store: &dyn Store, is_full: bool, now: Instant) {
+        if !self.output.is_empty() {
+            return;
+        }
+        if let Some(round) = self.round.take_if(|round| round.is_ended.is_some()) {
+            self.send_differences(round, store);
+        } else if now >= self.next_round && !self.sent.is_empty() {
+            (self.last_round, self.next_round) = (self.last_round.wrapping_add(1), now + ROUND_AFTER.1);
+            let (last_change, inventory) = (store.last_change(), BTreeMap::new());
+            self.round = Some(Round { last_change, inventory, bytes: 0, is_ended: None });
+            let digests =
+                self.sent.iter().map(|way| (way.1.to_string(), digest_of_all(way, store))).collect();
+            self.output
+                .push_back(MirrorOutput::Control(Control::Digests { round: self.last_round, digests }));
+        }
+        if let Some((round, digests)) = self.question.take_if(|_| now >= self.next_answer) {
+            self.next_answer = now + ANSWER_EVERY;
+            self.answer(round, &digests, store, is_full);
+        }
+    }
+
+    /// Returns when [`Mirror::poll`] has work, or `output` is waiting.
+    pub fn due(&self, now: Instant) -> Option<Instant> {
+        let is_busy = !self.output.is_empty() || self.round.as_ref().is_some_and(|it| it.is_ended.is_some());
+        let round = Some(self.next_round).filter(|_| !self.sent.is_empty());
+        [is_busy.then_some(now), round, self.question.as_ref().map(|_| self.next_answer)]
+            .into_iter()
+            .flatten()
+            .min()
+    }
+
+    fn answer(&mut self, round: u32, digests: &[(String, Digest)], store: &dyn Store, is_full: bool) {
+        let (mut filters, mut inventory, mut pairs) = (Vec::new(), BTreeMap::new(), Vec::new());
+        for way in &self.received {
+            let Some((filter, theirs)) = digests.iter().find(|(filter, _)| filter == way.1.as_str()) else {
+                continue;
+            };
+            let own = digest_of_all(way, store);
+            if own != *theirs {
+                for_each(way, store, &mut |topic, digest, _| _ = inventory.insert(topic.to_owned(), digest));
+                filters.push(filter.clone());
+                pairs.push((own, *theirs));
+            }
+        }
+        if std::mem::replace(&mut self.answered, pairs) == self.answered || filters.is_empty() {
+            return;
+        }
+        if inventory.keys().map(|topic| topic.len() + ENTRY_BYTES).sum::<usize>() > INVENTORY_MAX {
+            return tracing::warn!(
+                ?filters,
+                "the link of an edge has too many retained messages to compare: give it fewer"
+            );
+        }
+        let (count, mut entries) = (inventory.len(), inventory.into_iter().peekable());
+        while entries.peek().is_some() {
+            let (mut digests, mut bytes) = (Vec::new(), 0);
+            while let Some(entry) = entries.next_if(|_| bytes < PART_BYTES) {
+                bytes += entry.0.len() + ENTRY_BYTES;
+                digests.push(entry);
+            }
+            self.output.push_back(MirrorOutput::Control(Control::Inventory { round, digests }));
+        }
+        self.output.push_back(MirrorOutput::Control(Control::End { round, filters, count, is_full }));
+    }
+
+    fn send_differences(&mut self, Round { last_change, inventory, is_ended, .. }: Round, store: &dyn Store) {
+        let Some((filters, is_full)) = is_ended else { return };
+        let mut topics = BTreeSet::new();
+        // The other end is not trusted: only topics of the filters of this end are sent.
+        for way in self.sent.iter().filter(|way| filters.iter().any(|filter| filter == way.1.as_str())) {
+            let is_of_way = |topic: &&String| Topic::new(topic).is_ok_and(|topic| way.1.matches(topic));
+            let mut cleared: BTreeSet<&str> =
+                inventory.keys().filter(is_of_way).map(String::as_str).collect();
+            for_each(way, store, &mut |topic, digest, change| {
+                cleared.remove(topic);
+                if inventory.get(topic).map_or(!is_full, |theirs| *theirs != digest) && change <= last_change
+                {
+                    topics.insert(format!("{}{topic}", way.0));
+                }
+            });
+            topics.extend(cleared.into_iter().map(|topic| format!("{}{topic}", way.0)));
+        }
+        self.output.extend(topics.into_iter().map(MirrorOutput::Value));
+    }
+}
+
+/// Calls `visit` with the name on the edge, the digest and the number of the change of each message of a filter.
+fn for_each(
+    (prefix, filter): &(String, TopicFilter),
+    store: &dyn Store,
+    visit: &mut dyn FnMut(&str, Digest, u64),
+) {
+    let Ok(whole) = TopicFilter::parse(&format!("{prefix}{filter}")) else { return };
+    store.for_each(&whole, &mut |topic, payload, change| {
+        let Some(name) = name_on_edge((prefix, filter), topic) else { return };
+        let mut hash = ring::digest::Context::new(&ring::digest::SHA256);
+        [name.as_bytes(), &[0], payload].into_iter().for_each(|part| hash.update(part));
+        visit(name, *hash.finish().as_ref().first_chunk().expect("it has 32 bytes"), change);
+    });
+}
+
+/// Returns a digest of all messages of a filter, whatever their order is.
+fn digest_of_all(way: &(String, TopicFilter), store: &dyn Store) -> Digest {
+    let mut sum = 0u64;
+    for_each(way, store, &mut |_, digest, _| sum = sum.wrapping_add(u64::from_le_bytes(digest)));
+    sum.to_le_bytes()
+}
+
+#[cfg(any(test, fuzzing))]
+impl Store for BTreeMap<String, String> {
+    fn for_each(&self, filter: &TopicFilter, visit: &mut dyn FnMut(Topic<'_>, &[u8], u64)) {
+        let all = self.iter().filter_map(|(topic, payload)| Some((Topic::new(topic).ok()?, payload)));
+        all.filter(|(topic, _)| filter.matches(*topic))
+            .for_each(|(topic, payload)| visit(topic, payload.as_bytes(), 0));
+    }
+
+    fn last_change(&self) -> u64 {
+        0
+    }
+}
+
+/// Gives a hub's mirror any messages. It must send only topics of the grant.
+#[cfg(any(test, fuzzing))]
+pub(super) fn fuzz(mut data: &[u8]) {
+    let [up, down, common] =
+        ["u/#", "d/#", "c/+"].map(|filter| vec![TopicFilter::parse(filter).expect("a filter")]);
+    let (topics, now) =
+        (EdgeTopics { prefix: "e/1/".to_owned(), up, down, common }, crate::machine::clock::now());
+    let store = BTreeMap::from(
+        ["e/1/u", "e/1/d/a", "e/2/d/a", "c/a"].map(|topic| (topic.to_owned(), "x".to_owned())),
+    );
+    let mut mirror = Mirror::new(&topics, true, 0, now);
+    loop {
+        mirror.poll(&store, false, now + ROUND_AFTER.0);
+        for output in mirror.output.drain(..) {
+            if let MirrorOutput::Value(topic) = output {
+                assert!(Topic::new(&topic).ok().is_none_or(|topic| topics.goes_down(topic)), "{topic}");
+            }
+        }
+        let Ok((control, rest)) = postcard::take_from_bytes(data) else { return };
+        mirror.handle_control(control, now);
+        data = rest;
+    }
+}

@@ -1,0 +1,217 @@
+//! The task of a node for all links of edges. It does one link's work at a time, off the threads that serve clients.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+
+use super::mirror::{Mirror, MirrorOutput, Store};
+use super::{Control, Report};
+use crate::access::edge::{EDGE_CLIENTS, EdgeTopics};
+use crate::broker::{Broker, EDGE_CONTROL, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_topic};
+use crate::codec::packet::QoS;
+use crate::machine::{clock, spawn_blocking};
+use crate::topic::{Topic, TopicFilter};
+
+/// The shortest time between two turns, and the time between two reviews of the edges' sessions.
+const TURN_EVERY: Duration = Duration::from_millis(50);
+const REVIEW_EVERY: Duration = Duration::from_secs(1);
+/// The shortest time between two reports of one connection that are kept.
+const REPORT_EVERY: Duration = Duration::from_secs(5);
+/// The most bytes of the version in a report.
+const VERSION_MAX: usize = 32;
+
+struct Service {
+    broker: Arc<Broker>,
+    /// The topics of this node, if it is an edge.
+    own: Option<watch::Receiver<EdgeTopics>>,
+    links: Vec<Served>,
+    /// The version of the edges at which the rights of all links were checked.
+    version: u64,
+    /// The topics to which the session of each edge on this node is subscribed.
+    subscribed: BTreeMap<String, EdgeTopics>,
+    next_review: Option<Instant>,
+}
+
+struct Served {
+    link: Weak<EdgeLink>,
+    mirror: Mirror,
+    next_report: Instant,
+}
+
+/// The payload of the retained message with the last report of an edge.
+#[derive(PartialEq, Serialize, Deserialize)]
+struct KeptReport {
+    #[serde(flatten)]
+    report: Report,
+    /// It differs for another box of the same edge.
+    enrolment: u32,
+}
+
+/// Serves the links for ever. `own` has the topics of this node, if it is an edge.
+pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>) {
+    let (links, subscribed) = (Vec::new(), BTreeMap::new());
+    let mut service =
+        Service { broker: broker.clone(), own, links, version: 0, subscribed, next_review: None };
+    let mut due: Option<Instant> = None;
+    loop {
+        match due {
+            Some(due) => _ = tokio::time::timeout_at(due.into(), broker.edges.changed()).await,
+            None => broker.edges.changed().await,
+        }
+        let Ok(turn) = spawn_blocking(move || (service.poll(), service)).await else { return };
+        (due, service) = turn;
+        tokio::time::sleep(TURN_EVERY).await;
+    }
+}
+
+/// Ends the connections and the sessions that revoked edges have on this node.
+pub fn end_revoked(broker: &Broker) {
+    for name in broker.permissions.revoked_edges() {
+        if broker.endings.kick(&format!("{EDGE_CLIENTS}{name}"), Kick::Session) {
+            for topic in ["state", "report"].map(|subject| edge_topic(&name, subject)) {
+                Topic::new(&topic)
+                    .into_iter()
+                    .for_each(|topic| _ = broker.retained.clear(topic, clock::now()));
+            }
+        }
+    }
+}
+
+/// Returns the last report of an edge, at any node of its hub.
+pub fn last_report(broker: &Broker, name: &str) -> Option<Report> {
+    kept_report(broker, name).map(|kept| kept.report)
+}
+
+fn kept_report(broker: &Broker, name: &str) -> Option<KeptReport> {
+    let topic = edge_topic(name, "report");
+    broker
+        .retained
+        .with_payload(Topic::new(&topic).ok()?, clock::now(), |it| serde_json::from_slice(it).ok())?
+}
+
+impl Service {
+    /// Does the work that is due. Returns when to call it again.
+    fn poll(&mut self) -> Option<Instant> {
+        let (broker, now) = (self.broker.clone(), clock::now());
+        let (version, known) = (broker.permissions.edges_version(), self.links.len());
+        for link in broker.edges.take_opened().iter().filter_map(Weak::upgrade) {
+            let own = || self.own.as_ref().map(|own| own.borrow().clone());
+            let Some(topics) = link.rights.as_ref().map(|rights| rights.topics.clone()).or_else(own) else {
+                continue;
+            };
+            let mirror =
+                Mirror::new(&topics, link.rights.is_some(), getrandom::u32().unwrap_or_default(), now);
+            self.links.push(Served { link: Arc::downgrade(&link), mirror, next_report: now });
+        }
+        let has_changed = std::mem::replace(&mut self.version, version) != version;
+        for link in
+            self.links[if has_changed { 0 } else { known }..].iter().filter_map(|it| it.link.upgrade())
+        {
+            if link
+                .rights
+                .as_ref()
+                .is_some_and(|it| broker.permissions.edge_rights(&it.name).as_ref() != Some(it))
+            {
+                link.close();
+            }
+        }
+        if has_changed || self.next_review.is_some_and(|due| due <= now) {
+            self.next_review = self.review().then_some(now + REVIEW_EVERY);
+        }
+        self.links
+            .retain_mut(|served| served.link.upgrade().map(|link| served.poll(&broker, &link)).is_some());
+        self.links.iter().filter_map(|served| served.mirror.due(now)).chain(self.next_review).min()
+    }
+
+    /// Holds the sessions of edges on this node to their grants. Returns whether the cluster has or had any edge.
+    fn review(&mut self) -> bool {
+        let (broker, mut former) = (&self.broker, std::mem::take(&mut self.subscribed));
+        end_revoked(broker);
+        let edges = broker.permissions.edges();
+        for edge in &edges {
+            let Some(client) = broker.sessions.find(&format!("{EDGE_CLIENTS}{}", edge.name)) else {
+                continue;
+            };
+            let Some(EdgeRights { name, grant, topics, .. }) = broker.permissions.edge_rights(&edge.name)
+            else {
+                continue;
+            };
+            broker.budgets.limit_backlog(&client, grant.max_backlog_bytes);
+            if former.remove(&name).as_ref() != Some(&topics) {
+                // A session that is moving is reviewed where it arrives.
+                if client.summary().is_none() {
+                    continue;
+                }
+                broker.subscriptions.apply_grant(&client);
+            }
+            self.subscribed.insert(name, topics);
+        }
+        // The session of a revoked edge may still come from a copy.
+        !edges.is_empty() || !broker.permissions.revoked_edges().is_empty()
+    }
+}
+
+impl Served {
+    fn poll(&mut self, broker: &Broker, link: &EdgeLink) {
+        let now = clock::now();
+        for control in link.take_inbox().iter().filter_map(|payload| postcard::from_bytes(payload).ok()) {
+            match (control, &link.rights) {
+                (Control::Report(report), Some(rights)) if now >= self.next_report => {
+                    self.next_report = now + REPORT_EVERY;
+                    keep_report(broker, rights, report);
+                }
+                (control, _) => self.mirror.handle_control(control, now),
+            }
+        }
+        if self.mirror.due(now).is_none_or(|due| due > now) || !link.client.lock().session.is_idle() {
+            return;
+        }
+        self.mirror.poll(&*broker.retained, link.is_full(), now);
+        let offer = |output: &mut MirrorOutput| {
+            let (topic, payload) = match output {
+                MirrorOutput::Control(control) => (EDGE_CONTROL, Some(control.encode())),
+                MirrorOutput::Value(topic) => (&**topic, None),
+            };
+            let offer =
+                |topic| broker.delivery.offer(&link.client, topic, payload.as_deref(), QoS::AtLeastOnce, now);
+            Topic::new(topic).ok().is_none_or(offer)
+        };
+        while self.mirror.output.pop_front_if(offer).is_some() {}
+        if self.mirror.output.is_empty() {
+            self.mirror.output.shrink_to_fit();
+        }
+    }
+}
+
+fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: Report) {
+    report.version.retain(|character| character.is_ascii_alphanumeric() || ".-+".contains(character));
+    report.version.truncate(VERSION_MAX);
+    let new = KeptReport { report, enrolment: crc32fast::hash(rights.secret.as_bytes()) };
+    let former = kept_report(broker, &rights.name).filter(|former| former.enrolment == new.enrolment);
+    // One box counts its starts upward.
+    if former
+        .as_ref()
+        .is_some_and(|it| it.report.start != new.report.start && it.report.start.0 >= new.report.start.0)
+    {
+        broker.permissions.note_cloned_edge(rights);
+    }
+    if former.as_ref() != Some(&new) {
+        let payload = serde_json::to_vec(&new).expect("texts and numbers are JSON");
+        broker.publishing.publish_state(&edge_topic(&rights.name, "report"), &payload);
+    }
+}
+
+impl Store for RetainedMessages {
+    fn for_each(&self, filter: &TopicFilter, visit: &mut dyn FnMut(Topic<'_>, &[u8], u64)) {
+        self.for_each_application(filter, clock::now(), |message, change| {
+            visit(message.topic, message.payload, change)
+        });
+    }
+
+    fn last_change(&self) -> u64 {
+        RetainedMessages::last_change(self)
+    }
+}

@@ -1,0 +1,161 @@
+//! The edge's end of its link: the box's secret, the grant that it last had, and the connection up to CONNACK.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::sync::watch;
+
+use super::dialer::Dialer;
+use super::token::{EdgeToken, new_secret};
+use super::{Control, Report};
+use crate::access::edge::{EDGE_CLIENTS, EdgeTopics};
+use crate::broker::{COMPRESSION, EDGE_CONTROL, EDGE_GRANT, KEEP_ORDER, Limits};
+use crate::codec::encoded;
+use crate::codec::packet::{
+    ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS,
+};
+use crate::machine::spawn_blocking;
+use crate::net::compression::{Compressible, FIRST_BYTE};
+use crate::net::packet_stream::PacketStream;
+use crate::store::DataDir;
+use crate::topic::Topic;
+
+/// The time between two pings. Proxies such as nginx close a connection that is silent for a minute.
+pub const KEEP_ALIVE: Duration = Duration::from_secs(30);
+const FILE: &str = "edge.json";
+
+/// The edge's end of the link.
+pub struct Uplink {
+    token: EdgeToken,
+    dialer: Dialer,
+    dir: Arc<DataDir>,
+    saved: Saved,
+    topics: watch::Sender<EdgeTopics>,
+    report: Report,
+}
+
+/// The content of the file `edge.json`. A later version adds fields, which this one ignores.
+#[derive(Clone, Serialize, Deserialize)]
+struct Saved {
+    /// The secret of the token with which the box enrols. Another token makes it a new box.
+    token: String,
+    secret: String,
+    starts: u64,
+    topics: EdgeTopics,
+}
+
+impl Uplink {
+    /// Reads the box's secret, or makes one. That is on disk before the hub can hear of it, so an enrolment whose answer is
+    /// lost can be repeated. It blocks.
+    pub fn open(token: EdgeToken, dir: Arc<DataDir>) -> Result<Uplink, String> {
+        let path = dir.path().join(FILE);
+        let former = match dir.files().read(FILE) {
+            Ok(content) => Some(serde_json::from_slice::<Saved>(&content).map_err(|_| {
+                format!("{} is damaged: remove it, and give the box a new token with `rumormq edges add --replace`", path.display())
+            })?),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+            Err(error) => return Err(format!("cannot read {}: {error}", path.display())),
+        };
+        let saved = match former.filter(|former| former.token == token.secret) {
+            Some(former) => Saved { starts: former.starts + 1, ..former },
+            None => Saved {
+                token: token.secret.clone(),
+                secret: new_secret()?,
+                starts: 0,
+                topics: token.topics.clone(),
+            },
+        };
+        saved.write(&dir)?;
+        let start = (saved.starts, getrandom::u32().unwrap_or_default());
+        let report = Report { version: env!("CARGO_PKG_VERSION").to_owned(), start, waiting: 0 };
+        let (dialer, topics) = (Dialer::new(&token)?, watch::Sender::new(saved.topics.clone()));
+        Ok(Uplink { token, dialer, dir, saved, topics, report })
+    }
+
+    /// Returns the topics of the last grant, and of later ones.
+    pub fn topics(&self) -> watch::Receiver<EdgeTopics> {
+        self.topics.subscribe()
+    }
+
+    /// Returns the address of the last attempt.
+    pub fn address(&self) -> String {
+        self.dialer.address().clone().into()
+    }
+
+    /// Connects to the next address of the hub. Returns the connection, and the answer to CONNECT.
+    pub async fn connect(&mut self, limits: &Limits) -> io::Result<(PacketStream, Bytes)> {
+        let id = format!("{EDGE_CLIENTS}{}", self.token.name);
+        let password = format!("{}.{}", self.saved.secret, self.token.secret);
+        let connect = Connect {
+            version: ProtocolVersion::V500,
+            clean_start: false,
+            keep_alive_secs: KEEP_ALIVE.as_secs() as u16,
+            client_id: &id,
+            will: None,
+            username: Some(&id),
+            password: Some(password.as_bytes()),
+            properties: PropertySet {
+                receive_maximum: Some(limits.session.receive_maximum),
+                user_properties: vec![KEEP_ORDER, COMPRESSION],
+                ..PropertySet::EMPTY
+            }
+            .into(),
+        };
+        let mut stream = Compressible::new(self.dialer.connect().await?);
+        stream.write_all(&encoded(&Packet::Connect(Box::new(connect)), ProtocolVersion::V500)).await?;
+        stream.flush().await?;
+        let mut received = &[stream.read_u8().await?][..];
+        if received == [FIRST_BYTE] {
+            stream.compress(std::mem::take(&mut received))?;
+        }
+        let mut stream = PacketStream::new(Box::new(stream), limits.max_packet_size).after(received);
+        let answer = stream.ask(&[]).await?;
+        Ok((stream, answer))
+    }
+
+    /// Takes over the grant in a CONNACK. Returns whether it differs from the last one.
+    pub async fn adopt(&mut self, connack: &ConnAck<'_>) -> io::Result<bool> {
+        let granted = connack.properties.user_properties.iter().find(|(name, _)| *name == EDGE_GRANT);
+        let topics: Option<EdgeTopics> = granted.and_then(|(_, topics)| serde_json::from_str(topics).ok());
+        let topics =
+            topics.ok_or_else(|| io::Error::other("the broker there is no hub: it gives no grant"))?;
+        topics.check().map_err(|reason| io::Error::other(format!("its grant is not valid: {reason}")))?;
+        if topics == self.saved.topics {
+            return Ok(false);
+        }
+        // A restart with the former grant would drop the messages of new topics.
+        let (saved, dir) = (Saved { topics, ..self.saved.clone() }, self.dir.clone());
+        self.saved =
+            spawn_blocking(move || saved.write(&dir).map(|()| saved)).await?.map_err(io::Error::other)?;
+        self.topics.send_replace(self.saved.topics.clone());
+        Ok(true)
+    }
+
+    /// Returns a PUBLISH with the box's report. Unless the connection `is_new`, it is empty if nothing has changed.
+    pub fn report(&mut self, waiting: usize, is_new: bool) -> Vec<u8> {
+        if std::mem::replace(&mut self.report.waiting, waiting as u64) == waiting as u64 && !is_new {
+            return Vec::new();
+        }
+        let publish = Publish {
+            dup: false,
+            qos: QoS::AtMostOnce,
+            retain: false,
+            topic: Topic::new(EDGE_CONTROL).ok(),
+            packet_id: None,
+            properties: Properties::NONE,
+            payload: &Control::Report(self.report.clone()).encode(),
+        };
+        encoded(&Packet::Publish(publish), ProtocolVersion::V500)
+    }
+}
+
+impl Saved {
+    fn write(&self, dir: &DataDir) -> Result<(), String> {
+        dir.replace(FILE, &serde_json::to_vec(self).expect("texts are JSON"))
+            .map_err(|error| error.to_string())
+    }
+}

@@ -1,0 +1,66 @@
+//! The edges of the cluster, as the HTTP API and the metrics show them.
+
+use std::collections::BTreeMap;
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use serde::{Deserialize, Serialize};
+
+use crate::access::edge::EDGE_CLIENTS;
+use crate::admin::view::{EdgeRequest, EdgeState, EdgeView};
+use crate::broker::{Broker, EdgeRefused, KnownEdge};
+use crate::edge::{EdgeToken, last_report};
+
+/// The session of an edge on one node: whether it is connected, since when that is so, and the messages that wait in it.
+/// It is a tuple, so that those of all edges fit into one answer.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(in crate::node) struct EdgeSession(bool, Option<u64>, u64);
+
+/// The sessions on one node, by the names of their edges.
+pub(in crate::node) type EdgeSessions = BTreeMap<String, EdgeSession>;
+
+/// Returns the sessions that edges have on this node.
+pub(in crate::node) fn sessions(broker: &Broker) -> EdgeSessions {
+    let session = |edge: KnownEdge| {
+        let it = broker.sessions.find(&format!("{EDGE_CLIENTS}{}", edge.name))?.summary()?;
+        let since = it.connection.map(|connection| connection.since_ms);
+        Some((edge.name, EdgeSession(it.connected, since, (it.inflight + it.queued) as u64)))
+    };
+    broker.permissions.edges().into_iter().filter_map(session).collect()
+}
+
+/// Returns all edges, with their sessions on these nodes.
+pub(in crate::node) fn list(broker: &Broker, nodes: &[(String, EdgeSessions)]) -> Vec<EdgeView> {
+    let view = |KnownEdge { name, grant, added_ms, is_enrolled, fault }| {
+        let found = nodes.iter().filter_map(|(node, sessions)| Some((*sessions.get(&name)?, node))).max();
+        let (state, since_ms) = match found {
+            _ if !is_enrolled => (EdgeState::New, Some(added_ms)),
+            Some((EdgeSession(true, since, _), _)) => (EdgeState::Connected, since),
+            _ => (EdgeState::Away, found.and_then(|(session, _)| session.1)),
+        };
+        let report = last_report(broker, &name);
+        EdgeView {
+            name,
+            grant,
+            state,
+            since_ms,
+            node: found.map(|(_, node)| node.clone()),
+            waiting_down: found.map_or(0, |(session, _)| session.2),
+            waiting_up: report.as_ref().map(|report| report.waiting),
+            version: report.map(|report| report.version),
+            fault: fault.map(str::to_owned),
+        }
+    };
+    broker.permissions.edges().into_iter().map(view).collect()
+}
+
+/// Adds an edge, and returns its token.
+pub(super) fn add(broker: &Broker, request: &EdgeRequest) -> Result<String, EdgeRefused> {
+    let EdgeRequest { name, grant, addresses, authorities, replace } = request;
+    let topics = broker.permissions.topics_by_grant(name, grant)?;
+    let authorities: Result<Vec<_>, _> = authorities.iter().map(|it| BASE64_STANDARD.decode(it)).collect();
+    let authorities =
+        authorities.map_err(|_| EdgeRefused::Invalid("authorities are not in Base64".to_owned()))?;
+    let token = EdgeToken::new(name, addresses, &authorities, topics).map_err(EdgeRefused::Invalid)?;
+    broker.permissions.add_edge(name, grant, &token.secret, *replace)?;
+    Ok(token.to_text())
+}

@@ -1,0 +1,61 @@
+//! Metrics of edges and queues. Each edge is shown by the node that has its session.
+
+use super::page::Page;
+use crate::admin::view::{EdgeState, EdgeView, QueueView};
+
+impl Page {
+    pub fn edges(&mut self, all: &[EdgeView], now_ms: u64) {
+        let here = || all.iter().filter(|edge| edge.node.is_some() && edge.state != EdgeState::New);
+        let enrolled = all.iter().filter(|edge| edge.state != EdgeState::New).count();
+        self.gauge(
+            "edges_enrolled",
+            "Edges of the cluster whose boxes have used their tokens.",
+            enrolled as f64,
+        );
+        let connected = here().filter(|edge| edge.state == EdgeState::Connected).count();
+        self.gauge("edges_connected", "Edges that are connected to this node.", connected as f64);
+        let away = |edge: &EdgeView| match edge.state {
+            EdgeState::Connected => 0.0,
+            _ => now_ms.saturating_sub(edge.since_ms.unwrap_or(now_ms)).max(1) as f64 / 1e3,
+        };
+        let help = "How long the edge has been away; 0 while it is connected.";
+        self.gauges("edge_away_seconds", help, &["edge"], here().map(|edge| (vec![&*edge.name], away(edge))));
+        let waiting = here().flat_map(|edge| {
+            let sides = [("down", edge.waiting_down), ("up", edge.waiting_up.unwrap_or(0))];
+            sides.map(|(direction, count)| (vec![&*edge.name, direction], count as f64))
+        });
+        let help = "Messages that wait for the edge, and those that waited there when it last said so.";
+        self.gauges("edge_waiting_messages", help, &["edge", "direction"], waiting);
+        let versions = here().filter_map(|edge| Some((vec![&*edge.name, edge.version.as_deref()?], 1.0)));
+        self.gauges(
+            "edge_info",
+            "1, with the release that the edge has last named.",
+            &["edge", "version"],
+            versions,
+        );
+        let faults = all.iter().filter(|edge| edge.fault.is_some() || edge.node.is_some());
+        let faults = faults.map(|edge| (vec![&*edge.name], f64::from(edge.fault.is_some())));
+        self.gauges(
+            "edge_fault",
+            "1 if two boxes claim to be the edge, or it has no grant.",
+            &["edge"],
+            faults,
+        );
+    }
+
+    pub fn queues(&mut self, queues: &[QueueView]) {
+        let mut add = |name, help, value: fn(&QueueView) -> f64| {
+            self.gauges(
+                name,
+                help,
+                &["queue"],
+                queues.iter().map(|queue| (vec![&*queue.name], value(queue))),
+            );
+        };
+        add("queue_workers", "Workers of the queue that are connected to this node.", |it| it.workers as f64);
+        add("queue_waiting_messages", "Messages on this node that no worker has got yet.", |it| {
+            it.waiting as f64
+        });
+        add("queue_oldest_seconds", "Age of the oldest of those.", |it| it.oldest_ms as f64 / 1e3);
+    }
+}

@@ -1,0 +1,81 @@
+use super::{Dashboard, Kind, LINES, Panel, query};
+
+pub const DASHBOARD: Dashboard = Dashboard {
+    name: "edges",
+    title: "Edges",
+    description: "Edges and queues: who is away, and what waits on each side.",
+    panels: PANELS,
+};
+
+const PANELS: &[Panel] = &[
+    Panel {
+        title: "Edges",
+        queries: &[
+            query("max(rumormq_edges_enrolled{@})", "enrolled"),
+            query("sum(rumormq_edges_connected{@})", "connected"),
+            query("count(max by (edge) (rumormq_edge_fault{@}) > 0)", "with a fault"),
+        ],
+        shows: "The edges whose boxes have used their tokens, those that are connected, and those that need an operator.",
+        healthy: "all are connected, as far as their lines allow, and none has a fault.",
+        ..LINES
+    },
+    Panel {
+        title: "Releases",
+        kind: Kind::Stacked,
+        queries: &[query(
+            "count by (version) (max by (edge, version) (rumormq_edge_info{@}))",
+            "{{version}}",
+        )],
+        shows: "The number of edges with each release.",
+        healthy: "one release, or two during an upgrade.",
+        ..LINES
+    },
+    Panel {
+        title: "Longest away",
+        kind: Kind::Stat,
+        unit: "s",
+        width: 24,
+        queries: &[query("topk(20, min by (edge) (rumormq_edge_away_seconds{@}) > 0)", "{{edge}}")],
+        shows: "The twenty edges that have been away for the longest time.",
+        healthy: "none. `rumormq edges --away` has all.",
+        ..LINES
+    },
+    Panel {
+        title: "Waiting at the hub",
+        queries: &[query(
+            "topk(10, sum by (edge) (rumormq_edge_waiting_messages{@, direction=\"down\"}) > 0)",
+            "{{edge}}",
+        )],
+        shows: "The ten edges for which the most messages wait.",
+        healthy: "only edges that are away.",
+        ..LINES
+    },
+    Panel {
+        title: "Waiting on the boxes",
+        queries: &[query(
+            "topk(10, max by (edge) (rumormq_edge_waiting_messages{@, direction=\"up\"}) > 0)",
+            "{{edge}}",
+        )],
+        shows: "The ten boxes on which the most messages waited when they last said so.",
+        healthy: "it falls after a box has returned.",
+        ..LINES
+    },
+    Panel {
+        title: "Queues",
+        queries: &[
+            query("sum by (queue) (rumormq_queue_waiting_messages{@})", "{{queue}} messages"),
+            query("sum by (queue) (rumormq_queue_workers{@})", "{{queue}} workers"),
+        ],
+        shows: "The messages that no worker has got yet, and the workers.",
+        healthy: "few messages while a queue has workers.",
+        ..LINES
+    },
+    Panel {
+        title: "Oldest message of a queue",
+        unit: "s",
+        queries: &[query("max by (queue) (rumormq_queue_oldest_seconds{@})", "{{queue}}")],
+        shows: "How far the workers are behind.",
+        healthy: "far below the queue's `max_age_secs`.",
+        ..LINES
+    },
+];

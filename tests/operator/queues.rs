@@ -1,0 +1,128 @@
+//! Queues that wait for their workers.
+
+use rumormq::codec::packet::{Connect, Packet};
+
+use crate::confirmed::asks;
+use crate::directory::Directory;
+use crate::edges::{next, reader};
+use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits};
+use crate::support::client::{Client, Q0, Q1, connect, lasting, options, publish};
+
+const QUEUE: &str = "[[queue]]\nname = 'q'\nfilter = 'jobs/#'\n";
+
+fn apply(files: &Directory, node: &Process, text: &str) {
+    asks(node, &format!("apply {}", files.write("cluster.toml", text)));
+}
+
+fn worker(node: &Process, connect: Connect<'_>, filter: &str) -> Client {
+    let mut client = Client::connect(node.mqtt_addr(), connect);
+    client.subscribes(&[(filter, options(Q1))], "0x01");
+    client
+}
+
+fn takes_without_answer(client: &mut Client) {
+    while !matches!(client.frame().expect("a message").packet(), Packet::Publish(_)) {}
+}
+
+fn post(node: &Process, jobs: &[&str]) {
+    let mut client = Client::connect(node.mqtt_addr(), connect(""));
+    jobs.iter().for_each(|job| client.publishes(publish(1, Q1, "jobs/1", job)));
+}
+
+fn waiting(node: &Process) -> Option<u64> {
+    node.call("GET", "/api/v1/queues", "").1["queues"][0]["waiting"].as_u64()
+}
+
+#[test]
+fn a_queue_collects_without_a_member_and_takes_back_what_is_not_acknowledged() {
+    let files = Directory::new("queues-collect");
+    let launch = |name| Launch::new(name).flag("--data-dir", &files.path(name));
+    let mut first = launch("n1").start();
+    let second = launch("n2").join(first.cluster_addr()).start();
+    await_converged(&[&first, &second]);
+    apply(&files, &second, QUEUE);
+    Client::connect(first.mqtt_addr(), connect("sensor")).publishes(publish(1, Q0, "jobs/1", "a"));
+    post(&first, &["b"]);
+    first.kill();
+    first.restart();
+    let mut absent = reader(&second, lasting("absent", 1000), "$queue/q");
+    takes_without_answer(&mut absent);
+    absent.vanishes();
+    post(&second, &["c"]);
+    let mut present = reader(&first, connect("present"), "$queue/q");
+    let mut jobs = [(); 3].map(|()| next(&mut present));
+    jobs.sort();
+    assert_eq!(jobs, ["jobs/1 a", "jobs/1 b", "jobs/1 c"]);
+    awaits("it is empty", PATIENCE, || waiting(&second) == Some(0));
+}
+
+#[test]
+fn a_name_that_no_queue_has_is_a_shared_subscription() {
+    let node = Launch::new("n1").start();
+    let mut workers = ["a", "b"].map(|id| worker(&node, connect(id), "$queue/jobs/#"));
+    post(&node, &["1", "2"]);
+    let mut jobs = workers.each_mut().map(next);
+    jobs.sort();
+    assert_eq!(jobs, ["jobs/1 1", "jobs/1 2"]);
+}
+
+#[test]
+fn a_worker_that_may_read_only_a_part_is_refused_also_after_a_change() {
+    let files = Directory::new("queues-part");
+    let whole = "topic readwrite #\n";
+    let node = Launch::new("n1").flag("--acl-file", &files.write("acl", whole)).start();
+    apply(&files, &node, QUEUE);
+    let mut first = worker(&node, connect("first"), "$queue/q");
+    files.write("acl", &format!("topic deny jobs/secret\n{whole}"));
+    node.hang_up();
+    first.gets("DISCONNECT 0x87");
+    Client::connect(node.mqtt_addr(), connect("second")).subscribes(&[("$queue/q", options(Q1))], "0x87");
+    post(&node, &["a"]);
+    assert_eq!(waiting(&node), Some(1));
+}
+
+#[test]
+fn a_queue_that_is_left_out_can_be_read_until_it_is_purged() {
+    let files = Directory::new("queues-left-out");
+    let mut node = Launch::new("n1").flag("--data-dir", &files.path("n1")).start();
+    apply(&files, &node, QUEUE);
+    post(&node, &["a", "b"]);
+    apply(&files, &node, "");
+    post(&node, &["late"]);
+    node.kill();
+    node.restart();
+    assert_eq!(waiting(&node), Some(2));
+    let mut reader = reader(&node, connect("reader"), "$queue/q");
+    assert_eq!(next(&mut reader), "jobs/1 a");
+    takes_without_answer(&mut reader);
+    reader.vanishes();
+    awaits("the other one is back", PATIENCE, || waiting(&node) == Some(1));
+    assert!(asks(&node, "queues --purge q").0.contains("1 "));
+    assert_eq!(waiting(&node), None);
+}
+
+#[test]
+fn a_forgotten_queue_meets_its_own_limit_first() {
+    let files = Directory::new("queues-limit");
+    let node = Launch::new("n1").flag("--data-dir", &files.path("n1")).start();
+    apply(&files, &node, &format!("{QUEUE}max_bytes = 100000\n"));
+    post(&node, &[&*"x".repeat(10_000); 100]);
+    awaits("each one waits or is announced", PATIENCE, || {
+        let (lost, waiting) =
+            (node.metric("messages_lost_total", &["limit"]) as u64, waiting(&node).expect("a queue"));
+        waiting <= 10 && lost + waiting == 100
+    });
+}
+
+#[test]
+fn the_last_node_does_not_leave_while_messages_wait_and_another_user_ends_none_silently() {
+    let files = Directory::new("queues-last");
+    let users = files.users(&[("alice", "secret"), ("bob", "secret")]);
+    let node = Launch::new("n1").flag("--password-file", &users).flag("--allow-anonymous", "true").start();
+    let of = |user| Connect { username: Some(user), password: Some(b"secret"), ..lasting("gauge", 1000) };
+    worker(&node, of("alice"), "jobs/#").disconnects();
+    post(&node, &["a"]);
+    assert_eq!(node.post("/api/v1/leave"), 409);
+    Client::start(node.mqtt_addr(), of("bob")).gets("CONNACK 0x00");
+    awaits("it is announced", PATIENCE, || node.metric("messages_lost_total", &["other_user"]) == 1.0);
+}

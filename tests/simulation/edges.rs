@@ -1,0 +1,120 @@
+//! Edges and queues, where a step takes days or needs a split.
+
+use rumormq::admin::view::{EdgeRequest, EdgeState, EdgeView};
+use rumormq::config::EdgeToken;
+
+use crate::boxes::{QUEUE, configure_hub};
+use crate::isolation::isolated;
+use crate::nodes::MQTT_PORT;
+use crate::rules::lasting;
+use crate::script::{SOON, Script};
+use crate::world::{HostId, Millis, address_of};
+
+const BOX: HostId = 50;
+const DAY: Millis = 24 * 3_600_000;
+
+fn add(script: &mut Script, nodes: &[HostId]) -> EdgeToken {
+    let addresses = nodes.iter().map(|node| format!("mqtt://{}", address_of(*node, MQTT_PORT))).collect();
+    let request =
+        EdgeRequest { name: "e".to_owned(), grant: "g".to_owned(), addresses, ..EdgeRequest::default() };
+    let token = script.nodes.ask(1, |view| view.inspection().expect("a whole node").add_edge(&request));
+    script.nodes.world.run(3_000);
+    EdgeToken::parse(&token.expect("it answers").expect("it is added")).expect("a token")
+}
+
+fn edge(script: &mut Script, node: HostId) -> EdgeView {
+    let asking =
+        script.nodes.ask(node, |view| tokio::spawn(view.inspection().expect("a whole node").edges()));
+    let asking = asking.expect("it answers");
+    script.awaits("the answer", 3 * SOON, |_| asking.is_finished());
+    let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
+    runtime.block_on(asking).expect("no panic").edges.remove(0)
+}
+
+fn start_box(script: &mut Script, token: &EdgeToken) {
+    script.nodes.start_box(BOX, token.clone());
+    script.awaits("it is connected", 6 * SOON, |script| edge(script, 1).state == EdgeState::Connected);
+}
+
+/// Lets days pass, of which the nodes see a moment each.
+fn pass_days(script: &mut Script, days: usize) {
+    for _ in 0..days {
+        script.nodes.world.skip(DAY);
+        script.nodes.world.run(2_000);
+    }
+}
+
+#[test]
+fn both_backlogs_outlast_an_outage_of_three_weeks() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, configure_hub);
+        let token = add(script, &[1]);
+        start_box(script, &token);
+        script.separate(&[1], &[BOX], true);
+        let (near, far) = (script.client(1, "near"), script.client(BOX, "far"));
+        for payload in ["1", "2", "3"] {
+            script.publish(&near, "edges/e/down", payload, false);
+            script.publish(&far, "up", payload, false);
+        }
+        pass_days(script, 21);
+        assert_eq!((edge(script, 1).state, edge(script, 1).waiting_down), (EdgeState::Away, 3));
+        let (worker, till) = (script.subscriber(1, "worker", QUEUE), script.subscriber(BOX, "till", "down"));
+        script.separate(&[1], &[BOX], false);
+        script.awaits("all arrive", 24 * SOON, |_| worker.messages() + till.messages() >= 6);
+        assert_eq!([script.payloads(&worker), script.payloads(&till)], [["1", "2", "3"]; 2]);
+    });
+}
+
+#[test]
+fn the_end_of_the_time_in_a_grant_is_an_announced_loss() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, configure_hub);
+        let token = add(script, &[1]);
+        start_box(script, &token);
+        script.nodes.world.kill(BOX);
+        let near = script.client(1, "near");
+        script.publish(&near, "edges/e/down", "1", false);
+        pass_days(script, 89);
+        assert_eq!(script.nodes.metric(1, "messages_lost_total").unwrap_or(0.0), 0.0);
+        pass_days(script, 2);
+        assert_eq!(script.nodes.metric(1, "messages_lost_total"), Some(1.0));
+        // Its secret has not expired.
+        start_box(script, &token);
+    });
+}
+
+#[test]
+fn a_token_that_both_sides_of_a_split_take_names_its_edge() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, configure_hub);
+        let token = add(script, &[1, 2]);
+        script.separate(&[1, BOX], &[2, BOX + 1], true);
+        [BOX, BOX + 1].into_iter().for_each(|host| script.nodes.start_box(host, token.clone()));
+        script.awaits("each side has a box", 24 * SOON, |script| {
+            [1, 2].into_iter().all(|node| script.nodes.metric(node, "edges_connected") == Some(1.0))
+        });
+        script.separate(&[1], &[2], false);
+        script.awaits("both show it", 6 * SOON, |script| {
+            [1, 2]
+                .into_iter()
+                .all(|node| script.nodes.labelled(node, "edge_fault", "edge=\"e\"") == Some(1.0))
+        });
+        assert_eq!(edge(script, 2).fault.as_deref(), Some("two boxes have used its token"));
+    });
+}
+
+#[test]
+fn a_queue_announces_what_is_older_than_its_limit() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, configure_hub);
+        let publisher = script.connect(1, lasting("publisher"));
+        script.publish(&publisher, "edges/e/up", "old", false);
+        pass_days(script, 6);
+        let publisher = script.client(1, "publisher");
+        script.publish(&publisher, "edges/e/up", "new", false);
+        pass_days(script, 2);
+        assert_eq!(script.nodes.labelled(1, "messages_lost_total", "limit"), Some(1.0));
+        let worker = script.subscriber(1, "worker", QUEUE);
+        assert_eq!(script.payloads(&worker), ["new"]);
+    });
+}
