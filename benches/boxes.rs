@@ -23,7 +23,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         let (mut subscription, commands) = (runtime.block_on(node.subscribe("cmd/#"))?, commands.clone());
         runtime.spawn(async move {
             while let Some(message) = subscription.next().await {
-                commands.lock().insert((index, message.payload.to_vec()));
+                commands.lock().insert((index, message.payload().to_vec()));
             }
         });
         nodes.push(Arc::new(node));

@@ -36,6 +36,8 @@ pub enum LossReason {
     Unjoined,
     /// Another user has connected with the client identifier of their session.
     OtherUser,
+    /// The grant of their edge no longer has their topics, or its time is over.
+    Grant,
 }
 
 /// The messages that one receiver has lost for one reason.
@@ -71,7 +73,7 @@ struct Ledger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 11] = [
+    pub const ALL: [LossReason; 12] = [
         LossReason::Budget,
         LossReason::Limit,
         LossReason::Abandoned,
@@ -83,6 +85,7 @@ impl LossReason {
         LossReason::Session,
         LossReason::Unjoined,
         LossReason::OtherUser,
+        LossReason::Grant,
     ];
 
     /// Returns the value of the `reason` label in metrics.
@@ -99,6 +102,7 @@ impl LossReason {
             LossReason::Session => "session",
             LossReason::Unjoined => "unjoined",
             LossReason::OtherUser => "other_user",
+            LossReason::Grant => "grant",
         }
     }
 
@@ -120,6 +124,9 @@ impl LossReason {
             LossReason::Downtime => "check the clock of this node (NTP), and start nodes again sooner",
             LossReason::Site => "check that no two sites have clients with the same identifier",
             LossReason::OtherUser => "check that no two users have clients with the same identifier",
+            LossReason::Grant => {
+                "raise max_away_secs of its [[grant]], and take topics out of one only when nothing waits"
+            }
             LossReason::Unjoined => {
                 "let a new or emptied node reach its cluster before clients publish to it"
             }

@@ -317,8 +317,9 @@ impl BridgeRelay {
                 true => self.counts.loops += 1,
                 false => self.counts.unmatched += 1,
             }
-            // The other broker sends such topics only for a subscription that is no longer wanted.
-            if !seen && from == Side::Local {
+            // The other broker sends such topics only for a subscription that is no longer wanted. A hub does so for
+            // messages that it had sent under a former grant.
+            if !seen && (from == Side::Local || self.peer.is_hub) {
                 return self.lose(from, publish.qos, publish.packet_id);
             }
             return self.end_delivery(from, publish.qos, publish.packet_id);

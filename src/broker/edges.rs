@@ -115,6 +115,28 @@ impl EdgeLinks {
         self.changed.notified().await;
     }
 
+    /// Returns whether the edge of a link has retained about as much as its grant allows.
+    pub fn is_full(&self, link: &EdgeLink, now: Instant) -> bool {
+        let is_near = |rights: &EdgeRights| {
+            let (messages, bytes) = self.retained_by(rights, now);
+            messages >= rights.grant.max_retained_messages
+                || bytes >= rights.grant.max_retained_bytes / 10 * 9
+        };
+        link.is_full.load(Ordering::Relaxed) || link.rights.as_ref().is_some_and(is_near)
+    }
+
+    /// Returns the number and the bytes of an edge's retained messages.
+    fn retained_by(&self, rights: &EdgeRights, now: Instant) -> (usize, usize) {
+        let (mut messages, mut bytes) = (0, 0);
+        if let Ok(all) = TopicFilter::parse(&format!("{}#", rights.topics.prefix)) {
+            self.retained.for_each_application(&all, now, |held, _| {
+                let size = retained_size(held).filter(|_| rights.topics.goes_up(held.topic));
+                (messages, bytes) = (messages + size.iter().count(), bytes + size.unwrap_or(0));
+            });
+        }
+        (messages, bytes)
+    }
+
     /// Notices changes of edges and grants. Call this periodically.
     pub(super) fn handle_tick(&self) {
         let version = self.permissions.edges_version();
@@ -138,11 +160,6 @@ impl EdgeLink {
             .iter()
             .filter(|_| state.epoch == self.epoch)
             .for_each(|it| it.signal.close(Close::Forbidden));
-    }
-
-    /// Returns whether the edge has retained more than its grant allows.
-    pub fn is_full(&self) -> bool {
-        self.is_full.load(Ordering::Relaxed)
     }
 }
 
@@ -226,13 +243,7 @@ fn has_room(
     now: Instant,
 ) -> bool {
     let count = || {
-        let (mut messages, mut bytes) = (0, 0);
-        if let Ok(all) = TopicFilter::parse(&format!("{}#", rights.topics.prefix)) {
-            links.retained.for_each_application(&all, now, |held, _| {
-                let size = retained_size(held).filter(|_| rights.topics.goes_up(held.topic));
-                (messages, bytes) = (messages + size.iter().count(), bytes + size.unwrap_or(0));
-            });
-        }
+        let (messages, bytes) = links.retained_by(rights, now);
         (messages, bytes, now)
     };
     let held = links.retained.find(message.topic, now);

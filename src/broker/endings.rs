@@ -100,10 +100,15 @@ impl SessionEndings {
     /// Ends a session whose time is over. Another holding of its client's last connection goes by its own clock: that
     /// connection may still be open beyond a cut.
     fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut Batch) {
-        // The client has not chosen the operator's limit.
-        if state.record.expiry >= self.context.limits().max_session_expiry || is_of_edge_link(client.id()) {
-            let (exit, receiver) = (Exit::Loss(LossReason::Abandoned), Receiver::Client(client.id()));
-            self.context.blocks.note_exit(exit, receiver, || state.session.owed());
+        let (blocks, receiver) = (&self.context.blocks, Receiver::Client(client.id()));
+        if is_of_edge_link(client.id()) {
+            // Later messages do not wait for the edge either, and count as one.
+            let mut owed = state.session.owed();
+            owed.add(&Publishes::unnamed(1));
+            blocks.note_exit(Exit::Loss(LossReason::Grant), receiver, || owed);
+        } else if state.record.expiry >= self.context.limits().max_session_expiry {
+            // The client has not chosen the operator's limit.
+            blocks.note_exit(Exit::Loss(LossReason::Abandoned), receiver, || state.session.owed());
         }
         self.note_session_end(client, &state, EndReason::SessionEnded);
         let connected = state.connected(client);

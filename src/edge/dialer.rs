@@ -22,8 +22,9 @@ const UNSENT_MAX: usize = 8 << 10;
 /// The ways to a hub.
 pub(super) struct Dialer {
     addresses: Vec<HubAddress>,
-    /// Each attempt takes the next address. Boxes begin at different ones.
+    /// Boxes begin at different addresses, and each keeps its own while that works: a queue has an order on each node.
     turn: usize,
+    has_worked: bool,
     tls: Option<TlsConnector>,
     proxies: Connector,
 }
@@ -38,7 +39,8 @@ impl Dialer {
         };
         Ok(Dialer {
             addresses: token.addresses.clone(),
-            turn: getrandom::u32().unwrap_or_default() as usize / 2,
+            turn: crc32fast::hash(token.name.as_bytes()) as usize / 2,
+            has_worked: false,
             tls: config.transpose().map_err(|error| error.to_string())?.map(|it| Arc::new(it).into()),
             proxies: Connector::default().with_proxies_of_environment(),
         })
@@ -49,8 +51,13 @@ impl Dialer {
         &self.addresses[self.turn % self.addresses.len()]
     }
 
+    /// Has the next attempt take the same address.
+    pub fn keep_address(&mut self) {
+        self.has_worked = true;
+    }
+
     pub async fn connect(&mut self) -> io::Result<Box<dyn Stream>> {
-        self.turn += 1;
+        self.turn += usize::from(!std::mem::take(&mut self.has_worked));
         let address = self.address().clone();
         let server = format!("{}:{}", address.url.host().unwrap_or_default(), address.port);
         let as_https: Uri = format!("https://{server}").parse().map_err(io::Error::other)?;

@@ -28,7 +28,7 @@ mod uplink;
 
 use serde::{Deserialize, Serialize};
 
-pub use service::{end_revoked, last_report, serve};
+pub use service::{apply_grants, end_revoked, last_report, serve};
 pub use token::{EdgeToken, HubAddress};
 pub use uplink::{KEEP_ALIVE, Uplink};
 

@@ -80,6 +80,19 @@ pub fn end_revoked(broker: &Broker) {
     }
 }
 
+/// Gives the sessions of edges on this node the subscriptions of their grants, without waiting for the next review.
+pub fn apply_grants(broker: &Broker) {
+    let edges = broker
+        .permissions
+        .edges()
+        .into_iter()
+        .filter(|edge| broker.permissions.edge_rights(&edge.name).is_some());
+    let sessions = edges.filter_map(|edge| broker.sessions.find(&format!("{EDGE_CLIENTS}{}", edge.name)));
+    sessions
+        .filter(|client| client.summary().is_some())
+        .for_each(|client| broker.subscriptions.apply_grant(&client));
+}
+
 /// Returns the last report of an edge, at any node of its hub.
 pub fn last_report(broker: &Broker, name: &str) -> Option<Report> {
     kept_report(broker, name).map(|kept| kept.report)
@@ -169,7 +182,7 @@ impl Served {
         if self.mirror.due(now).is_none_or(|due| due > now) || !link.client.lock().session.is_idle() {
             return;
         }
-        self.mirror.poll(&*broker.retained, link.is_full(), now);
+        self.mirror.poll(&*broker.retained, broker.edges.is_full(link, now), now);
         let offer = |output: &mut MirrorOutput| {
             let (topic, payload) = match output {
                 MirrorOutput::Control(control) => (EDGE_CONTROL, Some(control.encode())),

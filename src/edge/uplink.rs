@@ -50,8 +50,8 @@ struct Saved {
 
 impl Uplink {
     /// Reads the box's secret, or makes one. That is on disk before the hub can hear of it, so an enrolment whose answer is
-    /// lost can be repeated. It blocks.
-    pub fn open(token: EdgeToken, dir: Arc<DataDir>) -> Result<Uplink, String> {
+    /// lost can be repeated. Returns `None` for a node that is no edge. It blocks.
+    pub fn open(token: Option<EdgeToken>, dir: Arc<DataDir>) -> Result<Option<Uplink>, String> {
         let path = dir.path().join(FILE);
         let former = match dir.files().read(FILE) {
             Ok(content) => Some(serde_json::from_slice::<Saved>(&content).map_err(|_| {
@@ -59,6 +59,16 @@ impl Uplink {
             })?),
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => return Err(format!("cannot read {}: {error}", path.display())),
+        };
+        let Some(token) = token else {
+            // It would acknowledge messages for its hub, and never send them.
+            let advice = || {
+                format!(
+                    "this node is an edge: give --edge-token-file, or remove {} to end that",
+                    path.display()
+                )
+            };
+            return former.map_or(Ok(None), |_| Err(advice()));
         };
         let saved = match former.filter(|former| former.token == token.secret) {
             Some(former) => Saved { starts: former.starts + 1, ..former },
@@ -73,7 +83,7 @@ impl Uplink {
         let start = (saved.starts, getrandom::u32().unwrap_or_default());
         let report = Report { version: env!("CARGO_PKG_VERSION").to_owned(), start, waiting: 0 };
         let (dialer, topics) = (Dialer::new(&token)?, watch::Sender::new(saved.topics.clone()));
-        Ok(Uplink { token, dialer, dir, saved, topics, report })
+        Ok(Some(Uplink { token, dialer, dir, saved, topics, report }))
     }
 
     /// Returns the topics of the last grant, and of later ones.
@@ -86,7 +96,7 @@ impl Uplink {
         self.dialer.address().clone().into()
     }
 
-    /// Connects to the next address of the hub. Returns the connection, and the answer to CONNECT.
+    /// Connects to an address of the hub. Returns the connection, and the answer to CONNECT.
     pub async fn connect(&mut self, limits: &Limits) -> io::Result<(PacketStream, Bytes)> {
         let id = format!("{EDGE_CLIENTS}{}", self.token.name);
         let password = format!("{}.{}", self.saved.secret, self.token.secret);
@@ -124,6 +134,7 @@ impl Uplink {
         let topics =
             topics.ok_or_else(|| io::Error::other("the broker there is no hub: it gives no grant"))?;
         topics.check().map_err(|reason| io::Error::other(format!("its grant is not valid: {reason}")))?;
+        self.dialer.keep_address();
         if topics == self.saved.topics {
             return Ok(false);
         }

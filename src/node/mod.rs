@@ -292,12 +292,14 @@ impl Node {
             Bridges::new(&broker, &config.bridge, name.as_str(), &config.cluster_name)?;
         let mut bridges = bridges.with_data_dir(dir.as_ref().map(|(dir, _)| dir.clone()));
         let mut own_topics = None;
-        if let Some((token, (dir, _))) = config.edge_token.clone().zip(dir.clone()) {
+        if let Some((dir, _)) = dir.clone() {
+            let token = config.edge_token.clone();
             let opened =
                 spawn_blocking(move || Uplink::open(token, dir)).await.map_err(|error| error.to_string());
-            let uplink = opened.flatten().map_err(RemoteError::Edge)?;
-            own_topics = Some(uplink.topics());
-            bridges.add_uplink(uplink)?;
+            if let Some(uplink) = opened.flatten().map_err(RemoteError::Edge)? {
+                own_topics = Some(uplink.topics());
+                bridges.add_uplink(uplink)?;
+            }
         }
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
         let departure = Arc::new(NodeExit::new(plan));

@@ -102,6 +102,18 @@ fn a_queue_that_is_left_out_can_be_read_until_it_is_purged() {
 }
 
 #[test]
+fn a_backup_has_the_messages_of_a_queue() {
+    let files = Directory::new("queues-backup");
+    let [old, new] = ["old", "new"].map(|name| Launch::new(name).start());
+    apply(&files, &old, QUEUE);
+    apply(&files, &new, QUEUE);
+    post(&old, &["a", "b"]);
+    asks(&old, &format!("export {}", files.path("backup")));
+    (0..2).for_each(|_| drop(asks(&new, &format!("import backup {}", files.path("backup")))));
+    assert_eq!(waiting(&new), Some(2));
+}
+
+#[test]
 fn a_forgotten_queue_meets_its_own_limit_first() {
     let files = Directory::new("queues-limit");
     let node = Launch::new("n1").flag("--data-dir", &files.path("n1")).start();

@@ -77,7 +77,11 @@ fn the_end_of_the_time_in_a_grant_is_an_announced_loss() {
         pass_days(script, 89);
         assert_eq!(script.nodes.metric(1, "messages_lost_total").unwrap_or(0.0), 0.0);
         pass_days(script, 2);
-        assert_eq!(script.nodes.metric(1, "messages_lost_total"), Some(1.0));
+        assert_eq!(
+            script.nodes.labelled(1, "messages_lost_total", "grant"),
+            Some(2.0),
+            "it, and all later ones"
+        );
         // Its secret has not expired.
         start_box(script, &token);
     });

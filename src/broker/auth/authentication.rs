@@ -51,8 +51,8 @@ impl Permissions {
     ) -> Result<Authentication, Refused> {
         let peer = attachment.peer;
         if edge_name(connect.client_id).is_some() {
-            self.admit_edge(connect).ok_or_else(|| self.deny(Denial::Edge, connect, peer))?;
-            let identity = Identity::user(connect.client_id.into());
+            let rights = self.admit_edge(connect).ok_or_else(|| self.deny(Denial::Edge, connect, peer))?;
+            let identity = Identity::user(rights.user.into());
             return Ok(Authentication::Proved(Proof { identity, said: None }));
         }
         let access = self.access().on(attachment.listener.as_deref());

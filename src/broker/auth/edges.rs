@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
 use super::Permissions;
-use crate::access::edge::{EdgeTopics, GrantConfig, edge_name};
+use crate::access::edge::{EDGE_CLIENTS, EdgeTopics, GrantConfig, edge_name};
 use crate::cluster::wall_clock_ms;
 use crate::codec::packet::Connect;
 use crate::topic::check_name;
@@ -33,6 +33,8 @@ struct EdgeRecord {
     /// which has been away brings the edge back.
     token: String,
     added_ms: u64,
+    /// A random number that `--replace` keeps. It differs for a later edge with the name of a revoked one.
+    generation: u32,
 }
 
 /// The first use of a token by a box.
@@ -67,6 +69,8 @@ pub(super) struct EdgeRegister {
 pub struct EdgeRights {
     /// The name of the edge.
     pub name: String,
+    /// The user that its session belongs to. So the session of a revoked edge is none of a later one with its name.
+    pub user: String,
     /// The digest of its box's secret.
     pub secret: String,
     /// Its grant.
@@ -184,7 +188,8 @@ impl Permissions {
         let register = &self.replicated.edges;
         let _deciding = register.deciding.lock();
         let edges = register.edges.read();
-        match edges.get(name).is_some_and(Entry::is_in_force) {
+        let former = edges.get(name).filter(|it| it.is_in_force()).map(|it| it.record.generation);
+        match former.is_some() {
             true if !replaces => return Err(EdgeRefused::Exists),
             false if edges.values().filter(|it| it.is_in_force()).count() >= EDGES_MAX => {
                 return Err(EdgeRefused::Full);
@@ -192,7 +197,11 @@ impl Permissions {
             _ => drop(edges),
         }
         let token = digest(token.as_bytes());
-        self.replace_edge(name, &EdgeRecord { grant: grant.to_owned(), token, added_ms: wall_clock_ms() });
+        let generation = former.unwrap_or_else(|| getrandom::u32().unwrap_or_default());
+        self.replace_edge(
+            name,
+            &EdgeRecord { grant: grant.to_owned(), token, added_ms: wall_clock_ms(), generation },
+        );
         tracing::info!(edge = name, grant, "an edge is added on all nodes");
         Ok(())
     }
@@ -220,12 +229,13 @@ impl Permissions {
     /// Returns the rights of an edge, if it is enrolled and its grant is in force here.
     pub fn edge_rights(&self, name: &str) -> Option<EdgeRights> {
         let register = &self.replicated.edges;
-        let (secret, grant) = {
+        let (secret, EdgeRecord { grant, generation, .. }) = {
             let edges = register.edges.read();
-            edges.get(name).and_then(|entry| Some((entry.secret()?.clone(), entry.record.grant.clone())))?
+            edges.get(name).and_then(|entry| Some((entry.secret()?.clone(), entry.record.clone())))?
         };
         let grant = register.grant(&grant)?;
-        Some(EdgeRights { name: name.to_owned(), secret, topics: grant.topics_of(name), grant })
+        let user = format!("{EDGE_CLIENTS}{name}/{generation:08x}");
+        Some(EdgeRights { name: name.to_owned(), user, secret, topics: grant.topics_of(name), grant })
     }
 
     /// Returns the rights of the edge that a CONNECT proves to be. Its password is the box's secret, followed by a dot and

@@ -92,7 +92,8 @@ impl Imports {
         let share = messages.peek().and_then(|(_, queued)| Some(queued.token.as_ref()?.share().clone()));
         let Some((share, cluster)) = share.zip(self.context.cluster()) else { return };
         let mut imported = self.groups.lock();
-        if self.shares.group(&share).is_none() {
+        // A queue is there before its first message, so nothing tells whether it has had these.
+        if share.queue().is_some() || self.shares.group(&share).is_none() {
             imported.groups.insert(SubscriptionFilter::clone(&share));
         }
         if imported.groups.contains(&*share) && imported.parts.insert(name) {

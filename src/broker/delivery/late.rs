@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::{Deliverer, Occasion};
+use crate::access::edge::edge_name;
 use crate::backlog::{EndReason, Exit, LoadedRun, LossReason, Receiver};
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::{Batch, BrokerContext};
@@ -68,7 +69,7 @@ impl Deliverer {
             let unwanted: Vec<_> =
                 messages.extract_if(.., |it| !Topic::new(it.message.topic()).is_ok_and(is_wanted)).collect();
             let names = || unwanted.iter().map(|queued| queued.message.publish).collect();
-            blocks.note_exit(Exit::End(EndReason::Unwanted), receiver, names);
+            blocks.note_exit(exit_of_unreadable(client), receiver, names);
         }
         if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
             blocks.note_exit(Exit::Loss(LossReason::Damage), receiver, || lost);
@@ -107,4 +108,9 @@ pub(super) fn note_passed(
             .pin(id, Pin { claim, origin: publish.origin, position: own.sequence.saturating_sub(1) });
     }
     batch.keeps_own |= is_own;
+}
+
+/// Returns the exit of messages that a client may no longer read. An edge has not chosen its subscriptions, so they are lost.
+pub(crate) fn exit_of_unreadable(client: &Client) -> Exit {
+    edge_name(client.id()).map_or(Exit::End(EndReason::Unwanted), |_| Exit::Loss(LossReason::Grant))
 }

@@ -22,6 +22,7 @@ use crate::router::{CombinedOptions, Local, Match, MatchOptions};
 use crate::rules::RuleEvent;
 use crate::session::frames::Frames;
 use crate::session::{Delivered, Delivery, DropReason, MessageSource, Session};
+pub(super) use late::exit_of_unreadable;
 use late::note_passed;
 
 /// The reason why a client gets a message.

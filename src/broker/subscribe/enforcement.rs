@@ -5,8 +5,10 @@ use std::time::Instant;
 
 use super::Subscriptions;
 use crate::access::Identity;
+use crate::backlog::Receiver;
 use crate::broker::client::{Client, ClientState, Close};
 use crate::broker::context::Batch;
+use crate::broker::delivery::exit_of_unreadable;
 use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::Topic;
@@ -81,6 +83,8 @@ impl Subscriptions {
         // Its connection asks for the next run again.
         state.attachment.iter().for_each(|attachment| attachment.signal.waker.wake());
         drop(state);
+        let own = || taken.iter().filter(|it| it.token.is_none()).map(|it| it.message.publish).collect();
+        self.context.blocks.note_exit(exit_of_unreadable(client), Receiver::Client(client.id()), own);
         self.shares.pass_on(taken, batch);
     }
 

@@ -7,6 +7,7 @@ use std::time::Instant;
 use parking_lot::MutexGuard;
 
 use super::Subscriptions;
+use crate::access::edge::edge_name;
 use crate::broker::client::{Client, Close};
 use crate::broker::context::{Batch, CHANGES_A_TURN};
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
@@ -37,6 +38,8 @@ impl Subscriptions {
         for text in filters.take(CHANGES_A_TURN) {
             batch.count_change();
             let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
+                // The hub makes the subscriptions of an edge.
+                edge_name(client.id()).map_or(Ok(()), |_| Err(ReasonCode::NotAuthorized))?;
                 self.routing.remove_subscription(client, &filter, now).map(|()| filter)
             });
             unsubscribed.reasons.push(result.as_ref().map_or_else(|reason| *reason, |_| ReasonCode::Success));

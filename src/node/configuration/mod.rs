@@ -177,6 +177,9 @@ impl Configuration {
         if access != former_access {
             self.broker.permissions.replace_access(access);
         }
+        if config.grant != former.config.grant && self.sinks.get().is_some() {
+            crate::edge::apply_grants(&self.broker);
+        }
         self.in_force.send_replace(next);
         // Before the sinks start, the node is still reading its disk.
         self.sinks.get().inspect(|_| self.broker.permissions.remember_queues());

@@ -245,3 +245,44 @@ fn a_cloned_disk_names_its_edge_and_a_new_token_ends_that() {
     hub.awaits("a", "state", "connected");
     assert!(hub.edge("a")["fault"].is_null());
 }
+
+#[test]
+fn messages_that_a_changed_grant_strands_are_announced_on_either_side() {
+    let hub = Hub::start("stranded", 1, "");
+    let (node, mut shop) = (&hub.nodes[0], hub.connected(hub.add("a")));
+    shop.freeze();
+    publish_numbers(node, "shops/a/cmd/sent", 0..2);
+    shop.kill();
+    hub.awaits("a", "state", "away");
+    publish_numbers(node, "shops/a/cmd/queued", 0..3);
+    hub.apply(&GRANT.replace("shops/", "stores/"));
+    assert_eq!(node.metric("messages_lost_total", &["grant"]), 3.0);
+    assert!(!node.matches("stores/a/cmd/1").is_empty());
+    shop.restart();
+    awaits("the box announces the others", PATIENCE, || shop.metric("messages_lost_total", &[]) == 2.0);
+}
+
+#[test]
+fn a_new_edge_gets_nothing_of_a_revoked_one_with_its_name() {
+    let mut hub = Hub::start("reused", 2, "");
+    let address = format!("mqtt://{}", hub.nodes[1].mqtt_addr());
+    drop(hub.connected(hub.add_at("a", &address)));
+    hub.awaits("a", "state", "away");
+    publish_numbers(&hub.nodes[0], "shops/a/cmd/former", 0..1);
+    hub.nodes[1].kill();
+    asks(&hub.nodes[0], "edges revoke a");
+    let shop = hub.add_at("a", &address).start();
+    let mut till = subscriber(&shop, "cmd/#");
+    hub.nodes[1].restart();
+    hub.awaits("a", "state", "connected");
+    publish_numbers(&hub.nodes[1], "shops/a/cmd/new", 0..1);
+    assert_eq!(next(&mut till), "cmd/new 0");
+}
+
+#[test]
+fn a_box_does_not_start_without_its_token() {
+    let hub = Hub::start("tokenless", 1, "");
+    drop(hub.add("a").start());
+    let (code, said) = crate::processes::Launch::new("a").flag("--data-dir", &hub.files.path("a")).fails();
+    assert!(code == Some(2) && said.contains("give --edge-token-file"), "{code:?}: {said}");
+}

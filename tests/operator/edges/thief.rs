@@ -89,6 +89,8 @@ fn it_reads_and_writes_only_the_topics_of_its_grant() {
     ] {
         assert_eq!(publishes(&mut thief, retained(topic, "x")), "PUBACK 1 0x87", "{topic}");
     }
+    thief.sends(Packet::Unsubscribe(crate::support::client::unsubscribe(1, &["shops/a/cmd/#"])));
+    assert_eq!(reply(&mut thief), "UNSUBACK 1 0x87");
     let forged = |response| PropertySet {
         response_topic: Topic::new(response).ok(),
         user_properties: vec![("rumormq-edge", "b")],
