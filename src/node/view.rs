@@ -44,6 +44,9 @@ use crate::router::{MatchingFilter, MemberCount, PeerIndex};
 use crate::sink::Sinks;
 use crate::topic::Topic;
 
+/// The longest wait until a change of users, bans, edges or the configuration is written.
+const ACCESS_STORED_WITHIN: Duration = Duration::from_secs(1);
+
 /// If the node is further behind than this, clients should not be sent to it.
 const BEHIND_MAX: Duration = Duration::from_secs(10);
 
@@ -259,8 +262,13 @@ impl NodeView for View {
     }
 
     fn spread_access(&self) -> Later<Option<AccessWatermark>> {
-        let cluster = self.cluster.clone();
-        Box::pin(async move { Some(cluster.sets.spread_access().await) })
+        let (cluster, storage) = (self.cluster.clone(), self.broker.storage.clone());
+        Box::pin(async move {
+            // Otherwise a node that is alone, and is killed right after its answer, would take the change back.
+            let (_, watermark) =
+                tokio::join!(storage.stored(ACCESS_STORED_WITHIN), cluster.sets.spread_access());
+            Some(watermark)
+        })
     }
 
     fn enforce_access(&self, watermark: &AccessWatermark) -> bool {

@@ -317,6 +317,13 @@ impl Storage {
         self.is_disk_failing() || self.unsaved.is_short.load(Ordering::Relaxed)
     }
 
+    /// Resolves when the present state is stored, or after `limit`.
+    pub async fn stored(&self, limit: Duration) {
+        let (stored, is_stored) = tokio::sync::oneshot::channel();
+        self.when_stored(Box::new(move || _ = stored.send(())));
+        let _ = tokio::time::timeout(limit, is_stored).await;
+    }
+
     /// Blocks the thread until the present state is stored, for at most `limit`. Returns whether it is.
     pub fn await_stored(&self, limit: Duration) -> bool {
         let (stored, is_stored) = std::sync::mpsc::channel();
