@@ -38,6 +38,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("import", crate::cli::import::fuzz),
     ("line", crate::cluster::fuzz_line),
     ("link", link),
+    ("mosquitto", crate::cli::import::fuzz_mosquitto),
     ("packet", packet),
     ("password_file", password_file),
     ("proxy_header", crate::net::proxy::fuzz),

@@ -73,7 +73,7 @@ pub use auth::{
 };
 use backlogs::BudgetWatch;
 use backup::Imports;
-pub use backup::{NotRestored, RestoredMessages, SessionsBackup};
+pub use backup::{ForeignSession, NotRestored, RestoredMessages, SessionsBackup, retained_backup};
 use client::Subscriber;
 pub use client::{ClientSummary, DurabilityGate, Lag};
 use connect::Connector;

@@ -40,7 +40,7 @@ impl Cookie {
     }
 }
 
-fn new_line() -> io::Result<Zeroizing<String>> {
+pub(super) fn new_line() -> io::Result<Zeroizing<String>> {
     let mut random = Zeroizing::new([0; LEN]);
     getrandom::fill(&mut random[..]).map_err(|error| io::Error::other(error.to_string()))?;
     Ok(Zeroizing::new(BASE64_STANDARD.encode(&random[..]) + "\n"))

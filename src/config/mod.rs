@@ -53,6 +53,7 @@ pub use log_filter::{InvalidLogFilter, LogFilter, LogFormat};
 pub use rumormq_gossip::seal::Cookie;
 pub use rumormq_gossip::{InvalidNodeName, NodeName};
 pub use setting::{Section, Setting};
+pub(crate) use settings::LARGEST_PACKET;
 pub use settings::SETTINGS;
 pub(crate) use sources::unquoted;
 pub use sources::{Resolution, Sources};

@@ -451,6 +451,10 @@ impl Node {
         let topic = Topic::new(topic).map_err(|_| Unpublished::Topic)?;
         let mut message = Message::new(topic, payload);
         message.qos = message.qos.min(self.broker.context.limits().capabilities.max_qos);
+        self.publish_message(message).await
+    }
+
+    pub(crate) async fn publish_message(&self, message: Message) -> Result<Published, Unpublished> {
         Ok(self.broker.publishing.publish_for_operator(message).await?)
     }
 

@@ -56,6 +56,9 @@ impl Kind {
     pub const EMQX: Kind = Kind::new("a file of EMQX", Kind::PASSWORDS.max_len);
     /// EMQX's `acl.conf`.
     pub const EMQX_RULES: Kind = Kind::new("EMQX's rules", 32 * MIB).with("terms", ",{[", 3_000_000);
+    /// The users and roles of Mosquitto's plug-in.
+    pub const DYNAMIC_SECURITY: Kind =
+        Kind::new("a file of dynamic security", 128 * MIB).with("objects", "{", 3_000_000);
     /// A page of a backup. It has at least one session, which may be large.
     pub const BACKUP_PAGE: Kind = Kind::new("a page of a backup", 512 * MIB).with("values", ",", 10_000_000);
     /// A password or a command on standard input, or the first line of a backup.

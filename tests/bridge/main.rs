@@ -10,6 +10,7 @@ mod incoming;
 mod line;
 mod mock;
 mod mosquitto;
+mod moving_in;
 #[path = "../processes/mod.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod processes;

@@ -5,6 +5,7 @@
 //! further ones, as entries without a client identifier. The backlogs of shared subscriptions follow the last session,
 //! also as such entries.
 
+mod foreign;
 mod groups;
 
 use std::collections::HashMap;
@@ -29,6 +30,7 @@ use crate::message::{Message, QueuedMessage};
 use crate::session::image::{MessageImage, MessageProgress};
 use crate::session::saved::SavedQueued;
 use crate::topic::discouraged_character;
+pub use foreign::{ForeignSession, retained_backup};
 use groups::ImportedGroups;
 
 /// A session's record, its progress, and its messages. If its backlog goes on, the number of the next message follows.

@@ -1,5 +1,6 @@
 //! `rumormq import`: takes back a backup, or converts the files of another broker.
 
+mod mosquitto;
 mod rules;
 mod terms;
 mod users;
@@ -17,6 +18,8 @@ use super::backup::ImportBackup;
 use super::failure::Failure;
 use super::remote::ask::print;
 use crate::text_file::{self, Kind};
+#[cfg(any(test, fuzzing))]
+pub(crate) use mosquitto::fuzz as fuzz_mosquitto;
 use rules::SecurityProfile;
 use users::{Algorithm, Record};
 
@@ -39,6 +42,11 @@ enum Broker {
     /// Give all files at once. Each rule and user without a counterpart is listed, with advice; nothing becomes allowed
     /// that was not before.
     Emqx(Emqx),
+    /// Make a configuration and a data directory with which a node takes the place of a Mosquitto
+    ///
+    /// It has the listeners, users, access rules and bridges, and the retained messages and sessions of mosquitto.db. Each
+    /// line without a counterpart is listed; nothing becomes allowed that was not before, and no old file is changed.
+    Mosquitto(mosquitto::Mosquitto),
 }
 
 #[derive(Debug, Args)]
@@ -65,6 +73,7 @@ impl Import {
         match self.from {
             Broker::Backup(backup) => backup.execute(),
             Broker::Emqx(emqx) => emqx.execute(),
+            Broker::Mosquitto(mosquitto) => mosquitto.execute(),
         }
     }
 }

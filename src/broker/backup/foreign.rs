@@ -1,0 +1,141 @@
+//! Sessions and retained messages of another broker, as entries of a backup.
+
+use std::time::Duration;
+
+use rumormq_gossip::Stamp;
+
+use super::{SavedMessages, SessionsBackup};
+use crate::access::ListenerScope;
+use crate::broker::persistence::write;
+use crate::broker::record::PortableRecord;
+use crate::broker::retained::value;
+use crate::codec::packet::PacketId;
+use crate::machine::clock::Clocks;
+use crate::message::{Message, QueuedMessage};
+use crate::router::MatchOptions;
+use crate::session::InFlight;
+use crate::session::image::MessageProgress;
+use crate::session::saved::SavedQueued;
+
+/// The most packet identifiers from the oldest message in flight to the newest.
+const WINDOW_MAX: usize = 16_384;
+
+/// A session of another broker.
+pub struct ForeignSession {
+    /// The client identifier.
+    pub id: String,
+    /// The user that it belongs to.
+    pub username: Option<String>,
+    /// Whether it is that of a bridge.
+    pub is_node: bool,
+    /// The listener of its last connection.
+    pub scope: Option<ListenerScope>,
+    /// How long it waits for its client.
+    pub expiry: Duration,
+    /// Its filters.
+    pub subscriptions: Vec<(String, MatchOptions)>,
+    /// The messages that were not sent yet.
+    pub queue: Vec<QueuedMessage>,
+    /// The client's QoS 2 publishes whose PUBREL is awaited.
+    pub unreleased: Vec<PacketId>,
+    /// The packet identifier of the first entry of `window`, or of the next message.
+    first: PacketId,
+    window: Vec<InFlight>,
+}
+
+impl ForeignSession {
+    /// Creates an empty session that has last used this packet identifier.
+    pub fn after(last: Option<PacketId>) -> ForeignSession {
+        ForeignSession {
+            id: String::new(),
+            username: None,
+            is_node: false,
+            scope: None,
+            expiry: Duration::ZERO,
+            subscriptions: Vec::new(),
+            queue: Vec::new(),
+            unreleased: Vec::new(),
+            first: last.and_then(|last| last.checked_add(1)).unwrap_or(PacketId::MIN),
+            window: Vec::new(),
+        }
+    }
+
+    /// Adds an exchange that has begun, so that it goes on with its packet identifier. A message whose identifier does not
+    /// follow the earlier ones is sent anew.
+    pub fn add_in_flight(&mut self, id: PacketId, entry: InFlight) {
+        self.first = if self.window.is_empty() { id } else { self.first };
+        let ids = usize::from(u16::MAX);
+        let place = (usize::from(id.get()) + ids - usize::from(self.first.get())) % ids;
+        if (self.window.len()..WINDOW_MAX).contains(&place) {
+            self.window.resize_with(place, || InFlight::Done);
+            self.window.push(entry);
+        } else if let InFlight::Published(message) = entry {
+            self.queue.push(message);
+        }
+    }
+
+    /// Returns the number of messages that the client has not acknowledged.
+    pub fn messages(&self) -> usize {
+        self.queue.len() + self.window.iter().filter_map(InFlight::published).count()
+    }
+}
+
+impl SessionsBackup {
+    /// Adds a session of another broker.
+    pub fn add_foreign(&mut self, session: ForeignSession) {
+        let ForeignSession {
+            id,
+            username,
+            is_node,
+            scope,
+            expiry,
+            subscriptions,
+            queue,
+            unreleased,
+            first,
+            window,
+        } = session;
+        let (clocks, mut saved) = (Clocks::read(), SavedMessages::new());
+        let mut number = |queued: QueuedMessage| {
+            let (number, how) = (saved.len() as u64 + 1, SavedQueued::of(&queued));
+            saved.push((number, self.place(queued.message, clocks), how));
+            number
+        };
+        let numbered = |entry| match entry {
+            InFlight::Published(queued) => InFlight::Published(number(queued)),
+            InFlight::Released => InFlight::Released,
+            InFlight::Done => InFlight::Done,
+        };
+        let window: Vec<_> = window.into_iter().map(numbered).collect();
+        let queue_from = window.iter().filter_map(InFlight::published).count() as u64 + 1;
+        queue.into_iter().for_each(|queued| _ = number(queued));
+        let progress = MessageProgress {
+            first,
+            window,
+            queue_from,
+            unreleased,
+            unreleased_elsewhere: Vec::new(),
+            positions: None,
+            held: Vec::new(),
+        };
+        let expiry_ms = u64::try_from(expiry.as_millis()).unwrap_or(u64::MAX);
+        let record = PortableRecord {
+            subscriptions,
+            expiry_ms,
+            username,
+            is_node,
+            scope,
+            ..PortableRecord::default()
+        };
+        let entry = write(&(record.write(), progress, saved));
+        self.bytes += id.len() + entry.len();
+        self.sessions.push((id, entry));
+    }
+}
+
+/// Returns the entry for a message that is retained now.
+pub fn retained_backup(message: &Message) -> Option<Vec<u8>> {
+    let clocks = Clocks::read();
+    let value = message.with_application(|application| value::write(application, clocks.now))?;
+    Some([&Stamp::at_ms(clocks.wall_ms).0.to_le_bytes()[..], &value].concat())
+}
