@@ -46,6 +46,7 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("rule", crate::rules::fuzz),
     ("session", crate::session::fuzz::fuzz),
     ("session_of_peer", crate::broker::record::fuzz),
+    ("sparkplug", crate::sparkplug::fuzz),
     ("text_file", crate::text_file::fuzz),
     ("web_socket", crate::net::web_socket::fuzz),
 ];

@@ -52,6 +52,7 @@
 //   backlog      messages that wait, mostly on disk                  store    the data on disk
 //   message      application messages        codec    bytes <-> packets
 //   observation  traces of a client or topic, slow subscribers, top topics: bounded, and off by default
+//   sparkplug    topics and payloads of Sparkplug B
 //   access       authentication and permissions        topic    names and filters
 //   http_client  requests to services that the operator names
 //   pki          certificates and keys, from files
@@ -121,6 +122,8 @@ pub mod rules;
 pub mod session;
 #[doc(hidden)]
 pub mod sink;
+#[doc(hidden)]
+pub mod sparkplug;
 #[doc(hidden)]
 pub mod sparse;
 #[doc(hidden)]

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 30] = [
+const LAYERS: [&str; 31] = [
     "machine",
     "expiring_map",
     "log_throttle",
@@ -17,6 +17,7 @@ const LAYERS: [&str; 30] = [
     "access",
     "codec",
     "message",
+    "sparkplug",
     "observation",
     "store",
     "backlog",

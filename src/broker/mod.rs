@@ -200,7 +200,8 @@ impl Broker {
             routing.clone(),
             delayed.clone(),
         ));
-        let rules = Arc::new(RuleRunner::new(context.clone(), router.clone(), storage.clone()));
+        let rules =
+            Arc::new(RuleRunner::new(context.clone(), router.clone(), storage.clone(), retained.clone()));
         let delivery = Arc::new(Deliverer::new(
             context.clone(),
             permissions.clone(),
@@ -215,8 +216,12 @@ impl Broker {
             delivery.clone(),
             router.clone(),
         ));
-        let topics =
-            Arc::new(TopicResolver::new(context.clone(), rewrite.clone(), extras.max_delayed_messages > 0));
+        let topics = Arc::new(TopicResolver::new(
+            context.clone(),
+            rewrite.clone(),
+            extras.max_delayed_messages > 0,
+            extras.sparkplug_aware,
+        ));
         let route_barrier = Arc::new(RouteBarrier::new(context.clone()));
         let publishing = Arc::new(Publishing::new(
             context.clone(),

@@ -47,7 +47,7 @@ impl Setting {
             // These memories are sized at the start.
             (_, "max_connecting_bytes" | "max_delayed_messages" | "max_delayed_bytes") => Counts::Restart,
             (_, "backlog_memory" | "backlog_disk" | "backlog_overflow") => Counts::Restart,
-            (_, "sys_interval" | "exclusive_subscriptions") => Counts::Restart,
+            (_, "sys_interval" | "exclusive_subscriptions" | "sparkplug_aware") => Counts::Restart,
             (Section::Limits | Section::Broker, _) => Counts::NewConnections,
             _ => Counts::Restart,
         }

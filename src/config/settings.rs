@@ -746,4 +746,11 @@ pub const SETTINGS: &[Setting] = &[
         "Allow only one client at a time to subscribe to $exclusive/FILTER",
         |c| &mut c.extras.exclusive_subscriptions,
     ),
+    text(
+        Broker,
+        "sparkplug_aware",
+        "",
+        "Retain the births of Sparkplug B below $sparkplug/certificates/",
+        |c| &mut c.extras.sparkplug_aware,
+    ),
 ];

@@ -86,7 +86,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "line_compression" => ["false", "false", "false"],
         "copy_across_line" | "http_proxy_authenticates" => ["true", "true", "true"],
         "allow_anonymous" | "certificate_as_username" | "exclusive_subscriptions" => ["true", "true", "true"],
-        "refuse_wide_subscriptions" | "deny_ignored_actions" => ["true", "true", "true"],
+        "refuse_wide_subscriptions" | "deny_ignored_actions" | "sparkplug_aware" => ["true", "true", "true"],
         "tls_client_certificates" => ["optional", "optional", "optional"],
         "shared_strategy" => ["random", "local_first", "sticky"],
         "fsync" => ["always", "never", "always"],

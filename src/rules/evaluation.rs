@@ -149,6 +149,7 @@ impl Scope<'_, '_> {
                     row: self.id,
                     at: *at,
                     expansion_left: self.expansion_left,
+                    input: Some(self.input),
                 })
             }
         }

@@ -198,8 +198,15 @@ impl Forecast {
         let Some(arguments) = constants(arguments).filter(|_| expansion_left.get() > 0) else {
             return Ok(unknown);
         };
-        let call =
-            Call { arguments: &arguments, regex, now_ns: 0, row: RowId::default(), at: 0, expansion_left };
+        let call = Call {
+            arguments: &arguments,
+            regex,
+            now_ns: 0,
+            row: RowId::default(),
+            at: 0,
+            expansion_left,
+            input: None,
+        };
         match function.call(&call) {
             // A message does not take all branches, and may stay within the limit.
             _ if expansion_left.get() == 0 => Ok(unknown),

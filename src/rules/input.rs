@@ -1,10 +1,18 @@
 //! The message or the event on which rules run. A field costs nothing until a rule asks for it.
 
 use std::cell::OnceCell;
+use std::sync::Arc;
 
 use super::event::EDGE_FIELDS;
 use super::{Fields, RuleEvent, RuleFailure, Value};
 use crate::message::ApplicationMessage;
+use crate::sparkplug::Birth;
+
+/// The certificates of Sparkplug.
+pub(crate) trait Births {
+    /// Returns the last birth of the edge node or the device in this topic.
+    fn birth_for(&self, topic: &str) -> Option<Arc<Birth>>;
+}
 
 /// One message or event, for all its rules.
 pub struct Input<'a> {
@@ -18,6 +26,7 @@ pub struct Input<'a> {
     pub now_ns: u64,
     text: OnceCell<Value>,
     json: OnceCell<Result<Value, RuleFailure>>,
+    births: Option<&'a dyn Births>,
 }
 
 impl<'a> Input<'a> {
@@ -28,7 +37,17 @@ impl<'a> Input<'a> {
         field: &'a dyn Fn(&str) -> Value,
         now_ns: u64,
     ) -> Input<'a> {
-        Input { event, payload, field, now_ns, text: OnceCell::new(), json: OnceCell::new() }
+        Input { event, payload, field, now_ns, text: OnceCell::new(), json: OnceCell::new(), births: None }
+    }
+
+    /// Lets `spb_decode` find the names of metrics.
+    pub(crate) fn with_births(self, births: &'a dyn Births) -> Input<'a> {
+        Input { births: Some(births), ..self }
+    }
+
+    /// Returns the birth of the Sparkplug device that the message is from or for.
+    pub(super) fn birth(&self) -> Option<Arc<Birth>> {
+        self.births?.birth_for(&self.field("topic").to_text().ok()?)
     }
 
     /// Returns a field other than `id`.

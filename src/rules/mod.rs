@@ -32,6 +32,7 @@ mod value;
 pub use event::{EDGE_CLIENT, EDGE_TIME, RuleEvent};
 pub use functions::time::{parse_rfc3339, rfc3339};
 pub use futility::why_unseen;
+pub(crate) use input::Births;
 pub use input::{Input, PublishFields};
 pub use mistake::{RuleFailure, SqlMistake, nearest};
 pub use properties::PublishProperties;

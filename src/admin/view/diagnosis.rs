@@ -119,6 +119,9 @@ pub struct MessageView {
     pub payload_size: usize,
     /// Its first 2,048 bytes, unless the request names another number. Those that are not UTF-8 are replaced.
     pub payload: String,
+    /// The payload as JSON, if it is one of Sparkplug B and is not cut.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sparkplug: Option<String>,
     /// The time since its publish, in milliseconds, if that is known.
     pub age_ms: Option<u64>,
 }

@@ -12,6 +12,7 @@ use crate::broker::naming::{
     Names, ROOT, Rewrite, RewriteCache, Rewritten, is_own_bridge_state, is_own_edge_state,
 };
 use crate::codec::packet::{PropertySet, ReasonCode};
+use crate::sparkplug::CERTIFICATES;
 use crate::topic::{Topic, TopicError, discouraged_character};
 
 /// The rules that make the final topic of a publish: mountpoint, delay and renaming.
@@ -20,6 +21,8 @@ pub struct TopicResolver {
     rewrite: Arc<Rewrite>,
     /// Whether `$delayed/SECONDS/TOPIC` is a delayed publish, and not a topic like any other.
     delays: bool,
+    /// Whether births of Sparkplug are retained as certificates, which no client may then publish.
+    pub(super) certifies: bool,
     /// The topics whose messages name their publisher and their time.
     pub claims: Claims,
 }
@@ -40,8 +43,13 @@ impl ResolvedTopic {
 }
 
 impl TopicResolver {
-    pub(crate) fn new(context: Arc<BrokerContext>, rewrite: Arc<Rewrite>, delays: bool) -> TopicResolver {
-        TopicResolver { context, rewrite, delays, claims: Claims::default() }
+    pub(crate) fn new(
+        context: Arc<BrokerContext>,
+        rewrite: Arc<Rewrite>,
+        delays: bool,
+        certifies: bool,
+    ) -> TopicResolver {
+        TopicResolver { context, rewrite, delays, certifies, claims: Claims::default() }
     }
 
     /// Returns the delay in a topic and the rest of it, if delayed publishes are on.
@@ -101,7 +109,9 @@ impl TopicResolver {
         let is_own_state = resolved.is_none()
             && (is_own_bridge_state(topic.as_str(), client.own_id())
                 || is_own_edge_state(topic.as_str(), client.id()));
-        if destination.levels().next() == Some(ROOT) && !is_own_state {
+        if destination.levels().next() == Some(ROOT) && !is_own_state
+            || self.certifies && destination.as_str().starts_with(CERTIFICATES)
+        {
             return Err(refuse("system_topic", ReasonCode::NotAuthorized));
         }
         for topic in [Some(destination), properties.response_topic].into_iter().flatten() {

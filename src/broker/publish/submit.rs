@@ -24,6 +24,7 @@ use crate::observation::trace::{self, Happening};
 use crate::router::{Match, MatchCache, Router};
 use crate::rules::{RowOrigin, RuleEvent};
 use crate::session::Session;
+use crate::sparkplug;
 use crate::topic::Topic;
 
 /// Most delayed messages that are published at once, before other periodic work.
@@ -52,7 +53,7 @@ pub(crate) enum Source<'a> {
     /// A delayed message that is due, with its publisher if that is still here. It was submitted once before, so its
     /// topic is final.
     Delayed(Option<&'a Arc<Client>>),
-    /// The broker itself, below `$SYS`.
+    /// The broker itself, below `$SYS` or `$sparkplug`.
     System,
 }
 
@@ -138,6 +139,9 @@ impl Publishing {
             acknowledge(publisher, message.qos, ReasonCode::Success, batch);
             return Ok(!source.matches(router, message.topic, cached, &mut uncached).is_empty());
         }
+        if self.topics.certifies {
+            self.certify(&message, batch);
+        }
         let mut retained = None;
         if message.retain {
             batch.count_change();
@@ -191,6 +195,23 @@ impl Publishing {
         // Only messages with a publisher are refused.
         let _ = self.submit(Source::System, message, &mut batch);
         batch.finish(&self.context.metrics);
+    }
+
+    /// Retains a birth of Sparkplug as its certificate. That has QoS 1, so that it is written and spread at once.
+    #[inline(never)]
+    fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut Batch) {
+        if let Some((topic, true)) = sparkplug::certificate_for(message.topic.as_str())
+            && let Ok(topic) = Topic::new(&topic)
+        {
+            let certificate = ApplicationMessage {
+                topic,
+                qos: QoS::AtLeastOnce,
+                retain: true,
+                expires_at: None,
+                ..*message
+            };
+            let _ = self.submit(Source::System, certificate, batch);
+        }
     }
 
     /// Publishes the messages that are due.

@@ -4,6 +4,7 @@
 //! those of shared subscriptions are. The folder does not know the targets of sinks.
 
 mod backlogs;
+mod births;
 mod events;
 mod running;
 
@@ -16,9 +17,11 @@ use tokio::sync::watch;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::persistence::Storage;
+use crate::broker::retained::RetainedMessages;
 use crate::router::Router;
 use crate::rules::{RowIds, RuleConfig, RuleEvent, RuleSet};
 pub use backlogs::StoredRow;
+use births::Certificates;
 pub(super) use events::ClientFields;
 
 /// The rules of a node. No other lock is taken under its own.
@@ -26,6 +29,7 @@ pub struct RuleRunner {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
     storage: Arc<Storage>,
+    certificates: Certificates,
     set: RwLock<Arc<RuleSet>>,
     /// A bit for each event that has a rule.
     events: AtomicU8,
@@ -39,12 +43,14 @@ impl RuleRunner {
         context: Arc<BrokerContext>,
         router: Arc<Router<Subscriber>>,
         storage: Arc<Storage>,
+        retained: Arc<RetainedMessages>,
     ) -> RuleRunner {
         let ids = Mutex::new(RowIds::new(getrandom::u64().unwrap_or_default()));
         RuleRunner {
             context,
             router,
             storage,
+            certificates: Certificates::new(retained),
             set: RwLock::default(),
             events: AtomicU8::new(0),
             ids,

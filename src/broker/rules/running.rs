@@ -58,7 +58,8 @@ impl RuleRunner {
             "edge_timestamp" => claim(EDGE_TIME).and_then(|time| time.parse::<u64>().ok()).into(),
             _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(from, name)),
         };
-        let input = Input::new(event, message.payload, &field, clock::wall_ns());
+        let input =
+            Input::new(event, message.payload, &field, clock::wall_ns()).with_births(&self.certificates);
         let verdicts = self.run_all(rules, &input, cause);
         if verdicts.iter().any(|verdict| *verdict != Ok(0)) {
             batch.note_change(&self.storage.gate, true);
@@ -95,7 +96,8 @@ impl RuleRunner {
         };
         let field = |name: &str| letter.fields.get(name).cloned().unwrap_or_default();
         let (payload, origin) = (field("payload"), RowOrigin { failed_on: None, ..letter.origin.clone() });
-        let input = Input::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns);
+        let input = Input::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns)
+            .with_births(&self.certificates);
         let mut ids = letter.id.derived();
         let _ = self.run_one(&rule, &input, origin, || ids.next().unwrap_or_default());
         !rule.sinks.is_empty()

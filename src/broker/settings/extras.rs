@@ -16,6 +16,9 @@ pub struct Extras {
     /// `$exclusive/FILTER` is a subscription to FILTER that only one client at a time may have. If this is off, it is a
     /// filter like any other. It must be the same on all nodes.
     pub exclusive_subscriptions: bool,
+    /// The last birth of each edge node and device of Sparkplug B is retained below `$sparkplug/certificates/`, where
+    /// `spb_decode` finds the names of metrics. Give all nodes the same.
+    pub sparkplug_aware: bool,
     /// Rules that rename topics. The first rule that matches decides. Empty: no topic is renamed.
     pub rewrite: Vec<RewriteRule>,
     /// Subscriptions that every client gets. Each costs as much as a SUBSCRIBE at every connect.
@@ -32,6 +35,7 @@ impl Default for Extras {
         Extras {
             sys_interval: Duration::from_secs(10),
             exclusive_subscriptions: false,
+            sparkplug_aware: false,
             rewrite: Vec::new(),
             auto_subscribe: Vec::new(),
             max_delayed_messages: 0,

@@ -156,5 +156,6 @@ fn age_ms(taken_at: Option<Instant>, now: Instant) -> Option<u64> {
 
 fn message(topic: &str, qos: u8, payload: &[u8], payload_max: usize, age_ms: Option<u64>) -> MessageView {
     let beginning = String::from_utf8_lossy(&payload[..payload.len().min(payload_max)]).into_owned();
-    MessageView { topic: cut(topic), qos, payload_size: payload.len(), payload: beginning, age_ms }
+    let sparkplug = crate::sparkplug::shown(topic, payload, payload_max);
+    MessageView { topic: cut(topic), qos, payload_size: payload.len(), payload: beginning, sparkplug, age_ms }
 }

@@ -71,6 +71,10 @@ pub fn message(
     event.retain = Some(application.retain);
     event.payload_size = Some(application.payload.len());
     event.payload = payload(application.payload, payload_max);
+    if let Some(json) = crate::sparkplug::shown(application.topic.as_str(), application.payload, payload_max)
+    {
+        event.details.insert("sparkplug".to_owned(), json);
+    }
     properties(event, application.properties, payload_max)
 }
 

@@ -4,7 +4,9 @@ use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD, URL_SAFE, URL_SAFE_NO_PAD};
 
 use super::{Call, Outcome};
+use crate::rules::{Input, ROW_BYTES_MAX};
 use crate::rules::{RuleFailure, Value};
+use crate::sparkplug;
 
 pub fn base64_encode(call: &Call<'_>) -> Outcome {
     let engine = match (has_option(call, "urlsafe")?, has_option(call, "no_padding")?) {
@@ -89,4 +91,11 @@ fn half(bits: u64) -> f64 {
         31 => f64::NAN,
         exponent => sign * (1024.0 + fraction) * 2f64.powi(exponent - 25),
     }
+}
+
+pub(super) fn spb_decode(call: &Call<'_>) -> Outcome {
+    let birth = call.input.and_then(Input::birth);
+    let json = sparkplug::to_json(&call.bytes(0)?, birth.as_deref(), ROW_BYTES_MAX).map_err(RuleFailure)?;
+    let json = call.expanded(json.into())?;
+    Value::parse_json(json.as_bytes().unwrap_or_default()).map_err(|error| RuleFailure(error.to_string()))
 }

@@ -23,7 +23,7 @@ pub(super) use catalog::IS_NULL;
 pub(super) use collections::{element, entered};
 use regex_lite::Regex;
 
-use super::{RowId, RuleFailure, Value, nearest, operators};
+use super::{Input, RowId, RuleFailure, Value, nearest, operators};
 
 type Outcome = Result<Value, RuleFailure>;
 
@@ -54,6 +54,8 @@ pub(super) struct Call<'a> {
     pub at: usize,
     /// The rest of [`EXPANDED_BYTES_MAX`].
     pub expansion_left: &'a Cell<usize>,
+    /// The message, unless the arguments are constants.
+    pub input: Option<&'a Input<'a>>,
 }
 
 /// Returns the function with this name, if it takes so many arguments.

@@ -297,6 +297,7 @@ fn no_function_panics_and_each_is_what_the_catalog_says() {
                         row,
                         at: 0,
                         expansion_left,
+                        input: None,
                     })
                 });
                 assert!(

@@ -145,6 +145,7 @@ export interface Message {
   qos: number;
   payload_size: number;
   payload: string;
+  sparkplug?: string;
   age_ms: number | null;
 }
 

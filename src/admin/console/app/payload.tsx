@@ -2,10 +2,11 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import type { Message, TraceEvent } from "./answers";
 import { bytes, shortened } from "./format";
 
 export interface Payload {
-  /** The beginning. The node has replaced the bytes that are not UTF-8. */
+  /** The beginning. The node has replaced the bytes that are not UTF-8, or decoded Sparkplug B into JSON. */
   text: string;
   /** The bytes of the whole payload. */
   size: number;
@@ -19,9 +20,9 @@ export const WHOLE = 65_536;
 const EXCERPT = 200;
 
 /** Returns the payload of a message, of which the first `asked` bytes were requested. */
-export function payloadOf(message: { payload?: string; payload_size?: number }, asked: number): Payload {
+export function payloadOf(message: Partial<Message> & Pick<TraceEvent, "details">, asked: number): Payload {
   const size = message.payload_size ?? 0;
-  return { text: message.payload ?? "", size, isCut: size > asked };
+  return { text: message.sparkplug ?? message.details?.sparkplug ?? message.payload ?? "", size, isCut: size > asked };
 }
 
 /** A text that is short until the user opens it. */
