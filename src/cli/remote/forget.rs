@@ -1,13 +1,18 @@
 //! `rumormq forget`: ends the wait for a node that will not come back.
 
+use std::time::Duration;
+
 use clap::Args;
 
 use super::ask::print;
 use super::sites::SITES;
-use crate::admin::view::SitesView;
-use crate::admin::view::{ForgetRequest, ForgottenView};
+use crate::admin::ForgetRefused;
+use crate::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, SitesView};
 use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::Failure;
+
+/// The longest time for `--wait`.
+const WAIT_SECS: u32 = 3600;
 
 /// Arguments of `rumormq forget`.
 #[derive(Debug, Args)]
@@ -18,12 +23,18 @@ pub(in crate::cli) struct Forget {
     /// Forget all nodes of this other site
     #[arg(long, value_name = "NAME", conflicts_with = "member")]
     site: Option<String>,
+    /// Wait for the member to stop, and until it is forgotten, for an hour at most; succeed if there is no such member
+    #[arg(long, conflicts_with = "site")]
+    wait: bool,
     #[command(flatten)]
     client: ApiClient,
 }
 
 impl Forget {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+        if let Some(member) = self.member.as_ref().filter(|_| self.wait) {
+            return self.forget_when_gone(member);
+        }
         let Some(name) = &self.site else { return self.member.iter().try_for_each(|it| self.forget(it)) };
         let SitesView { sites, .. } = parse(&self.client.ask(SITES, &[])?)?;
         match sites.iter().find(|site| site.name == *name) {
@@ -33,6 +44,25 @@ impl Forget {
                 Err(Failure::Answer(format!("the node knows no other site {name:?}: see `rumormq sites`")))
             }
         }
+    }
+
+    fn forget_when_gone(&self, member: &str) -> Result<(), Failure> {
+        for _ in 0..WAIT_SECS {
+            let ClusterView { members, .. } = parse(&self.client.ask("/api/v1/cluster", &[])?)?;
+            let states: Vec<_> = members.iter().filter(|it| it.name == member).map(|it| it.state).collect();
+            if states.iter().all(|state| *state == MemberState::Left) {
+                return print(&format!("{member} is no member"));
+            }
+            if !states.iter().any(|state| matches!(state, MemberState::Alive | MemberState::Suspect)) {
+                match self.forget(member) {
+                    // A node that has announced its stop runs until others have its state.
+                    Err(Failure::Answer(text)) if text.ends_with(&ForgetRefused::Answers.to_string()) => {}
+                    result => result?,
+                }
+            }
+            std::thread::sleep(Duration::from_secs(1));
+        }
+        Err(Failure::Answer(format!("{member} is still a member: see `rumormq status`")))
     }
 
     fn forget(&self, member: &str) -> Result<(), Failure> {
