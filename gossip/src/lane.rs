@@ -32,7 +32,11 @@ pub struct LaneLimits {
 
 impl Default for LaneLimits {
     fn default() -> LaneLimits {
-        LaneLimits { remove_window: 65_536, max_elements: 16_000_000, max_bytes: 4 << 30 }
+        LaneLimits {
+            remove_window: 65_536,
+            max_elements: 16_000_000,
+            max_bytes: (1_usize << 30).saturating_mul(4),
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 //! new file descriptor for each message, which a full node does not have.
 
 use std::io;
+#[cfg(target_os = "linux")]
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::sync::{Arc, mpsc};
@@ -109,8 +110,9 @@ impl Socket {
 /// Opens the socket. A name that begins with `@` is in the abstract namespace.
 fn open(name: &str) -> io::Result<Socket> {
     let address = match name.strip_prefix('@') {
+        #[cfg(target_os = "linux")]
         Some(name) => SocketAddr::from_abstract_name(name)?,
-        None => SocketAddr::from_pathname(name)?,
+        _ => SocketAddr::from_pathname(name)?,
     };
     let socket = UnixDatagram::unbound()?;
     // A manager that does not read must not delay the node.

@@ -6,15 +6,17 @@ use crate::broker::Limits;
 
 /// Files that a node needs in addition to its clients: listeners, links, HTTP and data.
 const OTHERS: u64 = 600;
+/// The most files that macOS grants, although it names no limit.
+const UNLIMITED: u64 = 10_240;
 /// Most files for which room is made in advance. Each takes 8 bytes in the kernel.
 const RESERVED_MAX: u64 = 1 << 17;
 
 /// Raises the limit as far as the process may, and returns it. This is quickest while the process has one thread.
 pub(super) fn raise() -> u64 {
     let limit = getrlimit(Resource::Nofile);
-    let wanted = Rlimit { current: limit.maximum, maximum: limit.maximum };
+    let wanted = Rlimit { current: limit.maximum.or(Some(UNLIMITED)), maximum: limit.maximum };
     let granted = match setrlimit(Resource::Nofile, wanted) {
-        Ok(()) => limit.maximum,
+        Ok(()) => wanted.current,
         Err(_) => limit.current,
     };
     // `None` means that there is no limit.

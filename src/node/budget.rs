@@ -55,8 +55,11 @@ fn least(limits: impl Iterator<Item = u64>) -> Option<usize> {
 fn memory_limits() -> impl Iterator<Item = u64> {
     // `ProcSubset=pid` of systemd hides the file, and some containers have their own limit only there.
     let of_file = fs::read_to_string("/proc/meminfo").ok().and_then(|text| total_memory(&text));
-    let system = rustix::system::sysinfo();
-    let of_system = u64::try_from(u128::from(system.totalram) * u128::from(system.mem_unit)).ok();
+    #[cfg(target_os = "linux")]
+    let of_system = Some(rustix::system::sysinfo())
+        .and_then(|system| u64::try_from(u128::from(system.totalram) * u128::from(system.mem_unit)).ok());
+    #[cfg(not(target_os = "linux"))]
+    let of_system = None;
     let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let read = |path: String| fs::read_to_string(path).ok()?.trim().parse().ok();
     limit_files(&groups).into_iter().filter_map(read).chain(of_file).chain(of_system)

@@ -22,9 +22,13 @@
 //!
 //! The same holds for a reader that takes no lock because the shard's number of filters reads 0. It reads that number
 //! after its stamp, and the writer sets the number before it increases the counter. If the stamp includes the change,
-//! the number is at least as new.
+//! the number is at least as new. `tests/loom` tries both cases in all orders.
 
+#[cfg(not(loom))]
 use std::sync::atomic::{AtomicU64, Ordering};
+
+#[cfg(loom)]
+use loom::sync::atomic::{AtomicU64, Ordering};
 
 use crate::topic::level_hash::Prefixes;
 
@@ -45,7 +49,7 @@ pub(super) struct CacheStamp {
 
 impl Default for Stamps {
     fn default() -> Self {
-        Stamps(Box::new([const { AtomicU64::new(0) }; COUNTERS]))
+        Stamps(Box::new(std::array::from_fn(|_| AtomicU64::new(0))))
     }
 }
 

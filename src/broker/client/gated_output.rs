@@ -125,7 +125,7 @@ impl DurabilityGate {
         let due = self.turns.lock().poll_due(|turn| turn.is_over())?;
         if due <= now {
             self.want_messages();
-            self.wants_batch.store(true, Ordering::Release);
+            self.wants_batch.swap(true, Ordering::AcqRel);
         }
         (due > now).then_some(due)
     }
@@ -137,7 +137,8 @@ impl DurabilityGate {
 
     /// Notes that the next batch has to have the new messages of all sessions.
     pub fn want_messages(&self) {
-        self.wants_messages.store(true, Ordering::Release);
+        // After a plain store, the thread that takes the flag would see the writes of only its last setter.
+        self.wants_messages.swap(true, Ordering::AcqRel);
     }
 
     /// Returns whether the batch that is being collected has to have them.

@@ -4,20 +4,13 @@
 //! which no `await` interrupts. Each thread counts its readers. When every reader that was running at some moment is
 //! over, each publish that is not queued yet was matched with the routes of that moment or later ones.
 
-use std::sync::atomic::{AtomicU32, AtomicU64, Ordering, fence};
+mod thread;
+
 use std::time::Duration;
 
 use parking_lot::Mutex;
 
-/// The readers of one thread. They have a cache line of their own, because the thread writes to it for every reader.
-#[repr(align(128))]
-#[derive(Debug, Default)]
-struct Thread {
-    /// Number of running readers, which can be nested.
-    depth: AtomicU32,
-    /// Number of outermost readers that are over.
-    over: AtomicU64,
-}
+use thread::Thread;
 
 /// All threads that ever had a reader. New threads reuse the entries of those that have ended.
 static THREADS: Mutex<Vec<&'static Thread>> = Mutex::new(Vec::new());
@@ -50,21 +43,14 @@ impl GraceGuard {
     /// Begins to read routes on this thread.
     pub fn begin() -> GraceGuard {
         let thread = ENTRY.with(|entry| entry.0);
-        thread.depth.fetch_add(1, Ordering::SeqCst);
-        // Routes that are looked up after this are at least as new as those that `running` sees.
-        fence(Ordering::SeqCst);
+        thread.enter();
         GraceGuard(thread)
     }
 }
 
 impl Drop for GraceGuard {
     fn drop(&mut self) {
-        // The count is increased before the reader ends. So a thread that sees the depth become zero need not check the
-        // count.
-        if self.0.depth.load(Ordering::Relaxed) == 1 {
-            self.0.over.fetch_add(1, Ordering::Release);
-        }
-        self.0.depth.fetch_sub(1, Ordering::Release);
+        self.0.leave();
     }
 }
 
@@ -74,20 +60,12 @@ pub async fn wait() {
     let mut running = running();
     while !running.is_empty() {
         tokio::time::sleep(Duration::from_micros(200)).await;
-        running.retain(|(thread, over)| {
-            thread.depth.load(Ordering::Acquire) > 0 && thread.over.load(Ordering::Acquire) == *over
-        });
+        running.retain(|(thread, reader)| thread.is_running(*reader));
     }
 }
 
 fn running() -> Vec<(&'static Thread, u64)> {
-    fence(Ordering::SeqCst);
-    let threads = THREADS.lock();
-    let running = threads.iter().filter_map(|thread| {
-        let over = thread.over.load(Ordering::Acquire);
-        (thread.depth.load(Ordering::SeqCst) > 0).then_some((*thread, over))
-    });
-    running.collect()
+    THREADS.lock().iter().filter_map(|thread| Some((*thread, thread.running()?))).collect()
 }
 
 #[cfg(test)]

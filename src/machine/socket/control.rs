@@ -9,6 +9,7 @@ use socket2::{Domain, Protocol, SockRef, Socket, Type};
 use super::{SocketStream, SocketWriter};
 
 /// The most bytes that wait in the system before they are sent. Later ones can still be overtaken.
+#[cfg(target_os = "linux")]
 const UNSENT_MAX: u32 = 8 << 10;
 
 /// A second handle of a connection, which stays open as long as this exists. On a simulated machine it does nothing.
@@ -32,9 +33,11 @@ impl SocketWriter {
 impl SocketControl {
     /// Prepares the connection for a long line that loses packets: BBR does not take a loss for congestion.
     pub fn tune_for_line(&self) {
-        let Some(socket) = &self.0 else { return };
-        let _ = socket.set_tcp_notsent_lowat(UNSENT_MAX);
-        if let Err(error) = socket.set_tcp_congestion(b"bbr") {
+        #[cfg(target_os = "linux")]
+        if let Some(socket) = &self.0
+            && let _ = socket.set_tcp_notsent_lowat(UNSENT_MAX)
+            && let Err(error) = socket.set_tcp_congestion(b"bbr")
+        {
             static WARNED: Once = Once::new();
             WARNED.call_once(|| {
                 tracing::warn!(
@@ -51,7 +54,7 @@ impl SocketControl {
     pub fn packets(&self) -> Option<(u64, u64)> {
         const NETLINK: (i32, i32) = (16, 4);
         const TCP_INFO: u16 = 2;
-        let socket = self.0.as_ref()?;
+        let socket = self.0.as_ref().filter(|_| cfg!(target_os = "linux"))?;
         let (local, remote) = (socket.local_addr().ok()?.as_socket()?, socket.peer_addr().ok()?.as_socket()?);
         let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1)));
         let warn = |error: &io::Error| {

@@ -8,6 +8,7 @@ mod edges;
 mod forwards;
 mod members;
 mod page;
+#[cfg(target_os = "linux")]
 mod process;
 mod sinks;
 mod sites;
@@ -61,6 +62,7 @@ pub(super) fn render(
     page.backlogs(&broker.context.blocks);
     page.tracer(&broker.context.tracer);
     page.certificates(&tls_files.lock(), clock::wall());
+    #[cfg(target_os = "linux")]
     page.0.extend(process::collect());
     page.0.extend(broker.context.metrics.registry.gather());
     page.0.extend(cluster.context.counters.registry.gather());
