@@ -30,7 +30,7 @@ pub fn edge_name(client_id: &str) -> Option<&str> {
 #[serde(try_from = "Fields")]
 pub struct GrantConfig {
     pub(crate) name: String,
-    /// Its prefix has [`NAME`] in place of a name.
+    /// The topics of its edges. Their prefix has [`NAME`] in place of a name.
     topics: EdgeTopics,
     /// How long the hub keeps messages for an edge that is away.
     pub(crate) max_away: Duration,
@@ -44,7 +44,7 @@ pub struct GrantConfig {
 /// The topics that one edge shares with its hub. The filters have the names that they have on the edge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EdgeTopics {
-    /// What stands before the topics of `up` and `down` at the hub.
+    /// The levels before the topics of `up` and `down` at the hub.
     pub prefix: String,
     /// The topics that go to the hub.
     pub up: Vec<TopicFilter>,

@@ -30,7 +30,7 @@ pub(super) struct Dialer {
 }
 
 impl Dialer {
-    /// It may read the authorities of the system.
+    /// Creates the dialer of a token. Without authorities in the token, it reads those of the system.
     pub fn new(token: &EdgeToken) -> Result<Dialer, String> {
         let config = match token.authorities()? {
             _ if token.addresses.iter().all(|address| !address.has_tls) => None,

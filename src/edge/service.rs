@@ -46,7 +46,7 @@ struct Served {
 struct KeptReport {
     #[serde(flatten)]
     report: Report,
-    /// It differs for another box of the same edge.
+    /// A checksum of the box's secret, which differs for another box of the same edge.
     enrolment: u32,
 }
 

@@ -7,7 +7,7 @@ mod stamp;
 #[path = "../../src/cluster/stream/grace_period/thread.rs"]
 mod thread;
 
-/// What the stamps need of a topic: the hash of its only prefix.
+/// A stand-in for the module `topic`. A topic has one prefix here, with a given hash.
 mod topic {
     pub mod level_hash {
         pub struct Prefixes(pub [u64; 1]);

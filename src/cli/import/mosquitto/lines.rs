@@ -112,7 +112,7 @@ impl Line {
     }
 }
 
-/// It leaves the value out, which may be a password.
+/// Shows the place and the key. The value is left out, because it may be a password.
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key: String = self.key.escape_debug().take(60).collect();

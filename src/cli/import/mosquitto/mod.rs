@@ -8,7 +8,7 @@
 //! | `database` | reads `mosquitto.db` |
 //! | `state` | turns its content into a backup, which a node takes back |
 //!
-//! What cannot be translated is left out so that less is allowed, never more, and the operator gets a note.
+//! A listener, user or rule that cannot be translated is left out, and the operator gets a note.
 
 mod bridges;
 mod database;
