@@ -256,8 +256,8 @@ fn messages_that_a_changed_grant_strands_are_announced_on_either_side() {
     hub.awaits("a", "state", "away");
     publish_numbers(node, "shops/a/cmd/queued", 0..3);
     hub.apply(&GRANT.replace("shops/", "stores/"));
-    assert_eq!(node.metric("messages_lost_total", &["grant"]), 3.0);
     assert!(!node.matches("stores/a/cmd/1").is_empty());
+    awaits("the hub announces its three", PATIENCE, || node.metric("messages_lost_total", &["grant"]) == 3.0);
     shop.restart();
     awaits("the box announces the others", PATIENCE, || shop.metric("messages_lost_total", &[]) == 2.0);
 }
