@@ -107,9 +107,9 @@ impl Mirror {
         }
     }
 
-    /// Does the work that is due. Call it only while no message waits in the link's session. With `is_full`, this end
-    /// retains no further topics.
-    pub fn poll(&mut self, store: &dyn Store, is_full: bool, now: Instant) {
+    /// Does the work that is due. Call it only while no message waits in the link's session. `is_full` says whether
+    /// this end retains no further topics, and is called only for an answer.
+    pub fn poll(&mut self, store: &dyn Store, is_full: impl FnOnce() -> bool, now: Instant) {
         if !self.output.is_empty() {
             return;
         }
@@ -126,7 +126,7 @@ impl Mirror {
         }
         if let Some((round, digests)) = self.question.take_if(|_| now >= self.next_answer) {
             self.next_answer = now + ANSWER_EVERY;
-            self.answer(round, &digests, store, is_full);
+            self.answer(round, &digests, store, is_full());
         }
     }
 
@@ -242,7 +242,7 @@ pub(super) fn fuzz(mut data: &[u8]) {
     );
     let mut mirror = Mirror::new(&topics, true, 0, now);
     loop {
-        mirror.poll(&store, false, now + ROUND_AFTER.0);
+        mirror.poll(&store, || false, now + ROUND_AFTER.0);
         for output in mirror.output.drain(..) {
             if let MirrorOutput::Value(topic) = output {
                 assert!(Topic::new(&topic).ok().is_none_or(|topic| topics.goes_down(topic)), "{topic}");

@@ -182,7 +182,7 @@ impl Served {
         if self.mirror.due(now).is_none_or(|due| due > now) || !link.client.lock().session.is_idle() {
             return;
         }
-        self.mirror.poll(&*broker.retained, broker.edges.is_full(link, now), now);
+        self.mirror.poll(&*broker.retained, || broker.edges.is_full(link, now), now);
         let offer = |output: &mut MirrorOutput| {
             let (topic, payload) = match output {
                 MirrorOutput::Control(control) => (EDGE_CONTROL, Some(control.encode())),

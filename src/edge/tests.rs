@@ -23,7 +23,7 @@ fn compare(stores: [&Values; 2], is_lost: impl Fn(&Control) -> bool) -> (usize, 
     let (now, mut count, mut sent) = (Instant::now(), 0, [Vec::new(), Vec::new()]);
     let mut ends = [true, false].map(|is_hub| Mirror::new(&topics(), is_hub, 7, now));
     for end in [0, 1].repeat(4) {
-        ends[end].poll(stores[end], false, now + Duration::from_secs(1));
+        ends[end].poll(stores[end], || false, now + Duration::from_secs(1));
         for output in std::mem::take(&mut ends[end].output) {
             match output {
                 MirrorOutput::Control(control) if is_lost(&control) => {}
