@@ -105,6 +105,16 @@ fn a_restart_keeps_what_only_the_rules_of_the_cluster_allow() {
 }
 
 #[test]
+fn a_node_warns_when_its_last_access_rules_go() {
+    let node = Launch::new("n1").start();
+    for text in ["[access]\nacl = 'topic open/#'", "[limits]"] {
+        assert!(!node.has_logged(&["access rules are gone"]));
+        assert_eq!(node.call("POST", "/api/v1/config", &json!({ "text": text }).to_string()).0, 200);
+    }
+    node.logs(&["WARN", "access rules are gone"]);
+}
+
+#[test]
 fn a_node_that_has_never_reached_its_cluster_says_so_and_replaces_nothing() {
     let node = Launch::new("n1").join(crate::processes::free_address()).flag("--join-grace", "1s").start();
     assert!(rumormq(&["status", "--http", &http(&node)]).1.contains("never reached"));

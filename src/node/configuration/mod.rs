@@ -174,6 +174,11 @@ impl Configuration {
         services.replace(&former.config, config);
         let access = services.access(config);
         let has_other_rules = !access.has_rules_of(&former_access) || config.queue != former.config.queue;
+        if former_access.acl.is_some() && access.acl.is_none() {
+            tracing::warn!(
+                "the access rules are gone, so clients may use every topic: check that this is meant, or set acl_file again"
+            );
+        }
         if access != former_access {
             self.broker.permissions.replace_access(access);
         }
