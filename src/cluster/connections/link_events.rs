@@ -165,7 +165,7 @@ impl Cluster {
         match starts.map(|start| start.incarnation).max() {
             Some(highest) if highest > me.incarnation => {
                 tracing::warn!(
-                    ?highest,
+                    highest = highest.0,
                     "other nodes know a later start of this node: check its clock, or give it a --data-dir"
                 );
                 self.sets

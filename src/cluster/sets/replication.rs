@@ -355,7 +355,7 @@ impl Replication {
                     RestartReason::Outdone if after == node.incarnation => self.note_missed(context),
                     RestartReason::Outdone => tracing::warn!(
                         %node,
-                        ?after,
+                        after = after.0,
                         "other nodes know a later start of this node, so it begins a new incarnation: check its clock, or give it a --data-dir"
                     ),
                     RestartReason::IncarnationReused => {
