@@ -88,7 +88,7 @@ pub static FUNCTIONS: &[Function] = &[
     strict("sinh", 1..=1, |call| numbers::real(call, f64::sinh)),
     strict("cosh", 1..=1, |call| numbers::real(call, f64::cosh)),
     strict("tanh", 1..=1, |call| numbers::real(call, f64::tanh)),
-    strict("asinh", 1..=1, |call| numbers::real(call, f64::asinh)),
+    strict("asinh", 1..=1, |call| numbers::real(call, numbers::asinh)),
     strict("acosh", 1..=1, |call| numbers::real(call, f64::acosh)),
     strict("atanh", 1..=1, |call| numbers::real(call, f64::atanh)),
     // Bits

@@ -25,6 +25,12 @@ pub fn float2str(call: &Call<'_>) -> Outcome {
     Ok(compact(&fixed(call.float(0)?, call.count(1)?.min(DECIMALS_MAX))))
 }
 
+/// Returns the inverse hyperbolic sine. `f64::asinh` calls `hypot`, with which the packages would need glibc 2.35.
+pub fn asinh(number: f64) -> f64 {
+    let (size, inverse) = (number.abs(), number.abs().recip());
+    (size + size / ((1.0 + inverse * inverse).sqrt() + inverse)).ln_1p().copysign(number)
+}
+
 /// Returns a number with so many decimals. A half is rounded away from zero, as in Erlang.
 pub fn fixed(number: f64, decimals: usize) -> String {
     if decimals == 0 {

@@ -23,6 +23,7 @@ fn mathematics_and_bits() {
         ("[float(asin(0.3), 4), float(acos(0.3), 4), float(atan(2), 4)]", json!([0.3047, 1.2661, 1.1071])),
         ("[float(sinh(1), 4), float(cosh(1), 4), float(tanh(1), 4)]", json!([1.1752, 1.5431, 0.7616])),
         ("[float(asinh(2), 4), float(acosh(2), 4), float(atanh(0.3), 4)]", json!([1.4436, 1.317, 0.3095])),
+        ("[asinh(0), asinh(-1.0e-200), float(asinh(-1.0e200), 4)]", json!([0.0, -1e-200, -461.2102])),
         (
             "[bitor(12, 10), bitxor(12, 10), bitnot(5), bitsl(-3, 4), bitsl(8, -2)]",
             json!([14, 6, -6, -48, 2]),
