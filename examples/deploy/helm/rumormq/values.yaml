@@ -6,6 +6,7 @@ image:
   repository: rumormq
   # The default is the chart's version of the program.
   tag: ""
+  # For example [{ name: registry }].
   pullSecrets: []
 
 # Each user gets a random password, which an upgrade keeps.
@@ -18,7 +19,7 @@ config: ""
 tls:
   # A Secret of the type kubernetes.io/tls. Without one, the chart makes an authority and a certificate for ten years.
   existingSecret: ""
-  # Further names for that certificate. It is made once.
+  # Further names and IP addresses for that certificate. It is made once.
   dnsNames: []
 
 service:
@@ -27,6 +28,7 @@ service:
   # Also offer MQTT without TLS, on port 1883. Passwords then cross the network in clear.
   plainMqtt: false
 
+# Kubernetes refuses a change of these. Enlarge the volume claims themselves.
 volume:
   size: 10Gi
   storageClass: ""

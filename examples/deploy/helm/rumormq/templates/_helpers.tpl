@@ -1,5 +1,6 @@
 {{/* The names of pods and of a StatefulSet's revisions have suffixes, and at most 63 characters. */}}
 {{- define "rumormq.name" -}}
+{{- if not (regexMatch "^[a-z][^.]*$" .Release.Name) }}{{ fail "the name of the release has to begin with a letter and have no dot, as that of a Service" }}{{ end -}}
 {{- ternary .Release.Name (printf "%s-rumormq" .Release.Name) (contains "rumormq" .Release.Name) | trunc 40 | trimSuffix "-" -}}
 {{- end -}}
 
@@ -36,4 +37,42 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
+{{- end -}}
+
+{{/* Sets `.secrets` and `.tls` to the data of the two Secrets. What is missing is made once, so that all templates see the same. */}}
+{{- define "rumormq.secrets" -}}
+{{- if not .secrets -}}
+{{- $name := include "rumormq.name" . -}}
+{{- $former := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict -}}
+{{- if and (not $former.cookie) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) -}}
+{{- fail (printf "the Secret %s has no cookie, and pods with a new one could not join the others: restore it, or delete the StatefulSet, whose volumes stay" $name) -}}
+{{- end -}}
+{{- $secrets := dict -}}
+{{- range list "cookie" "token" "read-token" -}}
+{{- $_ := set $secrets . (get $former . | default (randAlphaNum 43 | b64enc)) -}}
+{{- end -}}
+{{- range .Values.users -}}
+{{- $_ := set $secrets (print "password-" .) (get $former (print "password-" .) | default (randAlphaNum 32 | b64enc)) -}}
+{{- end -}}
+{{- $tls := (lookup "v1" "Secret" .Release.Namespace (.Values.tls.existingSecret | default (print $name "-tls"))).data -}}
+{{- if not (or $tls .Values.tls.existingSecret) -}}
+{{- $service := printf "%s.%s" $name .Release.Namespace -}}
+{{- $names := list $name $service (print $service ".svc") (print $service ".svc." .Values.clusterDomain) -}}
+{{- $addresses := list -}}
+{{- range .Values.tls.dnsNames -}}
+{{- if regexMatch "^[0-9.]+$|:" . }}{{ $addresses = append $addresses . }}{{ else }}{{ $names = append $names . }}{{ end -}}
+{{- end -}}
+{{- $authority := genCA (print $name " authority") 3650 -}}
+{{- $certificate := genSignedCert $name $addresses $names 3650 $authority -}}
+{{- $tls = dict "ca.crt" (b64enc $authority.Cert) "tls.crt" (b64enc $certificate.Cert) "tls.key" (b64enc $certificate.Key) -}}
+{{- end -}}
+{{- $_ := set (set . "secrets" $secrets) "tls" $tls -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The number of members before this release. It outlasts `replicas: 0` and `helm uninstall`, as their volumes do. */}}
+{{- define "rumormq.members" -}}
+{{- $name := include "rumormq.name" . -}}
+{{- $noted := dig "metadata" "annotations" "rumormq/members" 0 (lookup "v1" "Secret" .Release.Namespace $name) -}}
+{{- max $noted (dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name)) -}}
 {{- end -}}

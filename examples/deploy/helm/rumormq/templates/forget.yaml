@@ -1,21 +1,26 @@
 {{- $name := include "rumormq.name" . }}
 {{- $nodes := include "rumormq.nodes" . }}
 {{- $replicas := int .Values.replicas }}
-{{- $former := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) | int }}
-{{- if and (gt $replicas 0) (lt $replicas $former) }}
-{{- if lt (add1 $replicas) $former }}
-{{- fail (printf "there are %d replicas: lower them by one at a time, because a node and its keeper must not go together" $former) }}
+{{- $members := int (include "rumormq.members" .) }}
+{{- if gt $replicas 0 }}
+{{- if lt (add1 $replicas) $members }}
+{{- fail (printf "the cluster has %d members: lower the replicas by one at a time, because a node and its keeper must not go together" $members) }}
 {{- end }}
-# The pod that goes only stops. This has its keeper take over its sessions at once, and the others drop it.
+{{- if lt $replicas $members }}
+{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
+{{- if and (hasPrefix (print $name "-forget-") .metadata.name) (not (dig "status" "succeeded" 0 .)) }}
+{{- fail (printf "the Job %s has not succeeded: wait for it before you lower the replicas" .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+# A pod that goes only stops. This has its keeper take over its sessions at once, and the others drop it. If there was no such
+# pod, it does nothing. It is no hook, because a hook would go on after a rollback has brought the pod back.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}-forget
-  annotations:
-    helm.sh/hook: post-upgrade,post-rollback
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  name: {{ $name }}-forget-{{ .Release.Revision }}
 spec:
-  # The node that it asks may restart meanwhile.
+  # The node that it asks may not have started, or restart meanwhile.
   backoffLimit: 20
   template:
     spec:

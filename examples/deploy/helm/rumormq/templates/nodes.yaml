@@ -1,5 +1,6 @@
 {{- $name := include "rumormq.name" . }}
 {{- $nodes := include "rumormq.nodes" . }}
+{{- include "rumormq.secrets" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -27,7 +28,7 @@ metadata:
   labels: {{- include "rumormq.labels" . | nindent 4 }}
 spec:
   serviceName: {{ $name }}-nodes
-  replicas: {{ .Values.replicas }}
+  replicas: {{ int .Values.replicas }}
   # Seeds answer each other, so none has to wait for another to be ready.
   podManagementPolicy: Parallel
   selector:
@@ -36,7 +37,7 @@ spec:
     metadata:
       labels: {{- include "rumormq.labels" . | nindent 8 }}
       # A change of these restarts the pods, one after the other.
-      annotations: { checksum/files: {{ list .Values.users .Values.acl .Values.config | toJson | sha256sum | quote }} }
+      annotations: { checksum/files: {{ list .secrets .tls .Values.acl .Values.config | toJson | sha256sum | quote }} }
     spec:
       {{- include "rumormq.pod" . | nindent 6 }}
       # A node that stops first waits until all that it has is in two other places, or in its volume and one other.
