@@ -60,6 +60,7 @@ fn counted_rounds(round: &mut Round, count: u64) {
 }
 
 #[test]
+#[cfg_attr(not(target_arch = "x86_64"), ignore = "the counts are those of x86-64")]
 fn hot_paths_get_no_longer() {
     if Command::new("valgrind").arg("--version").output().is_err() {
         let required = std::env::var("RUMORMQ_REQUIRE_CLIENTS").is_ok_and(|value| value == "1");
