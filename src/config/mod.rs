@@ -57,9 +57,9 @@ pub(crate) use settings::LARGEST_PACKET;
 pub use settings::SETTINGS;
 pub(crate) use sources::unquoted;
 pub use sources::{Resolution, Sources};
-pub(crate) use table_edit::TableEditError;
 #[doc(hidden)]
 pub use table_edit::{JsonTable, TableEdit, TableList};
+pub(crate) use table_edit::{TableEditError, basic_string};
 pub use token::{AdminToken, TokenError};
 pub(crate) use unit::duration;
 

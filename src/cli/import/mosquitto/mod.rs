@@ -29,7 +29,7 @@ use clap::Args;
 use super::write_new;
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::print;
-use crate::config::Sources;
+use crate::config::{Sources, basic_string};
 use crate::node::unusable_files;
 use crate::text_file::{self, Kind};
 use database::Database;
@@ -123,8 +123,7 @@ fn read_text(path: &Path, kind: Kind) -> Result<String, Failure> {
 
 /// Returns a text as a value of TOML.
 fn quoted(text: impl AsRef<Path>) -> String {
-    // JSON has the same escapes, but leaves this character as it is.
-    serde_json::Value::from(text.as_ref().to_string_lossy()).to_string().replace('\x7f', "\\u007f")
+    basic_string(&text.as_ref().to_string_lossy())
 }
 
 /// Reads any bytes as `mosquitto.db`, and as the file of the dynamic security plug-in.
