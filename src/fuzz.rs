@@ -75,7 +75,7 @@ fn link(mut data: &[u8]) {
         let _ = forward::read(body, Instant::now(), |_, _, _| ());
         let _ = ForwardAck::read(body);
         let _ = crate::cluster::wire::relay::read::<crate::cluster::wire::relay::RelayHead>(body);
-        let _ = ForwardSkip::read(body);
+        let _ = postcard::from_bytes::<ForwardSkip>(body);
         let _ = from_bytes::<HandoverMessage>(body);
         let _ = crate::cluster::wire::custody::CopyMessage::read(body);
         let _ = from_bytes::<Message>(body);

@@ -158,11 +158,7 @@ impl Fences {
         }
     }
 
-    pub(in crate::cluster) async fn ask_fence(
-        &self,
-        replica: &ReplicaId,
-        to: Option<(ReplicaId, u64)>,
-    ) -> Option<Fenced> {
+    async fn ask_fence(&self, replica: &ReplicaId, to: Option<(ReplicaId, u64)>) -> Option<Fenced> {
         let token = self.context.number();
         let (asker, mut answer) = oneshot::channel();
         self.open.lock().insert(token, asker);

@@ -7,7 +7,6 @@ use parking_lot::Mutex;
 use rumormq_gossip::ReplicaId;
 
 use super::context::ClusterContext;
-use super::protocol_5;
 use super::transport::ClusterTransport;
 use super::wire::FOUNDED;
 use crate::backlog::{Exit, LossReason, Publishes, Receiver};
@@ -89,7 +88,6 @@ impl ClusterAge {
 
 fn age_of(context: &ClusterContext, member: &ReplicaId) -> MemberAge {
     match context.members.founded(member) {
-        _ if protocol_5::is_spoken_by(context, member) => MemberAge::Untold(member.incarnation.0),
         None => MemberAge::Unheard,
         Some(None) => MemberAge::Joining(member.incarnation.0),
         Some(Some(founded)) => MemberAge::Founded(founded),

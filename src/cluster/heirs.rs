@@ -15,7 +15,7 @@ use rumormq_gossip::ReplicaId;
 use super::context::ClusterContext;
 use super::forward::{StreamName, Streams};
 use super::link::HeldAck;
-use super::readers::{Readers, answer_as_heir};
+use super::readers::Readers;
 use super::sets::Sets;
 use super::transport::ClusterTransport;
 use super::wire::custody::{CustodyMessage, HeirForward, HeirMessage};
@@ -56,12 +56,6 @@ impl Heirs {
                 self.streams.handle_heir_ack(&name, from, sequence, released);
                 self.send_inherited(&name, from, clock::now());
                 self.streams.keep_order(&self.context.me(), clock::now());
-            }
-            HeirMessage::Replay { client, origin, from: number, streams } => {
-                answer_as_heir(&self.readers, from, client, (origin, number), streams);
-            }
-            HeirMessage::Replayed { client, next, publishes, .. } => {
-                self.readers.handle_replayed(&client, (next, publishes))
             }
         }
     }

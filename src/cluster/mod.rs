@@ -17,7 +17,6 @@
 //! | `forward` | `Streams` | sends publishes to other nodes, and keeps them until these have them |
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
 //! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and decides when to dial |
-//! | `protocol_5` | | recognises nodes of the release before |
 //! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the ways to them |
 //! | `line` | | is the one connection between two sites |
 //! | `membership` | | knows the other nodes |
@@ -46,7 +45,6 @@ pub mod link;
 pub mod membership;
 pub mod observe;
 mod pins;
-pub mod protocol_5;
 pub mod readers;
 pub mod sets;
 pub mod shared;
@@ -133,13 +131,8 @@ impl Cluster {
             let admin_rpc = Arc::new(AdminRpc::new(context.clone(), transport.clone(), sets.clone()));
             let fences = Arc::new(Fences::new(context.clone(), streams.clone(), sets.clone()));
             let pins = Arc::new(Pins::new(context.clone(), streams.clone(), sets.clone()));
-            let readers = Arc::new(Readers::new(
-                context.clone(),
-                streams.clone(),
-                sets.clone(),
-                fences.clone(),
-                pins.clone(),
-            ));
+            let readers =
+                Arc::new(Readers::new(context.clone(), streams.clone(), sets.clone(), pins.clone()));
             let heirs = Arc::new(Heirs::new(
                 context.clone(),
                 transport.clone(),

@@ -8,7 +8,7 @@ use super::sets::{HEALTH_EVERY, HealthWatch, Introduced};
 use super::stamps::wall_clock_ms;
 use super::transport::ROUND;
 use super::wire::{FULL, WORK_LEFT};
-use super::{Cluster, protocol_5, wakeups};
+use super::{Cluster, wakeups};
 use crate::backlog::Overflow;
 use crate::machine::clock;
 
@@ -94,9 +94,7 @@ impl Cluster {
         self.sets.review_unknown_members(now);
         self.streams.drop_own_stream(now);
         self.sets.remove_left_peers(now);
-        self.streams.tell_released(|peer, origin| {
-            protocol_5::withholds_ack(&self.context, &self.streams.shared_floors(), peer, origin)
-        });
+        self.streams.tell_released();
         self.streams.relieve_buffers(now);
         self.streams.warn_of_losses(now);
         self.sets.release_retained_waiters(now);

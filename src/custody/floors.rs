@@ -42,8 +42,6 @@ pub struct Floors {
     routes: BTreeMap<Box<str>, Vec<TopicFilter>>,
     /// The number of pins at each origin and position.
     counts: BTreeMap<(u64, u64), usize>,
-    /// The number of pins for publishes that were passed over, by origin.
-    passed_over: BTreeMap<u64, usize>,
     /// The clients whose pins have changed since they were last written. `None` if there is no disk.
     unsaved: Option<BTreeSet<Box<str>>>,
     /// The last client that [`Floors::poll_doubts`] has returned.
@@ -57,12 +55,6 @@ impl Floors {
     #[inline]
     pub fn of(&self, origin: u64) -> Option<u64> {
         self.counts.range((origin, 0)..=(origin, u64::MAX)).next().map(|((_, position), _)| *position)
-    }
-
-    /// Returns whether a session has still to read a publish of this origin that it has passed over here.
-    #[inline]
-    pub fn passes_over(&self, origin: u64) -> bool {
-        self.passed_over.contains_key(&origin)
     }
 
     /// Returns whether a client has pins.
@@ -81,9 +73,6 @@ impl Floors {
         if let std::collections::btree_map::Entry::Vacant(free) = pins.entry((origin, claim)) {
             free.insert(position);
             *self.counts.entry((origin, position)).or_default() += 1;
-            if SessionPart::is_passed_over(claim) {
-                *self.passed_over.entry(origin).or_default() += 1;
-            }
             self.note_unsaved(client);
         }
     }
@@ -96,9 +85,6 @@ impl Floors {
             self.pins.remove(client);
         }
         count_down(&mut self.counts, &(*origin, position));
-        if SessionPart::is_passed_over(*claim) {
-            count_down(&mut self.passed_over, origin);
-        }
         assert_eq!(self.pins.is_empty(), self.counts.is_empty());
         self.note_unsaved(client);
     }

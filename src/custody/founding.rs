@@ -4,9 +4,6 @@
 //! whether they are a new cluster or a part of an older one. So each node has the time at which its cluster was founded.
 //! When a member has an earlier time, the publishes so far have missed that member's subscribers.
 
-/// The founding time of a cluster whose nodes have not stored one. It is before all others.
-pub const LONG_AGO: u64 = 0;
-
 /// The founding time of a node's cluster, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Founding {
@@ -45,8 +42,6 @@ pub enum MemberAge {
     Joining(u64),
     /// It belongs to the cluster that was founded at this time.
     Founded(u64),
-    /// It is of a release without founding times, and has started at this time.
-    Untold(u64),
 }
 
 impl Founding {
@@ -92,7 +87,6 @@ impl Founding {
         let own = self.founded().unwrap_or(u64::MAX);
         let founded = |(index, member): (usize, &MemberAge)| match *member {
             MemberAge::Founded(founded) => Some((founded, index)),
-            MemberAge::Untold(start) if start < own => Some((LONG_AGO, index)),
             _ => None,
         };
         let oldest = members.iter().enumerate().filter_map(founded).min().filter(|(it, _)| *it < own);
@@ -142,15 +136,15 @@ mod tests {
     fn empty_nodes_that_have_met_only_each_other_announce_their_publishes_once() {
         let mut founding = Founding::new(None);
         assert_eq!(founding.handle_members(&[Joining(80)], Some(90), 0), None);
-        assert_eq!(founding.handle_members(&[Founded(80), Untold(85)], Some(90), 4), None);
+        assert_eq!(founding.handle_members(&[Founded(80), Founded(85)], Some(90), 4), None);
         assert_eq!(founding.handle_members(&[Founded(80), Founded(30)], Some(90), 7), Some((7, 1)));
         founding.handle_answered();
         assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 7), None);
         assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 8), None);
-        assert_eq!(founding.handle_members(&[Untold(20)], Some(90), 9), Some((2, 0)));
+        assert_eq!(founding.handle_members(&[Founded(20)], Some(90), 9), Some((2, 0)));
         founding.handle_answered();
-        assert_eq!(founding.handle_members(&[Untold(20)], Some(90), 9), None);
-        assert_eq!(founding.founded(), Some(LONG_AGO));
+        assert_eq!(founding.handle_members(&[Founded(20)], Some(90), 9), None);
+        assert_eq!(founding.founded(), Some(20));
     }
 
     #[test]

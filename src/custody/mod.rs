@@ -40,7 +40,7 @@ mod successors;
 pub mod unsettled;
 
 pub use floors::{Floors, Pin, PinId};
-pub use founding::{Founding, LONG_AGO, LateJoin, MemberAge};
+pub use founding::{Founding, LateJoin, MemberAge};
 pub use last_copy::{CopyEnd, CopyEvidence};
 pub use patience::Patience;
 pub use positions::{NotNeeded, OwnStream, Positions, SessionPart, StreamPosition, Verdict};

@@ -26,17 +26,12 @@ const ROWS_MAX: usize = 1000;
 /// The time for a request of a sink that is not configured here.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The beginning of an answer. A node of release 5ee85b1 sends and reads nothing more.
+/// An [`Attempt`] as it is sent.
 #[derive(Serialize, Deserialize)]
-struct Progress {
+struct Answer {
     done: usize,
     refused: Vec<(usize, String)>,
     away: Option<Away>,
-}
-
-/// The rest of an answer.
-#[derive(Default, Serialize, Deserialize)]
-struct Details {
     skipped: usize,
     is_rehearsal: bool,
     blame: Blame,
@@ -111,51 +106,32 @@ impl Courier {
 
 /// Sends the rows of another node to the target, and tells that node the result.
 pub(super) async fn answer(sinks: Arc<Sinks>, call: IncomingCall) {
-    let Ok(((name, rows), rest)) = postcard::take_from_bytes::<(&str, Vec<&Bytes>)>(call.body()) else {
+    let Ok((name, rows, purpose)) = postcard::from_bytes::<(&str, Vec<&Bytes>, Purpose)>(call.body()) else {
         return call.answer(Vec::new());
     };
     let rows: Vec<Row> = rows.iter().take(ROWS_MAX).map_while(|row| Row::decode(row)).collect();
     let target = sinks.find(name).and_then(|sink| Some((sink.own_target()?, sink)));
-    let attempt = match (target, postcard::from_bytes(rest)) {
-        (Some(_), _) if rows.is_empty() => Some(Away::because("it cannot read the rows: upgrade it").into()),
-        (Some((config, sink)), Ok(purpose)) => Some(sink.attempt(config, &rows, purpose).await),
-        (Some((config, sink)), Err(_)) => Some(write_for_5ee85b1(&sink, config, &rows).await),
-        (None, _) => None,
+    let attempt = match target {
+        Some(_) if rows.is_empty() => Some(Away::because("it cannot read the rows: upgrade it").into()),
+        Some((config, sink)) => Some(sink.attempt(config, &rows, purpose).await),
+        None => None,
     };
     call.answer(encode(attempt));
 }
 
-/// Writes the rows of a node that holds no inquiry, and expects this node to find the rows that the target calls bad.
-async fn write_for_5ee85b1(sink: &Sink, config: Arc<SinkConfig>, mut rows: &[Row]) -> Attempt {
-    loop {
-        let mut attempt = sink.attempt(config.clone(), rows, Purpose::Write).await;
-        match attempt.failure.take_if(|failure| failure.blame >= Blame::Request) {
-            Some(Failure { among: among @ 2.., .. }) if attempt.done == 0 => rows = &rows[..among / 2],
-            Some(failure) if attempt.done == 0 => {
-                return Attempt { done: 1, refused: vec![(0, failure.away.reason)], ..attempt };
-            }
-            _ => return attempt,
-        }
-    }
-}
-
 fn encode(attempt: Option<Attempt>) -> Vec<u8> {
-    let parts = attempt.map(|Attempt { done, mut refused, skipped, is_rehearsal, failure }| {
+    let answer = attempt.map(|Attempt { done, mut refused, skipped, is_rehearsal, failure }| {
         refused.iter_mut().for_each(|(_, reason)| reason.truncate(reason.floor_char_boundary(REASON_MAX)));
         let (blame, among) = failure.as_ref().map(|it| (it.blame, it.among)).unwrap_or_default();
-        (
-            Progress { done, refused, away: failure.map(|it| it.away) },
-            Details { skipped, is_rehearsal, blame, among },
-        )
+        Answer { done, refused, away: failure.map(|it| it.away), skipped, is_rehearsal, blame, among }
     });
-    postcard::to_stdvec(&parts).expect("memory takes any bytes")
+    postcard::to_stdvec(&answer).expect("memory takes any bytes")
 }
 
 /// Reads the answer for so many rows. Returns `None` if it is no result for them.
 fn decode(answer: &[u8], rows: usize) -> Option<Attempt> {
-    let (progress, rest) = postcard::take_from_bytes::<Option<Progress>>(answer).ok()?;
-    let Progress { done, refused, away } = progress?;
-    let Details { skipped, is_rehearsal, blame, among } = postcard::from_bytes(rest).unwrap_or_default();
+    let Answer { done, refused, away, skipped, is_rehearsal, blame, among } =
+        postcard::from_bytes::<Option<Answer>>(answer).ok()??;
     let failure = away.map(|away| Failure { away, blame, among: among.max(1) });
     let fits = failure.as_ref().map_or(0, |it| it.among) <= rows.checked_sub(done)?
         && skipped <= done.checked_sub(refused.len())?
@@ -173,14 +149,9 @@ mod tests {
     }
 
     #[test]
-    fn answers_are_read_by_the_release_before_and_from_it() {
-        let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0];
-        assert!(encode(Some(attempt())).starts_with(&released));
-        let failure = Some(Away::because("no").into());
-        assert_eq!(
-            decode(&released, 5),
-            Some(Attempt { skipped: 0, is_rehearsal: false, failure, ..attempt() })
-        );
+    fn an_answer_has_the_bytes_of_the_release_before() {
+        let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0, 1, 1, Blame::Data as u8, 2];
+        assert_eq!(encode(Some(attempt())), released);
     }
 
     #[test]

@@ -51,7 +51,7 @@ fn start_mixed(command: &str) -> [Process; 3] {
     let old = launch("n2").command(command).join(one.cluster_addr()).start();
     let three = launch("n3").join(old.cluster_addr()).start();
     await_converged(&[&one, &old, &three]);
-    assert!(one.has_logged(&["link up", "n2@", "protocol=5"]));
+    assert!(one.has_logged(&["link up", "n2@", "protocol=6"]));
     [one, old, three]
 }
 
@@ -272,7 +272,7 @@ fn additions_of_later_versions_are_skipped() {
         assert!(count > 0, "the link is up");
         answers.extend_from_slice(&buffer[..count]);
     }
-    awaits("the link is up", PATIENCE, || node.has_logged(&["link up", "n9@", "protocol=6"]));
+    awaits("the link is up", PATIENCE, || node.has_logged(&["link up", "n9@", "protocol=7"]));
     ping(&mut stream, 200, false);
     awaits("it is counted", PATIENCE, || node.rejected("link_protocol") == 1.0);
     awaits("it is told", PATIENCE, || node.has_logged(&["the peer sent a frame of unknown type 200"]));
@@ -284,19 +284,19 @@ fn both_nodes_report_that_they_have_no_common_version() {
     let one = Launch::new("n1").start();
     let two = Launch::new("n2").join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
-    for (node, min, max) in [(&one, 7, 9), (&two, 3, 4)] {
+    for (node, min, max) in [(&one, 8, 9), (&two, 4, 5)] {
         let mut stream = greet(node, ProtocolRange { min, max });
         // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).expect("it closes");
         let (frame, _) =
             frame::Frame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
-        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, ProtocolRange { min: 5, max: 6 });
+        assert_eq!(Hello::decode(frame.body).expect("a greeting").protocol, ProtocolRange { min: 6, max: 7 });
         awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
     }
-    one.logs(&["WARN", "the peer speaks protocol 7 to 9, this node 5 to 6"]);
+    one.logs(&["WARN", "the peer speaks protocol 8 to 9, this node 6 to 7"]);
     assert!(!one.has_logged(&["upgrade the peer"]));
-    two.logs(&["WARN", "protocol 3 to 4, this node 5 to 6; upgrade the peer one release at a time"]);
+    two.logs(&["WARN", "protocol 4 to 5, this node 6 to 7; upgrade the peer one release at a time"]);
     await_converged(&[&one, &two]);
     let mut client = subscriber(&two, "c", &["t"], Q1);
     time_of_puback(&mut connect(&one, "p"), "t", "x");

@@ -17,8 +17,7 @@ use crate::cluster::host::{
     Arriving, ClientAwareness, Departing, ForwardHost, HybridTime, Inbound, MalformedSession, Merged,
     Purpose, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
 };
-use crate::machine::clock;
-use crate::message::{PortableMessage, TokenOrigin};
+use crate::message::TokenOrigin;
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
@@ -129,12 +128,6 @@ impl ForwardHost for ClusterHost {
     fn handle_caught_up(&self) {
         if let Some(broker) = self.0.upgrade() {
             broker.route_barrier.release();
-        }
-    }
-
-    fn delay(&self, due_ms: u64, message: PortableMessage) {
-        if let Some(broker) = self.0.upgrade() {
-            broker.delayed.adopt(due_ms, message, clock::now());
         }
     }
 }

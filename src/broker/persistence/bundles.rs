@@ -89,13 +89,10 @@ impl Bundles {
         }
     }
 
-    /// Ends a batch: unpacks some older bundles, and writes the changed ones. Unless `may_stay` returns `true`, it unpacks all.
-    pub fn finish_batch(&mut self, changes: &mut Changes, may_stay: impl FnOnce() -> bool) {
-        if self.stored.is_empty() && self.new.is_empty() {
-            return;
-        }
-        let (may_stay, mut unpacked) = (may_stay(), 0);
-        while (unpacked < TURN_BYTES || !may_stay)
+    /// Ends a batch: unpacks some older bundles, and writes the changed ones.
+    pub fn finish_batch(&mut self, changes: &mut Changes) {
+        let mut unpacked = 0;
+        while unpacked < TURN_BYTES
             && let Some((number, bundle)) = self.stored.pop_first()
         {
             additions(&bundle).for_each(|it| it.put(changes));
@@ -103,7 +100,7 @@ impl Bundles {
             unpacked += bundle.len();
         }
         for (number, new) in std::mem::take(&mut self.new) {
-            if self.stored.contains_key(&number) || may_stay && additions(&new).nth(1).is_some() {
+            if self.stored.contains_key(&number) || additions(&new).nth(1).is_some() {
                 let bundle = self.stored.entry(number).or_default();
                 bundle.extend(new);
                 changes.put(BUNDLES, &number.to_be_bytes(), bundle.clone());
@@ -173,9 +170,10 @@ mod tests {
                     bundles.add(addition);
                     addition.put(&mut model);
                 }
-                bundles.finish_batch(&mut disk, || batch < 29);
+                bundles.finish_batch(&mut disk);
                 assert!(unpacked(&disk) == unpacked(&model), "batch {batch}");
             }
+            (0..10).for_each(|_| bundles.finish_batch(&mut disk));
             assert!(disk.iter().all(|(table, _, value)| table != BUNDLES || value.is_none()));
         }
     }
@@ -188,7 +186,7 @@ mod tests {
         });
         for _ in 0..30 {
             let mut changes = Changes::default();
-            bundles.finish_batch(&mut changes, || true);
+            bundles.finish_batch(&mut changes);
             assert!(changes.iter().count() < 1500);
         }
         assert_eq!(bundles.additions().count(), 0);

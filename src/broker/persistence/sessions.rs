@@ -24,7 +24,7 @@ use crate::broker::client::{
 };
 use crate::broker::context::BrokerContext;
 use crate::broker::record::{ForkNotes, SessionHead};
-use crate::cluster::{origin_of, protocol_5};
+use crate::cluster::origin_of;
 use crate::custody::StreamPosition;
 use crate::machine::clock::Clocks;
 use crate::message::{Message, QueuedMessage, Unneeded};
@@ -269,10 +269,7 @@ impl Storage {
                 clocks,
             );
         }
-        // The release before reads no bundle, neither as a keeper nor from the disk.
-        let may_stay =
-            || cluster.is_none_or(|it| !it.copies.is_stopping() && !protocol_5::may_be_spoken(&it.context));
-        unsaved.bundles.lock().finish_batch(changes, may_stay);
+        unsaved.bundles.lock().finish_batch(changes);
         let mut with_messages = unsaved.positions.lock();
         if let Some(turns) = turns {
             with_messages.clone_from(&positions);

@@ -7,7 +7,7 @@ use std::time::Instant;
 use rumormq_gossip::ReplicaId;
 
 use super::deferred_acks::DeferredAcks;
-use crate::cluster::context::ClusterContext;
+use crate::cluster::Cluster;
 use crate::cluster::host::{Inbound, Receipt};
 use crate::cluster::link::{HeldAck, LinkError, read_body};
 use crate::cluster::membership::{Peer, PeerOrigin};
@@ -17,13 +17,11 @@ use crate::cluster::wire::forward::{self, Addressees, ForwardAck, ForwardSkip, a
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::relay::{AskPosition, Position};
 use crate::cluster::wire::{ShareReport, kind, origin_of};
-use crate::cluster::{Cluster, protocol_5};
 use crate::message::PublishId;
 
 /// One incarnation of a node as the sender of frames on one way. For each batch of frames, call `begin`, then
 /// `handle_frame` for each, then `finish`.
 pub struct FrameHandler {
-    context: Arc<ClusterContext>,
     peer: Arc<Peer>,
     replica: ReplicaId,
     /// The number that stands for the replica in the names of publishes.
@@ -35,8 +33,6 @@ pub struct FrameHandler {
     way: Way,
     held: HeldAck,
     deferred: Arc<DeferredAcks>,
-    /// See [`protocol_5::withholds_ack`].
-    is_withheld: bool,
     turn: Turn,
 }
 
@@ -81,8 +77,6 @@ impl FrameHandler {
             relayed,
             way: Way::next(),
             held: HeldAck::default(),
-            is_withheld: false,
-            context: cluster.context.clone(),
             // The greeting has the position in the stream, but not which messages were released.
             turn: Turn { acknowledge: !relayed, ..Turn::default() },
         }
@@ -116,8 +110,7 @@ impl FrameHandler {
                 }
             }
             kind::FORWARD_SKIP => {
-                let skip =
-                    ForwardSkip::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
+                let skip: ForwardSkip = read_body(frame)?;
                 self.received.lock().handle_skip(skip, self.relayed);
                 self.turn.acknowledge = true;
             }
@@ -172,7 +165,7 @@ impl FrameHandler {
 
     /// Returns whether an acknowledgement is held back.
     pub fn is_held(&self) -> bool {
-        self.held.is_held() || self.is_withheld
+        self.held.is_held()
     }
 
     /// Returns the acknowledgement that was held back, if it is time to send it.
@@ -186,9 +179,7 @@ impl FrameHandler {
 
     /// Acknowledges the received part of the stream, unless the acknowledgement is held back.
     fn acknowledge(&mut self, answers: &mut Vec<u8>, now: Instant) {
-        self.is_withheld =
-            protocol_5::withholds_ack(&self.context, &self.deferred.floors, &self.peer, &self.replica);
-        let may_send = !self.is_withheld && self.held.may_send(self.inbound.crowd(), now);
+        let may_send = self.held.may_send(self.inbound.crowd(), now);
         self.deferred.is_held.store(!may_send, Ordering::Relaxed);
         if may_send {
             self.received.lock().acknowledgement(&self.deferred.floors.lock(), self.origin).append(answers);

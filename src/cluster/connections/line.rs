@@ -39,9 +39,6 @@ pub async fn run(
     Opening { established, own, dialled, took, socket }: Opening,
 ) -> Result<(), LinkError> {
     let Established { stream, sealer, opener, input, plain, hello, protocol, certificates } = established;
-    if protocol < 5 {
-        return Err(LinkError::NoLines);
-    }
     let link = cluster.admit_link(&own.replica, &hello, protocol, dialled, certificates)?.0;
     let opened_ms = own.wall_clock_ms.max(hello.wall_clock_ms);
     let ends =

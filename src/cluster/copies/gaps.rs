@@ -39,7 +39,7 @@ impl Gaps {
         let Some(evidence) = kept.chain(announced).max() else { return };
         if asker.name == *context.name_of_node() {
             self.note(about.clone(), evidence);
-        } else if context.protocol_of(asker) >= Some(6) {
+        } else {
             context.tell(asker, &CustodyMessage::Evidence(about.clone(), evidence));
         }
     }

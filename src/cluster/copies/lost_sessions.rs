@@ -53,7 +53,7 @@ pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[ReplicaI
 
 /// Has all nodes announce the messages that they have kept for a node whose sessions are lost.
 pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Streams, of: &NodeName) {
-    for origin in context.reachable().iter().filter(|it| context.protocol_of(it) >= Some(6)) {
+    for origin in &context.reachable() {
         context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
     }
     announce_kept(sets, streams, of, &context.me());
@@ -80,7 +80,7 @@ pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[Repli
         }
     }
     let own = by_owner.remove(&context.me()).unwrap_or_default();
-    for (owner, claims) in by_owner.iter().filter(|(owner, _)| context.protocol_of(owner) >= Some(6)) {
+    for (owner, claims) in &by_owner {
         for part in claims.chunks(CLAIMS_MAX) {
             context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));
         }

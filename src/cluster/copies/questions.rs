@@ -308,7 +308,7 @@ impl Copies {
     /// not answered, or knows members that this node does not.
     pub(in crate::cluster) async fn ask_needs(&self, former: &NodeName) -> Option<BTreeSet<u64>> {
         let (reachable, question) = (self.context.reachable(), CustodyQuestion::Needs(former.clone()));
-        if reachable.iter().any(|member| self.context.protocol_of(member) < Some(6)) {
+        if !reachable.iter().all(|member| self.context.is_understood(member)) {
             return None;
         }
         let Answers { held, has_all, .. } = self.ask_all(&question).await;
@@ -337,8 +337,7 @@ impl Copies {
                 && !self.sets.has_left(name)
                 && site.as_ref().is_none_or(|site| *site == self.context.site_of(name))
         });
-        let can_answer =
-            |it: &ReplicaId| self.context.is_reachable(it) && self.context.protocol_of(it) >= Some(6);
+        let can_answer = |it: &ReplicaId| self.context.is_reachable(it) && self.context.is_understood(it);
         names.iter().map(|name| self.context.peers.destination(name.as_str()).filter(can_answer)).collect()
     }
 
@@ -390,7 +389,7 @@ impl Copies {
         if unseen.messages == 0 {
             return;
         }
-        others.retain(|it| self.context.protocol_of(it) >= Some(6));
+        others.retain(|it| self.context.is_understood(it));
         others.sort_by_key(|it| self.context.is_far(&it.name));
         for other in others {
             let answers = self.ask(&[other], &CustodyQuestion::Losses(unseen)).await;

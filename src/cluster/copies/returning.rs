@@ -269,7 +269,7 @@ fn announce_lost_sessions(copies: &Copies, reachable: &[ReplicaId], has_earlier_
         copies.transport.announce(LAST_FOUND, 0.to_string());
         lost_sessions::tell_origins(context, sets, &copies.streams, &me.name);
     }
-    match reachable.iter().filter(|it| context.protocol_of(it) >= Some(6)).min_by_key(|it| it.incarnation) {
+    match reachable.iter().filter(|it| context.is_understood(it)).min_by_key(|it| it.incarnation) {
         Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found)),
         None => lost_sessions::announce_before(context, sets, &me, &found),
     }

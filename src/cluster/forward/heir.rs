@@ -99,13 +99,6 @@ impl Streams {
         backlog
     }
 
-    /// Returns whether a node has accepted all that this node has inherited for it from an origin.
-    pub(crate) fn has_delivered(&self, origin: u64, to: &ReplicaId) -> bool {
-        let inherited = self.inherited.lock();
-        let mut streams = inherited.streams.iter().filter(|(name, _)| name.to == to.name);
-        streams.all(|(name, stream)| origin_of(&name.origin) != origin || stream.is_accepted(Some(to)))
-    }
-
     /// Returns what this node has of an origin's stream to the node `to`, after a position. The origin is this node, or one
     /// whose heir it is.
     pub(crate) fn forwards_after(&self, origin: u64, to: &NodeName, position: u64) -> Vec<Forwards> {

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use rumormq_gossip::ReplicaId;
 
 use super::streams::Streams;
-use crate::cluster::membership::Peer;
 use crate::cluster::wire::origin_of;
 use crate::custody::StreamPosition;
 
@@ -48,12 +47,11 @@ impl Streams {
     }
 
     /// Tells other nodes which forwards they may forget, unless an acknowledgement has told them already.
-    pub(crate) fn tell_released(&self, is_withheld: impl Fn(&Peer, &ReplicaId) -> bool) {
+    pub(crate) fn tell_released(&self) {
         for (origin, stream) in self.inbound.all() {
             let pinned = self.floors().of(origin_of(&origin));
             if stream.lock().has_news(pinned)
-                && let Some(peer) =
-                    self.context.peers.find(&origin.name).filter(|peer| !is_withheld(peer, &origin))
+                && let Some(peer) = self.context.peers.find(&origin.name)
             {
                 let acknowledgement = stream.lock().acknowledgement(&self.floors(), origin_of(&origin));
                 peer.send(&origin, |out| acknowledgement.append(out));

@@ -10,7 +10,6 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::streams::Streams;
-use crate::cluster::protocol_5;
 use crate::cluster::stream::Sieve;
 use crate::cluster::wire::custody::CustodyMessage;
 
@@ -65,7 +64,7 @@ impl Streams {
             };
             let Some(to) = peer.destination() else { continue };
             let sieve = match state {
-                _ if !peer.is_far() || protocol_5::is_spoken_by(&self.context, &to) => Sieve::Off,
+                _ if !peer.is_far() => Sieve::Off,
                 State::Told(by, None) if by == to => Sieve::Off,
                 State::Told(by, Some(routes)) if by == to => {
                     if !has_routes_of(&to, routes) {

@@ -60,7 +60,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::fences::{Fenced, Fences};
 use crate::cluster::forward::Streams;
 use crate::cluster::pins::Pins;
-use crate::cluster::readers::{Readers, answer_as_origin};
+use crate::cluster::readers::Readers;
 use crate::cluster::sets::{Claim, Sets};
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use arrivals::{Arrivals, Beginning};
@@ -328,7 +328,6 @@ impl Handovers {
                 OfferMessage::Unused1 | OfferMessage::Unused2 => {}
             },
             HandoverMessage::Adopt { id } => self.adopt(from, &id),
-            HandoverMessage::Delayed { due_ms, message } => self.context.host.delay(due_ms, message),
             HandoverMessage::Fence { token } => self.fences.answer_fence(from.clone(), token, None),
             HandoverMessage::Fenced { token, sequence } => {
                 self.fences.handle_fenced(token, Fenced { sequence, publishes: 0 });
@@ -343,10 +342,10 @@ impl Handovers {
             HandoverMessage::FencedAfter { token, sequence, publishes, .. } => {
                 self.fences.handle_fenced(token, Fenced { sequence, publishes });
             }
-            HandoverMessage::Unused1 | HandoverMessage::Unused2 => {}
-            HandoverMessage::Replay { client, request, routes, streams } => {
-                answer_as_origin(&self.readers, from, client, (request, routes), streams);
-            }
+            HandoverMessage::Unused1
+            | HandoverMessage::Unused2
+            | HandoverMessage::Unused3
+            | HandoverMessage::Unused4 => {}
             HandoverMessage::AskNeeded { pins } => {
                 self.pins.answer_needs(from.name.as_str(), pins, |origin| self.readers.knows(origin))
             }

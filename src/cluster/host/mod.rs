@@ -16,7 +16,7 @@ use crate::cluster::stamps::wall_clock_ms;
 use crate::cluster::wire::forward::Addressees;
 use crate::custody::SessionPart;
 use crate::machine::FastHasher;
-use crate::message::{ApplicationMessage, PortableMessage, PublishId, TokenOrigin};
+use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
 use crate::router::{MemberCount, PeerIndex, PeerMembers};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 pub use copies::{Copied, CopyHead, CopyHost, CopyStage, KeptCopy};
@@ -90,9 +90,6 @@ pub trait ForwardHost {
 
     /// Returns the number of QoS 1 and 2 publishes that clients have sent since the start.
     fn received_publishes(&self) -> u64;
-
-    /// Takes over a delayed publish from a node that leaves. `due_ms` is the rest of its delay in milliseconds.
-    fn delay(&self, due_ms: u64, message: PortableMessage);
 }
 
 /// Sessions that move between nodes. See [`handover`](super::handover).

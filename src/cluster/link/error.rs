@@ -57,11 +57,6 @@ pub enum LinkError {
     /// A record of a line cannot be decoded.
     #[error(transparent)]
     Line(#[from] MalformedLine),
-    /// The peer is in another site, and has no lines.
-    #[error(
-        "the peer is in another site, and its version knows no sites: upgrade all nodes before any gets a --site"
-    )]
-    NoLines,
     /// A forward cannot be decoded.
     #[error(transparent)]
     Forward(#[from] MalformedForward),
@@ -83,7 +78,6 @@ impl LinkError {
             LinkError::SameName(_) => Some("link_same_name"),
             LinkError::NotAdmitted(_) => Some("link_not_admitted"),
             LinkError::Line(_)
-            | LinkError::NoLines
             | LinkError::Secure(_)
             | LinkError::Frame(_)
             | LinkError::UnknownFrame(_)

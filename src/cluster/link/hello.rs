@@ -47,7 +47,7 @@ pub struct Hello {
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
 /// would not understand. Newer messages are then sent only on links that negotiated the version. `min` is the
 /// highest version of the release before, from which a cluster is upgraded node by node.
-pub const SPOKEN: ProtocolRange = ProtocolRange { min: 5, max: 6 };
+pub const SPOKEN: ProtocolRange = ProtocolRange { min: 6, max: 7 };
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::ReplicaId;
 use tokio::task::coop::consume_budget;
 
-use super::{Readers, old_sources};
+use super::Readers;
 use crate::cluster::host::StepReply;
 use crate::cluster::observe::Work;
 use crate::cluster::sets::{Presence, ROUTES};
+use crate::cluster::wakeups;
 use crate::cluster::wire::custody::ReadMessage;
-use crate::cluster::{protocol_5, wakeups};
 use crate::custody::{Action, OwnStream, Read, Reader, Reply, Sources, Step};
 use crate::machine::clock;
 use crate::message::Message;
@@ -199,7 +199,7 @@ impl Driver {
             let (clients, gives_up) = match action {
                 None => return,
                 Some(Action::Probe(source, token)) => {
-                    readers.probe(&source, token);
+                    readers.tell_reader(&source, ReadMessage::Probe(token));
                     continue;
                 }
                 Some(Action::Ask(source, bytes, clients)) => {
@@ -244,11 +244,10 @@ fn ask(
     mut clients: Vec<Box<str>>,
 ) -> Option<Step> {
     let own = OwnStream { node: readers.context.name_of_node().as_str(), sequence: received };
-    let is_old = protocol_5::is_spoken_by(&readers.context, source);
     let (mut is_full, mut used) = (false, 0);
     clients.retain(|client| {
         let wanted = (!is_full).then(|| readers.context.host.wants(client, read.origin, own)).flatten();
-        let Some(wanted) = wanted.filter(|it| !is_old || old_sources::may_share(&read, it, own.node)) else {
+        let Some(wanted) = wanted else {
             return false;
         };
         is_full = !read.add(wanted, &mut used);
@@ -259,10 +258,7 @@ fn ask(
     }
     let token = readers.context.number();
     readers.table.lock().asked.insert(token, read.origin);
-    match is_old {
-        true => old_sources::read(readers, source, token, read.clone()),
-        false => readers.tell_reader(source, ReadMessage::Read(token, read.clone())),
-    }
+    readers.tell_reader(source, ReadMessage::Read(token, read.clone()));
     Some(Step { token, read, received, clients })
 }
 

@@ -7,12 +7,9 @@
 //! | `Probe` | owner, source | no reply has come for a while |
 //! | `Lost` | source, owner | the source does not work on that read. Its reply, if any, came before |
 //!
-//! [`Reader`](crate::custody::Reader) decides, `driver` carries that out, and `source` answers. `old_owners` and
-//! `old_sources` translate for [link protocol 5](super::protocol_5).
+//! [`Reader`](crate::custody::Reader) decides, `driver` carries that out, and `source` answers.
 
 mod driver;
-mod old_owners;
-mod old_sources;
 mod source;
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -25,7 +22,6 @@ use tokio::sync::Notify;
 use tokio::task::coop::consume_budget;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::fences::Fences;
 use crate::cluster::forward::Streams;
 use crate::cluster::pins::Pins;
 use crate::cluster::sets::Sets;
@@ -33,8 +29,6 @@ use crate::cluster::wire::origin_of;
 use crate::custody::Reply;
 use crate::message::{Message, PortableMessage, PublishId};
 pub use driver::keep_reading;
-pub use old_owners::{answer_as_heir, answer_as_origin};
-use old_sources::OpenReplays;
 
 /// With more known origins than this, those that have ended are forgotten.
 const KNOWN_MAX: usize = 10_000;
@@ -44,11 +38,9 @@ pub struct Readers {
     context: Arc<ClusterContext>,
     streams: Arc<Streams>,
     sets: Arc<Sets>,
-    fences: Arc<Fences>,
     pins: Arc<Pins>,
     table: Mutex<Table>,
     wake: Notify,
-    open_replays: OpenReplays,
 }
 
 /// The origin and the token of a read, and its reply. Without one, the read is lost.
@@ -74,19 +66,9 @@ impl Readers {
         context: Arc<ClusterContext>,
         streams: Arc<Streams>,
         sets: Arc<Sets>,
-        fences: Arc<Fences>,
         pins: Arc<Pins>,
     ) -> Readers {
-        Readers {
-            context,
-            streams,
-            sets,
-            fences,
-            pins,
-            table: Mutex::default(),
-            wake: Notify::new(),
-            open_replays: Default::default(),
-        }
+        Readers { context, streams, sets, pins, table: Mutex::default(), wake: Notify::new() }
     }
 
     /// Notes that a session here may have new positions.

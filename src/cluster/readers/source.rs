@@ -6,7 +6,6 @@ use rumormq_gossip::{NodeName, ReplicaId};
 
 use super::Readers;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::protocol_5;
 use crate::cluster::stream::{Scan, grace_period};
 use crate::cluster::wire::custody::{CustodyMessage, ReadMessage};
 use crate::cluster::wire::origin_of;
@@ -44,7 +43,7 @@ impl Readers {
     }
 
     /// Runs the work for a read of this node. Without room for that, the next probe finds the read lost.
-    pub(in crate::cluster) fn work_on(
+    fn work_on(
         self: &Arc<Self>,
         asker: &ReplicaId,
         token: u64,
@@ -66,13 +65,6 @@ impl Readers {
             true => self.handle_read_message(to, message),
             false => self.context.tell(to, &CustodyMessage::Reading(message)),
         }
-    }
-
-    /// Asks a source whether it works on a read. This node does that work for a source with link protocol 5.
-    pub(super) fn probe(self: &Arc<Self>, source: &ReplicaId, token: u64) {
-        let worker =
-            if protocol_5::is_spoken_by(&self.context, source) { &self.context.me() } else { source };
-        self.tell_reader(worker, ReadMessage::Probe(token));
     }
 }
 
@@ -112,13 +104,13 @@ async fn answer(readers: &Readers, asker: &ReplicaId, read: Read) -> Option<Repl
 }
 
 /// Waits until this node knows the routes of another one up to this change. Returns `false` if they do not arrive soon.
-pub async fn knows_routes_of(readers: &Readers, node: &ReplicaId, routes: u64) -> bool {
+async fn knows_routes_of(readers: &Readers, node: &ReplicaId, routes: u64) -> bool {
     node.name == *readers.context.name_of_node()
         || readers.sets.learns_routes(node, routes).await && readers.sets.is_member(node)
 }
 
 /// Begins to search streams of an origin for a node. The origin is this node, or one whose heir it is.
-pub fn scan(readers: &Readers, asker: &ReplicaId, origin: u64, streams: &[ReadStream]) -> Scan {
+fn scan(readers: &Readers, asker: &ReplicaId, origin: u64, streams: &[ReadStream]) -> Scan {
     let stays_here =
         if readers.context.is_far(&asker.name) { &readers.context.site().local_topics[..] } else { &[] };
     let mut scan = Scan::new(asker.name.clone(), stays_here);

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
 
 use super::Sets;
+use crate::cluster::link::SPOKEN;
 use crate::cluster::membership::Link;
-use crate::cluster::protocol_5::is_spoken_by;
 use crate::cluster::wire::origin_of;
 use crate::custody::StreamPosition;
 use crate::machine::clock;
@@ -190,11 +190,14 @@ impl Sets {
             || !self.node().member_state(holder).is_some_and(MemberState::is_live)
     }
 
-    /// Returns the members whose last start speaks no later protocol.
-    pub fn members_of_protocol_5(&self) -> BTreeSet<NodeName> {
+    /// Returns the members whose last start is known to run the release before.
+    pub fn members_of_release_before(&self) -> BTreeSet<NodeName> {
         let starts: Vec<ReplicaId> = self.node().replicas().cloned().collect();
         let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[ReplicaId]>::last);
-        last.filter(|it| is_spoken_by(&self.context, it)).map(|it| it.name.clone()).collect()
+        last.filter(|it| it.name != *self.context.name_of_node())
+            .filter(|it| self.context.protocol_of(it).is_some_and(|protocol| protocol < SPOKEN.max))
+            .map(|it| it.name.clone())
+            .collect()
     }
 
     /// Returns the origins of which a session's former owner had not heard: the starts of another node after the last one that

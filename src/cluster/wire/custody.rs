@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::forward::Publication;
 use crate::backlog::UnseenLosses;
-use crate::custody::{CopyEvidence, Read, ReadStream, Reply, StreamPosition};
+use crate::custody::{CopyEvidence, Read, Reply, StreamPosition};
 use crate::message::PortableMessage;
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
@@ -71,7 +71,7 @@ pub enum CustodyMessage {
     WantBlock(u64),
     /// The answer. It has no bytes if the sender does not have the block.
     Block(u64, #[serde(with = "serde_bytes")] Option<Vec<u8>>),
-    /// A message about a read. Link protocol 5 lacks this one and those after it.
+    /// A message about a read.
     Reading(ReadMessage),
     /// Asks for [`CustodyMessage::Routes`].
     AskRoutes,
@@ -112,11 +112,11 @@ pub enum CustodyQuestion {
     Forget(NodeName),
     /// The sender is about to delete these blocks.
     Blocks(Vec<u64>),
-    /// The sender keeps streams to this node, which has left. Link protocol 5 lacks this.
+    /// The sender keeps streams to this node, which has left.
     Needs(NodeName),
-    /// The sender has to know all heirs of an origin that has ended. Link protocol 5 lacks this.
+    /// The sender has to know all heirs of an origin that has ended.
     Heirs,
-    /// The sender leaves, and the receiver shows these losses in its place. Link protocol 5 lacks this.
+    /// The sender leaves, and the receiver shows these losses in its place.
     Losses(UnseenLosses),
 }
 
@@ -214,30 +214,6 @@ pub enum HeirMessage {
     Forwards(ReplicaId, Vec<HeirForward>),
     /// The receiver has accepted, and has released, the forwards of this origin up to these.
     Ack(ReplicaId, u64, u64),
-    /// Only to and from nodes with link protocol 5: asks for the publishes that an origin had for the former owners of a session.
-    Replay {
-        /// The client identifier.
-        client: Box<str>,
-        /// The origin, as in [`PublishId::origin`](crate::message::PublishId::origin).
-        origin: u64,
-        /// The lowest number of a publish that is wanted.
-        from: u64,
-        /// The streams to search.
-        streams: Vec<ReadStream>,
-    },
-    /// The answer to [`HeirMessage::Replay`], which repeats its first three fields.
-    Replayed {
-        /// The client identifier.
-        client: Box<str>,
-        /// The origin.
-        origin: u64,
-        /// The number that was asked for.
-        from: u64,
-        /// The number to ask for next, if there are more publishes.
-        next: Option<u64>,
-        /// The publishes, by number.
-        publishes: Vec<(u64, PortableMessage)>,
-    },
 }
 
 /// A forward with its position in its stream.
@@ -281,7 +257,7 @@ mod tests {
     use crate::cluster::wire::handover::HandoverMessage;
 
     #[test]
-    fn pieces_and_their_answers_are_those_of_protocol_5() {
+    fn pieces_and_their_answers_keep_their_bytes() {
         let piece = Piece { series: 1, number: 2, bytes: &[3], is_last: true };
         for (message, written) in [
             (CopyMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),

@@ -55,8 +55,6 @@ pub struct Shares {
     pub only: bool,
     /// The shared subscriptions.
     pub list: SmallVec<[Share; 1]>,
-    /// The session that alone gets it, on a node with link protocol 5.
-    pub replay: Option<Box<ReplayAddress>>,
 }
 
 /// An owned [`ForwardedShare`].
@@ -88,7 +86,7 @@ pub struct ForwardAck {
     pub sequence: u64,
     /// The origin may forget all forwards up to this one. It is sent only if it differs from `sequence`.
     pub released: u64,
-    /// Whether a session will read the forwards later, so that the origin has to store them. Link protocol 5 lacks this.
+    /// Whether a session will read the forwards later, so that the origin has to store them.
     pub is_pinned: bool,
 }
 
@@ -115,20 +113,12 @@ impl ForwardAck {
 
 /// Announces that forwards of the stream up to `to` will not come. The origin has dropped them, or was told that they
 /// arrived.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ForwardSkip {
     /// The last forward that will not come.
     pub to: u64,
-    /// The last one that was sent or skipped before. Link protocol 5 lacks this.
+    /// The last one that was sent or skipped before.
     pub after: u64,
-}
-
-impl ForwardSkip {
-    /// Reads the frame's body.
-    pub fn read(body: &[u8]) -> postcard::Result<ForwardSkip> {
-        let (to, rest) = postcard::take_from_bytes(body)?;
-        Ok(ForwardSkip { to, after: if rest.is_empty() { 0 } else { postcard::from_bytes(rest)? } })
-    }
 }
 
 /// The error for a malformed forward from a peer.
@@ -157,11 +147,7 @@ pub struct StreamPosition {
 impl Shares {
     /// Returns the shares as they are sent.
     fn forwarded(&self) -> Vec<ForwardedShare<'_>> {
-        self.list
-            .iter()
-            .filter_map(Share::forwarded)
-            .chain(self.replay.iter().map(|it| it.forwarded()))
-            .collect()
+        self.list.iter().filter_map(Share::forwarded).collect()
     }
 }
 
@@ -255,40 +241,12 @@ pub fn read<R>(
         properties: &properties,
         expires_at: head.expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
     };
-    let shares =
-        if head.shares.last().is_some_and(ReplayAddress::is_written_as) { &[] } else { &head.shares[..] };
-    let addressees = Addressees { plain: !head.only_shares, shares, sequence: head.sequence };
+    let addressees = Addressees { plain: !head.only_shares, shares: &head.shares, sequence: head.sequence };
     Ok(deliver(
         StreamPosition { sequence: head.sequence, publication: head.publication },
         &application,
         addressees,
     ))
-}
-
-/// The session that a replayed publish is for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReplayAddress {
-    pub(crate) client: Box<str>,
-    pub(crate) request: u64,
-    /// Whether this is not a publish, but the message that everything has been replayed.
-    pub(crate) is_end: bool,
-}
-
-impl ReplayAddress {
-    /// Returns the address as it is sent: as a group with a name that no real group can have.
-    pub fn forwarded(&self) -> ForwardedShare<'_> {
-        ForwardedShare {
-            name: if self.is_end { "#" } else { "+" },
-            filter: &self.client,
-            key: self.request,
-            copy: 0,
-        }
-    }
-
-    /// Returns whether a group stands for an address. It was an earlier start of this node that has asked for the replay.
-    pub fn is_written_as(share: &ForwardedShare<'_>) -> bool {
-        matches!(share.name, "#" | "+")
-    }
 }
 
 #[cfg(test)]
@@ -319,7 +277,7 @@ mod tests {
         };
         let share = Arc::new(SubscriptionFilter::parse("$share/g/a/+").unwrap());
         let list = [Share { share, key: 4, copy: 5 }].into_iter().collect();
-        let shares = Shares { only: true, list, replay: None };
+        let shares = Shares { only: true, list };
         let mut out = Vec::new();
         append(&mut out, StreamPosition { sequence: 2, publication }, &application, Some(&shares), now)
             .unwrap();
@@ -328,70 +286,68 @@ mod tests {
     }
 
     proptest! {
-           #[test]
-           fn a_forward_comes_out_as_it_went_in(
-               topic in "[a-z/]{1,20}", payload in vec(any::<u8>(), 0..100), qos in 0..3u8, retain in any::<bool>(),
-               sequence in 1..u64::MAX, number in any::<u64>(), retained in option::of(any::<u64>().prop_map(Stamp)), expiry_secs in option::of(1..100_000u32),
-               content_type in option::of("[a-z]{0,9}"), correlation in option::of(vec(any::<u8>(), 0..9)),
-               groups in vec(("[a-z]{1,5}", any::<u64>(), any::<u64>()), 0..4),
-               user in vec(("[a-z]{0,5}", "[a-z]{0,5}"), 0..4),
-           ) {
-               let now = Instant::now();
-               let qos = [QoS::AtMostOnce, QoS::AtLeastOnce, QoS::ExactlyOnce][usize::from(qos)];
-               let set = PropertySet {
-                   content_type: content_type.as_deref(),
-                   correlation_data: correlation.as_deref(),
-                   user_properties: user.iter().map(|(k, v)| (k.as_str(), v.as_str())).collect(),
-                   ..PropertySet::EMPTY
-               };
-               let application = ApplicationMessage {
-                   topic: Topic::new(&topic).expect("a valid topic"),
-                   payload: &payload,
-                   backing: None,
-                   qos,
-                   retain,
-                   properties: &set,
-                   expires_at: expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
-               };
-               let publication = Publication { number, retained };
-               let sequence = if qos == QoS::AtMostOnce { 0 } else { sequence };
-               let mut out = Vec::new();
-               let shares: Option<Shares> = (!groups.is_empty()).then(|| Shares {
+        #[test]
+        fn a_forward_comes_out_as_it_went_in(
+            topic in "[a-z/]{1,20}", payload in vec(any::<u8>(), 0..100), qos in 0..3u8, retain in any::<bool>(),
+            sequence in 1..u64::MAX, number in any::<u64>(), retained in option::of(any::<u64>().prop_map(Stamp)), expiry_secs in option::of(1..100_000u32),
+            content_type in option::of("[a-z]{0,9}"), correlation in option::of(vec(any::<u8>(), 0..9)),
+            groups in vec(("[a-z]{1,5}", any::<u64>(), any::<u64>()), 0..4),
+            user in vec(("[a-z]{0,5}", "[a-z]{0,5}"), 0..4),
+        ) {
+            let now = Instant::now();
+            let qos = [QoS::AtMostOnce, QoS::AtLeastOnce, QoS::ExactlyOnce][usize::from(qos)];
+            let set = PropertySet {
+                content_type: content_type.as_deref(),
+                correlation_data: correlation.as_deref(),
+                user_properties: user.iter().map(|(k, v)| (k.as_str(), v.as_str())).collect(),
+                ..PropertySet::EMPTY
+            };
+            let application = ApplicationMessage {
+                topic: Topic::new(&topic).expect("a valid topic"),
+                payload: &payload,
+                backing: None,
+                qos,
+                retain,
+                properties: &set,
+                expires_at: expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
+            };
+            let publication = Publication { number, retained };
+            let sequence = if qos == QoS::AtMostOnce { 0 } else { sequence };
+            let mut out = Vec::new();
+            let shares: Option<Shares> = (!groups.is_empty()).then(|| Shares {
+                only: retain,
+                list: groups.iter().map(|(name, key, copy)| Share {
+                    share: Arc::new(SubscriptionFilter::parse(&format!("$share/{name}/a/+")).expect("a filter")),
+                    key: *key,
+                    copy: *copy,
+                }).collect(),
+            });
+            append(&mut out, StreamPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
+            let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+            read(frame.body, now, |place, read, addressees| {
+                assert_eq!(place, StreamPosition { sequence, publication });
+                assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], qos, retain));
+                let read_groups: Vec<_> = addressees.shares.iter().map(|share| {
+                    assert_eq!(share.filter, "a/+");
+                    (share.name.to_owned(), share.key, share.copy)
+                }).collect();
+                assert_eq!((addressees.plain, &read_groups), (groups.is_empty() || !retain, &groups));
+                assert_eq!((read.properties, read.expires_at), (&set, application.expires_at));
+            }).expect("it is read back");
+        }
 
-    replay: None,
-                   only: retain,
-                   list: groups.iter().map(|(name, key, copy)| Share {
-                       share: Arc::new(SubscriptionFilter::parse(&format!("$share/{name}/a/+")).expect("a filter")),
-                       key: *key,
-                       copy: *copy,
-                   }).collect(),
-               });
-               append(&mut out, StreamPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
-               let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
-               read(frame.body, now, |place, read, addressees| {
-                   assert_eq!(place, StreamPosition { sequence, publication });
-                   assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], qos, retain));
-                   let read_groups: Vec<_> = addressees.shares.iter().map(|share| {
-                       assert_eq!(share.filter, "a/+");
-                       (share.name.to_owned(), share.key, share.copy)
-                   }).collect();
-                   assert_eq!((addressees.plain, &read_groups), (groups.is_empty() || !retain, &groups));
-                   assert_eq!((read.properties, read.expires_at), (&set, application.expires_at));
-               }).expect("it is read back");
-           }
+        #[test]
+        fn an_acknowledgement_comes_out_as_it_went_in(sequence in 0..1000u64, lag in 0..2u64, is_pinned: bool) {
+            let ack = ForwardAck { sequence, released: sequence.saturating_sub(lag), is_pinned };
+            let mut out = Vec::new();
+            ack.append(&mut out);
+            let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
+            assert_eq!(ForwardAck::read(frame.body), Ok(ack));
+        }
 
-           #[test]
-           fn an_acknowledgement_comes_out_as_it_went_in(sequence in 0..1000u64, lag in 0..2u64, is_pinned: bool) {
-               let ack = ForwardAck { sequence, released: sequence.saturating_sub(lag), is_pinned };
-               let mut out = Vec::new();
-               ack.append(&mut out);
-               let (frame, _) = Frame::parse(&out).expect("a frame").expect("a whole one");
-               assert_eq!(ForwardAck::read(frame.body), Ok(ack));
-           }
-
-           #[test]
-           fn arbitrary_bytes_are_refused_or_read_but_never_panic(body in vec(any::<u8>(), 0..60)) {
-               let _ = read(&body, Instant::now(), |_, _, _| ());
-           }
-       }
+        #[test]
+        fn arbitrary_bytes_are_refused_or_read_but_never_panic(body in vec(any::<u8>(), 0..60)) {
+            let _ = read(&body, Instant::now(), |_, _, _| ());
+        }
+    }
 }

@@ -6,8 +6,7 @@
 use rumormq_gossip::{ReplicaId, Stamp};
 use serde::{Deserialize, Serialize};
 
-use crate::custody::{PinId, ReadStream};
-use crate::message::PortableMessage;
+use crate::custody::PinId;
 
 /// A message about one session, or about the streams between two nodes. The numbers 15 to 18, which would follow, belong
 /// to [copies](super::custody::CopyMessage).
@@ -62,13 +61,8 @@ pub enum HandoverMessage {
         /// The client identifier.
         id: Box<str>,
     },
-    /// A delayed publish of a node with link protocol 5 that is about to leave. Later ones leave these to their keeper.
-    Delayed {
-        /// The rest of the delay in milliseconds.
-        due_ms: u64,
-        /// The message.
-        message: PortableMessage,
-    },
+    /// Never sent, like the other unused ones. They keep the numbers of the other messages.
+    Unused1,
     /// Asks for [`HandoverMessage::FencedAfter`] once the receiver knows these routes of `owner`, and all publishes
     /// that it matched before are in its streams.
     FenceAfter {
@@ -88,25 +82,15 @@ pub enum HandoverMessage {
         /// How many publishes the sender had numbered when it knew the routes. Those of them that are for the asking
         /// node are all in the stream now.
         publishes: u64,
-        /// An empty list. Nodes of protocol 5 expect it, and ignore its content.
+        /// An empty list. Nodes of 0.1.1 expect it, and ignore its content.
         unused: Vec<u64>,
     },
-    /// Never sent, like [`HandoverMessage::Unused2`]. They keep the numbers of the other messages.
-    Unused1,
     /// See [`HandoverMessage::Unused1`].
     Unused2,
-    /// Only from an owner with [link protocol 5](crate::cluster::protocol_5): asks an origin to replay the publishes that it has
-    /// for the session's former owners.
-    Replay {
-        /// The client identifier.
-        client: Box<str>,
-        /// The number of the request, which the answer repeats.
-        request: u64,
-        /// The sender's sequence number in the set of routes by which the session is routed there.
-        routes: u64,
-        /// The streams to search.
-        streams: Vec<ReadStream>,
-    },
+    /// See [`HandoverMessage::Unused1`].
+    Unused3,
+    /// See [`HandoverMessage::Unused1`].
+    Unused4,
     /// A former owner of sessions asks the current owner whether these publishes are still needed.
     AskNeeded {
         /// The pins, at most [`PINS_MAX`].

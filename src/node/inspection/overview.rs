@@ -215,7 +215,7 @@ impl Inspector {
             &self.node.broker.permissions.revisions(),
             &in_force.common.literal_secrets(),
             &cluster.nodes_kept_apart(),
-            &cluster.sets.members_of_protocol_5(),
+            &cluster.sets.members_of_release_before(),
         );
         findings::add_edges(&mut view.findings, &self.node.broker.permissions.edges());
         view.summary = findings::summary(&view);
