@@ -1,4 +1,4 @@
-# A tag such as v0.1.1 makes a draft of a release, with the packages for all machines and the Helm chart.
+# A tag such as v0.1.2 makes a draft of a release, with the packages for all machines and the Helm chart.
 name: release
 
 on:
