@@ -5,6 +5,7 @@ import socket
 import threading
 import time
 from collections.abc import Sequence
+from io import BufferedIOBase
 
 # The publishes that a client sends before it waits for their PUBACKs.
 WINDOW = 500
@@ -85,13 +86,9 @@ class ThreadedClient(Client):
         self.socket.shutdown(socket.SHUT_RDWR)
 
     def read(self) -> None:
-        with contextlib.suppress(OSError, IndexError):
+        with contextlib.suppress(OSError):
             while True:
-                first, length, shift, byte = self.stream.read(1)[0], 0, 0, 128
-                while byte > 127:
-                    byte = self.stream.read(1)[0]
-                    length, shift = length | (byte & 127) << shift, shift + 7
-                body = self.stream.read(length)
+                first, body = read_packet(self.stream)
                 if first >> 4 != 3:
                     self.answers.release()
                     continue
@@ -140,6 +137,21 @@ def suback_packet(count: int) -> bytes:
 
 def publish_packet(topic: str, payload: bytes, packet_id: int, retain: bool) -> bytes:
     return packet(0x32 | retain, text(topic) + packet_id.to_bytes(2, "big") + payload)
+
+
+def read_packet(stream: BufferedIOBase) -> tuple[int, bytes]:
+    """Returns the first byte and the body of the next packet. Raises `ConnectionError` at the end of the stream."""
+
+    def read(count: int) -> bytes:
+        if len(data := stream.read(count)) < count:
+            raise ConnectionError("the broker has closed the connection")
+        return data
+
+    first, length, shift, byte = read(1)[0], 0, 0, 128
+    while byte > 127:
+        byte = read(1)[0]
+        length, shift = length | (byte & 127) << shift, shift + 7
+    return first, read(length)
 
 
 def packet(first: int, body: bytes) -> bytes:

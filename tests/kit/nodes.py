@@ -29,6 +29,7 @@ class Node:
         self.disk, self.has_disk = directory / name, True
         self.log: Path | None = directory / f"{name}.log"  # With None, the node writes to this program's output.
         self.seeds: list[Node] = []
+        self.headers: dict[str, str] = {}  # Those of each HTTP request.
 
     @property
     def full_name(self) -> str:
@@ -64,7 +65,7 @@ class Node:
     def fetch(self, path: str, timeout: float) -> bytes:
         """Returns the body of an answer with status 200, and raises an error otherwise."""
         with closing(HTTPConnection(self.host, self.http, timeout=timeout)) as connection:
-            connection.request("GET", path)
+            connection.request("GET", path, headers=self.headers)
             if (answer := connection.getresponse()).status != 200:
                 raise HTTPException(f"{self.name} answers {path} with status {answer.status}")
             return answer.read()
