@@ -19,6 +19,7 @@ use crate::cluster::wire::ShareReport;
 use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
 use crate::cluster::wire::frame::Frame;
 use crate::cluster::wire::handover::HandoverMessage;
+use crate::cluster::wire::relay::{self, RelayHead, RoutedHead};
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
 use crate::router::{MatchOptions, PeerIndex, PeerSet, Router};
@@ -38,10 +39,12 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("import", crate::cli::import::fuzz),
     ("line", crate::cluster::fuzz_line),
     ("link", link),
+    ("link_graph", crate::cluster::mesh::fuzz),
     ("mosquitto", crate::cli::import::fuzz_mosquitto),
     ("packet", packet),
     ("password_file", password_file),
     ("proxy_header", crate::net::proxy::fuzz),
+    ("quic_datagram", crate::cluster::quic::fuzz),
     ("router", router),
     ("rule", crate::rules::fuzz),
     ("session", crate::session::fuzz::fuzz),
@@ -69,12 +72,16 @@ fn packet(data: &[u8]) {
 
 /// Reads the frames of a link, and each body as every message that it could be.
 fn link(mut data: &[u8]) {
+    let name = rumormq_gossip::NodeName::parse("a@h").expect("a name");
+    let sender = rumormq_gossip::ReplicaId { name, incarnation: rumormq_gossip::Incarnation(1) };
+    let mut letters = crate::cluster::wire::LettersIn::default();
     while let Ok(Some((frame, length))) = Frame::parse(data) {
         let body = frame.body;
         let _ = Hello::decode(body);
         let _ = forward::read(body, Instant::now(), |_, _, _| ());
         let _ = ForwardAck::read(body);
-        let _ = crate::cluster::wire::relay::read::<crate::cluster::wire::relay::RelayHead>(body);
+        let _ = (relay::read::<RelayHead>(body), relay::read::<RoutedHead>(body));
+        relay::read(body).inspect(|(head, _)| _ = letters.admit(&sender, *head));
         let _ = postcard::from_bytes::<ForwardSkip>(body);
         let _ = from_bytes::<HandoverMessage>(body);
         let _ = crate::cluster::wire::custody::CopyMessage::read(body);

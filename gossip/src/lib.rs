@@ -58,6 +58,12 @@
 //! turn. While links change, it can happen that no peer or two peers consider themselves chosen. That amounts to a lost
 //! or a repeated message.
 //!
+//! # Sparse networks
+//!
+//! Changes go from link to link, however many lie between two nodes. An application that routes its own frames further than
+//! two links publishes its links in a set ([`Node::set_link_set`]), says which members it reaches
+//! ([`Node::handle_paths`]), and carries their acknowledgements. Changes then wait for these members, too.
+//!
 //! # Sites
 //!
 //! Links and digests stay within a site. Between two sites there is one *line* ([`Node::handle_line_up`]), which loses

@@ -15,7 +15,7 @@
 //!
 //! The other files: `members`, `departed` and `status` know the replicas; `settlement` and `pending_acks` follow a
 //! change until it has reached all members; `neighbours` decides which links are needed; `registers` has the stamped
-//! sets; `lines` and `far` reach other sites; `turns` spreads the work for large lanes;
+//! sets; `paths` reaches members beyond two links, and `lines` and `far` other sites; `turns` spreads the work for large lanes;
 //! `slot` gives numbers to replicas, so that data of every link and lane fits into tables.
 
 mod beat;
@@ -26,6 +26,7 @@ mod lines;
 mod members;
 mod merge;
 mod neighbours;
+mod paths;
 mod pending_acks;
 mod push;
 mod registers;
@@ -104,6 +105,7 @@ pub struct Node {
     far_outbox: VecDeque<(ReplicaId, FarMessage)>,
     far_asked: Instant,
     graph: LinkGraph,
+    paths: paths::Paths,
     mesh: Mesh,
     /// Whether the live members have changed since the mesh was told.
     mesh_stale: bool,
@@ -221,6 +223,7 @@ impl Node {
             far_outbox: VecDeque::new(),
             far_asked: now,
             graph: Node::new_graph(&config, &me),
+            paths: paths::Paths::default(),
             mesh: Mesh::new(config.full_mesh_up_to),
             mesh_stale: false,
             last_tick: (now, now),
@@ -455,6 +458,7 @@ impl Node {
             self.review_links(now);
             self.review_lines();
             self.review_far(now);
+            self.review_paths(now);
         }
         if self.next_digest <= now {
             self.next_digest = now + self.config.digest_interval;
@@ -576,9 +580,9 @@ impl Node {
         self.sets[usize::from(set.0)].head()
     }
 
-    /// Returns the heads of this node's lanes in all sets.
+    /// Returns the heads of this node's lanes in all sets but the [link set](Node::set_link_set).
     pub fn heads(&self) -> Vec<(SetId, Head)> {
-        self.set_ids().map(|set| (set, self.head(set))).collect()
+        self.awaited_sets().map(|set| (set, self.head(set))).collect()
     }
 
     /// Returns what is known about which nodes can reach each other.

@@ -8,6 +8,7 @@ use rumormq_gossip::ReplicaId;
 use rumormq_gossip::seal::ClusterKeys;
 
 use super::link::{Addresses, LinkTls, SPOKEN};
+use super::mesh::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
 use super::wire::{PROTOCOL, STATUS, ZONE};
@@ -35,6 +36,8 @@ pub struct ClusterConfig {
     pub keys: Option<ClusterKeys>,
     /// Certificates for links. `None` if only the cookie protects them.
     pub tls: Option<Arc<LinkTls>>,
+    /// The transport that this node wants for links.
+    pub transport: TransportChoice,
     /// Settings of the replicated sets.
     pub gossip: rumormq_gossip::Config,
     /// Time between two rounds of membership gossip.

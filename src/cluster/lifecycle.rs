@@ -69,9 +69,8 @@ impl Cluster {
     /// Waits until the linked peers have everything that this node has written and forwarded, at most until `deadline`.
     /// Then tells them that it will not come back, and ends.
     pub async fn leave(self: &Arc<Self>, deadline: Instant) {
-        let is_waiting = |peer: &Arc<Peer>| {
-            (peer.link().is_some() || peer.is_far() && peer.is_reachable()) && !peer.is_drained()
-        };
+        let is_waiting =
+            |peer: &Arc<Peer>| (peer.link().is_some() || peer.is_reachable()) && !peer.is_drained();
         wait_while(deadline, || self.context.peers.all().iter().any(is_waiting) || !self.sets.is_followed())
             .await;
         // Peers close their links when they hear of it. These must not be dialled again.

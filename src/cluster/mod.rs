@@ -13,6 +13,7 @@
 //! | `fences` | `Fences` | waits for publishes that are on their way |
 //! | `admin_rpc` | `AdminRpc` | asks other nodes an operator's questions |
 //! | `shared` | `SharedCopies` | keeps messages of shared subscriptions until a member has them |
+//! | `paths` | `Paths` | publishes this node's links, and gives each peer its way |
 //! | `sets` | `Sets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | `forward` | `Streams` | sends publishes to other nodes, and keeps them until these have them |
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
@@ -23,7 +24,10 @@
 //! | `observe`, `config` | | have counters and events, and the settings |
 //! | `stream` | | has the two ends of a stream |
 //! | `host` | | is the interface to the broker |
+//! | `hop` | | queues and packs the frames of many nodes for one link or line |
 //! | `link` | | opens a connection between two nodes |
+//! | `quic` | | has connections that survive loss, on the socket of the membership gossip |
+//! | `mesh` | | judges links, and computes the paths through them |
 //! | `wire` | | has the frames and messages |
 //! | `sites` | | works out the ways to other sites |
 //! | `stamps`, `wakeups` | | read the clock, and wait |
@@ -38,13 +42,17 @@ pub mod forward;
 mod founding;
 pub mod handover;
 mod heirs;
+pub mod hop;
 pub mod host;
 mod lifecycle;
 pub mod line;
 pub mod link;
 pub mod membership;
+pub mod mesh;
 pub mod observe;
+mod paths;
 mod pins;
+pub mod quic;
 pub mod readers;
 pub mod sets;
 pub mod shared;
@@ -75,6 +83,7 @@ use heirs::Heirs;
 use host::Host;
 pub use host::Retained;
 pub use membership::Peer;
+use paths::Paths;
 use pins::Pins;
 use readers::Readers;
 use sets::SetWatcher;
@@ -95,6 +104,7 @@ pub struct Cluster {
     pub sets: Arc<Sets>,
     /// The links to other nodes, and the means to find these.
     pub transport: Arc<ClusterTransport>,
+    paths: Paths,
     /// Publishes on their way from and to other nodes.
     pub streams: Arc<Streams>,
     /// Messages of shared subscriptions that no member has acknowledged.
@@ -160,6 +170,7 @@ impl Cluster {
                 handovers.clone(),
             ));
             Cluster {
+                paths: Paths::new(context.clone(), transport.clone(), sets.clone()),
                 context,
                 transport,
                 age,

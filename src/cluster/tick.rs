@@ -75,7 +75,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
 
 impl Cluster {
     fn handle_round(&self, now: Instant) {
-        self.sets.review_ways(now);
+        self.paths.review(now);
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
             self.context.counters.late_lost.inc_by(peer.stream().take_unkept());

@@ -75,6 +75,7 @@ pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, QueueConfig, ResponseTopic, RewriteRule, ServerReference,
 };
 use crate::cluster::link::LinkTlsFiles;
+pub use crate::cluster::mesh::TransportChoice;
 use crate::cluster::sites::DEFAULT_SITE;
 pub use crate::cluster::sites::WaitFor;
 pub use crate::edge::EdgeToken;
@@ -304,6 +305,9 @@ pub struct Config {
     /// Whether a node that is alone in its site has its copy kept in another site. No acknowledgement waits for that copy,
     /// so it lacks the last moments. It costs the bytes of all that the node stores.
     pub copy_across_line: bool,
+    /// The transport of this node's links within its site. A link has TCP if either end wants only that. Otherwise it has
+    /// QUIC if either end wants that, or while it loses packets. QUIC takes more processor time for each message.
+    pub cluster_transport: TransportChoice,
     /// How long a node that sees fewer than half of the members assumes that it is the one cut off. It publishes no
     /// wills of their clients and adopts none of their sessions meanwhile. A shorter time brings false wills in a split;
     /// a longer one delays true wills after the loss of most machines.
@@ -455,6 +459,7 @@ impl Default for Config {
             line_rate: 0,
             line_compression: true,
             copy_across_line: false,
+            cluster_transport: TransportChoice::Auto,
             minority_wait: Duration::from_secs(300),
             forget_after: Duration::from_secs(3600),
             tombstone_ttl: Duration::from_secs(24 * 3600),

@@ -362,6 +362,13 @@ pub const SETTINGS: &[Setting] = &[
     text(Cluster, "zone", "NAME", "The node's rack or zone; its copy is kept in another one", |c| {
         &mut c.zone
     }),
+    text(
+        Cluster,
+        "cluster_transport",
+        "KIND",
+        "The transport of links: auto (TCP, and QUIC where packets are lost), tcp or quic",
+        |c| &mut c.cluster_transport,
+    ),
     text(Cluster, "site", "NAME", "The node's site; between two sites there is one thrifty line", |c| {
         &mut c.site
     }),

@@ -79,6 +79,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "jwt_issuer" | "jwt_audience" | "jwt_username_claim" => ["a", "https://b.org", "c d"],
         "authenticators" => ["password,scram", "certificate", "password"],
         "cluster_name" | "zone" | "site" => ["a", "b", "c"],
+        "cluster_transport" => ["quic", "quic", "quic"],
         "wait_for" => ["cluster", "cluster", "cluster"],
         "local_topics" => ["a/#,b", "+/c", "d"],
         "secret_sources" => ["file:/a,env:B", "env:C*", "none"],

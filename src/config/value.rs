@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{AdminToken, ClientCertificates, Cookie, Fsync, HostPort, LogFilter, LogFormat, NodeName};
-use super::{SecretSource, TopicFilter, WaitFor};
+use super::{SecretSource, TopicFilter, TransportChoice, WaitFor};
 use crate::access::Authenticator;
 use crate::access::acl::Acl;
 use crate::access::jwt::JwtKeys;
@@ -84,6 +84,7 @@ texts! {
     LogFilter: parse_explained, ToString::to_string;
     LogFormat: |text| parse_word(text, "text or json"), ToString::to_string;
     Strategy: |text| one_of(text, Strategy::ALL, Strategy::name), |it| it.name().to_owned();
+    TransportChoice: |text| one_of(text, TransportChoice::ALL, TransportChoice::name), |it| it.name().to_owned();
     WaitFor: |text| one_of(text, WaitFor::ALL, WaitFor::name), |it| it.name().to_owned();
     Overflow: |text| one_of(text, Overflow::ALL, Overflow::name), |it| it.name().to_owned();
     Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();

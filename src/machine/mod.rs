@@ -17,12 +17,11 @@ use std::pin::Pin;
 use std::sync::{Arc, OnceLock};
 use std::time::{Instant, SystemTime};
 
-use rumormq_gossip::chitchat::Datagrams;
 use tokio::task::JoinHandle;
 
 use files::Files;
 pub use hasher::FastHasher;
-use socket::{SimulatedListener, SimulatedStream};
+use socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
 
 /// A result that a simulated machine has later.
 pub type Pending<T> = Pin<Box<dyn Future<Output = T> + Send>>;
@@ -45,7 +44,7 @@ pub trait Simulated: Send + Sync {
     fn connect(&self, address: SocketAddr) -> Pending<io::Result<Arc<dyn SimulatedStream>>>;
 
     /// Binds a UDP port.
-    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<Arc<dyn Datagrams>>;
+    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedDatagrams>>;
 
     /// Returns the files of its data directory.
     fn files(&self) -> Box<dyn Files>;

@@ -498,7 +498,7 @@ impl Node {
             .await_fetches(self.identity_writer.as_ref().map(|_| clock::now() + GOODBYE_MAX))
             .await;
         self.cluster.flush_lines().await;
-        self.cluster.transport.abort();
+        self.cluster.transport.close().await;
         if let Some(saver) = self.saver.take() {
             saver.stop().await;
         }
@@ -727,6 +727,7 @@ fn cluster_config(
             local_topics: config.local_topics.clone(),
             copies_across: config.copy_across_line,
         },
+        transport: config.cluster_transport,
         zone: config.zone.clone(),
         minority_wait: config.minority_wait,
         forward: ForwardLimits {

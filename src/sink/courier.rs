@@ -85,7 +85,7 @@ impl Courier {
             Ok(None) => Away::because("it does not run this sink: give it the same [[sink]]").into(),
             Err(unanswered) => Away::because(unanswered).into(),
         };
-        let pace = PACE + 2 * context.sites.round_trip();
+        let pace = PACE + 2 * context.round_trip();
         match &mut attempt.failure {
             Some(failure) => {
                 self.turn += 1;

@@ -22,6 +22,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[ReplicaId]) ->
     };
     let hello = Hello {
         site: Default::default(),
+        transport: Default::default(),
         cluster: "rumormq".to_owned(),
         protocol: SPOKEN,
         replica: replica("peer@127.0.0.1", 1),

@@ -66,6 +66,7 @@ fn keys(cluster: &str, cookie: &str) -> ClusterKeys {
 fn hello(name: &str, cluster: &str) -> Hello {
     Hello {
         site: Default::default(),
+        transport: Default::default(),
         cluster: cluster.to_owned(),
         protocol: SPOKEN,
         replica: ReplicaId {
@@ -226,6 +227,35 @@ fn p7_bounded_nonsense_in_datagrams() {
         awaits("datagrams are counted", PATIENCE, || total(&fortress) > before);
         println!("{} datagrams turned away", total(&fortress) - before);
     }
+}
+
+#[test]
+fn p7_bounded_strangers_and_nonsense_over_quic() {
+    let over_quic = |launch: Launch| launch.flag("--cluster-transport", "quic");
+    let mut fortress = Fortress::build(|launch| over_quic(launch.cookie(COOKIE)));
+    let metric = |fortress: &Fortress, name, labels| fortress.nodes[0].metric(name, labels);
+    awaits("QUIC is used", PATIENCE, || metric(&fortress, "link_transport", &[("transport", "quic")]) == 1.0);
+    let socket = UdpSocket::bind("127.0.0.1:0").expect("a free port");
+    let forged = |address| {
+        // The first packet of a connection, a later one of its handshake, and one of a connection that is open.
+        for head in [&[0xc0, 0, 0, 0, 1, 8][..], &[0xe0, 0, 0, 0, 1, 8], b"\x40ql"] {
+            for length in (0..1300_usize).step_by(13) {
+                let noise = (0..length).map(|at| ((at * 31 + length).wrapping_mul(2_654_435_761) >> 7) as u8);
+                socket
+                    .send_to(&head.iter().copied().chain(noise).collect::<Vec<u8>>(), address)
+                    .expect("sent");
+            }
+        }
+    };
+    fortress.withstands(forged, &[]);
+    awaits("they are counted", PATIENCE, || metric(&fortress, "quic_datagrams_dropped_total", &[]) > 0.0);
+    socket.set_nonblocking(true).expect("a socket");
+    let answered: usize = std::iter::from_fn(|| socket.recv(&mut [0; 1500]).ok()).sum();
+    assert!(answered < 1200, "{answered} bytes go to an address that may be forged");
+    let mut stranger = None;
+    let launch =
+        over_quic(Launch::new("wrong").cookie("another secret, as long")).flag("--join-grace", "500ms");
+    fortress.withstands(|address| stranger = Some(launch.join(address).start()), &["link_wrong_key"]);
 }
 
 /// Malformed messages inside valid frames, from a peer that has the cookie.

@@ -229,6 +229,7 @@ fn users_of_either_version_log_in_on_the_other() {
 fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
     let hello = Hello {
         site: Default::default(),
+        transport: Default::default(),
         cluster: "rumormq".to_owned(),
         protocol,
         replica: ReplicaId {

@@ -46,6 +46,7 @@ fn name(name: &str) -> NodeName {
 fn hello(node: &str) -> Hello {
     Hello {
         site: Default::default(),
+        transport: Default::default(),
         cluster: "rumormq".to_owned(),
         protocol: SPOKEN,
         replica: ReplicaId { name: name(node), incarnation: Incarnation(1) },
@@ -239,6 +240,11 @@ fn numbers_of(client: &mut crate::support::client::Client, count: u32) -> Vec<St
 #[test]
 fn links_within_tls_carry_everything() {
     carries_everything(Launch::new, &["127.0.0.1"]);
+}
+
+#[test]
+fn links_within_tls_over_quic() {
+    carries_everything(|name| Launch::ipv6(name).flag("--cluster-transport", "quic"), &["::1"]);
 }
 
 #[test]

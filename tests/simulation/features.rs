@@ -28,11 +28,13 @@ pub enum Feature {
     LoneNodes,
     /// Two devices are behind [boxes](crate::boxes). A queue collects what they send, for a worker that is mostly away.
     Edges,
+    /// Five or six nodes are connected as a [random graph](crate::wiring) that changes.
+    Mesh,
 }
 
 impl Feature {
     /// Each feature, with the share of the seeds that have it.
-    const SHARES: [(Feature, f64); 11] = [
+    const SHARES: [(Feature, f64); 12] = [
         (Feature::RareFaults, 0.7),
         (Feature::Sink, 0.25),
         (Feature::Delayed, 0.35),
@@ -44,6 +46,7 @@ impl Feature {
         (Feature::ThinLines, 0.4),
         (Feature::LoneNodes, 0.35),
         (Feature::Edges, 0.3),
+        (Feature::Mesh, 0.5),
     ];
 
     /// Returns the features of a seed.

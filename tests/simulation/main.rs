@@ -5,6 +5,7 @@
 //! | [`world`] | runs processes on simulated machines |
 //! | [`nodes`] | starts, stops and asks the nodes |
 //! | [`layout`] | puts them into sites |
+//! | [`wiring`] | connects them as a random graph that changes |
 //! | [`device`] | is a client with a lasting session and a will |
 //! | [`operator`] | causes faults at random |
 //! | [`boxes`] | are edges of the cluster, with faults of their own |
@@ -14,7 +15,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`edges`], [`endings`], [`kills`], [`laws`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`backlogs`], [`bridges`], [`edges`], [`endings`], [`kills`], [`laws`], [`mesh`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
@@ -35,6 +36,7 @@ mod journal;
 mod kills;
 mod laws;
 mod layout;
+mod mesh;
 mod mqtt;
 mod newcomers;
 mod nodes;
@@ -54,4 +56,5 @@ mod sinks;
 mod sites;
 mod timers;
 mod traps;
+mod wiring;
 mod world;

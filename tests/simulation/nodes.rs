@@ -26,6 +26,8 @@ pub struct Nodes {
     pub configure: fn(&mut Config),
     pub features: Vec<Feature>,
     pub layout: Option<Layout>,
+    /// Whether a node is told to join only the member before it.
+    pub joins_neighbour: bool,
     /// The nodes that belong to the cluster, whether they run or not.
     members: BTreeMap<HostId, Arc<Process>>,
 }
@@ -46,6 +48,7 @@ impl Nodes {
             configure: |_| {},
             features: Vec::new(),
             layout: None,
+            joins_neighbour: false,
             members: BTreeMap::new(),
         }
     }
@@ -56,7 +59,10 @@ impl Nodes {
 
     /// Starts a node, which joins all other members.
     pub fn start(&mut self, node: HostId) {
-        let others = self.members.keys().filter(|other| **other != node);
+        let others = self
+            .members
+            .keys()
+            .filter(|other| **other != node && (!self.joins_neighbour || **other + 1 == node));
         let mut config = Config {
             join: others.map(|other| address_of(*other, CLUSTER_PORT).into()).collect(),
             data_dir: self.have_disks.then(|| "/data".into()),

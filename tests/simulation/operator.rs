@@ -7,9 +7,11 @@ use parking_lot::Mutex;
 
 use crate::boxes::{BALANCER, Boxes};
 use crate::device::{Habit, Plant};
+use crate::features::Feature;
 use crate::history::Incident;
 use crate::nodes::Nodes;
 use crate::random::Random;
+use crate::wiring::{LINKED_WITHIN, Wiring};
 use crate::world::{Contents, HostId, Line, Millis};
 
 /// The most members of a cluster.
@@ -78,6 +80,8 @@ pub enum Fault {
     FailingSyncs,
     /// It gets SIGTERM, and starts with a wall clock that is a [`MONTH`] ahead. The clock is set right when it is ready.
     StartAhead,
+    /// The [wiring](crate::wiring) of all nodes changes. They stay connected.
+    Rewire,
 }
 
 /// One action of the operator.
@@ -164,6 +168,8 @@ pub struct Operator {
     /// A snapshot of each data directory.
     snapshots: BTreeMap<HostId, Contents>,
     last_node: HostId,
+    /// The graph of the nodes, unless each reaches all others.
+    wiring: Option<Wiring>,
 }
 
 struct OpenFault {
@@ -177,7 +183,10 @@ struct OpenFault {
 impl Operator {
     /// Starts a cluster with this many nodes.
     pub fn new(mut nodes: Nodes, count: usize, plant: Arc<Mutex<Plant>>, seed: u64) -> Operator {
+        let mut wiring = nodes.features.contains(&Feature::Mesh).then(|| Wiring::new(seed));
         for node in 1..=count {
+            let members = nodes.members();
+            wiring.iter_mut().for_each(|it| it.attach(&mut nodes.world.network(), node, &members, &members));
             nodes.start(node);
             assert!(nodes.run_until(PATIENCE, |nodes| nodes.is_ready(node)), "n{node} does not start");
         }
@@ -185,7 +194,7 @@ impl Operator {
         let boxed = plant.lock().history.devices_with(Habit::Boxed);
         let boxes = Boxes::start(&mut nodes, &boxed, plant.clone(), seed);
         let (open, rolling, later, snapshots) = Default::default();
-        Operator { nodes, boxes, plant, open, rolling, later, snapshots, last_node: count }
+        Operator { nodes, boxes, plant, open, rolling, later, snapshots, last_node: count, wiring }
     }
 
     pub fn now(&self) -> Millis {
@@ -199,6 +208,7 @@ impl Operator {
             let is_busy = !self.open.is_empty() || !self.rolling.0.is_empty();
             self.nodes.world.run((end - self.now()).min(if is_busy { 50 } else { 1000 }));
             self.boxes.review(&mut self.nodes);
+            self.review_wiring();
             let now = self.now();
             for (_, step) in self.later.extract_if(.., |(at, _)| *at <= now).collect::<Vec<_>>() {
                 self.take(step);
@@ -212,6 +222,41 @@ impl Operator {
                 self.cause(self.rolling.1, Fault::RollingRestart, node, 0);
             }
         }
+    }
+
+    /// Changes the wiring if it is time, while the devices work.
+    fn review_wiring(&mut self) {
+        if self.wiring.is_none() || !self.boxes.is_troubled {
+            return;
+        }
+        let (members, sound, now) = (self.nodes.members(), self.sound_members(), self.now());
+        if self.wiring.as_mut().is_some_and(|it| it.review(&mut self.nodes.world.network(), &members, &sound))
+        {
+            let (fault, others, has_disk) = (Fault::Rewire, Vec::new(), self.nodes.have_disks);
+            let incident = Incident {
+                step: 0,
+                fault,
+                node: 0,
+                time: now..now,
+                others,
+                ended: None,
+                has_disk,
+                had_copy: true,
+            };
+            self.plant.lock().history.incidents.push(incident);
+        }
+    }
+
+    /// Returns the members that have had the time to link to their neighbours since their last fault.
+    fn sound_members(&self) -> Vec<HostId> {
+        let (incidents, now) = (&self.plant.lock().history.incidents, self.now());
+        let is_recent = |node| {
+            incidents
+                .iter()
+                .any(|it| it.node == node && it.fault.parts() && now < it.time.end + LINKED_WITHIN)
+        };
+        let is_open = |node| self.open.get(&node).is_some_and(|open| open.fault.parts());
+        self.nodes.members().into_iter().filter(|node| !is_open(*node) && !is_recent(*node)).collect()
     }
 
     /// Waits until all faults are over, and has all former members forgotten.
@@ -239,8 +284,12 @@ impl Operator {
         let members = self.nodes.members();
         let node = members[step.choice % members.len()];
         match step.fault {
-            Fault::Add if members.len() < MEMBERS_MAX + self.nodes.layout.map_or(0, |it| it.sites) => {
+            Fault::Add if members.len() < MEMBERS_MAX + self.further_members() && self.may_part(None) => {
                 self.last_node += 1;
+                let sound = self.sound_members();
+                if let Some(wiring) = &mut self.wiring {
+                    wiring.attach(&mut self.nodes.world.network(), self.last_node, &sound, &members);
+                }
                 self.cause(step.number, Fault::Add, self.last_node, 0);
             }
             Fault::RollingRestart if self.rolling.0.is_empty() => self.rolling = (members, step.number),
@@ -271,6 +320,18 @@ impl Operator {
             Fault::Add | Fault::RollingRestart | Fault::CutFrom(_) | Fault::AllKilled => {}
             fault => self.cause(step.number, fault, node, step.lasts),
         }
+    }
+
+    fn further_members(&self) -> usize {
+        self.nodes.layout.map_or(2 * usize::from(self.wiring.is_some()), |layout| layout.sites)
+    }
+
+    /// Returns whether the wiring keeps all other nodes connected without this one.
+    fn may_part(&self, node: Option<HostId>) -> bool {
+        self.wiring.as_ref().is_none_or(|wiring| {
+            let sound: Vec<_> = self.sound_members().into_iter().filter(|it| Some(*it) != node).collect();
+            wiring.connects(&self.nodes.members(), &sound)
+        })
     }
 
     /// Lets time pass until a device has got an acknowledgement from a node, for two seconds at most.
@@ -304,6 +365,7 @@ impl Operator {
         !self.open.contains_key(&node)
             && (fault == Fault::Add || self.nodes.members().contains(&node))
             && !(fault.ends_process() && is_needed)
+            && (!fault.parts() || self.may_part(Some(node)))
             && match fault {
                 // The last node of a site stays, because other sites may be reached only through it.
                 Fault::Drain | Fault::Leave | Fault::Forget if let Some(layout) = self.nodes.layout => {
@@ -450,6 +512,12 @@ impl Operator {
 }
 
 impl Fault {
+    /// Returns whether the node may pass nothing on for others.
+    fn parts(self) -> bool {
+        use Fault::*;
+        self.ends_process() || matches!(self, Add | Pause | Cut | Unplug | CutFrom(_) | Split(_) | PoorLines)
+    }
+
     /// Returns whether the node's process ends.
     pub fn ends_process(self) -> bool {
         use Fault::*;

@@ -96,6 +96,7 @@ impl Scenario {
     pub fn with_features(mut self, mut features: Vec<Feature>) -> Scenario {
         let has_sites = self.layout.is_some();
         features.retain(|feature| has_sites || !feature.needs_sites());
+        features.retain(|feature| !has_sites || *feature != Feature::Mesh);
         // A hub without disks forgets its edges when all its nodes end.
         features.retain(|feature| self.have_disks || *feature != Feature::Edges);
         let has = |feature| features.contains(&feature);
@@ -117,6 +118,7 @@ impl Scenario {
             self.room = if self.room == Room::Tight { Room::Small } else { self.room };
         }
         self.nodes = if has(Feature::LoneNodes) { 4 } else { self.nodes };
+        self.nodes += if has(Feature::Mesh) { 2 } else { 0 };
         Scenario { features, ..self }
     }
 

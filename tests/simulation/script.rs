@@ -21,6 +21,8 @@ pub const SOON: Millis = 5_000;
 
 pub struct Script {
     pub nodes: Nodes,
+    /// The longest time for a CONNACK.
+    pub connect_within: Millis,
     last_client: HostId,
 }
 
@@ -61,7 +63,8 @@ impl Script {
         layout: Option<Layout>,
         configure: fn(&mut Config),
     ) -> Script {
-        let mut script = Script { nodes: Nodes::new(seed, true), last_client: count.max(100) };
+        let mut script =
+            Script { nodes: Nodes::new(seed, true), connect_within: SOON, last_client: count.max(100) };
         (script.nodes.configure, script.nodes.layout) = (configure, layout);
         for node in 1..=count {
             match node {
@@ -72,6 +75,20 @@ impl Script {
         script
             .awaits("all are ready", 6 * SOON, |script| (1..=count).all(|node| script.nodes.is_ready(node)));
         script.await_converged(if layout.is_some() { 4 * SOON } else { SOON });
+        script
+    }
+
+    /// Like [`Script::new`], with default settings. Only the pairs that `is_wired` accepts reach each other, the lower number
+    /// first. Each node joins the one before it.
+    pub fn wired(seed: u64, count: usize, is_wired: impl Fn(HostId, HostId) -> bool) -> Script {
+        let mut script = Script { nodes: Nodes::new(seed, true), connect_within: SOON, last_client: 100 };
+        script.nodes.joins_neighbour = true;
+        for node in 1..=count {
+            let unwired: Vec<_> = (1..node).filter(|other| !is_wired(*other, node)).collect();
+            script.separate(&[node], &unwired, true);
+            script.start(node);
+        }
+        script.await_converged(SOON);
         script
     }
 
@@ -139,7 +156,7 @@ impl Script {
         self.nodes
             .world
             .start(client.host, async move { drop(serve(node, (login, expiry_secs), ordered, seen).await) });
-        self.awaits("CONNACK", SOON, |_| client.seen.lock().answers > 0);
+        self.awaits("CONNACK", self.connect_within, |_| client.seen.lock().answers > 0);
         let had_session = client.seen.lock().had_session;
         Client { had_session, ..client }
     }

@@ -149,6 +149,13 @@ fn fixed_seeds_with_edges_have_no_finding() {
 }
 
 #[test]
+fn fixed_seeds_on_random_graphs_have_no_finding() {
+    if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![Feature::Mesh])) {
+        run_seeds(1..=2);
+    }
+}
+
+#[test]
 fn a_seed_gives_the_same_history_twice() {
     if run_if_isolated(|seed| println!("traffic {:016x}", Scenario::random(seed, 60_000).run().1)) {
         return;

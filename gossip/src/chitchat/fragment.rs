@@ -14,18 +14,22 @@ use zstd::bulk::{Compressor, Decompressor};
 
 use crate::seal::{MAX_DATAGRAM_LEN, Rejection, SEALED_OVERHEAD};
 
-/// Most bytes of a datagram that this node sends. With the headers of IP and UDP it fits into what tunnels and overlay
-/// networks leave of an Ethernet frame.
+/// Most bytes of a datagram of any version.
 pub(super) const MAX_SENT_DATAGRAM_LEN: usize = 1400;
+/// Most bytes of a datagram that passes every network without fragments: IPv6 guarantees 1,280 with its head and that of UDP.
+const UNFRAGMENTED_LEN: usize = 1232;
 /// Longest message. chitchat does not know of fragments, and takes this for the size of a datagram.
 pub(super) const MAX_MESSAGE_LEN: usize = MAX_DATAGRAM_LEN;
 
 const HEAD_LEN: usize = 6;
 const PIECE_LEN: usize = MAX_SENT_DATAGRAM_LEN - SEALED_OVERHEAD - HEAD_LEN;
-const MAX_PIECES: usize = (MAX_MESSAGE_LEN + 1).div_ceil(PIECE_LEN);
+const SHORT_PIECE_LEN: usize = UNFRAGMENTED_LEN - SEALED_OVERHEAD - HEAD_LEN;
+const MAX_PIECES: usize = (MAX_MESSAGE_LEN + 1).div_ceil(SHORT_PIECE_LEN);
+/// Most pieces that version 0.1.1 accepts.
+const MAX_PIECES_BEFORE: usize = (MAX_MESSAGE_LEN + 1).div_ceil(PIECE_LEN);
 const _: () = assert!(MAX_PIECES <= u8::MAX as usize);
 
-/// Most incomplete messages that are kept. With the limits above they take at most 4 MiB. A new one replaces the
+/// Most incomplete messages that are kept. With the limits above they take at most 5 MiB. A new one replaces the
 /// oldest.
 const MAX_PARTIALS: usize = 64;
 /// How long the remaining pieces of a message may take. They are sent together.
@@ -67,7 +71,9 @@ impl Fragmenter {
         self.pack(message);
         let id = self.next_id;
         self.next_id = id.wrapping_add(1);
-        let pieces = self.packed.chunks(PIECE_LEN);
+        // The longest messages are cut in both ways in turn, so that they also reach nodes of 0.1.1.
+        let needs_long = self.packed.len() > MAX_PIECES_BEFORE * SHORT_PIECE_LEN && id.is_multiple_of(2);
+        let pieces = self.packed.chunks(if needs_long { PIECE_LEN } else { SHORT_PIECE_LEN });
         let count = pieces.len() as u8;
         let mut piece = Vec::with_capacity(HEAD_LEN + PIECE_LEN);
         for (index, bytes) in pieces.enumerate() {

@@ -28,6 +28,8 @@ const MAX_ENTRY_LEN: usize = 1024;
 const TOLD_AT_STOP: usize = 16;
 /// The ticks that these members have to request the news.
 const TICKS_AT_STOP: u32 = 2;
+/// With two, heartbeats pass each link of a chain in every round.
+const NEIGHBOURS_A_ROUND: usize = 2;
 /// Pauses before chitchat is restarted: the first one, which doubles each time, and the longest one.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const LONGEST_PAUSE: Duration = Duration::from_secs(5);
@@ -84,6 +86,8 @@ struct Shared {
     counters: Arc<GossipCounters>,
     heard: Arc<Heard>,
     seeds: watch::Sender<Vec<String>>,
+    /// See [`Membership::set_neighbours`].
+    neighbours: watch::Sender<Vec<SocketAddr>>,
     pending: Mutex<PendingKeys>,
 }
 
@@ -119,7 +123,13 @@ impl Membership {
         let heard = transport.heard.clone();
         let (seeds, given) = watch::channel(config.seeds.clone());
         let codec = transport.codec.clone();
-        let shared = Arc::new(Shared { counters, heard, seeds, pending: Mutex::default() });
+        let shared = Arc::new(Shared {
+            counters,
+            heard,
+            seeds,
+            neighbours: Default::default(),
+            pending: Mutex::default(),
+        });
         let first = if config.silent { Voice::Silent } else { Voice::Speaks };
         let (voice, present_voice) = watch::channel(first);
         let (stop, stopping) = watch::channel(false);
@@ -130,6 +140,7 @@ impl Membership {
         let driver = Driver {
             observer: Observer::new(config.me.clone(), config.forget_after, Instant::now()),
             observed: Instant::now(),
+            rounds: 0,
             seeds: Seeds::new(config.advertise, resolved),
             config,
             transport,
@@ -173,6 +184,12 @@ impl Membership {
         let previous = pending.keys.insert(key.to_owned(), value);
         pending.keys_changed |= previous.as_ref() != pending.keys.get(key);
         Ok(())
+    }
+
+    /// Names the members that this node reaches directly, if there are others that it does not reach. Gossip chooses its
+    /// partners among all members, so most of its datagrams are then lost. Each round also goes to two of these, in turn.
+    pub fn set_neighbours(&self, neighbours: Vec<SocketAddr>) {
+        self.shared.neighbours.send_replace(neighbours);
     }
 
     /// Replaces the addresses to contact besides the members, each as `HOST:PORT`; see [`MembershipConfig::seeds`].
@@ -235,6 +252,8 @@ struct Driver {
     observer: Observer,
     /// The time at which chitchat's state was last read.
     observed: Instant,
+    /// The number of rounds so far.
+    rounds: usize,
     seeds: Seeds,
     voice: watch::Receiver<Voice>,
     stopping: watch::Receiver<bool>,
@@ -336,6 +355,11 @@ impl Driver {
             self.observer.live_addresses().for_each(|address| self.seeds.add(address));
         }
         self.seeds.poll_targets(&live).into_iter().for_each(|address| session.gossip(address));
+        self.rounds += 1;
+        let neighbours = self.shared.neighbours.borrow();
+        let first = (NEIGHBOURS_A_ROUND * self.rounds).checked_rem(neighbours.len()).unwrap_or(0);
+        let next = neighbours.iter().cycle().skip(first).take(NEIGHBOURS_A_ROUND.min(neighbours.len()));
+        next.for_each(|address| session.gossip(*address));
         Ok(())
     }
 

@@ -34,6 +34,8 @@ pub(super) struct BeatState {
     asked_round: Option<u64>,
     /// A member that was away and may know what no node here knows.
     returned: Option<ReplicaId>,
+    /// In a full mesh: the digest of the last round, unless a beat stood for it.
+    digest: Option<Arc<Digest>>,
 }
 
 /// The state of the exchange on one link.
@@ -224,6 +226,16 @@ pub(super) fn is_complete(hello: &Digest) -> bool {
 }
 
 impl BeatState {
+    /// Returns the beat that can stand for a digest, if the last round has sent the same one.
+    pub fn in_place_of(&mut self, digest: &Arc<Digest>) -> Option<Beat> {
+        if self.digest.take().as_ref() != Some(digest) {
+            self.digest = Some(digest.clone());
+            return None;
+        }
+        let hash = report_hash(digest.links.iter().map(|link| (&link.peer, link.mutual)));
+        Some(Beat { before: hash, changed: Vec::new(), gone: Vec::new(), after: hash, spare: false })
+    }
+
     fn report(&self) -> Vec<LinkReport> {
         let reports = self.links.iter();
         reports.map(|(peer, mutual)| LinkReport { peer: peer.clone(), mutual: *mutual }).collect()

@@ -57,8 +57,11 @@ impl Node {
         let full = self.digest_round.is_multiple_of(self.config.full_digest_every.max(1));
         let since = if full { 0 } else { self.recent_round() };
         let digest = Arc::new(self.digest(since, self.graph.report(now)));
+        // The link set makes digests longer. In exchange, every other one that says nothing new is only a beat.
+        let beat = self.beat_state.in_place_of(&digest).filter(|_| self.paths.are_used() && !full);
+        let message = beat.map_or(Message::Digest(digest), Message::Beat);
         for peer in self.links.keys() {
-            self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest.clone()))));
+            self.outbox.push_back((peer.clone(), Outgoing::Message(message.clone())));
         }
     }
 

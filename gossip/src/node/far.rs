@@ -16,7 +16,7 @@ use crate::replica::{NodeName, ReplicaId};
 /// The time between two requests for acknowledgements that let tombstones go.
 const ASK_EVERY: Duration = Duration::from_secs(120);
 
-/// A message between two members in different sites. The application carries it, and may lose it.
+/// A message between two members without a link, such as those in different sites. The application carries it, and may lose it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum FarMessage {
     /// Asks for an acknowledgement when the sender's lane is applied up to this sequence number.
@@ -64,9 +64,10 @@ impl Node {
         self.line_holders = holders;
     }
 
-    /// Handles a message of a member in another site.
+    /// Handles a message that the application has carried from a member.
     pub fn handle_far_message(&mut self, from: &ReplicaId, message: FarMessage, now: Instant) {
         match message {
+            _ if !self.is_far(from) => self.handle_path_message(from, message, now),
             FarMessage::Ask(set, seq) if self.line_sets.contains(set) => {
                 if let Some(far) = self.members.get_mut(from).and_then(|member| member.far.as_mut()) {
                     far.wanted[usize::from(set.0)] = seq;
@@ -80,7 +81,7 @@ impl Node {
         }
     }
 
-    /// Returns the next message for a member in another site.
+    /// Returns the next message that the application is to carry to a member.
     pub fn poll_far_message(&mut self) -> Option<(ReplicaId, FarMessage)> {
         self.far_outbox.pop_front()
     }

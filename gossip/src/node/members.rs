@@ -186,11 +186,10 @@ impl Member {
     }
 
     /// Returns whether everything that the replica had at its start has arrived here.
-    fn is_restored(&self, applied: impl Fn(SetId) -> u64) -> bool {
-        (0u8..)
-            .map(SetId)
-            .zip(&self.lanes)
-            .all(|(set, known)| applied(set) > 0 || known.said.is_some_and(|head| head.seq == 0))
+    fn is_restored(&self, mut sets: impl Iterator<Item = SetId>, applied: impl Fn(SetId) -> u64) -> bool {
+        sets.all(|set| {
+            applied(set) > 0 || self.lanes[usize::from(set.0)].said.is_some_and(|head| head.seq == 0)
+        })
     }
 
     /// Returns the state that follows from the evidence. `vouched` says whether a live node had an answer of the
@@ -294,12 +293,13 @@ impl Node {
             || self.members.contains_key(replica)
     }
 
-    /// Returns whether a live node had an answer of the replica lately: this node, or a linked peer that reports the
-    /// answer and is heard of itself. The report of a peer that has fallen silent does not count, because the replica
+    /// Returns whether a live node had an answer of the replica lately: this node, the last one on a
+    /// [path](Node::handle_paths), or a linked peer that reports the answer and is heard of itself. The report of a peer that has fallen silent does not count, because the replica
     /// may have failed together with it.
     pub fn vouches_for(&self, replica: &ReplicaId, now: Instant) -> bool {
         let beats = |peer: &ReplicaId| self.members.get(peer).is_some_and(|peer| peer.alive == Some(true));
         self.graph.answers(replica, now)
+            || self.paths.lead_to(replica)
             || self.graph.reporters(replica, now).any(|peer| self.graph.answers(peer, now) || beats(peer))
     }
 
@@ -506,7 +506,7 @@ impl Node {
                 continue;
             }
             let known = self.members.get(&older);
-            let empty = known.is_none_or(|member| self.set_ids().all(|set| member.known_seq(set) == 0));
+            let empty = known.is_none_or(|member| self.awaited_sets().all(|set| member.known_seq(set) == 0));
             if complete && !is_held || empty {
                 self.drop_in_turns(&older, Ending::Superseded, now);
             } else if complete
@@ -526,7 +526,7 @@ impl Node {
     /// true.
     fn has_all_of(&self, replica: &ReplicaId) -> bool {
         let applied = |set| self.lane(set, replica).map_or(0, |lane| lane.head().seq);
-        self.members.get(replica).is_none_or(|member| member.is_restored(applied))
+        self.members.get(replica).is_none_or(|member| member.is_restored(self.awaited_sets(), applied))
     }
 
     /// Returns whether the replica still needs the elements of its node's earlier starts.

@@ -144,10 +144,15 @@ impl Node {
     /// Tells a lane's owner, and the peer that passed the delta on, how far the lane has been applied.
     fn acknowledge(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
         // The peer that passed the delta on passes the acknowledgement back.
+        let has_path = self.paths.lead_to(replica);
         let to_owner = match self.links.contains_key(replica) {
-            true => Some(replica),
-            false if self.graph.passes_on(from, replica, now) => None,
-            false => self.graph.next_hop(replica, now),
+            true if !has_path || self.graph.answers(replica, now) => Some(replica),
+            _ if self.graph.passes_on(from, replica, now) => None,
+            _ if has_path => {
+                self.acknowledge_on_path(set, replica);
+                None
+            }
+            _ => self.graph.next_hop(replica, now),
         };
         let to: BTreeSet<ReplicaId> = to_owner.into_iter().chain([from]).cloned().collect();
         for peer in to {
@@ -160,10 +165,14 @@ impl Node {
 
     pub(super) fn make_ack(&mut self, peer: &ReplicaId, set: SetId, replica: ReplicaId) -> Option<Message> {
         self.links.get_mut(peer)?.acks.remove(&(set, replica.clone()));
+        self.ack_of(set, replica).map(Message::Ack)
+    }
+
+    pub(super) fn ack_of(&self, set: SetId, replica: ReplicaId) -> Option<Ack> {
         let seq = self.lane(set, &replica)?.head().seq;
         let heads =
             self.heads().into_iter().map(|(set, head)| (set, head.seq)).filter(|it| it.1 > 0).collect();
-        Some(Message::Ack(Ack { set, replica, seq, by: self.me.clone(), heads }))
+        Some(Ack { set, replica, seq, by: self.me.clone(), heads })
     }
 
     pub(super) fn handle_ack(&mut self, from: &ReplicaId, ack: Ack, now: Instant) {
@@ -229,7 +238,9 @@ impl Node {
         let missing: Vec<(SetId, u64)> = heads
             .iter()
             .filter(|(set, head)| self.lane(*set, replica).is_none_or(|lane| lane.head().seq < *head))
-            .filter(|(set, head)| *head > 0 && usize::from(set.0) < self.sets.len())
+            .filter(|(set, head)| {
+                *head > 0 && usize::from(set.0) < self.sets.len() && self.paths.is_awaited(*set)
+            })
             .take(self.sets.len())
             .copied()
             .collect();

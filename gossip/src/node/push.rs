@@ -112,21 +112,26 @@ impl Node {
 
     /// Passes a change of a copy on to peers that have no link to its owner.
     ///
-    /// If this node has no link to the owner either, it mostly does not pass the change on: in a large cluster every
-    /// such node would send it to all others. A node that is more than two links from the owner must request it.
+    /// If this node has no link to the owner either, it passes the change on to the peers that the sender does not reach. In a
+    /// large cluster every such node would send it to all others, so there a node that is more than two links from the owner
+    /// mostly has to request it.
     pub(super) fn offer_copy(&mut self, set: SetId, replica: &ReplicaId, from: &ReplicaId, now: Instant) {
         self.offer_on_lines(set, replica, from, now);
         let others = self.links.keys().filter(|peer| *peer != from && *peer != replica);
         let is_from_line = self.lines.contains_key(from);
+        let is_beyond =
+            |peer: &&ReplicaId| [from, replica].iter().all(|it| !self.graph.is_reported(peer, it, now));
         let peers: Vec<ReplicaId> = if is_from_line {
             others.cloned().collect()
         } else if self.is_far(replica) && self.line_holders.contains(&from.name) {
-            return;
+            others.filter(is_beyond).cloned().collect()
         } else if self.links.contains_key(replica) {
             let change_relay = self.graph.change_relay(replica, now);
             others.filter(|peer| change_relay.passes_on_to(peer)).cloned().collect()
         } else if self.links.len() <= FEW_LINKS {
             others.filter(|peer| !self.graph.is_reported(peer, replica, now)).cloned().collect()
+        } else if self.mesh.is_full() {
+            others.filter(is_beyond).cloned().collect()
         } else {
             return;
         };

@@ -153,12 +153,13 @@ impl Node {
         is_waited_for
     }
 
-    /// Returns whether a member can be reached over a link or through one peer. A link that was just lost may be back
+    /// Returns whether a member can be reached over a link, through one peer or on a path. A link that was just lost may be back
     /// in a moment. Its peer is silent until then, and changes wait for it no longer than for a silent one.
     fn can_reach(&self, replica: &ReplicaId, member: &Member, now: Instant) -> bool {
         let lost = member.unlinked_at.map(|at| now.saturating_duration_since(at));
         self.links.contains_key(replica)
             || member.far.is_some()
+            || self.paths.lead_to(replica)
             || self.graph.next_hop(replica, now).is_some()
             || lost.is_some_and(|time| time <= self.config.evidence_window)
     }

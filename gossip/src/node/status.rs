@@ -83,7 +83,7 @@ impl Node {
                 None => LinkState::None,
             },
             rtt: member.rtt,
-            lanes: self.set_ids().map(|set| lane(replica, member, set)).collect(),
+            lanes: self.awaited_sets().map(|set| lane(replica, member, set)).collect(),
         };
         self.members.iter().map(status).collect()
     }
@@ -150,7 +150,7 @@ impl Node {
             Some(_) => member.known_seq(set),
         };
         let up_to_date = |replica: &ReplicaId, member: &super::Member| {
-            self.set_ids().all(|set| match self.lane(set, replica) {
+            self.awaited_sets().all(|set| match self.lane(set, replica) {
                 Some(lane) => lane.head().seq >= expected(member, set) && !lane.in_doubt(),
                 None => expected(member, set) == 0,
             })

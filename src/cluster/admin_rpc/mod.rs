@@ -1,6 +1,6 @@
 //! Questions that an operator has for all nodes, and their answers.
 //!
-//! A question travels on whichever way there is, over a link or through a relay, and is not repeated. A node that does
+//! A question travels on whichever way there is, over a link or through other nodes. A node that does
 //! not answer in time is reported as such. This module does not know what the questions are about.
 
 mod calls;
@@ -144,7 +144,7 @@ impl AdminRpc {
 
     /// Like [`AdminRpc::ask_members`], for the members that `is_asked` accepts.
     pub async fn ask_some(&self, question: &[u8], is_asked: impl Fn(&NodeName) -> bool) -> Vec<Answered> {
-        let deadline = tokio::time::Instant::now() + PATIENCE + 2 * self.context.sites.round_trip();
+        let deadline = tokio::time::Instant::now() + PATIENCE + 2 * self.context.round_trip();
         let mut results: BTreeMap<NodeName, Result<Vec<u8>, Unanswered>> = BTreeMap::new();
         let mut asked: BTreeMap<ReplicaId, Arc<Peer>> = BTreeMap::new();
         for (name, replica) in self

@@ -9,8 +9,8 @@ use tokio::time::timeout;
 
 use super::link;
 use crate::cluster::Cluster;
-use crate::cluster::link::LinkError;
-use crate::cluster::transport::{DialOutcome, connect, connect_far};
+use crate::cluster::link::{Connection, LinkError};
+use crate::cluster::transport::{DialOutcome, DialPlan, connect_far};
 use crate::machine::socket;
 
 /// Longest time for resolving a name.
@@ -57,7 +57,7 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
             let opened = if dialling.context.has_sites() {
                 connect_far(address).await
             } else {
-                connect(address).await
+                dialling.transport.connect(address, dialling.transport.seed_plan()).await
             };
             run_opened(&dialling, address, opened, || true).await
         });
@@ -83,9 +83,10 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
 pub async fn dial_address(
     cluster: &Arc<Cluster>,
     address: SocketAddr,
+    plan: DialPlan,
     wanted: impl Fn() -> bool,
 ) -> DialOutcome {
-    run_opened(cluster, address, connect(address).await, wanted).await
+    run_opened(cluster, address, cluster.transport.connect(address, plan).await, wanted).await
 }
 
 /// Dials a node of another site, and runs the line if one comes up. Returns when it has ended.
@@ -110,7 +111,7 @@ async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
 async fn run_opened(
     cluster: &Arc<Cluster>,
     address: SocketAddr,
-    opened: std::io::Result<socket::SocketStream>,
+    opened: std::io::Result<Connection>,
     wanted: impl Fn() -> bool,
 ) -> DialOutcome {
     match opened {

@@ -1,13 +1,13 @@
 //! Dials seeds, and members to which there is no working link.
 
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::NodeName;
 
 use super::dial_host::{dial_address, dial_host};
-use crate::cluster::transport::{DialOutcome, SEED, Target, TargetStatus};
+use crate::cluster::mesh::Transport;
+use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, SEED, Target};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 
@@ -19,8 +19,8 @@ pub async fn keep_dialling(cluster: Arc<Cluster>) {
         cluster.sets.with_replication(now, |it| cluster.transport.review_links(&mut it.node, now));
         let members = cluster.transport.members_to_dial(&cluster.sets.node(), now);
         cluster.transport.dialer().forget(|name| members.contains_key(name));
-        for (name, (address, status)) in members {
-            dial_member(&cluster, name, address, status, now);
+        for (name, member) in members {
+            dial_member(&cluster, name, member, now);
         }
         // A node with any link hears of the other members by gossip. A node without links keeps trying its seeds and
         // the members that it knew.
@@ -52,8 +52,7 @@ fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
 fn dial_member(
     cluster: &Arc<Cluster>,
     name: NodeName,
-    address: SocketAddr,
-    status: TargetStatus,
+    MemberTarget { address, status, plan }: MemberTarget,
     now: Instant,
 ) {
     let target = Target::Member(name.clone());
@@ -62,7 +61,20 @@ fn dial_member(
     }
     let cluster = cluster.clone();
     tokio::spawn(async move {
-        let outcome = dial_address(&cluster, address, || !cluster.context.is_answered(&name, now)).await;
+        let is_answered = || cluster.context.is_answered(&name, now);
+        let is_wanted = || match plan {
+            DialPlan::Change(to) => {
+                cluster.context.peers.link_to(&name).is_none_or(|link| link.transport != to)
+            }
+            _ => !is_answered(),
+        };
+        let outcome = dial_address(&cluster, address, plan, is_wanted).await;
+        if let (DialPlan::Change(Transport::Quic), DialOutcome::Failed(_)) = (plan, &outcome)
+            && is_wanted()
+            && is_answered()
+        {
+            cluster.transport.warn_of_quic(&name, address);
+        }
         cluster.transport.dialer().end(&target, clock::since(now), outcome == DialOutcome::Itself);
     });
 }

@@ -5,18 +5,21 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rumormq_gossip::chitchat::{Datagrams, StartError};
+use rumormq_gossip::chitchat::StartError;
 
 use super::dialing::keep_dialling;
 use super::link;
 use super::observations::observe_members;
 use crate::cluster::Cluster;
-use crate::machine::socket::{self, SocketListener};
+use crate::cluster::link::Connection;
+use crate::cluster::mesh::TransportChoice;
+use crate::cluster::quic::QuicEndpoint;
+use crate::machine::socket::{DatagramSocket, SocketListener};
 
 /// The sockets for other nodes: TCP and UDP on the same port.
 pub struct Endpoint {
     tcp: SocketListener,
-    udp: Arc<dyn Datagrams>,
+    udp: DatagramSocket,
 }
 
 impl Endpoint {
@@ -26,7 +29,7 @@ impl Endpoint {
         let mut attempt = 1;
         loop {
             let tcp = SocketListener::bind(address)?;
-            match socket::bind_datagrams(tcp.address()) {
+            match DatagramSocket::bind(tcp.address()) {
                 Err(_) if address.port() == 0 && attempt < ATTEMPTS => attempt += 1,
                 udp => return Ok(Endpoint { tcp, udp: udp? }),
             }
@@ -42,10 +45,14 @@ impl Endpoint {
 impl Cluster {
     /// Joins the membership, and begins to accept and dial links.
     pub(crate) async fn start_transport(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
-        let socket = endpoint.udp;
+        let accepts = self.context.config.transport != TransportChoice::Tcp;
+        let quic = QuicEndpoint::start(endpoint.udp, accepts, self.context.counters.quic_dropped.clone());
+        let quic = self.transport.set_quic(quic.map_err(StartError::Socket)?);
+        let socket = quic.gossip_socket();
         let observations = self.transport.start_membership(socket.clone(), || self.published_keys()).await?;
         self.transport.spawn(observe_members(self.clone(), socket, observations));
         self.transport.spawn(accept(self.clone(), endpoint.tcp));
+        self.transport.spawn(accept_quic(self.clone(), quic));
         self.transport.spawn(keep_dialling(self.clone()));
         Ok(())
     }
@@ -56,11 +63,7 @@ async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
     loop {
         match listener.accept().await {
             Ok((stream, address)) => {
-                let cluster = cluster.clone();
-                tokio::spawn(async move {
-                    let result = link::run(cluster.clone(), stream, false).await;
-                    cluster.transport.handle_link_end(address, false, result);
-                });
+                tokio::spawn(run_accepted(cluster.clone(), stream.into(), address));
                 tokio::task::yield_now().await; // A flood of connections must not hold up clients.
             }
             Err(error) => {
@@ -69,4 +72,29 @@ async fn accept(cluster: Arc<Cluster>, listener: SocketListener) {
             }
         }
     }
+}
+
+/// Accepts links over QUIC.
+async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
+    while let Some((address, opening)) = quic.accept().await {
+        let cluster = cluster.clone();
+        tokio::spawn(async move {
+            let place = cluster.transport.handshakes().enter();
+            let opened = tokio::select! {
+                opened = opening => opened.ok(),
+                () = place.lost() => None,
+            };
+            drop(place);
+            match opened {
+                Some(stream) => run_accepted(cluster, stream.into(), address).await,
+                None => cluster.context.counters.quic_dropped.inc(),
+            }
+        });
+        tokio::task::yield_now().await;
+    }
+}
+
+async fn run_accepted(cluster: Arc<Cluster>, connection: Connection, address: SocketAddr) {
+    let result = link::run(cluster.clone(), connection, false).await;
+    cluster.transport.handle_link_end(address, false, result);
 }

@@ -15,7 +15,7 @@ use crate::cluster::stream::{ForwardVerdict, Received, Way};
 use crate::cluster::wire::custody::{CopyMessage, CustodyMessage};
 use crate::cluster::wire::forward::{self, Addressees, ForwardAck, ForwardSkip, append_small};
 use crate::cluster::wire::frame::Frame;
-use crate::cluster::wire::relay::{AskPosition, Position};
+use crate::cluster::wire::relay::{self, AskPosition, Position};
 use crate::cluster::wire::{ShareReport, kind, origin_of};
 use crate::message::PublishId;
 
@@ -44,6 +44,8 @@ struct Turn {
     acknowledge: bool,
     /// Number of QoS 0 publishes that arrived after newer ones, which had come on another way.
     late: u64,
+    /// The number with which to confirm letters, if any has come.
+    letters: Option<u64>,
     /// Frames to send back on the way by which the batch came.
     answers: Vec<u8>,
 }
@@ -104,7 +106,7 @@ impl FrameHandler {
             kind::FORWARD => self.handle_forward(frame, now)?,
             kind::FORWARD_ACK => {
                 let ack = ForwardAck::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
-                self.peer.handle_ack(&self.replica, ack, self.relayed, now);
+                self.peer.handle_ack(&self.replica, ack, now);
                 if ack.is_pinned {
                     cluster.context.host.want_batch();
                 }
@@ -124,7 +126,7 @@ impl FrameHandler {
                 let AskPosition { token } = read_body(frame)?;
                 let received = self.received.lock().sequence_for_origin();
                 // The last acknowledgement may be lost, too.
-                self.turn.acknowledge |= self.peer.is_far();
+                self.turn.acknowledge |= self.relayed;
                 append_small(&mut self.turn.answers, kind::POSITION, &Position { token, received });
             }
             kind::POSITION => self.peer.handle_position(&self.replica, read_body(frame)?, now),
@@ -144,6 +146,8 @@ impl FrameHandler {
                     .sets
                     .with_replication(now, |it| it.node.handle_far_message(&self.replica, message, now));
             }
+            kind::LETTER => return self.handle_letter(cluster, frame.body, now),
+            kind::LETTER_ACK => self.peer.handle_letter_ack(&self.replica, read_body(frame)?, now),
             kind::GOODBYE => cluster.handle_goodbye(&self.replica, now),
             _ => return Ok(false),
         }
@@ -153,7 +157,9 @@ impl FrameHandler {
     /// Ends the batch. Returns the frames to send back on the way by which it came.
     pub fn finish(&mut self, now: Instant) -> Vec<u8> {
         self.inbound.finish();
-        let Turn { received, duplicate, acknowledge, late, mut answers } = std::mem::take(&mut self.turn);
+        let Turn { received, duplicate, acknowledge, late, letters, mut answers } =
+            std::mem::take(&mut self.turn);
+        letters.inspect(|next| append_small(&mut answers, kind::LETTER_ACK, next));
         self.peer.counters.received.inc_by(received);
         self.peer.counters.duplicate.inc_by(duplicate);
         self.peer.counters.dropped_overtaken.inc_by(late);
@@ -184,6 +190,21 @@ impl FrameHandler {
         if may_send {
             self.received.lock().acknowledgement(&self.deferred.floors.lock(), self.origin).append(answers);
         }
+    }
+
+    fn handle_letter(
+        &mut self,
+        cluster: &Arc<Cluster>,
+        body: &[u8],
+        now: Instant,
+    ) -> Result<bool, LinkError> {
+        let malformed = || LinkError::MalformedFrame(kind::LETTER);
+        let (head, content) = relay::read(body).ok_or_else(malformed)?;
+        let (frame, _) =
+            Frame::parse(content)?.filter(|(frame, _)| frame.kind != kind::LETTER).ok_or_else(malformed)?;
+        let (is_next, next) = self.peer.admit_letter(&self.replica, head);
+        self.turn.letters = Some(next);
+        Ok(!is_next || self.handle_frame(cluster, frame, now)?)
     }
 
     fn handle_forward(&mut self, frame: Frame<'_>, now: Instant) -> Result<(), LinkError> {

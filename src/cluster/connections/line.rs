@@ -13,21 +13,20 @@ use tokio::task::JoinSet;
 use super::line_reader::Reader;
 use crate::cluster::Cluster;
 use crate::cluster::line::{Line, PollSets, Writer};
-use crate::cluster::link::{Established, Hello, LinkError};
+use crate::cluster::link::{Carrier, Established, Halves, Hello, LinkError};
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::cluster::wire::origin_of;
 use crate::machine::clock;
-use crate::machine::socket::{SocketControl, SocketStream};
 
 /// A connection whose handshake has shown that its ends are in different sites.
 pub struct Opening {
-    pub established: Established<SocketStream>,
+    pub established: Established<Halves>,
     /// This node's HELLO.
     pub own: Hello,
     pub dialled: bool,
     /// The time that the handshake has taken.
     pub took: Duration,
-    pub socket: SocketControl,
+    pub carrier: Carrier,
 }
 
 /// Tells the cluster when the line's task ends, in whichever way.
@@ -36,10 +35,10 @@ struct Up<'a>(&'a Cluster, &'a Arc<Line>);
 /// Runs a line until it ends.
 pub async fn run(
     cluster: Arc<Cluster>,
-    Opening { established, own, dialled, took, socket }: Opening,
+    Opening { mut established, own, dialled, took, carrier }: Opening,
 ) -> Result<(), LinkError> {
-    let Established { stream, sealer, opener, input, plain, hello, protocol, certificates } = established;
-    let link = cluster.admit_link(&own.replica, &hello, protocol, dialled, certificates)?.0;
+    let link = cluster.admit_link(&own.replica, &mut established, &carrier, dialled)?.0;
+    let Established { stream, sealer, opener, input, plain, hello, .. } = established;
     let opened_ms = own.wall_clock_ms.max(hello.wall_clock_ms);
     let ends =
         origin_of(&own.replica) ^ origin_of(&hello.replica) ^ own.wall_clock_ms.min(hello.wall_clock_ms);
@@ -55,13 +54,13 @@ pub async fn run(
     line.link.shortest_round_trip.store((took.as_micros() as u64 / 2).max(1), Ordering::Relaxed);
     line.counters.round_trip_micros.store((took.as_micros() as u64 / 2).max(1), Ordering::Relaxed);
     line.counters.opened.fetch_add(1, Ordering::Relaxed);
-    socket.tune_for_line();
+    let _carrier = carrier.into_line();
     let is_compressed = own.site.compresses && hello.site.compresses;
     let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
     let (read, write) = stream.into_halves();
     let sets = cluster.sets.clone();
     let poll_sets: PollSets = Box::new(move |line, is_urgent, now| sets.poll_line(line, is_urgent, now));
-    let writer = Writer::new(poll_sets, line.clone(), (write, sealer, socket), is_compressed, rate, dialled)?;
+    let writer = Writer::new(poll_sets, line.clone(), (write, sealer), is_compressed, rate, dialled)?;
     let reader = Reader::new(&cluster, &line, opener, is_compressed)?;
     let mut writing = JoinSet::new();
     writing.spawn(writer.run());
@@ -81,7 +80,7 @@ impl Drop for Up<'_> {
                 tracing::info!(site = %line.site, peer = %line.link.replica, "line down");
             }
         });
-        cluster.sets.handle_carrier_down(&line.link, now);
+        cluster.paths.handle_carrier_down(&line.link, now);
     }
 }
 

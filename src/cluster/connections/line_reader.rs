@@ -12,19 +12,19 @@ use bytes::BytesMut;
 use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
-use super::relayed::RoutedInbound;
+use super::routed::RoutedInbound;
 use crate::cluster::Cluster;
-use crate::cluster::line::{ChunkReader, Control, Decoded, Decoder, Line, PING_EVERY};
+use crate::cluster::hop::{Control, Decoded, Decoder};
+use crate::cluster::line::{ChunkReader, Line, PING_EVERY};
 use crate::cluster::link::{LinkError, ReadHalf, RecordOpener, open_into};
-use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::clock;
 
 /// A line on which nothing arrives for two pings and this many round trips is closed.
 const SILENT_ROUND_TRIPS: u32 = 8;
 /// The time between two checks whether to send an acknowledgement that is held back.
 const HELD_CHECK_EVERY: Duration = Duration::from_millis(5);
-/// The most bytes that are read at once, and the bytes of frames after which these are passed on.
-const READ_MAX: usize = 256 << 10;
+/// The room for the bytes that are read at once.
+const READ_ROOM: usize = 32 << 10;
 
 /// The reading end of a line.
 pub struct Reader<'a> {
@@ -64,7 +64,7 @@ impl<'a> Reader<'a> {
                 tokio::task::yield_now().await;
             }
             plain.drain(..plain.len() - rest.len());
-            input.reserve(READ_MAX / 8);
+            input.reserve(READ_ROOM);
             let count = self.read(&mut read, &mut input).await?;
             self.line.counters.received.fetch_add(count as u64, Ordering::Relaxed);
         }
@@ -80,11 +80,7 @@ impl<'a> Reader<'a> {
                 Ok(Ok(0)) => return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into()),
                 Ok(count) => return Ok(count?),
                 Err(_) if silence.is_zero() => return Err(LinkError::Silent),
-                Err(_) => self.routed.acknowledge_held(
-                    self.cluster,
-                    |head, it| line.send(head, it, clock::now()),
-                    clock::now(),
-                ),
+                Err(_) => self.routed.acknowledge_held(self.cluster, &line.link, clock::now()),
             }
         }
     }
@@ -92,35 +88,13 @@ impl<'a> Reader<'a> {
     fn handle_records(&mut self, now: Instant) -> Result<(), LinkError> {
         let Reader { cluster, line, chunks, decoders, routed, .. } = self;
         for (stream, decoder) in chunks.streams.iter_mut().zip(decoders) {
-            let (mut used, mut frames, mut way) = (0, Vec::new(), None::<Arc<RoutedHead>>);
-            let mut pass = |way: Option<Arc<RoutedHead>>, frames: &[u8]| {
-                way.inspect(|head| {
-                    routed.handle(cluster, head, frames, |head, it| line.send(head, it, now), now)
-                });
-            };
-            loop {
-                let before = frames.len();
-                let Some((decoded, length)) =
-                    decoder.decode(stream.get(used..).unwrap_or_default(), &mut frames)?
-                else {
-                    break;
-                };
-                used += length;
-                match decoded {
-                    Decoded::Frame(head) if way.as_ref() == Some(&head) && before < READ_MAX => {}
-                    Decoded::Frame(head) => {
-                        pass(way.replace(head), frames.get(..before).unwrap_or_default());
-                        frames.drain(..before);
-                    }
-                    Decoded::Control(control) => handle_control(cluster, line, control, now)?,
-                    Decoded::Nothing => {}
+            decoder.read(stream, |decoded| match decoded {
+                Decoded::Frames(head, frames) => {
+                    routed.handle(cluster, &line.link, head, frames, now);
+                    Ok(())
                 }
-            }
-            pass(way, &frames);
-            stream.drain(..used);
-            if stream.is_empty() {
-                stream.shrink_to(READ_MAX);
-            }
+                Decoded::Control(control) => handle_control(cluster, line, control, now),
+            })?;
         }
         Ok(())
     }

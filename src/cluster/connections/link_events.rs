@@ -10,12 +10,12 @@ use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
 use crate::cluster::host::confirm_all;
-use crate::cluster::link::{Hello, LinkError, SPOKEN};
-use crate::cluster::membership::{Carried, Link, LinkProof, Peer};
+use crate::cluster::link::{Carrier, Established, Halves, Hello, LinkError, SPOKEN};
+use crate::cluster::membership::{Carried, Link, Peer};
+use crate::cluster::mesh::{LinkProof, Transport};
 use crate::cluster::stream::Received;
 use crate::cluster::wire::{kind, origin_of};
 use crate::machine::clock;
-use crate::pki::revocation::CertificateId;
 
 /// If clocks differ by more than this, the operator is warned.
 const CLOCKS_MAY_DIFFER_MS: u64 = 60_000;
@@ -37,6 +37,7 @@ impl Cluster {
             forwards_received,
             wall_clock_ms: clock::wall_ms(),
             site: self.context.site().greeting.clone(),
+            transport: self.context.config.transport,
         }
     }
 
@@ -45,10 +46,9 @@ impl Cluster {
     pub(crate) fn admit_link(
         &self,
         me: &ReplicaId,
-        hello: &Hello,
-        protocol: u16,
+        Established { hello, protocol, certificates, .. }: &mut Established<Halves>,
+        carrier: &Carrier,
         dialled: bool,
-        certificates: Box<[CertificateId]>,
     ) -> Result<(Arc<Link>, Digest), LinkError> {
         let now = clock::now();
         let theirs = &hello.replica;
@@ -69,14 +69,18 @@ impl Cluster {
             id: self.transport.next_link(),
             replica: theirs.clone(),
             origin: origin_of(theirs),
-            protocol,
-            certificates,
+            protocol: *protocol,
+            transport: carrier.transport(),
+            forced: self.context.config.transport.forced_with(hello.transport),
+            packets: carrier.packets(),
+            certificates: std::mem::take(certificates),
             dialled_by: dialled_by.clone(),
             wake: Notify::new(),
             closed: Notify::new(),
             started: now,
             proof: Mutex::new(LinkProof { answered: now, asked: now }),
             carried: Carried::default(),
+            passing: Mutex::default(),
             shortest_round_trip: AtomicU64::new(u64::MAX),
             heard_micros: AtomicU64::new(0),
         });
@@ -102,7 +106,7 @@ impl Cluster {
             }
             let present = self.context.peers.link_to(&theirs.name);
             if let Some(present) = &present
-                && !is_preferred(present, theirs, dialled_by, lower, now)
+                && !is_preferred(present, link, lower, now)
             {
                 return Err(LinkError::Superseded);
             }
@@ -124,7 +128,7 @@ impl Cluster {
             Ok((peer, done))
         })?;
         confirm_all(done, now);
-        tracing::info!(peer = %theirs, dialled = *dialled_by == me.name, protocol, "link up");
+        tracing::info!(peer = %theirs, dialled = *dialled_by == me.name, protocol, transport = link.transport.name(), "link up");
         self.handle_met(hello, link, now);
         Ok((peer, self.streams.inbound().stream(theirs)))
     }
@@ -184,7 +188,7 @@ impl Cluster {
                 tracing::info!(peer = %link.replica, "link down");
             }
         });
-        self.sets.handle_carrier_down(link, now);
+        self.paths.handle_carrier_down(link, now);
         peer.confirm_unreachable(now);
     }
 
@@ -220,20 +224,16 @@ const DOUBTFUL_AFTER: Duration = Duration::from_millis(1500);
 
 /// Returns whether a new link replaces the present one. Both ends decide the same, whichever link came up first for
 /// them.
-fn is_preferred(
-    present: &Link,
-    replica: &ReplicaId,
-    dialled_by: &NodeName,
-    lower: &NodeName,
-    now: Instant,
-) -> bool {
+fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> bool {
     let doubtful = now.saturating_duration_since(present.answered()) > DOUBTFUL_AFTER;
-    match replica.incarnation.cmp(&present.replica.incarnation) {
+    match new.replica.incarnation.cmp(&present.replica.incarnation) {
         // If the earlier incarnation still answers, its end has not been noticed yet, or two nodes have the same name.
         std::cmp::Ordering::Greater => doubtful,
         std::cmp::Ordering::Less => false,
-        // If two links cross, the one stays that was dialled by the node with the lower name. If a node dials again, it
-        // has lost its present link.
-        std::cmp::Ordering::Equal => *dialled_by == present.dialled_by || dialled_by == lower || doubtful,
+        // If a node dials again, it has lost its present link, or wants another transport.
+        std::cmp::Ordering::Equal if new.dialled_by == present.dialled_by || doubtful => true,
+        // If two links cross, QUIC stays, or else the one that was dialled by the node with the lower name.
+        std::cmp::Ordering::Equal if new.transport != present.transport => new.transport == Transport::Quic,
+        std::cmp::Ordering::Equal => new.dialled_by == *lower,
     }
 }

@@ -11,8 +11,9 @@ mod line;
 mod line_reader;
 mod link;
 mod link_events;
+mod link_writer;
 mod observations;
-mod relayed;
+mod routed;
 mod site_review;
 mod site_status;
 

@@ -11,7 +11,8 @@ use super::dial_host::dial_site;
 use super::site_status::Drains;
 use crate::cluster::Cluster;
 use crate::cluster::link::Addresses;
-use crate::cluster::membership::FarWay;
+use crate::cluster::membership::Route;
+use crate::cluster::mesh::Delay;
 use crate::cluster::sets::{Replication, SETS, SITES, crosses_lines};
 use crate::cluster::sites::{
     Convoy, DialTarget, Directory, FarMember, MEMBERS_MAX, NodeEntry, Placement, Seen, SiteDialer, SiteName,
@@ -246,21 +247,32 @@ impl Cluster {
                 false => context.link_towards(&route.holder),
             };
             let Some(via) = via else { continue };
-            let (head, convoy) = (
-                RoutedHead::new(me.clone(), replica.clone()),
-                review.convoys.entry(member.site.clone()).or_default().clone(),
-            );
+            // The way to the holder of the line is a part of this one.
+            let near = context.path_to(&route.holder).map(|path| path.through).unwrap_or_default();
+            let holder = Some(&route.holder).filter(|holder| **holder != me);
+            let ends = holder.into_iter().chain([&route.far_end]).filter(|it| *it != replica);
+            let way = Route {
+                via,
+                head: Arc::new(RoutedHead::new(me.clone(), replica.clone())),
+                path: route.path ^ holder.and_then(|it| context.way_to(it)).map_or(0, |(_, path)| path),
+                through: near.into_iter().chain(ends.map(|it| it.name.clone())).collect(),
+                is_sound: true,
+                convoy: Some(review.convoys.entry(member.site.clone()).or_default().clone()),
+            };
             // The newest incarnation comes last.
             ways.insert(
                 &replica.name,
-                (via, FarWay::new(head, route.path, route.round_trip, convoy), state.is_live()),
+                (way, Delay { round_trip: route.round_trip, ..Delay::default() }, state.is_live()),
             );
         }
         ways.keys()
             .filter(|name| **name != context.name_of_node())
             .for_each(|name| drop(context.peers.find_or_insert(name)));
         for peer in context.peers.all().into_iter().filter(|peer| peer.is_far()) {
-            peer.review_far_way(ways.remove(peer.name()), now);
+            match ways.remove(peer.name()) {
+                Some((way, delay, is_alive)) => peer.review_route(Some(way), delay, is_alive, now),
+                None => peer.review_route(None, peer.delay(), false, now),
+            };
         }
     }
 

@@ -2,7 +2,7 @@
 
 mod lost_nodes;
 mod reach;
-mod relays;
+mod routing;
 mod sending;
 mod site_routes;
 
@@ -55,6 +55,8 @@ pub struct ClusterContext {
     /// Counts the questions of other nodes that are being answered.
     answers: Arc<()>,
     numbers: AtomicU64,
+    /// The longest time for an answer within the site, in milliseconds.
+    longest_delay_ms: AtomicU64,
     /// See [`ClusterContext::is_returning`].
     is_returning: AtomicBool,
     /// The incarnation of the sets, for tasks that must not wait for a large merge.
@@ -67,6 +69,7 @@ impl ClusterContext {
             me: Mutex::new(config.replica.clone()),
             is_returning: AtomicBool::new(false),
             numbers: AtomicU64::new(1),
+            longest_delay_ms: AtomicU64::new(0),
             answers: Arc::default(),
             members: Members::default(),
             peers: Peers::new(&config),
@@ -169,7 +172,7 @@ impl ClusterContext {
 
     /// Returns the longest time for which a connect waits for a silent node. A move takes several round trips.
     pub(super) fn move_timeout(&self) -> Duration {
-        self.config.takeover_timeout + 8 * self.sites.round_trip()
+        self.config.takeover_timeout + 8 * self.round_trip()
     }
 
     /// Returns that time for a move from or to this node. A busy line is slow, and says by itself when it is dead.

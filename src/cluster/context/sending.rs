@@ -6,10 +6,12 @@ use rumormq_gossip::ReplicaId;
 use serde::Serialize;
 
 use super::ClusterContext;
+use crate::cluster::link::MESH_PROTOCOL;
 use crate::cluster::wire::custody::{CUSTODY, CustodyMessage};
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
 use crate::cluster::wire::kind;
+use crate::machine::clock;
 
 /// The maximum size of a piece in bytes.
 const PIECE_MAX: usize = 256 << 10;
@@ -22,11 +24,11 @@ const QUEUE_MAX: usize = 1 << 20;
 impl ClusterContext {
     /// Sends bytes in [pieces](pieces_of), no faster than the link can send them. `message` creates the message for a
     /// piece from its number, its bytes, and whether it is the last. Returns `false` if the link is gone.
-    pub(in crate::cluster) async fn send_pieces<'a, M: Serialize>(
+    pub(in crate::cluster) async fn send_pieces<'a>(
         &self,
         to: &ReplicaId,
         bytes: &'a [u8],
-        message: impl Fn(u32, &'a [u8], bool) -> M,
+        message: impl Fn(u32, &'a [u8], bool) -> HandoverMessage,
     ) -> bool {
         let last = pieces_of(bytes) - 1;
         for number in 0..=last {
@@ -40,8 +42,24 @@ impl ClusterContext {
         true
     }
 
-    /// Sends a message of a handover or a copy, if there is a way to the replica.
-    pub(in crate::cluster) fn send(&self, to: &ReplicaId, message: &impl Serialize) {
+    /// Sends a message of a handover, if there is a way to the replica.
+    pub(in crate::cluster) fn send(&self, to: &ReplicaId, message: &HandoverMessage) {
+        self.send_letter(to, |out| append_small(out, kind::HANDOVER, message));
+    }
+
+    /// Sends one frame, if there is a way to the replica. Within the site, it is sent again if that way loses it.
+    pub(in crate::cluster) fn send_letter(&self, to: &ReplicaId, append: impl FnOnce(&mut Vec<u8>)) {
+        let Some(peer) = self.peers.find(&to.name) else { return };
+        if peer.is_far() || self.protocol_of(to) < Some(MESH_PROTOCOL) {
+            return peer.send(to, append);
+        }
+        let mut frame = Vec::new();
+        append(&mut frame);
+        peer.send_letter(to, frame, clock::now());
+    }
+
+    /// Sends a message about a copy or about custody, if there is a way to the replica. Its protocol repeats what is lost.
+    pub(in crate::cluster) fn send_once(&self, to: &ReplicaId, message: &impl Serialize) {
         if let Some(peer) = self.peers.find(&to.name) {
             peer.send(to, |out| append_small(out, kind::HANDOVER, message));
         }
@@ -74,7 +92,7 @@ impl ClusterContext {
     /// Sends a message about custody, if there is a way to the replica.
     pub(in crate::cluster) fn tell(&self, to: &ReplicaId, message: &CustodyMessage) {
         if self.is_understood(to) {
-            self.send(to, &(CUSTODY, message));
+            self.send_once(to, &(CUSTODY, message));
         }
     }
 

@@ -1,15 +1,9 @@
-//! Passes frames on towards a node of another site.
-//!
-//! ```text
-//! A1  ROUTED {from A1, to B2}  A2  ==== line ====  B1  ROUTED {from A1, to B2}  B2
-//! ```
-//! Each hop chooses the next one, and drops frames for which it has none. The two ends repeat what is lost, as through a
-//! [relay](super::relays).
+//! This node's lines, and its routes to other sites.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
 use rumormq_gossip::{NodeName, ReplicaId};
@@ -17,9 +11,7 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
 use crate::cluster::line::{Line, LineCounters};
-use crate::cluster::membership::Link;
 use crate::cluster::sites::{Route, SiteName};
-use crate::cluster::wire::relay::RoutedHead;
 
 /// Nodes of one site with a longer round trip would be better off in two.
 const DISTANT_FROM: Duration = Duration::from_millis(20);
@@ -78,9 +70,9 @@ impl SiteRoutes {
         Duration::from_millis(self.round_trip_ms.load(Ordering::Relaxed))
     }
 
-    /// Returns the round trip to a member of another site, or zero for any other node.
-    pub(crate) fn round_trip_to(&self, replica: &ReplicaId) -> Duration {
-        self.routes.read().get(replica).map_or(Duration::ZERO, |route| route.round_trip)
+    /// Returns the route to a member of another site.
+    pub(crate) fn route_to(&self, replica: &ReplicaId) -> Option<Route> {
+        self.routes.read().get(replica).cloned()
     }
 
     /// Returns the line to this node, if this one holds it.
@@ -132,29 +124,6 @@ impl SiteRoutes {
 }
 
 impl ClusterContext {
-    pub(crate) fn pass_routed(&self, head: &RoutedHead, frames: &[u8], now: Instant) {
-        let Some(hops) = head.hops.checked_sub(1) else { return self.counters.relay_unroutable.inc() };
-        let (head, route) =
-            (RoutedHead { hops, ..head.clone() }, self.sites.routes.read().get(&head.to).cloned());
-        let near = match route {
-            Some(route) if route.holder.name != *self.name_of_node() => route.holder,
-            Some(route) => match self.sites.line_to(&route.far_end) {
-                Some(line) => return line.send(&head, frames, now),
-                None => return self.counters.relay_unroutable.inc(),
-            },
-            None => head.to.clone(),
-        };
-        match self.link_towards(&near).and_then(|link| self.peers.find(&link.replica.name)) {
-            Some(peer) => peer.pass_routed(&head, frames),
-            None => self.counters.relay_unroutable.inc(),
-        }
-    }
-
-    /// Returns the link on which a node of this site is reached: its own, or that of a node in between.
-    pub(crate) fn link_towards(&self, near: &ReplicaId) -> Option<Arc<Link>> {
-        self.peers.find(&near.name).filter(|peer| !peer.is_far())?.first_link_to(near)
-    }
-
     /// Returns the nodes of this site that are so far away that another site would suit them, each with its round trip.
     pub fn distant_peers(&self) -> Vec<(NodeName, Duration)> {
         let settled = self.peers.links().filter(|link| link.answered() > link.started + MEASURED_AFTER);

@@ -127,14 +127,14 @@ impl Copies {
             is_reachable: self.context.is_reachable(keeper),
             answers: self.context.answers(keeper),
             has_room: self.context.has_room(keeper),
-            line: self.context.is_far(&keeper.name).then(|| self.context.sites.round_trip_to(keeper)),
+            line: self.context.is_far(&keeper.name).then(|| self.context.round_trip_to(keeper)),
         }
     }
 
     /// Sends a piece of a copy. Returns whether the way has room for another one.
     pub fn send_piece(&self, to: &CopyTarget, CopyPiece { number, bytes, is_last }: CopyPiece<'_>) -> bool {
         self.context
-            .send(&to.keeper, &CopyMessage::Piece(Piece { series: to.series, number, bytes, is_last }));
+            .send_once(&to.keeper, &CopyMessage::Piece(Piece { series: to.series, number, bytes, is_last }));
         self.context.has_room(&to.keeper)
     }
 
@@ -230,6 +230,12 @@ impl Copies {
         }
         if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.replica == *keeper)) {
             return Some(Keeper::Working);
+        }
+        // A copy is a steady flow, which should burden no other node.
+        let hops_to =
+            |target: &DrainTarget| self.context.path_to(&target.replica).map(|path| path.through.len());
+        if let Some(fewest) = able.iter().filter_map(hops_to).min() {
+            able.retain(|target| hops_to(target) == Some(fewest));
         }
         let chosen = preferred_node(&able, self.context.name_of_node().as_str()).map(|it| it.replica.clone());
         let may_return = |keeper: &ReplicaId| {

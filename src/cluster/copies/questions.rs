@@ -87,7 +87,7 @@ impl Copies {
                 && self.context.answers(to)
                 && self.context.is_understood(to)
         };
-        let round_trip = self.context.sites.round_trip();
+        let round_trip = self.context.round_trip();
         let (deadline, mut again) =
             (clock::now() + ANSWER_MAX + 4 * round_trip, 2 * round_trip + PAUSE_MAX / 10);
         while asked.iter().any(is_awaited) && clock::now() < deadline {
@@ -267,7 +267,7 @@ impl Copies {
                 self.given_up.lock().insert(
                     name.clone(),
                     (),
-                    now + 2 * (ANSWER_MAX + PAUSE_MAX + 4 * self.context.sites.round_trip()),
+                    now + 2 * (ANSWER_MAX + PAUSE_MAX + 4 * self.context.round_trip()),
                     now,
                 );
                 (name, &|of| of.name == *name)

@@ -66,9 +66,10 @@ impl Copies {
         match is_refused {
             true => self.context.tell(from, &CustodyMessage::Refused(series)),
             // If a piece before this one was lost, the batch comes again.
-            false => self
-                .context
-                .send(from, &CopyMessage::Ack(series, pieces, self.context.host.lacks_blocks(from, series))),
+            false => self.context.send_once(
+                from,
+                &CopyMessage::Ack(series, pieces, self.context.host.lacks_blocks(from, series)),
+            ),
         }
     }
 }

@@ -225,7 +225,7 @@ impl Streams {
         {
             load(run);
         }
-        let line = self.context.is_far(&to.name).then(|| self.context.sites.round_trip_to(to));
+        let line = self.context.is_far(&to.name).then(|| self.context.round_trip_to(to));
         let batch = self.inherited.lock().streams.get_mut(name).and_then(|stream| {
             stream.line = line;
             stream.poll_send(to, now)

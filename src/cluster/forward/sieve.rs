@@ -74,9 +74,7 @@ impl Streams {
                     let index = self.context.peers.index_of(&to).filter(|_| !is_over);
                     index.map_or(Sieve::Off, |index| Sieve::Open(to, index, self.context.host.clone()))
                 }
-                State::Asking(Some(at))
-                    if now < at + ASK_AGAIN + 2 * self.context.sites.round_trip_to(&to) =>
-                {
+                State::Asking(Some(at)) if now < at + ASK_AGAIN + 2 * self.context.round_trip_to(&to) => {
                     continue;
                 }
                 State::Asking(_) | State::Told(..) => {

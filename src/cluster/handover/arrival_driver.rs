@@ -219,7 +219,7 @@ async fn ask(handovers: &Handovers, id: &str, former: &ReplicaId) -> Option<bool
     while handovers.context.answers(former) {
         handovers.context.send(former, &HandoverMessage::Ask { id: id.into() });
         if let Ok(offered) = timeout(
-            CHECK_EVERY + 2 * handovers.context.sites.round_trip_to(former),
+            CHECK_EVERY + 2 * handovers.context.round_trip_to(former),
             handovers.arrivals.is_offered(id),
         )
         .await

@@ -141,7 +141,7 @@ impl Driver<'_> {
                     let first = match handovers.context.is_returning()
                         && handovers.context.is_far(&self.owner.name)
                     {
-                        true => OFFER_AGAIN + 2 * handovers.context.sites.round_trip_to(&self.owner),
+                        true => OFFER_AGAIN + 2 * handovers.context.round_trip_to(&self.owner),
                         false => handovers.context.move_timeout(),
                     };
                     patience = patience.min(first + clock::since(self.began));

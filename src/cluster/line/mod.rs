@@ -3,15 +3,13 @@
 //! ```text
 //! frames of all nodes -> queue -> records -> three streams in chunks -> zstd -> cookie or TLS
 //! ```
-//! `queue` lets acknowledgements overtake, and gives origins equal shares. `records` sends a message once for all nodes
-//! that get it. `chunks` lets urgent records and moving sessions overtake a long message. These three do no I/O. `writer` runs them.
+//! The queue and the records are those of any [hop](super::hop). `chunks` lets urgent records and moving sessions overtake a
+//! long message, and does no I/O. `writer` runs them.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 mod chunks;
-mod queue;
-mod records;
 #[cfg(test)]
 mod tests;
 mod writer;
@@ -20,15 +18,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
 use rumormq_gossip::Message;
 
+use crate::cluster::hop::Control;
 use crate::cluster::membership::Link;
 use crate::cluster::sites::{LineEntry, SiteName};
 use crate::cluster::wire::relay::RoutedHead;
 pub use chunks::ChunkReader;
-use queue::LineQueue;
-pub use records::{Control, Decoded, Decoder};
 pub use writer::{PING_EVERY, PollSets, Writer};
 
 /// The longest time for which frames are gathered.
@@ -42,8 +38,6 @@ pub struct Line {
     pub site: SiteName,
     /// See [`LineEntry::id`].
     pub id: u64,
-    /// No other lock is taken while this is held.
-    queue: Mutex<LineQueue>,
     /// The counters of all lines to that site.
     pub counters: Arc<LineCounters>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
@@ -74,14 +68,12 @@ pub struct LineCounters {
 impl Line {
     /// Creates a line with an empty queue.
     pub fn new(link: Arc<Link>, site: SiteName, id: u64, counters: Arc<LineCounters>) -> Line {
-        Line { link, site, id, queue: Default::default(), counters, told_ms: 0.into() }
+        Line { link, site, id, counters, told_ms: 0.into() }
     }
 
     /// Sends whole frames of one node to another.
     pub fn send(&self, head: &RoutedHead, frames: &[u8], now: Instant) {
-        let dropped = self.queue.lock().push(head, frames, now);
-        self.counters.dropped.fetch_add(dropped, Ordering::Relaxed);
-        self.link.wake.notify_one();
+        self.counters.dropped.fetch_add(self.link.pass(head, frames, now), Ordering::Relaxed);
     }
 
     /// Sends a message of the replicated sets.
@@ -90,7 +82,7 @@ impl Line {
     }
 
     pub(super) fn send_control(&self, control: Control) {
-        self.queue.lock().push_control(control);
+        self.link.passing.lock().push_control(control);
         self.link.wake.notify_one();
     }
 
@@ -134,11 +126,8 @@ impl Line {
 /// Reads bytes as the other end of a line would send them.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let mut decoder = records::Decoder::default();
-    let mut rest = data;
-    while let Ok(Some((_, length))) = decoder.decode(rest, &mut Vec::new()) {
-        rest = rest.get(length..).unwrap_or_default();
-    }
+    let mut decoder = crate::cluster::hop::Decoder::default();
+    let _ = decoder.read::<crate::cluster::link::MalformedLine>(&mut data.to_vec(), |_| Ok(()));
     for is_compressed in [false, true] {
         let _ = chunks::ChunkReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data));
     }

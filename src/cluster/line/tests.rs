@@ -5,8 +5,8 @@ use proptest::collection::vec;
 use rumormq_gossip::{Incarnation, NodeName, ReplicaId};
 
 use super::chunks::{ChunkReader, ChunkWriter};
-use super::queue::LineQueue;
-use super::records::{Decoded, Decoder, Encoder};
+use crate::cluster::hop::{Decoded, Decoder, Encoder, HopQueue};
+use crate::cluster::link::MalformedLine;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
 
@@ -38,13 +38,14 @@ proptest! {
         let sent = ChunkWriter::new(is_compressed).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
         let mut reader = ChunkReader::new(is_compressed).unwrap();
         sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
-        let (mut decoder, mut rest, mut read, mut frame) = (Decoder::default(), &reader.streams[1][..], Vec::new(), Vec::new());
-        while let Some((decoded, length)) = decoder.decode(rest, &mut frame).unwrap() {
-            rest = &rest[length..];
-            if let Decoded::Frame(way) = decoded {
-                read.push((way, std::mem::take(&mut frame)));
+        let mut read = Vec::new();
+        Decoder::default().read::<MalformedLine>(&mut reader.streams[1], |decoded| {
+            let Decoded::Frames(way, mut rest) = decoded else { panic!("{decoded:?}") };
+            while let Some((_, length)) = frame::Frame::parse(rest).unwrap() {
+                read.push((Arc::new(way.clone()), rest.split_off(..length).unwrap().to_vec()));
             }
-        }
+            Ok(())
+        }).unwrap();
         prop_assert_eq!((&reader.streams[0][..], read), (&b"urgent"[..], frames));
     }
 }
@@ -62,7 +63,7 @@ fn a_message_for_a_further_node_takes_a_few_bytes() {
 
 #[test]
 fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
-    let (mut queue, now, mut dropped) = (LineQueue::default(), Instant::now(), 0);
+    let (mut queue, now, mut dropped) = (HopQueue::default(), Instant::now(), 0);
     queue.push(&way(1, 9), &frame_of(kind::FORWARD, 1, 1, &[0; 1000]).repeat(100), now);
     queue.push(&way(2, 9), &frame_of(kind::FORWARD, 1, 1, &[0; 1000]).repeat(100), now);
     queue.push(

@@ -10,12 +10,9 @@ use tokio::time::{sleep_until, timeout_at};
 
 use super::Line;
 use super::chunks::ChunkWriter;
-use super::records::{Control, Encoder};
+use crate::cluster::hop::{Control, Encoder};
 use crate::cluster::link::{LinkError, RecordSealer, WriteHalf};
-use crate::cluster::wire::frame::Frame;
-use crate::cluster::wire::relay::{self, RoutedHead};
 use crate::machine::clock;
-use crate::machine::socket::SocketControl;
 
 /// The time between two pings. Only the end that has dialled sends them.
 pub const PING_EVERY: Duration = Duration::from_secs(4);
@@ -36,7 +33,6 @@ pub struct Writer {
     line: Arc<Line>,
     write: WriteHalf,
     sealer: Option<RecordSealer>,
-    socket: SocketControl,
     chunks: ChunkWriter,
     urgent: Encoder,
     others: Encoder,
@@ -56,7 +52,7 @@ impl Writer {
     pub fn new(
         poll_sets: PollSets,
         line: Arc<Line>,
-        (write, sealer, socket): (WriteHalf, Option<RecordSealer>, SocketControl),
+        (write, sealer): (WriteHalf, Option<RecordSealer>),
         is_compressed: bool,
         rate: Option<u64>,
         pings: bool,
@@ -69,7 +65,6 @@ impl Writer {
             line,
             write,
             sealer,
-            socket,
             chunks,
             urgent,
             others: Encoder::default(),
@@ -111,7 +106,7 @@ impl Writer {
             if self.frames_owed == 0 && self.encode_sets(now) {
                 continue;
             }
-            let next = self.line.queue.lock().pop(&mut dropped, now);
+            let next = self.line.link.passing.lock().pop(&mut dropped, now);
             match next {
                 Some(queued) => {
                     self.frames_owed = self.frames_owed.saturating_sub(queued.frame.len());
@@ -129,7 +124,7 @@ impl Writer {
     /// Like [`Writer::encode_bulk`], for the frames that do not wait behind forwards.
     fn encode_others(&mut self) -> bool {
         while self.others.out.len() < self.part
-            && let Some(queued) = { self.line.queue.lock().pop_other() }
+            && let Some(queued) = { self.line.link.passing.lock().pop_other() }
         {
             self.line.counters.plain.fetch_add(queued.frame.len() as u64, Ordering::Relaxed);
             self.others.encode_frame(&queued.head, &queued.frame);
@@ -139,15 +134,11 @@ impl Writer {
 
     /// Queues the frames of this node itself. Returns whether there were any.
     fn take_own_frames(&self, now: Instant) -> bool {
-        let (link, mut own) = (&self.line.link, Vec::new());
-        link.carried.take(link.id, &mut own, now);
-        let mut rest = &own[..];
-        while let Ok(Some((frame, length))) = Frame::parse(rest) {
-            if let Some((head, frames)) = relay::read::<RoutedHead>(frame.body) {
-                let dropped = self.line.queue.lock().push(&head, frames, now);
-                self.line.counters.dropped.fetch_add(dropped, Ordering::Relaxed);
-            }
-            rest = rest.get(length..).unwrap_or_default();
+        let link = &self.line.link;
+        let own = link.carried.take(link.id, now);
+        for (head, frames) in &own {
+            let dropped = link.passing.lock().push(head, frames, now);
+            self.line.counters.dropped.fetch_add(dropped, Ordering::Relaxed);
         }
         !own.is_empty()
     }
@@ -172,7 +163,7 @@ impl Writer {
         while let Some(message) = (self.poll_sets)(&self.line, true, now) {
             plain += self.urgent.encode_control(Control::Gossip(message));
         }
-        let (controls, frames) = self.line.queue.lock().take_urgent();
+        let (controls, frames) = self.line.link.passing.lock().take_urgent();
         for control in controls {
             // The reader has subtracted the time at which the ping came.
             let control = if let Control::Pong(sent) = control {
@@ -231,7 +222,7 @@ impl Writer {
     fn count_packets(&mut self) {
         let (sent, lost, at) = self.packets;
         if clock::since(at) >= PING_EVERY / 2 {
-            let (all_sent, all_lost) = self.socket.packets().unwrap_or((sent, lost));
+            let (all_sent, all_lost) = self.line.link.packets.read().unwrap_or((sent, lost));
             self.line.counters.packets.fetch_add(all_sent.saturating_sub(sent), Ordering::Relaxed);
             self.line.counters.lost_packets.fetch_add(all_lost.saturating_sub(lost), Ordering::Relaxed);
             self.packets = (all_sent, all_lost, clock::now());

@@ -54,7 +54,7 @@ pub enum LinkError {
     /// The body of a frame cannot be decoded.
     #[error("the peer sent a malformed frame of type {0}")]
     MalformedFrame(u8),
-    /// A record of a line cannot be decoded.
+    /// A record cannot be decoded.
     #[error(transparent)]
     Line(#[from] MalformedLine),
     /// A forward cannot be decoded.
@@ -101,7 +101,7 @@ pub fn read_body<T: serde::de::DeserializeOwned>(frame: Frame<'_>) -> Result<T, 
     postcard::from_bytes(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))
 }
 
-/// The error for bytes that no line carries.
+/// The error for bytes that are no records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the peer sent a malformed record on its line")]
+#[error("the peer sent a malformed record")]
 pub struct MalformedLine;

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use rumormq_gossip::ReplicaId;
 use serde::{Deserialize, Serialize};
 
+use crate::cluster::mesh::TransportChoice;
 use crate::cluster::sites::SiteGreeting;
 
 /// Longest HELLO, in bytes. The version vectors of 500 members take a tenth of it.
@@ -42,12 +43,17 @@ pub struct Hello {
     pub wall_clock_ms: u64,
     /// The node's site. Between two sites, the connection becomes a line.
     pub site: SiteGreeting,
+    /// The transport that the node wants for links. One of 0.1.1 names none, and has only TCP.
+    pub transport: TransportChoice,
 }
 
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
 /// would not understand. Newer messages are then sent only on links that negotiated the version. `min` is the
 /// highest version of the release before, from which a cluster is upgraded node by node.
 pub const SPOKEN: ProtocolRange = ProtocolRange { min: 6, max: 7 };
+
+/// The first version with published links, QUIC, records on links, and letters.
+pub const MESH_PROTOCOL: u16 = 7;
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,6 +122,7 @@ const GOSSIP: u16 = 5;
 const FORWARDS_RECEIVED: u16 = 6;
 const WALL_CLOCK_MS: u16 = 7;
 const SITE: u16 = 8;
+const TRANSPORT: u16 = 9;
 
 impl Hello {
     /// Appends the encoded HELLO to `out`.
@@ -129,6 +136,9 @@ impl Hello {
         entry(out, WALL_CLOCK_MS, &self.wall_clock_ms);
         if self.site != SiteGreeting::default() {
             entry(out, SITE, &self.site);
+        }
+        if self.transport != TransportChoice::Tcp {
+            entry(out, TRANSPORT, &Some(self.transport));
         }
     }
 
@@ -144,6 +154,7 @@ impl Hello {
             forwards_received: optional(&entries, FORWARDS_RECEIVED)?,
             wall_clock_ms: optional(&entries, WALL_CLOCK_MS)?,
             site: optional(&entries, SITE)?,
+            transport: optional::<Option<_>>(&entries, TRANSPORT)?.unwrap_or(TransportChoice::Tcp),
         };
         let bounds = [
             (CLUSTER, hello.cluster.len() <= MAX_CLUSTER_LEN),
@@ -244,6 +255,7 @@ mod tests {
     fn hello() -> Hello {
         Hello {
             site: SiteGreeting::default(),
+            transport: TransportChoice::Tcp,
             cluster: "blue".into(),
             protocol: ProtocolRange { min: 1, max: 3 },
             replica: replica("a@host", 7),

@@ -1,4 +1,4 @@
-//! A link, the one TCP connection between two nodes.
+//! A link, the one connection between two nodes. It is the same on TCP and on a stream of [QUIC](super::quic).
 //!
 //! ```text
 //! preamble | (TLS) | (noise handshake) | frames: HELLO, then anything
@@ -12,6 +12,7 @@
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
+mod connection;
 mod error;
 mod gossip;
 mod handshake;
@@ -23,11 +24,12 @@ mod preamble;
 mod secure;
 mod tls;
 
+pub use connection::{Carrier, Connection, Halves};
 pub use error::{LinkError, MalformedLine, read_body};
 pub use gossip::{GossipDecoder, GossipEncoder};
 pub use handshake::{Established, HandshakeError, LinkCredentials, open_into, read_hello, shake_hands};
 pub use held::HeldAck;
-pub use hello::{Addresses, Hello, ProtocolRange, SPOKEN};
+pub use hello::{Addresses, Hello, MESH_PROTOCOL, ProtocolRange, SPOKEN};
 pub use loss_probes::LossProbes;
 pub use preamble::Preamble;
 pub use secure::{HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, prologue};

@@ -28,9 +28,9 @@ use tokio_rustls::rustls::{
 };
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
+use super::connection::Halves;
 use super::identity::NodeIdentity;
 use crate::machine::clock;
-use crate::machine::socket::SocketStream;
 use crate::pki::revocation::{CertificateId, Revoked};
 use crate::pki::{FileError, certificate, files, tls_cryptography};
 
@@ -312,11 +312,11 @@ pub type ReadHalf = Box<dyn AsyncRead + Send + Unpin>;
 /// The writing half of a link's stream. Bytes are sent only after a flush.
 pub type WriteHalf = Box<dyn AsyncWrite + Send + Unpin>;
 
-impl LinkStream<SocketStream> {
+impl LinkStream<Halves> {
     /// Divides the stream between a reader and a writer.
     pub fn into_halves(self) -> (ReadHalf, WriteHalf) {
         match self {
-            LinkStream::Clear(stream) => (Box::new(stream.reader), Box::new(stream.writer)),
+            LinkStream::Clear(stream) => stream.into_inner(),
             LinkStream::Tls(stream) => {
                 let (read, write) = tokio::io::split(*stream);
                 (Box::new(read), Box::new(write))

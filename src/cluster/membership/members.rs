@@ -79,6 +79,11 @@ impl Members {
         self.known.lock().get(replica).cloned().unwrap_or_default()
     }
 
+    /// Returns the address of a member for links and datagrams.
+    pub fn address_of(&self, replica: &ReplicaId) -> Option<SocketAddr> {
+        self.known.lock().get(replica)?.cluster_addr
+    }
+
     /// Returns [`Member::founded`], if the member's announcements have arrived.
     pub fn founded(&self, replica: &ReplicaId) -> Option<Option<u64>> {
         self.known.lock().get(replica).filter(|member| member.protocol.is_some()).map(|member| member.founded)
@@ -253,6 +258,7 @@ mod tests {
         ] {
             let hello = Hello {
                 site: Default::default(),
+                transport: Default::default(),
                 cluster: "c".to_owned(),
                 protocol: SPOKEN,
                 replica: replica.clone(),

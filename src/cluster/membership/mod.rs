@@ -7,11 +7,9 @@ mod members;
 mod newcomers;
 mod peer;
 mod peers;
-mod way;
 
 pub use known_peers::KnownPeers;
 pub(crate) use members::status;
 pub use members::{Members, Observations};
-pub use peer::{Carried, Destinations, FarWay, Link, Peer, PeerOrigin};
+pub use peer::{Carried, Destinations, Link, Peer, PeerOrigin, Route};
 pub use peers::Peers;
-pub use way::LinkProof;

@@ -2,15 +2,16 @@
 //!
 //! | question | the node is reachable if |
 //! |---|---|
-//! | [`Peer::has_way_to`] | there is a link to this incarnation of it, or another node relays |
+//! | [`Peer::has_way_to`] | there is a link or a route to this incarnation of it |
 //! | [`Peer::answers`] | the same, and it has answered on that way lately |
 //! | [`Peer::is_reachable`] | there is a reliable way to any incarnation, and the node counts as alive |
 //! | [`Peer::is_reachable_as`] | the same for this incarnation |
 //! | [`Peer::is_reached`] | the same as `is_reachable` a moment ago, without a lock |
 
 mod far;
+mod letters;
 mod link;
-mod relayed;
+mod route;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -20,9 +21,9 @@ use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{NodeName, ReplicaId};
 use smallvec::SmallVec;
 
-use super::way::WayChooser;
 use crate::backlog::{BacklogSize, LossReason, Run};
 use crate::cluster::host::{Receipt, confirm_all};
+use crate::cluster::mesh::Gauge;
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::sites::WaitFor;
 use crate::cluster::stream::{
@@ -31,16 +32,16 @@ use crate::cluster::stream::{
 use crate::cluster::wire::forward::{
     self, ForwardAck, ForwardSkip, Publication, Shares, StreamPosition, append_small,
 };
-use crate::cluster::wire::{ShareReportAck, ShareReports, frame, kind};
+use crate::cluster::wire::{LettersIn, LettersOut, ShareReportAck, ShareReports, frame, kind};
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
-pub use far::FarWay;
 pub use link::{Carried, Link};
-use relayed::Relay;
+pub use route::Route;
+use route::Routed;
 
 /// Most bytes of frames that wait for a link's writer. Beyond that, QoS 0 messages to this peer are dropped.
 const QUEUE_MAX: usize = 8 << 20;
-/// A peer that has not answered for this long counts as silent. It gets a ping every 500 ms.
+/// A peer that has not answered for this long, and the slack of its link, counts as silent. It gets a ping every 500 ms.
 const ANSWER_MAX: Duration = Duration::from_millis(1200);
 /// Frames of QoS 1 and 2 enter the queue only while it is shorter than this. The others stay in the stream of forwards.
 const FILL_MAX: usize = 1 << 20;
@@ -63,6 +64,8 @@ pub struct Peer {
     /// Whether publishers wait for it even if it is in another site.
     is_awaited_afar: bool,
     state: Mutex<PeerState>,
+    /// Judges the links to it. No other lock of the cluster is taken while this is held.
+    pub(in crate::cluster) gauge: Mutex<Gauge>,
 }
 
 /// The state of a peer, behind its lock. The lock is held while frames are appended, but not while they are written.
@@ -71,11 +74,8 @@ struct PeerState {
     link: Option<Arc<Link>>,
     /// Frames for the link's writer.
     queue: Vec<u8>,
-    /// Frames that other nodes send to this peer through this node.
-    passing: Vec<u8>,
     /// The way to the peer, if it is not the link.
-    relay: Option<Relay>,
-    chooser: WayChooser,
+    routed: Option<Routed>,
     /// When the current way was chosen, or an acknowledgement last arrived.
     progress: Instant,
     /// When reports on shared messages were last sent to it.
@@ -84,6 +84,8 @@ struct PeerState {
     stream: ForwardStream,
     /// The reports to send to it, on shared messages that it keeps copies of.
     share_reports: ShareReports,
+    letters: LettersOut,
+    letters_in: LettersIn,
     /// Whether the peer counts as alive in the cluster.
     alive: bool,
     /// When something last arrived from it.
@@ -97,14 +99,14 @@ impl Peer {
         let state = PeerState {
             link: None,
             queue: Vec::new(),
-            passing: Vec::new(),
-            relay: None,
-            chooser: WayChooser::default(),
+            routed: None,
             progress: now,
             told_at: now,
             last_token: 0,
             stream,
             share_reports: ShareReports::default(),
+            letters: LettersOut::default(),
+            letters_in: LettersIn::default(),
             alive: false,
             heard: now,
         };
@@ -116,6 +118,7 @@ impl Peer {
             is_near: AtomicBool::new(false),
             is_awaited_afar: wait_for == WaitFor::Cluster,
             state: Mutex::new(state),
+            gauge: Mutex::default(),
         }
     }
 
@@ -138,9 +141,9 @@ impl Peer {
     /// machine that has lost its power closes no link.
     pub fn answers(&self, replica: &ReplicaId, now: Instant) -> bool {
         let state = self.state.lock();
-        let has_answered = match (&state.relay, &state.link) {
-            (Some(relay), _) => relay.promising,
-            (None, Some(link)) => now.saturating_duration_since(link.answered()) < ANSWER_MAX,
+        let has_answered = match (&state.routed, &state.link) {
+            (Some(routed), _) => routed.route.is_sound,
+            (None, Some(link)) => now < link.answered() + ANSWER_MAX + self.gauge.lock().slack(),
             (None, None) => false,
         };
         has_answered && state.destination() == Some(replica)
@@ -178,13 +181,13 @@ impl Peer {
         if !state.is_reachable() {
             return self.counters.dropped_no_link.inc();
         }
-        let PeerState { relay, queue, .. } = &mut *state;
-        let queue = relay.as_mut().map_or(queue, |relay| &mut relay.at_most_once);
+        let PeerState { routed, queue, .. } = &mut *state;
+        let queue = routed.as_mut().map_or(queue, |routed| &mut routed.at_most_once);
         let place = StreamPosition { sequence: 0, publication };
         if queue.len() > QUEUE_MAX || forward::append(queue, place, application, shares, now).is_err() {
             return self.counters.dropped_link_full.inc();
         }
-        if relay.is_some() {
+        if routed.is_some() {
             self.counters.relayed.inc();
         }
         state.wake();
@@ -241,10 +244,12 @@ impl Peer {
         if state.destination() != Some(replica) {
             return;
         }
-        match state.way_queue() {
-            Some(queue) => append(queue),
-            None => return self.counters.dropped_link_full.inc(),
+        let PeerState { routed, queue, .. } = &mut *state;
+        let queue = routed.as_mut().map_or(queue, |routed| &mut routed.queue);
+        if queue.len() > 2 * QUEUE_MAX {
+            return self.counters.dropped_link_full.inc();
         }
+        append(queue);
         state.wake();
     }
 
@@ -257,15 +262,6 @@ impl Peer {
         }
         self.fill(&mut state, now);
         std::mem::swap(&mut state.queue, buffer);
-        if !state.passing.is_empty() {
-            match buffer.is_empty() {
-                true => std::mem::swap(&mut state.passing, buffer),
-                false => {
-                    buffer.append(&mut state.passing);
-                    state.passing = Vec::new();
-                }
-            }
-        }
         true
     }
 
@@ -275,10 +271,7 @@ impl Peer {
         let mut state = self.state.lock();
         state.link = Some(link);
         state.queue = Vec::new();
-        state.passing = Vec::new();
-        state.leave_relay_for_link();
-        state.chooser.handle_link_up();
-        state.progress = now;
+        state.leave_route(now);
         state.stream.handle_link_up(received, now, done);
         state.alive = true;
         self.note_reached(&state);
@@ -291,17 +284,15 @@ impl Peer {
     }
 
     /// Handles the end of a link. Returns `true` if it was the current one. In this case, [review the
-    /// way](Peer::review_way), and if there is none, [answer the waiting publishers](Peer::confirm_unreachable).
+    /// route](Peer::review_route), and if there is none, [answer the waiting publishers](Peer::confirm_unreachable).
     pub fn handle_link_down(&self, link: u64) -> bool {
         let mut state = self.state.lock();
         if state.link.as_ref().is_none_or(|current| current.id != link) {
             return false;
         }
         state.link = None;
-        state.chooser.handle_link_down();
         self.note_reached(&state);
         state.queue = Vec::new();
-        state.passing = Vec::new();
         true
     }
 
@@ -319,9 +310,6 @@ impl Peer {
     pub fn handle_liveness(&self, alive: bool, now: Instant, done: &mut Vec<Receipt>) {
         let mut state = self.state.lock();
         state.alive = alive;
-        if !alive && !self.is_far() {
-            state.end_relay();
-        }
         self.note_reached(&state);
         if !alive {
             state.stream.confirm_receipts(now, Duration::ZERO, done);
@@ -333,17 +321,13 @@ impl Peer {
         self.state.lock().heard = now;
     }
 
-    /// Handles an acknowledgement of forwards by this incarnation of the peer. It came over the link or through a
-    /// relay.
-    pub fn handle_ack(&self, from: &ReplicaId, ack: ForwardAck, relayed: bool, now: Instant) {
+    /// Handles an acknowledgement of forwards by this incarnation of the peer.
+    pub fn handle_ack(&self, from: &ReplicaId, ack: ForwardAck, now: Instant) {
         let mut done = Vec::new();
         let mut state = self.state.lock();
         // A late acknowledgement of an earlier incarnation says nothing about the messages that this one has.
         if state.destination() != Some(from) {
             return;
-        }
-        if relayed {
-            state.chooser.handle_answer(now);
         }
         if ack.is_pinned {
             state.stream.handle_pinned(ack.sequence, &mut done);
@@ -365,7 +349,8 @@ impl Peer {
     pub fn handle_round(&self, now: Instant, patience: Duration) {
         let mut done = Vec::new();
         let mut state = self.state.lock();
-        let patience = patience + state.stream.line_round_trip().map_or(Duration::ZERO, |it| 2 * it);
+        let patience = patience + 2 * state.stream.delay().total();
+        state.letters.expire(now);
         let late = now.saturating_duration_since(state.heard) >= patience || state.stream.is_late();
         if late && !state.stream.is_full() {
             state.stream.confirm_receipts(now, patience, &mut done);
@@ -443,7 +428,7 @@ impl Peer {
     /// Returns the number of bytes that wait to be written on the way to the peer.
     pub fn queue_len(&self) -> usize {
         let state = self.state.lock();
-        state.relay.as_ref().map_or(state.queue.len() + state.passing.len(), |relay| relay.queue.len())
+        state.routed.as_ref().map_or(state.queue.len(), |routed| routed.queue.len())
     }
 
     /// Returns the number of forwards to the peer so far, including those that found no link.
@@ -459,8 +444,8 @@ impl Peer {
     /// Returns whether everything for the peer is written and acknowledged.
     pub fn is_drained(&self) -> bool {
         let state = self.state.lock();
-        let relayed = state.relay.as_ref().is_none_or(|relay| relay.queue.is_empty());
-        relayed && state.queue.is_empty() && state.stream.is_empty()
+        let is_written = state.routed.as_ref().is_none_or(|routed| routed.queue.is_empty());
+        is_written && state.queue.is_empty() && state.stream.is_empty()
     }
 
     /// Returns the forwards that the peer has not acknowledged.
@@ -470,14 +455,17 @@ impl Peer {
 
     /// Moves forwards from the stream into the queue of the current way, up to its limit.
     fn fill(&self, state: &mut PeerState, now: Instant) {
-        let (is_relayed, mut horizon) = (state.relay.is_some(), u64::MAX);
+        let (is_relayed, mut horizon) = (state.routed.is_some(), u64::MAX);
         if is_relayed {
             state.ask_if_needed(now);
             horizon = state.keep_in_step(now);
         }
+        if state.letters.has_unsent() {
+            state.send_letters();
+        }
         let is_closed = state.stream.sieve.is_closed_for(state.destination());
-        let queue = match (&mut state.relay, &state.link) {
-            (Some(relay), _) if relay.established => &mut relay.queue,
+        let queue = match (&mut state.routed, &state.link) {
+            (Some(routed), _) if routed.answered_in.is_some() => &mut routed.queue,
             (None, Some(_)) => &mut state.queue,
             _ => return,
         };
@@ -545,20 +533,20 @@ impl TokenOrigin for PeerOrigin {
 impl PeerState {
     /// Returns the incarnation to which the current way leads.
     fn destination(&self) -> Option<&ReplicaId> {
-        match (&self.relay, &self.link) {
-            (Some(relay), _) => Some(&relay.replica),
+        match (&self.routed, &self.link) {
+            (Some(routed), _) => Some(&routed.route.head.to),
             (None, link) => link.as_ref().map(|link| &link.replica),
         }
     }
 
     fn is_reachable(&self) -> bool {
-        self.alive && (self.link.is_some() || self.relay.as_ref().is_some_and(|relay| relay.promising))
+        self.alive && (self.link.is_some() || self.routed.is_some())
     }
 
     /// Wakes the writer of the current way.
     fn wake(&self) {
-        match &self.relay {
-            Some(relay) => relay.via.wake.notify_one(),
+        match &self.routed {
+            Some(routed) => routed.route.via.wake.notify_one(),
             None => self.wake_link(),
         }
     }

@@ -29,6 +29,10 @@ pub struct ClusterCounters {
     pub dropped_forgotten: IntCounter,
     /// Relay frames for nodes that are not known here.
     pub relay_unroutable: IntCounter,
+    /// Changes of the ways to members of the site, other than by a link that opens or closes.
+    pub path_changes: IntCounter,
+    /// Datagrams of QUIC that belong to no connection, and handshakes that have failed.
+    pub quic_dropped: IntCounter,
     /// Sessions that arrived from other nodes, because their clients had connected here.
     pub takeovers_arrived: IntCounter,
     /// Sessions of which a part arrived after the client had been accepted.
@@ -75,6 +79,11 @@ impl Default for ClusterCounters {
         );
         let relay_unroutable =
             counter("relay_unroutable_total", "Frames to be passed on to a node that is not known here.");
+        let path_changes = counter("path_changes_total", "Changes of the paths to members of the site.");
+        let quic_dropped = counter(
+            "quic_datagrams_dropped_total",
+            "QUIC datagrams that belong to no connection, and QUIC handshakes that failed.",
+        );
         let single_copy_seconds = prometheus::Counter::new(
             "rumormq_single_copy_seconds_total",
             "Time in which something that this node answers for was on no other node.",
@@ -101,6 +110,8 @@ impl Default for ClusterCounters {
             dropped_left: counter_without_name(),
             dropped_forgotten: counter_without_name(),
             relay_unroutable,
+            path_changes,
+            quic_dropped,
             retained_unconfirmed,
             delta_bytes_out: bytes.with_label_values(&["out"]),
             delta_bytes_in: bytes.with_label_values(&["in"]),

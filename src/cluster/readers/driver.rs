@@ -212,7 +212,7 @@ impl Driver {
                     let step = ask(&readers, &source, read, received, clients);
                     readers.table.lock().asked.remove(&origin.token);
                     origin.token = step.as_ref().map_or(0, |step| step.token);
-                    (origin.round_trip, may_ask) = (readers.context.sites.round_trip_to(&source), false);
+                    (origin.round_trip, may_ask) = (readers.context.round_trip_to(&source), false);
                     origin.reader.handle_asked(step, now);
                     continue;
                 }

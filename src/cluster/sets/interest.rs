@@ -41,8 +41,11 @@ pub const LOCAL_RETAINED: SetId = SetId(7);
 /// Marks a sequence number that stands for a change of one of these two.
 pub const LOCAL: u64 = 1 << 63;
 
+/// Each node's links within its site; see [`mesh`](crate::cluster::mesh).
+pub const LINKS: SetId = SetId(8);
+
 /// The replicated sets of a cluster, in the order of their [`SetId`]s.
-pub const SETS: [SetSpec; 8] = [
+pub const SETS: [SetSpec; 9] = [
     SetSpec::plain("routes"),
     SetSpec::stamped("sessions", Orphans::Dropped),
     SetSpec::stamped("retained", Orphans::Adopted),
@@ -51,6 +54,7 @@ pub const SETS: [SetSpec; 8] = [
     SetSpec::plain("sites"),
     SetSpec::plain("local_routes"),
     SetSpec::stamped("local_retained", Orphans::Adopted),
+    SetSpec::plain("links"),
 ];
 
 /// Returns whether operators see a lane with this head. The sets of sites are shown only if they are used.

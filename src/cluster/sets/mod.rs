@@ -41,7 +41,7 @@ pub use claims::{Claim, ClaimValue, Claimed, Wanted};
 pub use health_watch::{HEALTH_EVERY, HealthWatch};
 use interest::LOCAL;
 pub use interest::{
-    ACCESS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_lines, is_shown,
+    ACCESS, LINKS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_lines, is_shown,
 };
 pub use introductions::{Introduced, Introduction};
 use presence::EndedOrigins;
@@ -109,7 +109,7 @@ impl Sets {
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
     /// time. The routes of a node that is no longer a member do not count.
     pub(in crate::cluster) async fn learns_routes(&self, owner: &ReplicaId, sequence: u64) -> bool {
-        let deadline = clock::now() + ROUTES_PATIENCE + 8 * self.context.sites.round_trip_to(owner);
+        let deadline = clock::now() + ROUTES_PATIENCE + 8 * self.context.round_trip_to(owner);
         while !self.replication.lock().knows_routes(owner, sequence & !LOCAL) {
             if clock::now() > deadline {
                 return false;

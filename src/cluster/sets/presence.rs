@@ -8,7 +8,6 @@ use rumormq_gossip::{Incarnation, MemberState, NodeName, ReplicaId};
 
 use super::Sets;
 use crate::cluster::link::SPOKEN;
-use crate::cluster::membership::Link;
 use crate::cluster::wire::origin_of;
 use crate::custody::StreamPosition;
 use crate::machine::clock;
@@ -322,23 +321,5 @@ impl Sets {
                 ended.uncertain.insert(origin);
             }
         }
-    }
-
-    /// Looks for relays to the live members that need one.
-    pub(crate) fn review_ways(&self, now: Instant) {
-        let ways = self.context.ways(&self.node(), now);
-        if !ways.is_empty() {
-            self.context.take_ways(&ways, now);
-        }
-    }
-
-    /// Handles the end of a link. The frames that it relayed need another way.
-    pub(crate) fn handle_carrier_down(&self, link: &Link, now: Instant) {
-        let carried = link.carried.peers();
-        for peer in &carried {
-            peer.handle_relay_down(link.id);
-        }
-        self.review_ways(now);
-        carried.iter().for_each(|peer| peer.confirm_unreachable(now));
     }
 }

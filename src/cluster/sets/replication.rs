@@ -14,7 +14,8 @@ use tokio::sync::watch;
 
 use super::awaited_members::AwaitedMembers;
 use super::interest::{
-    ACCESS, EXCLUSIVE, Interest, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, ROUTES, SESSIONS, SETS, SITES,
+    ACCESS, EXCLUSIVE, Interest, LINKS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, ROUTES, SESSIONS,
+    SETS, SITES,
 };
 use super::retained_waiters::RetainedWaiters;
 use super::route_changes::apply_to_routes;
@@ -48,6 +49,8 @@ pub struct Replication {
     pub(super) has_local_retained: bool,
     /// The replicas whose entries in the set of sites have changed since these were read.
     pub changed_entries: BTreeSet<ReplicaId>,
+    /// Those whose links have changed.
+    pub changed_links: BTreeSet<ReplicaId>,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
     /// Peers with routes that are known to be missing here. A peer tells how far it has them when a link opens.
@@ -100,6 +103,7 @@ impl Replication {
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(HOLD_MAX));
         node.leave_forgetting_to_caller();
         node.work_in_turns();
+        node.set_link_set(LINKS);
         // A member counts as alive or ended only behind its routes and claims.
         node.set_line_sets(rumormq_gossip::LineSets {
             urgent: vec![ROUTES, SESSIONS, EXCLUSIVE, SITES],
@@ -115,6 +119,7 @@ impl Replication {
             retained_waiters: Default::default(),
             has_local_retained: !config.site.local_topics.is_empty(),
             changed_entries: BTreeSet::new(),
+            changed_links: BTreeSet::new(),
             waiting: BTreeMap::new(),
             missing_routes: BTreeMap::new(),
             planned: None,
@@ -257,12 +262,12 @@ impl Replication {
                 });
             }
         }
+        while let Some((to, message)) = self.node.poll_far_message() {
+            peers
+                .find(&to.name)
+                .inspect(|peer| peer.send(&to, |out| append_small(out, kind::FAR_GOSSIP, &message)));
+        }
         if context.has_sites() {
-            while let Some((to, message)) = self.node.poll_far_message() {
-                peers
-                    .find(&to.name)
-                    .inspect(|peer| peer.send(&to, |out| append_small(out, kind::FAR_GOSSIP, &message)));
-            }
             self.node
                 .lines_with_work(now)
                 .filter_map(|to| context.sites.line_to(to))
@@ -290,6 +295,10 @@ impl Replication {
             Event::Changed { set: SITES, replica, .. } => {
                 peers.note_sites();
                 self.changed_entries.insert(replica);
+            }
+            Event::Changed { set: LINKS, replica, .. } => {
+                peers.note_site_if_new(&replica.name, None);
+                self.changed_links.insert(replica);
             }
             Event::Changed { set, replica, change } => {
                 if set == LOCAL_ROUTES {
@@ -511,6 +520,7 @@ impl Replication {
             if let Some(peer) =
                 peers.find(&replica.name).filter(|it| it.has_way_to(replica) && it.link().is_none())
             {
+                peer.end_route();
                 peer.handle_liveness(false, now, confirmed);
                 peer.handle_liveness(
                     others.iter().any(|it| it.state.is_some_and(MemberState::is_live)),
@@ -521,6 +531,7 @@ impl Replication {
             return None;
         }
         let peer = peers.remove(&replica.name)?;
+        peer.end_route();
         peer.handle_liveness(false, now, confirmed);
         // If the node is still there, it is told in the next greeting that it was forgotten.
         if let Some(link) = peer.link() {

@@ -154,7 +154,7 @@ impl Sets {
 
     /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.
     pub(crate) fn release_retained_waiters(&self, now: Instant) {
-        let patience = self.context.config.puback_timeout + 2 * self.context.sites.round_trip();
+        let patience = self.context.config.puback_timeout + 2 * self.context.round_trip();
         let released: Vec<_> = self
             .replication
             .lock()

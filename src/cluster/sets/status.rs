@@ -53,7 +53,7 @@ impl Sets {
         let node = &replication.node;
         let mut members = node.members(now);
         for member in &mut members {
-            let relay = self.context.peers.find(&member.replica.name).and_then(|peer| peer.relay());
+            let relay = self.context.peers.find(&member.replica.name).and_then(|peer| peer.first_hop());
             if let Some((replica, via)) = relay
                 && replica == member.replica
             {

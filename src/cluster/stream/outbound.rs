@@ -15,12 +15,15 @@ use super::send_window::SendWindow;
 use super::sieve::Sieve;
 use crate::backlog::{BacklogSize, Entry, Item, Publishes, interleave};
 use crate::cluster::host::Receipt;
+use crate::cluster::mesh::Delay;
 use crate::cluster::wire::forward::{Publication, Shares, StreamPosition};
 use crate::message::Message;
 
 /// How many forwards may be in flight while no publisher waits for the first of them. Such forwards have been delayed
 /// and arrive together. They are limited so that subscribers, who have received nothing meanwhile, have room for them.
 const LATE_WINDOW: u64 = 256;
+/// A longer way has one more such window in flight for each time that it takes this long.
+const LATE_WINDOW_TAKES: Duration = Duration::from_millis(10);
 
 /// Forwards of QoS 1 and 2 to one destination, oldest first.
 #[derive(Debug)]
@@ -278,14 +281,14 @@ impl ForwardStream {
         }
     }
 
-    /// Sets the round trip of the way, if it leads to another site.
-    pub fn set_line(&mut self, round_trip: Option<Duration>) {
-        self.pace.line = round_trip;
+    /// Sets the time that an acknowledgement takes on the way, and whether that leads to another site.
+    pub fn set_delay(&mut self, delay: Delay, is_far: bool) {
+        (self.pace.delay, self.pace.is_far) = (delay, is_far);
     }
 
-    /// Returns that round trip.
-    pub fn line_round_trip(&self) -> Option<Duration> {
-        self.pace.line
+    /// Returns that time.
+    pub fn delay(&self) -> Delay {
+        self.pace.delay
     }
 
     /// Returns the last forward that was sent or skipped on the current way.
@@ -334,7 +337,11 @@ impl ForwardStream {
             self.pace.handle_full();
             return None;
         }
-        if next - self.first >= LATE_WINDOW && self.pace.line.is_none() && self.is_late() {
+        if next - self.first >= LATE_WINDOW
+            && !self.pace.is_far
+            && self.is_late()
+            && next - self.first >= self.late_window()
+        {
             return None;
         }
         let forward = self.log.loose().get(self.log.index_of(next)).filter(|it| it.sequence == next)?;
@@ -484,6 +491,10 @@ impl ForwardStream {
     #[inline]
     fn waiting(&self) -> (usize, usize) {
         (self.log.len().saturating_sub(self.accepted.0), self.log.bytes().saturating_sub(self.accepted.1))
+    }
+
+    fn late_window(&self) -> u64 {
+        LATE_WINDOW * (1 + self.pace.delay.total().div_duration_f64(LATE_WINDOW_TAKES) as u64)
     }
 
     fn note_sent(&mut self, sequence: u64) {

@@ -8,6 +8,8 @@
 
 use std::time::{Duration, Instant};
 
+use crate::cluster::mesh::Delay;
+
 /// The bytes that may be in flight on a new link.
 const START: usize = 64 << 10;
 /// The smallest window. A link that takes long for so few bytes is slow.
@@ -34,20 +36,28 @@ pub struct SendWindow {
     /// Whether the window has stopped more from being sent since. Otherwise the measured delay is no reason to let it
     /// grow.
     limited: bool,
-    /// The round trip, if the stream goes to another site.
-    pub line: Option<Duration>,
+    /// The time that an acknowledgement takes on the way, and whether that leads to another site.
+    pub delay: Delay,
+    pub is_far: bool,
 }
 
 impl Default for SendWindow {
     fn default() -> Self {
-        SendWindow { window: START, quickest: None, timed: None, limited: false, line: None }
+        SendWindow {
+            window: START,
+            quickest: None,
+            timed: None,
+            limited: false,
+            delay: Delay::default(),
+            is_far: false,
+        }
     }
 }
 
 impl SendWindow {
     /// Begins anew, for another way.
     pub fn reset(&mut self) {
-        *self = SendWindow { line: self.line, ..SendWindow::default() };
+        *self = SendWindow { delay: self.delay, is_far: self.is_far, ..SendWindow::default() };
     }
 
     /// Returns how many bytes may be in flight. A single message may exceed this.
@@ -72,8 +82,12 @@ impl SendWindow {
         let quickest = self.quickest.map_or(took, |quickest| quickest.min(took));
         self.quickest = Some(quickest);
         let limited = std::mem::take(&mut self.limited);
-        let (grows_below, shrinks_above) =
-            self.line.map_or((GROWS_BELOW, SHRINKS_ABOVE), |it| (ON_LINE.0 + it, ON_LINE.1 + 3 * it));
+        // The time for repairs is no sign of a queue.
+        let Delay { round_trip, repair } = self.delay;
+        let (grows_below, shrinks_above) = match self.is_far {
+            true => (ON_LINE.0 + round_trip, ON_LINE.1 + 3 * round_trip),
+            false => (GROWS_BELOW + repair, SHRINKS_ABOVE + 3 * repair),
+        };
         match took - quickest {
             caused if caused < grows_below && limited => self.window = (2 * self.window).min(MAX),
             caused if caused > shrinks_above => self.window = (self.window / 2).max(MIN),

@@ -12,19 +12,24 @@ use rumormq_gossip::chitchat::Spell;
 use rumormq_gossip::{MemberState, Node, NodeName, ReplicaId};
 
 use super::ClusterTransport;
+use crate::cluster::link::MESH_PROTOCOL;
+use crate::cluster::membership::Link;
+use crate::cluster::mesh::{Transport, TransportChoice};
 use crate::machine::clock;
 pub use attempts::TargetStatus;
 use attempts::{Attempts, Urgency};
 use connect::CONNECT_MAX;
-pub use connect::{connect, connect_far};
+pub use connect::{DialPlan, connect_far};
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const COURTESY: Duration = Duration::from_millis(500);
 /// If no ping was answered on a link for this long, the peer is dialled again. A longer time makes an outage last
 /// longer after the network is back.
 const MUTE_AFTER: Duration = Duration::from_secs(2);
+/// That time for a link over QUIC, whether or not anything suggests that the peer is there: only UDP may have stopped working.
+const QUIC_MUTE_AFTER: Duration = Duration::from_millis(1500);
 /// This longer time applies if datagrams of the peer arrived all the time. Then there was no outage, but packets are
-/// lost. TCP usually gets through sooner than a new connection would, and a relay takes over meanwhile. After this
+/// lost. TCP usually gets through sooner than a new connection would, and another path takes over meanwhile. After this
 /// time, the peer is dialled again, in case a firewall has forgotten the connection.
 const LOSSY_AFTER: Duration = Duration::from_secs(7);
 /// For this long a datagram shows that its sender can be reached. In a large cluster, a member sends one about every
@@ -43,6 +48,17 @@ pub enum DialOutcome {
     Itself,
     /// It did not lead to a link, for this reason.
     Failed(String),
+}
+
+/// A member to dial.
+#[derive(Clone, Copy, Debug)]
+pub struct MemberTarget {
+    /// Its address.
+    pub address: SocketAddr,
+    /// The reason for dialling it.
+    pub status: TargetStatus,
+    /// The transports to try.
+    pub plan: DialPlan,
 }
 
 /// The nodes to dial, and when to try again. Limited by the number of seeds and members.
@@ -143,17 +159,13 @@ impl ClusterTransport {
     }
 
     /// Returns the members to which this node should have a link, or a better one than it has.
-    pub(crate) fn members_to_dial(
-        &self,
-        node: &Node,
-        now: Instant,
-    ) -> BTreeMap<NodeName, (SocketAddr, TargetStatus)> {
+    pub(crate) fn members_to_dial(&self, node: &Node, now: Instant) -> BTreeMap<NodeName, MemberTarget> {
         let mut members = BTreeMap::new();
         let me = self.context.me();
         let addresses = self.context.members.addresses();
         for (replica, address, beats) in addresses {
             let vouched = node.vouches_for(&replica, now);
-            let status = match node.member_state(&replica) {
+            let target = match node.member_state(&replica) {
                 _ if replica.name == me.name || node.has_left(&replica) => None,
                 _ if node.is_far(&replica) || self.context.is_far(&replica.name) => None,
                 Some(MemberState::Stopped | MemberState::Left) => None,
@@ -163,11 +175,11 @@ impl ClusterTransport {
                 {
                     None
                 }
-                _ => self.target_status(&replica, address, beats, vouched, now),
+                _ => self.member_target(&replica, address, beats, vouched, now),
             };
             // The newest incarnation comes last.
-            match status {
-                Some(status) => members.insert(replica.name.clone(), (address, status)),
+            match target {
+                Some(target) => members.insert(replica.name.clone(), target),
                 None => members.remove(&replica.name),
             };
         }
@@ -179,30 +191,69 @@ impl ClusterTransport {
         &self.dialer
     }
 
-    fn target_status(
+    /// Warns that a link would be better off with QUIC, which does not get through.
+    pub(crate) fn warn_of_quic(&self, peer: &NodeName, address: SocketAddr) {
+        if self.refusal_log.is_news(address, true, "quic", clock::now()) {
+            tracing::warn!(
+                %peer, %address,
+                "the link stays on TCP, which is slow if it loses packets, because QUIC gets no answer: let UDP through to \
+                 the cluster port in both directions, or set --cluster-transport tcp"
+            );
+        }
+    }
+
+    fn member_target(
         &self,
         replica: &ReplicaId,
         address: SocketAddr,
         beats: bool,
         vouched: bool,
         now: Instant,
-    ) -> Option<TargetStatus> {
-        let membership = self.membership.read();
-        let spell = membership.as_ref().and_then(|membership| membership.heard(address));
-        let spell = spell.filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_SPEAKS);
-        let link = self.context.peers.link_to(&replica.name);
-        if let Some(link) = &link
-            && !is_mute(link.answered(), vouched, spell, now)
-        {
-            return None;
-        }
-        let me = &self.context.config.replica.name;
-        Some(TargetStatus {
-            urgency: if beats || vouched || spell.is_some() { Urgency::Live } else { Urgency::Dead },
-            heard: spell.is_some(),
-            held: link.is_some_and(|link| link.dialled_by == *me),
-            courtesy: if *me > replica.name { COURTESY } else { Duration::ZERO },
+    ) -> Option<MemberTarget> {
+        let spell =
+            self.heard(address).filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_SPEAKS);
+        let (me, peer) = (&self.context.config.replica.name, self.context.peers.find(&replica.name));
+        let link = peer.as_ref().and_then(|peer| peer.link());
+        let best = peer.as_ref().map_or(Transport::Tcp, |peer| peer.gauge.lock().best_transport(now));
+        let needs_link = |link: &Link| match link.transport {
+            Transport::Tcp => is_mute(link.answered(), vouched, spell, now),
+            Transport::Quic => now > link.answered() + QUIC_MUTE_AFTER,
+        };
+        let held = link.as_ref().is_some_and(|link| link.dialled_by == *me);
+        let courtesy = if *me > replica.name { COURTESY } else { Duration::ZERO };
+        let (urgency, plan) = match &link {
+            Some(link) if !needs_link(link) => {
+                // The node that has changed to QUIC changes back. It has seen the losses.
+                let wanted = link.forced.unwrap_or(best);
+                (wanted != link.transport && (wanted == Transport::Quic || held)).then_some(())?;
+                let status = TargetStatus {
+                    urgency: Urgency::Reached,
+                    heard: spell.is_some(),
+                    held,
+                    courtesy: courtesy / 2,
+                };
+                return Some(MemberTarget { address, status, plan: DialPlan::Change(wanted) });
+            }
+            _ if spell.is_some() => (Urgency::Live, self.plan_for(replica, best)),
+            // Datagrams go to all members, and the first one that arrives tells that a link may work again.
+            None if beats && self.context.path_to(replica).is_some() => (Urgency::Reached, DialPlan::Tcp),
+            _ if beats || vouched => (Urgency::Live, self.seed_plan()),
+            _ => (Urgency::Dead, DialPlan::Tcp),
+        };
+        Some(MemberTarget {
+            address,
+            status: TargetStatus { urgency, heard: spell.is_some(), held, courtesy },
+            plan,
         })
+    }
+
+    /// Returns how to dial a member whose datagrams arrive. `best` suits the network towards it.
+    fn plan_for(&self, replica: &ReplicaId, best: Transport) -> DialPlan {
+        match self.context.config.transport {
+            _ if self.context.members.published_by(replica).protocol < Some(MESH_PROTOCOL) => DialPlan::Tcp,
+            TransportChoice::Auto => DialPlan::Prefer(best),
+            TransportChoice::Tcp | TransportChoice::Quic => self.seed_plan(),
+        }
     }
 }
 

@@ -169,7 +169,7 @@ impl ClusterTransport {
         };
         node.converged()
             && (met_all() && has_met_sites()
-                || now.saturating_duration_since(first) > MEET_MAX + 4 * self.context.sites.round_trip())
+                || now.saturating_duration_since(first) > MEET_MAX + 4 * self.context.round_trip())
     }
 
     /// Announces the node to others. Call this only when no other node is known to have its name. Otherwise the other
@@ -295,6 +295,16 @@ impl ClusterTransport {
     /// Publishes the last values by gossip, and ends.
     pub async fn end(&self) {
         self.stop_membership().await;
+        self.close().await;
+    }
+
+    /// Like [`ClusterTransport::abort`], but links over QUIC first deliver their last frames and tell their peers. The system
+    /// does that for TCP.
+    pub async fn close(&self) {
+        self.end_links();
+        if let Some(quic) = self.quic.get() {
+            quic.finish().await;
+        }
         self.abort();
     }
 
@@ -308,6 +318,11 @@ impl ClusterTransport {
 
     /// Ends all tasks and links at once. New links are refused.
     pub fn abort(&self) {
+        self.end_links();
+        self.quic.get().inspect(|quic| quic.abort());
+    }
+
+    fn end_links(&self) {
         self.refuse_links();
         self.life.tasks.lock().drain(..).for_each(|task| task.abort());
         self.membership.write().take();

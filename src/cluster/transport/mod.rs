@@ -13,12 +13,12 @@ mod refusal_log;
 mod secrets;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 use parking_lot::{Mutex, RwLock};
-use rumormq_gossip::chitchat::{GossipCounters, Membership};
+use rumormq_gossip::chitchat::{GossipCounters, Membership, Spell};
 use rumormq_gossip::seal::ClusterKeys;
 use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::Notify;
@@ -26,13 +26,14 @@ use tokio::sync::Notify;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::link::LinkTls;
 use crate::cluster::membership::KnownPeers;
+use crate::cluster::quic::QuicEndpoint;
 use crate::cluster::sites::DEFAULT_SITE;
 use crate::cluster::stamps::wall_clock_ms;
 use crate::machine::clock;
 use crate::store::KnownPeer;
 pub use clock_check::Downtime;
 use dialer::Dialer;
-pub use dialer::{DialOutcome, TargetStatus, connect, connect_far};
+pub use dialer::{DialOutcome, DialPlan, MemberTarget, connect_far};
 pub(crate) use dialer::{SEED, Target};
 pub use handshakes::Handshakes;
 use life::Life;
@@ -56,6 +57,8 @@ pub struct ClusterTransport {
     identity_changed: Notify,
     /// The values that other sites are told, too. No other lock is taken while this is held.
     announced: Mutex<std::collections::BTreeMap<String, String>>,
+    /// The UDP socket, from the start of the node on.
+    quic: OnceLock<Arc<QuicEndpoint>>,
     dialer: Dialer,
     demand: Demand,
     secrets: RwLock<Secrets>,
@@ -77,6 +80,7 @@ impl ClusterTransport {
             life: Life::default(),
             membership: RwLock::default(),
             announced: Mutex::default(),
+            quic: OnceLock::new(),
             dialer: Dialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
             known_peers: Mutex::new(known_peers),
             identity_changed: Notify::new(),
@@ -190,6 +194,27 @@ impl ClusterTransport {
         {
             membership.set_seeds(self.gossip_seeds());
         }
+    }
+
+    /// Keeps the UDP socket until the node ends, and returns it.
+    pub(super) fn set_quic(&self, quic: QuicEndpoint) -> Arc<QuicEndpoint> {
+        self.quic.get_or_init(|| Arc::new(quic)).clone()
+    }
+
+    /// Returns whether datagrams of a member have arrived within the last second.
+    pub(super) fn hears(&self, replica: &ReplicaId, now: Instant) -> bool {
+        let spell = self.context.members.address_of(replica).and_then(|address| self.heard(address));
+        spell.is_some_and(|spell| now.saturating_duration_since(spell.last).as_secs() == 0)
+    }
+
+    fn heard(&self, address: std::net::SocketAddr) -> Option<Spell> {
+        self.membership.read().as_ref()?.heard(address)
+    }
+
+    /// Has membership gossip go to these members above all, because it does not reach all others.
+    pub(super) fn gossip_with(&self, neighbours: &[&ReplicaId]) {
+        let addresses = neighbours.iter().filter_map(|it| self.context.members.address_of(it)).collect();
+        self.membership.read().as_ref().inspect(|membership| membership.set_neighbours(addresses));
     }
 
     /// Calls `read` with the counters of the membership. Returns `None` if it does not run.

@@ -78,6 +78,7 @@ impl<'a> Frame<'a> {
 
 fn max_body_len(kind: u8) -> usize {
     match kind {
+        kind::LETTER => MAX_BODY_LEN + RELAY_ROOM / 2,
         kind::RELAY | kind::RELAYED | kind::ROUTED => MAX_BODY_LEN + RELAY_ROOM,
         _ => MAX_BODY_LEN,
     }

@@ -22,18 +22,24 @@ pub const HANDOVER: u8 = 9;
 pub const SHARE_REPORT: u8 = 16;
 /// Confirms [`SHARE_REPORT`].
 pub const SHARE_REPORT_ACK: u8 = 17;
-/// Frames that the receiver is to pass on to one of its peers.
+/// Only from a node of 0.1.1: frames that the receiver is to pass on to one of its peers.
 pub const RELAY: u8 = 18;
-/// Frames that were passed on from another node.
+/// Only from a node of 0.1.1: frames that it passes on from another one.
 pub const RELAYED: u8 = 19;
 /// Asks for the position of the receiver in the stream of forwards. [`POSITION`] answers it.
 pub const ASK_POSITION: u8 = 20;
 /// Answers [`ASK_POSITION`].
 pub const POSITION: u8 = 21;
-/// Frames on their way between nodes of two sites.
+/// Frames on their way between two nodes without a link. Between nodes of later versions than 0.1.1, [`RECORDS`] has them.
 pub const ROUTED: u8 = 22;
-/// A message of the replicated sets between nodes of two sites.
+/// A message of the replicated sets between two nodes without a link.
 pub const FAR_GOSSIP: u8 = 23;
+/// A numbered frame, which its sender repeats until [`LETTER_ACK`] confirms it.
+pub const LETTER: u8 = 24;
+/// Confirms the letters before a number.
+pub const LETTER_ACK: u8 = 25;
+/// [Records](crate::cluster::hop) with the frames of any two nodes. Without a body, both ends forget the earlier ones.
+pub const RECORDS: u8 = 32;
 /// Addresses of members that gossip does not tell. May be skipped.
 pub const INTRODUCTIONS: u8 = 26;
 /// A question to one node, with rows for a sink. [`ANSWER`] answers it. May be skipped.

@@ -6,6 +6,7 @@ pub mod forward;
 pub mod frame;
 pub mod handover;
 pub mod kind;
+mod letters;
 pub mod relay;
 mod share_reports;
 
@@ -17,6 +18,7 @@ pub use announced::{
     LAST_FOUND, PROCESS, PROTOCOL, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, head_key,
     read_origins, write_origins,
 };
+pub use letters::{LetterHead, LettersIn, LettersOut};
 pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
 
 /// Returns the number of a replica in the names of publishes. It is the same on all nodes (FNV-1a).

@@ -1,6 +1,4 @@
-//! The format of relayed frames: a head that names the node at the other end, then whole frames, which the relay does
-//! not read. The relay itself names the sender. It passes frames on only over its own links, so they never take more
-//! than one relay.
+//! The format of routed frames: a head that names the nodes at both ends, then whole frames, which no node in between reads.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
@@ -14,7 +12,7 @@ use super::kind;
 /// Frames are packed until they have this many bytes, so that a relay does not wait long for the end of a pack.
 const PACK: usize = 256 << 10;
 
-/// The head of a `RELAY` or `RELAYED` frame.
+/// The head of a `RELAY` or `RELAYED` frame, which only nodes of 0.1.1 send.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RelayHead {
     /// The node that the frames are for, or in a `RELAYED` frame, the node that sent them.
@@ -81,7 +79,7 @@ fn pack_len(frames: &[u8]) -> usize {
 }
 
 /// The most hops of a frame. It ends frames that go round while nodes disagree on the topology.
-const HOPS_MAX: u8 = 24;
+const HOPS_MAX: u8 = 128;
 
 /// The head of a [`ROUTED`](kind::ROUTED) frame.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -95,6 +93,16 @@ pub struct RoutedHead {
 impl RoutedHead {
     pub fn new(from: ReplicaId, to: ReplicaId) -> RoutedHead {
         RoutedHead { from, to, hops: HOPS_MAX }
+    }
+
+    /// Returns the head of the frames that one end of a link has for the other end, `to`.
+    pub fn direct(to: ReplicaId) -> RoutedHead {
+        RoutedHead::new(to.clone(), to)
+    }
+
+    /// Returns whether this is [such a head](RoutedHead::direct).
+    pub fn is_direct(&self) -> bool {
+        self.from == self.to
     }
 
     /// Appends whole frames under this head.

@@ -1,19 +1,23 @@
 //! Options and counters of a TCP connection that belongs to other code by now.
 
+use std::fmt;
 use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Once;
+use std::sync::{Arc, Once, Weak};
 
 use socket2::{Domain, Protocol, SockRef, Socket, Type};
 
-use super::{SocketStream, SocketWriter};
+use super::{SimulatedStream, SocketStream, SocketWriter};
 
 /// The most bytes that wait in the system before they are sent. Later ones can still be overtaken.
 #[cfg(target_os = "linux")]
 const UNSENT_MAX: u32 = 8 << 10;
 
-/// A second handle of a connection, which stays open as long as this exists. On a simulated machine it does nothing.
-pub struct SocketControl(Option<Socket>);
+/// A second handle of a connection, which stays open as long as this exists. On a simulated machine it only counts packets.
+pub struct SocketControl(Option<Socket>, Option<Weak<dyn SimulatedStream>>);
+
+/// The counters of a connection's packets.
+pub struct PacketCount(Box<dyn Fn() -> Option<(u64, u64)> + Send + Sync>);
 
 impl SocketStream {
     /// Returns a second handle.
@@ -25,8 +29,12 @@ impl SocketStream {
 impl SocketWriter {
     /// Returns a second handle of the connection.
     pub fn control(&self) -> SocketControl {
-        let SocketWriter::System(writer) = self else { return SocketControl(None) };
-        SocketControl(SockRef::from(writer.as_ref()).try_clone().ok())
+        match self {
+            SocketWriter::System(writer) => {
+                SocketControl(SockRef::from(writer.as_ref()).try_clone().ok(), None)
+            }
+            SocketWriter::Simulated(stream) => SocketControl(None, Some(Arc::downgrade(stream))),
+        }
     }
 }
 
@@ -49,39 +57,67 @@ impl SocketControl {
         }
     }
 
-    /// Returns the number of packets that were sent, and of those that were sent again. It asks Linux's `sock_diag`,
-    /// because `TCP_INFO` has no safe interface.
-    pub fn packets(&self) -> Option<(u64, u64)> {
-        const NETLINK: (i32, i32) = (16, 4);
-        const TCP_INFO: u16 = 2;
-        let socket = self.0.as_ref().filter(|_| cfg!(target_os = "linux"))?;
-        let (local, remote) = (socket.local_addr().ok()?.as_socket()?, socket.peer_addr().ok()?.as_socket()?);
-        let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1)));
-        let warn = |error: &io::Error| {
-            static WARNED: Once = Once::new();
-            WARNED.call_once(|| {
+    /// Returns the counters of the connection's packets. They do not keep it open.
+    pub fn packets(&self) -> PacketCount {
+        let ends =
+            |socket: &Socket| socket.local_addr().ok()?.as_socket().zip(socket.peer_addr().ok()?.as_socket());
+        let (ends, simulated) =
+            (self.0.as_ref().filter(|_| cfg!(target_os = "linux")).and_then(ends), self.1.clone());
+        PacketCount::new(move || match ends {
+            Some((local, remote)) => count_packets(local, remote),
+            None => Some(simulated.as_ref()?.upgrade()?.packets()),
+        })
+    }
+}
+
+impl PacketCount {
+    /// Creates counters that a function reads.
+    pub fn new(read: impl Fn() -> Option<(u64, u64)> + Send + Sync + 'static) -> PacketCount {
+        PacketCount(Box::new(read))
+    }
+
+    /// Returns the number of packets that were sent, and of those that were lost.
+    pub fn read(&self) -> Option<(u64, u64)> {
+        self.0()
+    }
+}
+
+impl fmt::Debug for PacketCount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("PacketCount")
+    }
+}
+
+/// Returns the number of packets that a TCP connection has sent, and of those that it has sent again. It asks Linux's
+/// `sock_diag`, because `TCP_INFO` has no safe interface.
+fn count_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
+    const NETLINK: (i32, i32) = (16, 4);
+    const TCP_INFO: u16 = 2;
+    let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1)));
+    let warn = |error: &io::Error| {
+        static WARNED: Once = Once::new();
+        WARNED.call_once(|| {
                 tracing::warn!(
                     %error,
-                    "lines cannot count their packets: allow AF_NETLINK (RestrictAddressFamilies= of systemd)"
+                    "links and lines cannot count their lost packets, so no link changes to QUIC by itself: allow AF_NETLINK \
+                     (RestrictAddressFamilies= of systemd), or set --cluster-transport"
                 );
             });
-        };
-        let diag = diag.inspect_err(warn).ok()?;
-        diag.set_nonblocking(true).and_then(|()| diag.send(&diag_request(local, remote))).ok()?;
-        let mut answer = [0; 2048];
-        let length = (&diag).read(&mut answer).ok()?;
-        // The attributes follow `nlmsghdr` and `inet_diag_msg`.
-        let mut rest = answer.get(16 + 72..length)?;
-        loop {
-            let [length, kind] =
-                [0, 2].map(|at| rest.get(at..)?.first_chunk().copied().map(u16::from_ne_bytes));
-            if kind? == TCP_INFO {
-                let field = |at: usize| Some(u32::from_ne_bytes(*rest.get(4 + at..)?.first_chunk()?).into());
-                // These are `tcpi_data_segs_out` and `tcpi_total_retrans`.
-                return field(156).zip(field(100));
-            }
-            rest = rest.get(usize::from(length?).max(4).next_multiple_of(4)..)?;
+    };
+    let diag = diag.inspect_err(warn).ok()?;
+    diag.set_nonblocking(true).and_then(|()| diag.send(&diag_request(local, remote))).ok()?;
+    let mut answer = [0; 2048];
+    let length = (&diag).read(&mut answer).ok()?;
+    // The attributes follow `nlmsghdr` and `inet_diag_msg`.
+    let mut rest = answer.get(16 + 72..length)?;
+    loop {
+        let [length, kind] = [0, 2].map(|at| rest.get(at..)?.first_chunk().copied().map(u16::from_ne_bytes));
+        if kind? == TCP_INFO {
+            let field = |at: usize| Some(u32::from_ne_bytes(*rest.get(4 + at..)?.first_chunk()?).into());
+            // These are `tcpi_data_segs_out` and `tcpi_total_retrans`.
+            return field(156).zip(field(100));
         }
+        rest = rest.get(usize::from(length?).max(4).next_multiple_of(4)..)?;
     }
 }
 

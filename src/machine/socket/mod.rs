@@ -1,6 +1,7 @@
 //! TCP and UDP sockets. Small packets are sent at once on all connections.
 
 mod control;
+mod datagrams;
 mod stream;
 
 use std::fmt::Debug;
@@ -10,12 +11,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use rumormq_gossip::chitchat::Datagrams;
 use socket2::{Domain, Protocol, Socket, Type};
-use tokio::net::{TcpListener, TcpStream, UdpSocket};
+use tokio::net::{TcpListener, TcpStream};
 
 use super::simulated;
-pub use control::SocketControl;
+pub use control::{PacketCount, SocketControl};
+pub use datagrams::{DatagramSocket, SimulatedDatagrams};
 pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
 /// Most connections that the kernel queues before they are accepted.
@@ -101,16 +102,6 @@ pub async fn resolve(host: &str) -> io::Result<Vec<SocketAddr>> {
         Some(_) => Ok(vec![host.parse().map_err(io::Error::other)?]),
         None => Ok(tokio::net::lookup_host(host).await?.collect()),
     }
-}
-
-/// Binds a UDP port.
-pub fn bind_datagrams(address: SocketAddr) -> io::Result<Arc<dyn Datagrams>> {
-    if let Some(machine) = simulated() {
-        return machine.bind_datagrams(address);
-    }
-    let socket = std::net::UdpSocket::bind(address)?;
-    socket.set_nonblocking(true)?;
-    Ok(Arc::new(UdpSocket::from_std(socket)?))
 }
 
 #[cfg(test)]

@@ -50,6 +50,9 @@ pub trait SimulatedStream: Send + Sync {
 
     /// Tells the other end that nothing more is written.
     fn shut_down(&self);
+
+    /// Returns the number of packets that were sent, and of those that were sent again.
+    fn packets(&self) -> (u64, u64);
 }
 
 impl From<TcpStream> for SocketStream {

@@ -68,6 +68,16 @@ impl Page {
         );
     }
 
+    pub fn links(&mut self, cluster: &Cluster) {
+        let links = cluster.context.link_statuses();
+        self.gauges(
+            "link_transport",
+            "1 for the transport of the link to the peer: tcp or quic.",
+            &["peer", "transport"],
+            links.iter().map(|link| (vec![link.peer.name.as_str(), link.transport.name()], 1.0)),
+        );
+    }
+
     pub fn clock_skews(&mut self, cluster: &Cluster) {
         let skews = cluster.context.clock_skews();
         self.gauges(

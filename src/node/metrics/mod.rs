@@ -57,6 +57,7 @@ pub(super) fn render(
     );
     page.gossip(cluster);
     page.clock_skews(cluster);
+    page.links(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census.take());
     page.backlogs(&broker.context.blocks);

@@ -48,6 +48,8 @@ struct End {
     unsent_bytes: usize,
     /// Since when the first piece has failed to arrive, and how often.
     failing: Option<(Millis, u32)>,
+    /// The packets that it has sent, and those of them that were repetitions.
+    packets: (u64, u64),
     received: VecDeque<u8>,
     has_sent_all: bool,
     has_received_all: bool,
@@ -90,6 +92,8 @@ pub struct Network {
     busy_until: BTreeMap<(HostId, HostId), u64>,
     /// The ways that are cut, each with the number of faults that cut it.
     cuts: BTreeMap<(HostId, HostId), usize>,
+    /// The ways on which only TCP passes.
+    pub without_udp: BTreeSet<(HostId, HostId)>,
     /// The ways that are not a [`Line::LAN`].
     pub lines: BTreeMap<(HostId, HostId), Line>,
     pub without_power: BTreeSet<HostId>,
@@ -150,6 +154,7 @@ impl Network {
             datagrams: BTreeMap::new(),
             busy_until: BTreeMap::new(),
             cuts: BTreeMap::new(),
+            without_udp: BTreeSet::new(),
             lines: BTreeMap::new(),
             without_power: BTreeSet::new(),
             walls: BTreeSet::new(),
@@ -249,10 +254,17 @@ impl Network {
     }
 
     pub fn send_datagram(&mut self, from: (HostId, u16), to: SocketAddr, bytes: &[u8]) {
+        let is_open = |way| !self.walls.contains(&way) && !self.without_udp.contains(&way);
         if let Some(host) =
-            host_at(to).filter(|host| !self.walls.contains(&(from.0, *host)) && self.passes(from.0, *host))
+            host_at(to).filter(|host| is_open((from.0, *host))).filter(|host| self.passes(from.0, *host))
         {
-            let at = self.send(from.0, host, bytes);
+            // The keys of QUIC do not follow from the seed.
+            let is_quic = !bytes.starts_with(b"RMQ");
+            let at = if is_quic {
+                self.send(from.0, host, &vec![0; bytes.len()])
+            } else {
+                self.send(from.0, host, bytes)
+            };
             self.schedule(at, host, Arrival::Datagram(to.port(), address_of(from.0, from.1), bytes.to_vec()));
         }
     }
@@ -315,6 +327,10 @@ impl Network {
             wake(&mut self.ends[id ^ 1].writer);
         }
         Poll::Ready(Ok(bytes))
+    }
+
+    pub fn packets(&self, id: EndId) -> (u64, u64) {
+        self.ends[id].packets
     }
 
     fn room(&self, id: EndId) -> usize {
@@ -386,6 +402,7 @@ impl Network {
         let at = self.send(self.ends[id].host, to, &bytes);
         let end = &mut self.ends[id];
         end.unsent_bytes += bytes.len();
+        end.packets.0 += bytes.len().div_ceil(1400) as u64;
         end.unsent.push_back((at, bytes));
         if end.unsent.len() == 1 {
             self.schedule(at, to, Arrival::Pieces(id));
@@ -400,7 +417,8 @@ impl Network {
         }
         if !self.passes(from, to) || self.cuts.contains_key(&(to, from)) {
             let (since, times) = self.ends[id].failing.unwrap_or((now, 0));
-            self.ends[id].failing = Some((since, times + 1));
+            let end = &mut self.ends[id];
+            (end.failing, end.packets) = (Some((since, times + 1)), (end.packets.0 + 1, end.packets.1 + 1));
             // The first repetitions are at even intervals, as for thin streams in Linux.
             let pause = (FIRST_REPEAT << times.saturating_sub(6).min(10)).min(LONGEST_REPEAT);
             return match now - since < GIVE_UP {

@@ -1,7 +1,6 @@
 //! A machine as its simulated process sees it.
 
 use std::fmt;
-use std::future::poll_fn;
 use std::io::{self, IoSlice};
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
@@ -11,9 +10,8 @@ use std::time::{Duration, Instant, SystemTime};
 
 use parking_lot::Mutex;
 use rumormq::machine::files::Files;
-use rumormq::machine::socket::{SimulatedListener, SimulatedStream};
+use rumormq::machine::socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
 use rumormq::machine::{Pending, Simulated, clock};
-use rumormq_gossip::chitchat::Datagrams;
 use tokio::io::ReadBuf;
 use tokio::time::sleep;
 
@@ -92,9 +90,9 @@ impl Simulated for System {
         })
     }
 
-    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<Arc<dyn Datagrams>> {
+    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedDatagrams>> {
         self.network.lock().bind_datagrams(self.host, address.port())?;
-        Ok(Arc::new(UdpPort(self.clone(), address.port())))
+        Ok(Box::new(UdpPort(self.clone(), address.port())))
     }
 
     fn files(&self) -> Box<dyn Files> {
@@ -155,6 +153,10 @@ impl SimulatedStream for TcpEnd {
     fn shut_down(&self) {
         self.0.with_network(|network| network.shut_down(self.1));
     }
+
+    fn packets(&self) -> (u64, u64) {
+        self.0.network.lock().packets(self.1)
+    }
 }
 
 impl Drop for TcpEnd {
@@ -165,22 +167,16 @@ impl Drop for TcpEnd {
 
 struct UdpPort(System, u16);
 
-#[async_trait::async_trait]
-impl Datagrams for UdpPort {
-    async fn ready(&self) -> io::Result<()> {
-        Ok(())
-    }
-
-    fn try_send_to(&self, datagram: &[u8], to: SocketAddr) -> io::Result<()> {
+impl SimulatedDatagrams for UdpPort {
+    fn send_to(&self, datagram: &[u8], to: SocketAddr) {
         self.0.with_network(|network| network.send_datagram((self.0.host, self.1), to, datagram));
-        Ok(())
     }
 
-    async fn recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        let at = (self.0.host, self.1);
-        let (from, bytes) = poll_fn(|cx| self.0.network.lock().poll_datagram(at, cx.waker())).await;
-        let count = bytes.len().min(buffer.len());
-        buffer[..count].copy_from_slice(&bytes[..count]);
-        Ok((count, from))
+    fn poll_recv_from(&self, cx: &mut Context<'_>, buffer: &mut [u8]) -> Poll<(usize, SocketAddr)> {
+        self.0.network.lock().poll_datagram((self.0.host, self.1), cx.waker()).map(|(from, bytes)| {
+            let count = bytes.len().min(buffer.len());
+            buffer[..count].copy_from_slice(&bytes[..count]);
+            (count, from)
+        })
     }
 }

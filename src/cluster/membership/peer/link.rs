@@ -9,7 +9,10 @@ use rumormq_gossip::{NodeName, ReplicaId};
 use tokio::sync::Notify;
 
 use super::Peer;
-use crate::cluster::membership::way::LinkProof;
+use crate::cluster::hop::HopQueue;
+use crate::cluster::mesh::{LinkProof, Transport};
+use crate::cluster::wire::relay::RoutedHead;
+use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
 
 /// A link that is up.
@@ -23,6 +26,12 @@ pub struct Link {
     pub origin: u64,
     /// The protocol version of the link.
     pub protocol: u16,
+    /// The protocol under the link.
+    pub transport: Transport,
+    /// The transport that the settings of its ends force, if any.
+    pub forced: Option<Transport>,
+    /// The packets that were sent and lost.
+    pub packets: PacketCount,
     /// The peer's certificate with TLS, and those that lead to its authority.
     pub certificates: Box<[CertificateId]>,
     /// The name of the node that opened the connection.
@@ -41,6 +50,8 @@ pub struct Link {
     pub heard_micros: AtomicU64,
     /// Other peers that are reached through this one.
     pub carried: Carried,
+    /// The routed frames that wait for the writer. No other lock is taken while this is held.
+    pub(in crate::cluster) passing: Mutex<HopQueue>,
 }
 
 /// The peers that are reached through the other end of a link.
@@ -52,6 +63,18 @@ pub struct Carried {
 }
 
 impl Link {
+    /// Returns whether the other end runs 0.1.1.
+    pub fn is_old(&self) -> bool {
+        self.protocol < crate::cluster::link::MESH_PROTOCOL
+    }
+
+    /// Sends whole frames of one node to another. Returns the number of those for which there is no room.
+    pub fn pass(&self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
+        let dropped = self.passing.lock().push(head, frames, now);
+        self.wake.notify_one();
+        dropped
+    }
+
     /// Handles the answer to a ping. The ping was sent this number of microseconds after the link came up, according to
     /// the peer. Returns the round trip.
     pub fn handle_pong(&self, sent_micros: u64, now: Instant) -> Duration {
@@ -98,16 +121,15 @@ impl Carried {
         self.any.store(true, Ordering::Release);
     }
 
-    /// Returns whether there may be any peers.
-    pub fn is_any(&self) -> bool {
-        self.any.load(Ordering::Acquire)
-    }
-
-    /// Appends the frames that wait to be relayed over this link. Peers that have another way by now are removed.
-    pub fn take(&self, link: u64, out: &mut Vec<u8>, now: Instant) {
-        let mut peers = self.peers.lock();
-        peers.retain(|peer| peer.upgrade().is_some_and(|peer| peer.take_relayed(link, out, now)));
-        self.any.store(!peers.is_empty(), Ordering::Release);
+    /// Takes this node's frames that wait to be routed over this link. Peers that have another way by now are removed.
+    pub fn take(&self, link: u64, now: Instant) -> Vec<(Arc<RoutedHead>, Vec<u8>)> {
+        let mut taken = Vec::new();
+        if self.any.load(Ordering::Acquire) {
+            let mut peers = self.peers.lock();
+            peers.retain(|peer| peer.upgrade().is_some_and(|peer| peer.take_routed(link, &mut taken, now)));
+            self.any.store(!peers.is_empty(), Ordering::Release);
+        }
+        taken
     }
 
     /// Returns all peers.

@@ -10,6 +10,8 @@ const GOOD_LIFE: Duration = Duration::from_secs(5);
 /// The reason for an attempt. It limits how long the wait after failures can become.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Urgency {
+    /// The node is reached already: through others, or over the less suitable transport.
+    Reached,
     /// Nothing suggests that the node is there. But a network may block heartbeats and still allow links.
     Dead,
     /// An operator gave this address, and this node has no link at all.
@@ -23,6 +25,7 @@ impl Urgency {
     /// outage.
     fn longest_rest(self) -> Duration {
         Duration::from_millis(match self {
+            Urgency::Reached => 30_000,
             Urgency::Dead => 5000,
             Urgency::Seed => 2000,
             Urgency::Live => 1000,

@@ -2,11 +2,15 @@
 
 use std::io;
 use std::net::SocketAddr;
+use std::pin::pin;
 use std::time::Duration;
 
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
+use crate::cluster::link::Connection;
+use crate::cluster::mesh::{Transport, TransportChoice};
+use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
 
 /// Longest time for a connection to open.
@@ -19,13 +23,66 @@ const ANOTHER_AFTER: Duration = Duration::from_millis(250);
 /// the byte.
 const FAR_CONNECT_MAX: Duration = Duration::from_millis(3800);
 
-/// Connects to a node that may be in another site.
-pub async fn connect_far(address: SocketAddr) -> io::Result<SocketStream> {
-    tokio::time::timeout(FAR_CONNECT_MAX, socket::connect(address)).await?
+/// The transports of one attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DialPlan {
+    /// Only TCP.
+    Tcp,
+    /// This transport, and after a moment also the other one. The first connection that opens is used.
+    Prefer(Transport),
+    /// Only this transport, in place of a link that works.
+    Change(Transport),
 }
 
-/// Connects to `address`.
-pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
+impl ClusterTransport {
+    /// Returns how to dial a seed, of which nothing is known.
+    pub(crate) fn seed_plan(&self) -> DialPlan {
+        match self.context.config.transport {
+            TransportChoice::Quic => DialPlan::Prefer(Transport::Quic),
+            TransportChoice::Auto | TransportChoice::Tcp => DialPlan::Tcp,
+        }
+    }
+
+    /// Connects to a node of this site.
+    pub(crate) async fn connect(&self, address: SocketAddr, plan: DialPlan) -> io::Result<Connection> {
+        let first = match plan {
+            DialPlan::Tcp => return self.connect_by(Transport::Tcp, address).await,
+            DialPlan::Change(transport) => return self.connect_by(transport, address).await,
+            DialPlan::Prefer(first) => first,
+        };
+        let after_turn = async |transport| {
+            sleep(if transport == first { Duration::ZERO } else { ANOTHER_AFTER }).await;
+            self.connect_by(transport, address).await
+        };
+        let (mut tcp, mut quic) = (pin!(after_turn(Transport::Tcp)), pin!(after_turn(Transport::Quic)));
+        // Only TCP tells why it has failed.
+        tokio::select! {
+            opened = &mut quic => match opened {
+                Ok(connection) => Ok(connection),
+                Err(_) => tcp.await,
+            },
+            opened = &mut tcp => match opened {
+                Ok(connection) => Ok(connection),
+                Err(error) => quic.await.map_err(|_| error),
+            },
+        }
+    }
+
+    async fn connect_by(&self, transport: Transport, address: SocketAddr) -> io::Result<Connection> {
+        match (transport, self.quic.get()) {
+            (Transport::Tcp, _) => Ok(connect_tcp(address).await?.into()),
+            (Transport::Quic, Some(quic)) => Ok(timeout(CONNECT_MAX, quic.connect(address)).await??.into()),
+            (Transport::Quic, None) => Err(io::ErrorKind::NotConnected.into()),
+        }
+    }
+}
+
+/// Connects to a node that may be in another site.
+pub async fn connect_far(address: SocketAddr) -> io::Result<Connection> {
+    Ok(timeout(FAR_CONNECT_MAX, socket::connect(address)).await??.into())
+}
+
+async fn connect_tcp(address: SocketAddr) -> io::Result<SocketStream> {
     let deadline = Instant::now() + CONNECT_MAX;
     let mut attempts = JoinSet::new();
     let mut failure = io::Error::from(io::ErrorKind::TimedOut);

@@ -1,4 +1,4 @@
-//! The receiving end of relays: frames of other nodes that a linked peer has passed on.
+//! The frames that arrive on one link or line from further nodes. They are handled here, or passed on.
 
 // Peers write what is read here, and none of them may end the node.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
@@ -12,38 +12,42 @@ use rumormq_gossip::ReplicaId;
 use super::frame_handler::FrameHandler;
 use crate::cluster::Cluster;
 use crate::cluster::link::LinkError;
-use crate::cluster::membership::{Link, Peer};
+use crate::cluster::membership::Link;
 use crate::cluster::wire::frame::Frame;
-use crate::cluster::wire::relay::{self, RelayHead, RoutedHead, append_packed};
+use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{kind, origin_of};
 
-/// The nodes whose frames arrive over one link, passed on by its peer. Their number is limited by that of the members.
+/// The nodes whose frames for this node arrive over one link or line. Their number is limited by that of the members.
 #[derive(Default)]
-pub struct Relayed {
+pub struct RoutedInbound {
     frame_handlers: BTreeMap<ReplicaId, FrameHandler>,
 }
 
-impl Relayed {
-    /// Handles a relay frame. An error means that the peer of the link is at fault. Invalid frames in it are the fault
-    /// of their sender, and are dropped.
+impl RoutedInbound {
+    /// Handles frames that have come on `link`. Answers go back there. Invalid frames are the fault of their origin, and are
+    /// dropped.
     pub fn handle(
         &mut self,
         cluster: &Arc<Cluster>,
-        through: (&Peer, &Link),
-        body: &[u8],
+        link: &Link,
+        head: &RoutedHead,
+        frames: &[u8],
         now: Instant,
-    ) -> Result<(), LinkError> {
-        let (head, frames) =
-            relay::read::<RelayHead>(body).ok_or(LinkError::MalformedFrame(kind::RELAYED))?;
-        let answers = self.handle_frames(cluster, &head.other, frames, now);
-        if !answers.is_empty() {
-            answer(through, head.other, &answers);
+    ) {
+        if head.to.name != *cluster.context.name_of_node() {
+            return cluster.context.pass_routed(link, head, frames, now);
         }
-        Ok(())
+        if origin_of(&head.to) != cluster.streams.number() {
+            return cluster.context.counters.relay_unroutable.inc();
+        }
+        let answers = self.handle_frames(cluster, &head.from, frames, now);
+        if !answers.is_empty() {
+            link.pass(&RoutedHead::new(head.to.clone(), head.from.clone()), &answers, now);
+        }
     }
 
-    /// Handles the frames of a node. Returns the answers, which go back on the same way.
-    pub fn handle_frames(
+    /// Handles the frames of a node. Returns the answers.
+    fn handle_frames(
         &mut self,
         cluster: &Arc<Cluster>,
         from: &ReplicaId,
@@ -68,7 +72,7 @@ impl Relayed {
                     }
                 }
                 Ok(None) if frames.is_empty() => break None,
-                Ok(None) => break Some(LinkError::MalformedFrame(kind::RELAYED)),
+                Ok(None) => break Some(LinkError::MalformedFrame(kind::ROUTED)),
                 Err(error) => break Some(error.into()),
             }
         };
@@ -86,15 +90,12 @@ impl Relayed {
     }
 
     /// Sends the acknowledgements that were held back for long enough.
-    pub fn acknowledge_held(&mut self, through: (&Peer, &Link), now: Instant) {
-        self.take_held(now).for_each(|(origin, held)| answer(through, origin, &held));
-    }
-
-    /// Returns those acknowledgements, each with the node that it is for.
-    pub fn take_held(&mut self, now: Instant) -> impl Iterator<Item = (ReplicaId, Vec<u8>)> {
-        self.frame_handlers
-            .iter_mut()
-            .filter_map(move |(origin, it)| it.held_answer(now).map(|held| (origin.clone(), held)))
+    pub fn acknowledge_held(&mut self, cluster: &Cluster, link: &Link, now: Instant) {
+        for (origin, frame_handler) in &mut self.frame_handlers {
+            if let Some(answer) = frame_handler.held_answer(now) {
+                link.pass(&RoutedHead::new(cluster.context.me(), origin.clone()), &answer, now);
+            }
+        }
     }
 
     /// Returns the handler for the frames of `origin`, or `None` if it is not a member.
@@ -119,50 +120,5 @@ impl Relayed {
             self.frame_handlers.insert(origin.clone(), frame_handler);
         }
         self.frame_handlers.get_mut(origin)
-    }
-}
-
-/// Sends the answers back on the way by which the frames came.
-fn answer(through: (&Peer, &Link), origin: ReplicaId, frames: &[u8]) {
-    let (peer, link) = through;
-    let to = RelayHead { other: origin, best_effort: false };
-    peer.send_on_link(&link.replica, |out| append_packed(out, kind::RELAY, &to, frames));
-}
-
-/// The routed frames that arrive on one link or line.
-#[derive(Default)]
-pub struct RoutedInbound(Relayed);
-
-impl RoutedInbound {
-    /// Handles frames for this node, or passes them on. Answers go `back` on the way by which the frames came.
-    pub fn handle(
-        &mut self,
-        cluster: &Arc<Cluster>,
-        head: &RoutedHead,
-        frames: &[u8],
-        back: impl FnOnce(&RoutedHead, &[u8]),
-        now: Instant,
-    ) {
-        if head.to.name != *cluster.context.name_of_node() {
-            return cluster.context.pass_routed(head, frames, now);
-        }
-        if origin_of(&head.to) == cluster.streams.number() {
-            let answers = self.0.handle_frames(cluster, &head.from, frames, now);
-            if !answers.is_empty() {
-                back(&RoutedHead::new(head.to.clone(), head.from.clone()), &answers);
-            }
-        }
-    }
-
-    /// Returns whether an acknowledgement is held back.
-    pub fn is_held(&self) -> bool {
-        self.0.is_held()
-    }
-
-    /// Sends the acknowledgements that were held back for long enough.
-    pub fn acknowledge_held(&mut self, cluster: &Cluster, back: impl Fn(&RoutedHead, &[u8]), now: Instant) {
-        for (origin, answer) in self.0.take_held(now) {
-            back(&RoutedHead::new(cluster.context.me(), origin), &answer);
-        }
     }
 }

@@ -1,4 +1,4 @@
-//! The frames that wait for a line. Acknowledgements overtake all others. Forwards go in the order of their arrival, until an
+//! The frames that wait for a hop. Acknowledgements overtake all others. Forwards go in the order of their arrival, until an
 //! origin has had its share.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -15,6 +15,8 @@ use crate::cluster::wire::{kind, origin_of};
 /// The most bytes that wait, and of these the most with QoS 0. Streams keep far less in flight, and repeat what is dropped.
 const BYTES_MAX: usize = 64 << 20;
 const AT_MOST_ONCE_MAX: usize = 8 << 20;
+/// The further bytes for acknowledgements. Without them, origins would repeat what has arrived.
+const URGENT_RESERVE: usize = 4 << 20;
 /// The longest wait of a message with QoS 0.
 const AT_MOST_ONCE_WAITS: Duration = Duration::from_secs(10);
 /// The most messages of the line itself that wait.
@@ -31,9 +33,9 @@ pub struct Queued {
     since: Instant,
 }
 
-/// The frames that wait for a line.
+/// The frames that wait for a hop.
 #[derive(Debug, Default)]
-pub struct LineQueue {
+pub struct HopQueue {
     controls: Vec<Control>,
     urgent: VecDeque<Queued>,
     /// The frames that are no forwards and not urgent: sessions that move, copies, questions.
@@ -68,6 +70,7 @@ impl Class {
             kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => Class::Stream,
             kind::FORWARD_ACK
             | kind::POSITION
+            | kind::LETTER_ACK
             | kind::SHARE_REPORT
             | kind::SHARE_REPORT_ACK
             | kind::FAR_GOSSIP => Class::Urgent,
@@ -76,7 +79,7 @@ impl Class {
     }
 }
 
-impl LineQueue {
+impl HopQueue {
     /// Adds whole frames. Returns the number of those for which there is no room.
     pub fn push(&mut self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
         let (origin, head, mut rest, mut dropped) =
@@ -85,7 +88,7 @@ impl LineQueue {
             Frame::parse(&rest).map(|it| it.map(|(frame, length)| (Class::of(frame), length)))
         {
             let frame = rest.split_to(length);
-            if self.bytes > BYTES_MAX
+            if self.bytes > BYTES_MAX + if class == Class::Urgent { URGENT_RESERVE } else { 0 }
                 || class == Class::AtMostOnce && self.at_most_once_bytes > AT_MOST_ONCE_MAX
             {
                 dropped += 1;
@@ -108,6 +111,25 @@ impl LineQueue {
             frames.push_back(Queued { head: head.clone(), frame, arrival: self.arrivals, since: now });
         }
         dropped
+    }
+
+    /// Takes the urgent frames, and about `bytes` each of the forwards and of the other frames. Messages with QoS 0 that have
+    /// waited too long are counted in `dropped`.
+    pub fn take(&mut self, bytes: usize, dropped: &mut u64, now: Instant) -> Vec<Queued> {
+        if self.bytes == 0 {
+            return Vec::new();
+        }
+        let mut taken = Vec::from(self.take_urgent().1);
+        for is_forward in [false, true] {
+            let mut left = bytes;
+            while left > 0
+                && let Some(queued) = if is_forward { self.pop(dropped, now) } else { self.pop_other() }
+            {
+                left = left.saturating_sub(queued.frame.len());
+                taken.push(queued);
+            }
+        }
+        taken
     }
 
     /// Adds a message of the line itself.

@@ -1,4 +1,4 @@
-//! The records of one stream of a line, each behind its length. Both ends remember the same recent messages, so a message
+//! The records of a link, or of one stream of a line, each behind its length. Both ends remember the same recent messages, so a message
 //! for a further node takes a few bytes. Numbers are sent as steps, which repeat and therefore compress to nearly nothing.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
@@ -12,6 +12,7 @@ use crate::cluster::link::MalformedLine;
 use crate::cluster::wire::frame::{self, Frame};
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
+use crate::machine::FastHasher;
 
 /// The bytes of the messages that are remembered. The last one is, whatever its size.
 const REMEMBERED: usize = 2 << 20;
@@ -19,6 +20,8 @@ const REMEMBERED: usize = 2 << 20;
 const ENTRY_BYTES: usize = 64;
 /// The most pairs of nodes that have numbers. Beyond that, the numbers begin anew.
 const CHANNELS_MAX: usize = 1 << 16;
+/// The bytes of frames after which these are passed on.
+const BATCH_MAX: usize = 256 << 10;
 /// The longest record.
 const RECORD_MAX: usize = frame::MAX_BODY_LEN + 4096;
 
@@ -46,9 +49,16 @@ enum Record<'a> {
     Control(Control),
 }
 
-/// The meaning of a record.
+/// The content of some records.
 #[derive(Debug, PartialEq)]
-pub enum Decoded {
+pub enum Decoded<'a> {
+    /// Whole frames on one way.
+    Frames(&'a RoutedHead, &'a [u8]),
+    Control(Control),
+}
+
+/// The meaning of a record.
+enum Applied {
     /// A frame on this way. It was appended to the output.
     Frame(Arc<RoutedHead>),
     Control(Control),
@@ -76,7 +86,7 @@ struct Recent {
 pub struct Encoder {
     channels: BTreeMap<Arc<RoutedHead>, (u32, Steps)>,
     recent: Recent,
-    indexes: HashMap<Bytes, u64>,
+    indexes: HashMap<Bytes, u64, FastHasher>,
     /// The records that were not taken yet.
     pub out: VecDeque<u8>,
 }
@@ -129,6 +139,15 @@ impl Encoder {
         self.append(&Record::Control(control))
     }
 
+    /// Appends whole frames.
+    pub fn encode_frames(&mut self, head: &Arc<RoutedHead>, mut frames: &[u8]) {
+        while let Ok(Some((_, length))) = Frame::parse(frames) {
+            let (frame, rest) = frames.split_at(length);
+            self.encode_frame(head, frame);
+            frames = rest;
+        }
+    }
+
     /// Appends a whole frame.
     pub fn encode_frame(&mut self, head: &Arc<RoutedHead>, bytes: &[u8]) {
         let (Ok(Some((frame, _))), Some(&flags)) = (Frame::parse(bytes), bytes.get(frame::HEAD_LEN - 1))
@@ -177,12 +196,45 @@ impl Encoder {
 }
 
 impl Decoder {
+    /// Removes the complete records from `stream`, and gives their content to `handle`.
+    pub fn read<E: From<MalformedLine>>(
+        &mut self,
+        stream: &mut Vec<u8>,
+        mut handle: impl FnMut(Decoded<'_>) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let (mut used, mut frames, mut way) = (0, Vec::new(), None::<Arc<RoutedHead>>);
+        loop {
+            let before = frames.len();
+            let Some((applied, length)) = self.decode(stream.get(used..).unwrap_or_default(), &mut frames)?
+            else {
+                break;
+            };
+            used += length;
+            match applied {
+                Applied::Frame(head) if way.as_ref() == Some(&head) && before < BATCH_MAX => {}
+                Applied::Frame(head) => {
+                    if let Some(former) = way.replace(head) {
+                        handle(Decoded::Frames(&former, frames.get(..before).unwrap_or_default()))?;
+                    }
+                    frames.drain(..before);
+                }
+                Applied::Control(control) => handle(Decoded::Control(control))?,
+                Applied::Nothing => {}
+            }
+        }
+        stream.drain(..used);
+        if stream.is_empty() {
+            stream.shrink_to(BATCH_MAX);
+        }
+        way.map_or(Ok(()), |head| handle(Decoded::Frames(&head, &frames)))
+    }
+
     /// Reads the first record of `input`. Returns it with its length, or `None` while it is incomplete.
-    pub fn decode(
+    fn decode(
         &mut self,
         input: &[u8],
         frames: &mut Vec<u8>,
-    ) -> Result<Option<(Decoded, usize)>, MalformedLine> {
+    ) -> Result<Option<(Applied, usize)>, MalformedLine> {
         let (length, rest) = match postcard::take_from_bytes::<usize>(input) {
             Ok((length, rest)) if length <= RECORD_MAX => (length, rest),
             Err(postcard::Error::DeserializeUnexpectedEnd) => return Ok(None),
@@ -193,19 +245,19 @@ impl Decoder {
         Ok(Some((self.apply(record, frames).ok_or(MalformedLine)?, input.len() - rest.len() + length)))
     }
 
-    fn apply(&mut self, record: Record<'_>, frames: &mut Vec<u8>) -> Option<Decoded> {
+    fn apply(&mut self, record: Record<'_>, frames: &mut Vec<u8>) -> Option<Applied> {
         let (channel, flags, position, index) = match record {
-            Record::Control(control) => return Some(Decoded::Control(control)),
+            Record::Control(control) => return Some(Applied::Control(control)),
             Record::Channel(head) => {
                 if self.channels.len() == CHANNELS_MAX {
                     self.channels.clear();
                 }
                 self.channels.push((Arc::new(head), Steps::default()));
-                return Some(Decoded::Nothing);
+                return Some(Applied::Nothing);
             }
             Record::Frame(channel, kind, flags, body) => {
                 append_frame(frames, kind, flags, [body, &[]])?;
-                return Some(Decoded::Frame(self.channels.get(channel as usize)?.0.clone()));
+                return Some(Applied::Frame(self.channels.get(channel as usize)?.0.clone()));
             }
             Record::Forward(channel, flags, position, publish, rest) => {
                 let steps = &mut self.channels.get_mut(channel as usize)?.1;
@@ -222,7 +274,7 @@ impl Decoder {
             .get(take_step(&mut steps.index, index).checked_sub(self.recent.first)? as usize)?;
         let position = if flags & AT_MOST_ONCE == 0 { take_step(&mut steps.position, position) } else { 0 };
         append_frame(frames, kind::FORWARD, flags & !AT_MOST_ONCE, [&encoded(&position), message])?;
-        Some(Decoded::Frame(head.clone()))
+        Some(Applied::Frame(head.clone()))
     }
 }
 

@@ -1,0 +1,89 @@
+//! Passes frames on towards a node to which their origin has no link, and tells of the ways to other nodes.
+//!
+//! ```text
+//! A1  {from A1, to B2}  A2  {from A1, to B2}  A3  ==== line ====  B1  {from A1, to B2}  B2
+//! ```
+//! Each hop sends the frames on the first link of its own way to their destination, without reading them. It drops those for
+//! which it has no way or no room. The two ends take care of order, acknowledgements and repetition.
+
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+
+use super::ClusterContext;
+use crate::cluster::membership::Link;
+use crate::cluster::mesh::{LinkStatus, PathStatus};
+use crate::cluster::wire::relay::RoutedHead;
+
+impl ClusterContext {
+    /// Passes on frames for another node, which have come on the link `from`.
+    pub(crate) fn pass_routed(&self, from: &Link, head: &RoutedHead, frames: &[u8], now: Instant) {
+        let next = match self.sites.route_to(&head.to) {
+            Some(route) if route.holder.name == *self.name_of_node() => {
+                self.sites.line_to(&route.far_end).map(|line| line.link.clone())
+            }
+            Some(route) => self.link_towards(&route.holder),
+            None => self.link_towards(&head.to),
+        };
+        // The node before this one has yet to hear of a change, and would only send the frames here again.
+        let Some((hops, next)) = head.hops.checked_sub(1).zip(next.filter(|next| next.id != from.id)) else {
+            match self.peers.find(&head.to.name) {
+                Some(peer) if head.hops > 0 => peer.counters.passed_no_link.inc(),
+                _ => self.counters.relay_unroutable.inc(),
+            }
+            return;
+        };
+        let head = RoutedHead { hops, ..head.clone() };
+        if let Some(line) = self.sites.line_to(&next.replica) {
+            return line.send(&head, frames, now);
+        }
+        let dropped = next.pass(&head, frames, now);
+        if let Some(peer) = self.peers.find(&next.replica.name) {
+            if dropped == 0 { &peer.counters.passed_on } else { &peer.counters.passed_link_full }.inc();
+        }
+    }
+
+    /// Returns the link on which a node of this site is reached: its own, or that of a node in between.
+    pub(crate) fn link_towards(&self, near: &ReplicaId) -> Option<std::sync::Arc<Link>> {
+        self.peers.find(&near.name).filter(|peer| !peer.is_far())?.first_link_to(near)
+    }
+
+    /// Returns the longest time that the network takes for a question to any member and its answer. It is zero on a LAN.
+    pub fn round_trip(&self) -> Duration {
+        Duration::from_millis(self.longest_delay_ms.load(Ordering::Relaxed)) + self.sites.round_trip()
+    }
+
+    /// Returns that time for one member.
+    pub(crate) fn round_trip_to(&self, replica: &ReplicaId) -> Duration {
+        self.peers.find(&replica.name).map_or(Duration::ZERO, |peer| peer.delay().total())
+    }
+
+    /// Sets the longest such time within the site.
+    pub(crate) fn set_longest_delay(&self, delay: Duration) {
+        self.longest_delay_ms.store(delay.as_millis() as u64, Ordering::Relaxed);
+    }
+
+    /// Returns the way to a member, if there is one that works.
+    pub fn path_to(&self, replica: &ReplicaId) -> Option<PathStatus> {
+        self.peers.find(&replica.name)?.path_to(replica)
+    }
+
+    /// Returns this node's links within its site.
+    pub fn link_statuses(&self) -> Vec<LinkStatus> {
+        let linked = self.peers.all().into_iter().filter_map(|peer| Some((peer.link()?, peer)));
+        linked
+            .map(|(link, peer)| {
+                let gauge = peer.gauge.lock();
+                let (round_trip, loss, is_silent) = (gauge.round_trip(), gauge.loss(), gauge.is_silent());
+                LinkStatus {
+                    peer: link.replica.clone(),
+                    transport: link.transport,
+                    round_trip,
+                    loss,
+                    is_silent,
+                }
+            })
+            .collect()
+    }
+}

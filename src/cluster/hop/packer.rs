@@ -1,0 +1,80 @@
+//! Packs what a link carries for further nodes. A link that carries only the frames of its two ends writes them as they are.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::queue::Queued;
+use super::records::Encoder;
+use crate::cluster::wire::relay::RoutedHead;
+use crate::cluster::wire::{frame, kind};
+
+/// The most bytes of records in one frame. A record may go on in the next frame.
+const FRAME_MAX: usize = 256 << 10;
+/// For this long after this node has sent frames through the peer, those for the peer itself are records, too. They may have
+/// the same messages.
+const SHARED_FOR: Duration = Duration::from_secs(1);
+/// After this time without records, both ends drop the messages that they remember.
+const FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
+
+/// The frames for one write, in their order.
+pub struct Batch<'a> {
+    /// This node's frames for further nodes. The peer passes them on before it reads what this node has told it later.
+    pub carried: Vec<(Arc<RoutedHead>, Vec<u8>)>,
+    /// This node's frames for the peer. The packed batch replaces them.
+    pub own: &'a mut Vec<u8>,
+    /// The frames of other nodes. They stay behind the changes of the replicated sets that have come before them.
+    pub passing: Vec<Queued>,
+}
+
+/// The packing end of a link.
+#[derive(Debug)]
+pub struct Packer {
+    /// The head that stands for the link itself, or `None` if the peer runs 0.1.1 and reads no records.
+    direct: Option<Arc<RoutedHead>>,
+    encoder: Encoder,
+    /// When there were last any records, and when any with this node's frames for further nodes.
+    used: Option<Instant>,
+    carried: Option<Instant>,
+}
+
+impl Packer {
+    /// Creates the packer of a new link. With `direct`, the peer reads records.
+    pub fn new(direct: Option<RoutedHead>) -> Packer {
+        Packer { direct: direct.map(Arc::new), encoder: Encoder::default(), used: None, carried: None }
+    }
+
+    /// Packs a batch into the place of its `own` frames.
+    pub fn pack(&mut self, Batch { carried, own, passing }: Batch<'_>, now: Instant) {
+        let Some(direct) = &self.direct else {
+            if !carried.is_empty() {
+                let later = std::mem::take(own);
+                carried.iter().for_each(|(head, frames)| head.append(own, frames));
+                own.extend_from_slice(&later);
+            }
+            for way in passing.chunk_by(|one, next| one.head == next.head) {
+                let frames: Vec<&[u8]> = way.iter().map(|queued| &*queued.frame).collect();
+                way.first().inspect(|first| first.head.append(own, &frames.concat()));
+            }
+            return;
+        };
+        carried.iter().for_each(|(head, frames)| self.encoder.encode_frames(head, frames));
+        self.carried =
+            if carried.is_empty() { self.carried.filter(|at| now < *at + SHARED_FOR) } else { Some(now) };
+        if self.carried.is_some() {
+            self.encoder.encode_frames(direct, own);
+            own.clear();
+        }
+        passing.iter().for_each(|queued| self.encoder.encode_frame(&queued.head, &queued.frame));
+        // Frames of these sizes fit.
+        let mut append = |records: &[u8]| {
+            _ = frame::append(own, kind::RECORDS, false, |out| out.extend_from_slice(records))
+        };
+        if !self.encoder.out.is_empty() {
+            self.used = Some(now);
+            Vec::from(std::mem::take(&mut self.encoder.out)).chunks(FRAME_MAX).for_each(append);
+        } else if self.used.take_if(|at| now >= *at + FORGOTTEN_AFTER).is_some() {
+            self.encoder = Encoder::default();
+            append(&[]);
+        }
+    }
+}

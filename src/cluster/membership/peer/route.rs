@@ -1,0 +1,302 @@
+//! Peers that are reached through other nodes, in this site or in another.
+//!
+//! Frames for such a peer wait in a queue of their own, from which the writer of the first link takes them. Any hop may drop
+//! them. So before a forward is sent on a route, the peer is asked for its position in the stream, and again whenever no
+//! acknowledgements arrive. The question travels behind the forwards. Its answer therefore tells which of them were lost,
+//! and nothing is sent again into a queue that is only long.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::{NodeName, ReplicaId};
+
+use super::link::Link;
+use super::{Peer, PeerState};
+use crate::cluster::host::confirm_all;
+use crate::cluster::mesh::{Delay, PathStatus};
+use crate::cluster::sites::Convoy;
+use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::frame::Frame;
+use crate::cluster::wire::kind;
+use crate::cluster::wire::relay::{AskPosition, Position, RoutedHead};
+
+/// The peer is asked again for its position if nothing comes back for this time and four round trips. The time doubles with
+/// each further question, [`RETRIES_MAX`] times.
+const WAIT_MAX: Duration = Duration::from_millis(500);
+/// That time for a peer in another site, with eight round trips. A line may be thin, and paid for by the byte.
+pub(super) const FAR_WAIT_MAX: Duration = Duration::from_secs(5);
+/// That time for the first question on a route, with two round trips. Its hops may not all know the route yet.
+const FIRST_WAIT_MAX: Duration = Duration::from_millis(300);
+const RETRIES_MAX: u32 = 3;
+
+/// A way through other nodes.
+#[derive(Debug)]
+pub struct Route {
+    /// The first link or line.
+    pub via: Arc<Link>,
+    /// The incarnations at both ends.
+    pub head: Arc<RoutedHead>,
+    /// It changes with any link or line on the way.
+    pub path: u64,
+    /// The nodes in between, as far as they are known.
+    pub through: Arc<[NodeName]>,
+    /// Whether all its links answer.
+    pub is_sound: bool,
+    /// The streams to the peer's site, if that is another one.
+    pub convoy: Option<Arc<Convoy>>,
+}
+
+/// The state of a route that is in use.
+#[derive(Debug)]
+pub(super) struct Routed {
+    pub route: Route,
+    /// Frames that wait for the writer of the first link.
+    pub queue: Vec<u8>,
+    /// QoS 0 messages that wait for it.
+    pub at_most_once: Vec<u8>,
+    /// The time that the first answer has taken. Forwards are sent only after it.
+    pub answered_in: Option<Duration>,
+    pub is_in_convoy: bool,
+    /// When the peer was last asked for its position, and how often in vain.
+    asked: Option<(Instant, u32)>,
+    /// The questions on this route.
+    tokens: RangeInclusive<u64>,
+}
+
+impl Peer {
+    /// Sets the route to the peer, and whether the peer counts as alive. Without a route, the link is the way if there is
+    /// one. Returns whether the way has changed.
+    pub fn review_route(
+        self: &Arc<Peer>,
+        route: Option<Route>,
+        delay: Delay,
+        is_alive: bool,
+        now: Instant,
+    ) -> bool {
+        let (mut state, mut done) = (self.state.lock(), Vec::new());
+        state.stream.set_delay(delay, self.is_far());
+        let way = |route: &Route| (route.via.id, route.head.clone(), route.path);
+        let is_changed = state.routed.as_ref().map(|routed| way(&routed.route)) != route.as_ref().map(way);
+        let carrier = route.as_ref().filter(|_| is_changed).map(|route| route.via.clone());
+        match (route, &mut state.routed) {
+            (None, None) => return false,
+            (None, Some(_)) => state.leave_route(now),
+            (Some(route), Some(routed)) if !is_changed => routed.route = route,
+            (Some(route), _) => state.begin_route(route, now),
+        }
+        state.alive = is_alive;
+        state.ask_if_silent(now);
+        self.note_reached(&state);
+        if !state.is_reachable() {
+            state.stream.confirm_receipts(now, Duration::ZERO, &mut done);
+        }
+        self.fill(&mut state, now);
+        drop(state);
+        confirm_all(done, now);
+        if let Some(via) = carrier {
+            via.carried.insert(self);
+            via.wake.notify_one();
+        }
+        is_changed
+    }
+
+    /// Ends the route at once, because it cannot work any more.
+    pub fn end_route(&self) {
+        let mut state = self.state.lock();
+        if state.routed.is_some() {
+            state.leave_route(crate::machine::clock::now());
+            self.note_reached(&state);
+        }
+    }
+
+    /// Returns the incarnation of the peer to which there is a route, and the first hop.
+    pub fn first_hop(&self) -> Option<(ReplicaId, ReplicaId)> {
+        let state = self.state.lock();
+        state.routed.as_ref().map(|Routed { route, .. }| (route.head.to.clone(), route.via.replica.clone()))
+    }
+
+    /// Returns numbers that change with the way to the peer, if there is one.
+    pub fn way(&self) -> Option<(u64, u64)> {
+        let state = self.state.lock();
+        let routed = state.routed.as_ref().map(|Routed { route, .. }| (route.via.id, route.path));
+        routed.or(state.link.as_ref().map(|link| (link.id, 0)))
+    }
+
+    /// Returns the link or line on which frames for this incarnation of the peer set out.
+    pub fn first_link_to(&self, replica: &ReplicaId) -> Option<Arc<Link>> {
+        let state = self.state.lock();
+        let link = state.routed.as_ref().map(|routed| &routed.route.via).or(state.link.as_ref());
+        link.filter(|_| state.destination() == Some(replica)).cloned()
+    }
+
+    /// Returns the time that a question and its answer take.
+    pub fn delay(&self) -> Delay {
+        self.state.lock().stream.delay()
+    }
+
+    /// Returns the way to this incarnation of the peer, if it works.
+    pub fn path_to(&self, replica: &ReplicaId) -> Option<PathStatus> {
+        let state = self.state.lock();
+        state.destination().filter(|destination| *destination == replica)?;
+        let Some(routed) = &state.routed else {
+            let gauge = self.gauge.lock();
+            return (!gauge.is_silent())
+                .then(|| PathStatus { through: Vec::new(), round_trip: gauge.round_trip() });
+        };
+        // A node of 0.1.1 finds no way back over more than two hops.
+        let is_unanswered = routed.answered_in.is_none() && routed.asked.is_some_and(|(_, times)| times > 1);
+        // The published round trip of a short link is zero.
+        let published = Some(state.stream.delay().round_trip).filter(|it| !it.is_zero());
+        let round_trip = published.or(routed.answered_in).unwrap_or_default();
+        (routed.route.is_sound && !is_unanswered)
+            .then(|| PathStatus { through: routed.route.through.to_vec(), round_trip })
+    }
+
+    /// Handles the position of the other end, which it has sent on a route.
+    pub fn handle_position(&self, from: &ReplicaId, position: Position, now: Instant) {
+        let (mut state, mut done) = (self.state.lock(), Vec::new());
+        let Some(routed) = &mut state.routed else { return };
+        let is_newest = *routed.tokens.end() == position.token;
+        let is_first = routed.answered_in.is_none() && routed.tokens.contains(&position.token);
+        let Some((asked, _)) =
+            routed.asked.filter(|_| routed.route.head.to == *from && (is_newest || is_first))
+        else {
+            return;
+        };
+        routed.answered_in.get_or_insert(now.saturating_duration_since(asked));
+        state.progress = now;
+        state.stream.handle_link_up(position.received, now, &mut done);
+        state.share_reports.handle_link_up(from);
+        state.letters.rewind();
+        self.fill(&mut state, now);
+        drop(state);
+        confirm_all(done, now);
+    }
+
+    /// Takes the waiting frames for the writer of `link`. Returns `false` if the peer is not reached on this link any more.
+    pub(super) fn take_routed(
+        &self,
+        link: u64,
+        out: &mut Vec<(Arc<RoutedHead>, Vec<u8>)>,
+        now: Instant,
+    ) -> bool {
+        let mut state = self.state.lock();
+        if state.routed.as_ref().is_none_or(|routed| routed.route.via.id != link) {
+            return false;
+        }
+        self.fill(&mut state, now);
+        if let Some(Routed { route, queue, at_most_once, .. }) = &mut state.routed {
+            let waiting = [queue, at_most_once].into_iter().filter(|frames| !frames.is_empty());
+            out.extend(waiting.map(|frames| (route.head.clone(), std::mem::take(frames))));
+        }
+        true
+    }
+}
+
+impl PeerState {
+    fn begin_route(&mut self, route: Route, now: Instant) {
+        let mut queue = Vec::new();
+        if let Some(former) = self.routed.take().filter(|former| former.route.head.to == route.head.to) {
+            carry_over(&former.queue, &mut queue);
+        }
+        let (at_most_once, tokens) = (Vec::new(), self.last_token + 1..=self.last_token + 1);
+        self.routed = Some(Routed {
+            route,
+            queue,
+            at_most_once,
+            answered_in: None,
+            is_in_convoy: false,
+            asked: None,
+            tokens,
+        });
+        self.letters.rewind();
+        self.progress = now;
+    }
+
+    /// Makes the link the way, if there is one. Everything that was not acknowledged is sent again.
+    pub(super) fn leave_route(&mut self, now: Instant) {
+        if let Some(routed) = self.routed.take()
+            && self.link.as_ref().is_some_and(|link| link.replica == routed.route.head.to)
+        {
+            carry_over(&routed.queue, &mut self.queue);
+            self.wake_link();
+        }
+        self.stream.rewind();
+        self.share_reports.rewind();
+        self.letters.rewind();
+        self.progress = now;
+    }
+
+    /// Asks for the first time. A peer in another site is asked once there is anything to send: most pairs never have.
+    pub(super) fn ask_if_needed(&mut self, now: Instant) {
+        if let Some(Routed { asked: None, route, .. }) = &self.routed
+            && (route.convoy.is_none() || self.stream.last() > 0 || !self.share_reports.is_empty())
+        {
+            self.ask(0, now);
+        }
+    }
+
+    fn ask_if_silent(&mut self, now: Instant) {
+        let Some(Routed { asked: Some((at, times)), answered_in, route, .. }) = &self.routed else { return };
+        let (at, times) = (*at, if self.progress > *at { 0 } else { *times });
+        let delay = self.stream.delay().total();
+        let patience = match (answered_in, &route.convoy) {
+            (None, _) => FIRST_WAIT_MAX + 2 * delay,
+            (Some(_), None) => WAIT_MAX + 4 * delay,
+            (Some(_), Some(_)) => FAR_WAIT_MAX + 8 * delay,
+        };
+        let since = if answered_in.is_some() { self.waiting_since() } else { Some(at) };
+        if since.is_some_and(|since| now >= since.max(at) + patience * (1 << times)) {
+            self.ask((times + 1).min(RETRIES_MAX), now);
+        }
+    }
+
+    fn ask(&mut self, times: u32, now: Instant) {
+        let Some(routed) = &mut self.routed else { return };
+        self.last_token += 1;
+        (routed.asked, routed.tokens) = (Some((now, times)), *routed.tokens.start()..=self.last_token);
+        append_small(&mut routed.queue, kind::ASK_POSITION, &AskPosition { token: self.last_token });
+        routed.route.via.wake.notify_one();
+    }
+
+    /// Returns the time since which something was sent and nothing was acknowledged.
+    fn waiting_since(&self) -> Option<Instant> {
+        let told = self.share_reports.is_waiting().then_some(self.told_at);
+        let since =
+            [self.stream.waiting_since(), told, self.letters.waiting_since()].into_iter().flatten().min()?;
+        Some(since.max(self.progress))
+    }
+}
+
+/// Appends the frames of a queue that would not be sent again.
+fn carry_over(mut queue: &[u8], to: &mut Vec<u8>) {
+    while let Ok(Some((frame, length))) = Frame::parse(queue) {
+        let (frames, rest) = queue.split_at(length);
+        if matches!(frame.kind, kind::HANDOVER | kind::GOODBYE) {
+            to.extend_from_slice(frames);
+        }
+        queue = rest;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::wire::frame;
+
+    #[test]
+    fn frames_that_no_stream_repeats_move_to_the_next_way() {
+        let queue = |kinds: &[u8]| {
+            let mut queue = Vec::new();
+            for kind in kinds {
+                frame::append(&mut queue, *kind, false, |out| out.extend_from_slice(b"body"))
+                    .expect("it fits");
+            }
+            queue
+        };
+        let mut next = queue(&[kind::PING]);
+        carry_over(&queue(&[kind::FORWARD, kind::HANDOVER, kind::SHARE_REPORT, kind::HANDOVER]), &mut next);
+        assert_eq!(next, queue(&[kind::PING, kind::HANDOVER, kind::HANDOVER]));
+    }
+}

@@ -1,0 +1,119 @@
+//! A link as one of its ends publishes it. Its values have few steps, so that a quiet network changes nothing in the set.
+
+use std::collections::BTreeMap;
+use std::ops::Add;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+/// The cost of a hop without delay and loss, in milliseconds of round trip. It is high, because a node in between is one more
+/// that can fail.
+const HOP: u64 = 100;
+/// The least time in which a transport notices and repairs a lost packet, besides the round trip.
+const REPAIR: Duration = Duration::from_millis(10);
+
+/// The links of one node, by the [numbers](crate::cluster::wire::origin_of) of their other ends.
+pub type Links = BTreeMap<u64, LinkEntry>;
+
+/// A link as one of its ends publishes it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinkEntry {
+    /// It changes when the link is replaced, which loses frames.
+    pub(super) id: u32,
+    pub(super) grade: Grade,
+    pub(super) round_trip_ms: u16,
+    /// Whether the other end runs 0.1.1, and so publishes no links.
+    pub(super) is_old: bool,
+}
+
+/// How well a link works, the best first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Grade {
+    #[default]
+    Good,
+    /// It loses 5 % of its packets or more.
+    Lossy,
+    /// It loses 20 % or more. Two good hops are better.
+    Poor,
+    /// It loses 40 % or more.
+    Bad,
+    /// It works again, but has failed repeatedly. Any other path is better.
+    Shaky,
+    /// It is open, and its pings get no answer. It may be only slow, so it is used if nothing else is left.
+    Silent,
+}
+
+/// The time that a question and its answer take on a path.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Delay {
+    /// The time without loss.
+    pub round_trip: Duration,
+    /// The further time that lost packets often take.
+    pub repair: Duration,
+}
+
+impl LinkEntry {
+    /// Reads an element of the set. Returns `None` for one of a later version.
+    pub fn read(key: &[u8], value: &[u8]) -> Option<(u64, LinkEntry)> {
+        Some((u64::from_le_bytes(key.try_into().ok()?), postcard::from_bytes(value).ok()?))
+    }
+
+    /// Returns the key of the element for the link to a node.
+    pub fn key(end: u64) -> [u8; 8] {
+        end.to_le_bytes()
+    }
+
+    /// Returns the value of the element. Writing to memory does not fail.
+    pub fn value(&self) -> Vec<u8> {
+        postcard::to_stdvec(self).unwrap_or_default()
+    }
+
+    /// Returns whether the other end runs 0.1.1.
+    pub fn is_old(&self) -> bool {
+        self.is_old
+    }
+
+    /// Returns the link with the worse of what its two ends say.
+    pub(super) fn with(self, other: &LinkEntry) -> LinkEntry {
+        let round_trip_ms = self.round_trip_ms.max(other.round_trip_ms);
+        LinkEntry { grade: self.grade.max(other.grade), round_trip_ms, ..self }
+    }
+
+    pub(super) fn cost(&self) -> u64 {
+        let clean = HOP + u64::from(self.round_trip_ms);
+        match self.grade {
+            Grade::Good => clean,
+            Grade::Lossy => clean * 3 / 2,
+            Grade::Poor => clean * 5 / 2,
+            Grade::Bad => clean * 6,
+            Grade::Shaky => clean + (1 << 24),
+            Grade::Silent => clean + (1 << 36),
+        }
+    }
+
+    pub(super) fn delay(&self) -> Delay {
+        let round_trip = Duration::from_millis(self.round_trip_ms.into());
+        let repairs = match self.grade {
+            Grade::Good | Grade::Shaky | Grade::Silent => 0,
+            Grade::Lossy => 2,
+            Grade::Poor => 3,
+            Grade::Bad => 5,
+        };
+        Delay { round_trip, repair: (round_trip + REPAIR) * repairs }
+    }
+}
+
+impl Delay {
+    /// Returns the time for which to wait for an answer.
+    pub fn total(self) -> Duration {
+        self.round_trip + self.repair
+    }
+}
+
+impl Add for Delay {
+    type Output = Delay;
+
+    fn add(self, other: Delay) -> Delay {
+        Delay { round_trip: self.round_trip + other.round_trip, repair: self.repair + other.repair }
+    }
+}

@@ -1,0 +1,257 @@
+//! Judges the link to one node by its pings and its lost packets.
+//!
+//! A link that has become worse is published as such at once. One that has become better is published after a pause, which
+//! grows with each setback. So a link that flaps, or that is poor only while it carries traffic, settles at its worse state.
+
+use std::time::{Duration, Instant};
+
+use super::Transport;
+use super::entry::{Grade, LinkEntry};
+use super::loss::LossMeter;
+
+/// A link on which no ping was answered for this long is silent. There is a ping about every 500 ms.
+const SILENCE_MAX: Duration = Duration::from_millis(900);
+/// The most that slow answers add to that time.
+const SLACK_MAX: Duration = Duration::from_millis(1500);
+/// A silence of this length without any datagram is an outage. Its lost packets say nothing about the link.
+const OUTAGE_FROM: Duration = Duration::from_millis(1500);
+/// If readings are further apart than this, the process did not run, and answers may wait in its sockets.
+const PAUSE_FROM: Duration = Duration::from_millis(300);
+/// The time between two counts of the packets.
+const COUNT_EVERY: Duration = Duration::from_millis(350);
+/// The round trip is the shortest of the last one or two periods of this many answers.
+const ANSWERS_A_PERIOD: u32 = 20;
+/// Shorter round trips are published as zero.
+const DISTANT_FROM_MS: u16 = 8;
+/// The pause after the second setback. It doubles with each further one, [`DOUBLINGS_MAX`] times.
+const FIRST_PAUSE: Duration = Duration::from_secs(1);
+const DOUBLINGS_MAX: u32 = 5;
+/// Setbacks are forgiven after this time without one.
+const FORGIVEN_AFTER: Duration = Duration::from_secs(120);
+
+/// The last proof that a link works in both directions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LinkProof {
+    /// When the last answer arrived: to a ping, or to the greeting.
+    pub answered: Instant,
+    /// When the question for that answer was sent.
+    pub asked: Instant,
+}
+
+/// The state of a link that is open.
+pub struct Reading<'a> {
+    /// The number of the link.
+    pub id: u64,
+    /// The number of the incarnation at its other end.
+    pub end: u64,
+    /// Whether that runs 0.1.1.
+    pub is_old: bool,
+    /// The protocol under the link.
+    pub transport: Transport,
+    /// Its last answer.
+    pub proof: LinkProof,
+    /// Returns how many packets it has sent, and how many of them were lost.
+    pub packets: &'a dyn Fn() -> Option<(u64, u64)>,
+    /// Whether datagrams arrive from its other end.
+    pub is_heard: bool,
+}
+
+/// Judges the links to one node, one after the other. Give it a reading in every round.
+#[derive(Debug, Default)]
+pub struct Gauge {
+    link: Option<Watched>,
+    /// The incarnation at the other end of the last link.
+    end: u64,
+    loss: LossMeter,
+    /// The meter as it was at the last answer.
+    loss_at_answer: LossMeter,
+    round_trips: RoundTrips,
+    damper: Damper,
+}
+
+/// The state of the present link.
+#[derive(Debug)]
+struct Watched {
+    id: u64,
+    read: Instant,
+    answered: Instant,
+    /// The time since that answer in which this process did not run.
+    paused: Duration,
+    silent_since: Option<Instant>,
+    /// Whether the next count has packets of an outage.
+    had_outage: bool,
+    packets: (u64, u64),
+    counted: Instant,
+}
+
+#[derive(Debug, Default)]
+struct RoundTrips {
+    answers: u32,
+    /// The shortest of this period, and of the one before.
+    shortest: [Option<Duration>; 2],
+    /// The longest, which fades with each answer.
+    longest: Duration,
+    published_ms: u16,
+}
+
+#[derive(Debug, Default)]
+struct Damper {
+    grade: Grade,
+    better_since: Option<Instant>,
+    setbacks: u32,
+    last_setback: Option<Instant>,
+}
+
+impl Gauge {
+    /// Handles the state of the link, or that there is none. Returns what to publish.
+    pub fn handle_reading(&mut self, reading: Option<Reading<'_>>, now: Instant) -> Option<LinkEntry> {
+        let Some(reading) = reading else {
+            if self.link.take().is_some() {
+                self.damper.review(Grade::Silent, now);
+            }
+            return None;
+        };
+        if std::mem::replace(&mut self.end, reading.end) != reading.end {
+            // A restart is no fault of the network.
+            self.damper = Damper::default();
+        }
+        let mut link = self
+            .link
+            .take()
+            .filter(|link| link.id == reading.id)
+            .unwrap_or_else(|| self.begin(&reading, now));
+        self.check_answers(&mut link, &reading, now);
+        if now >= link.counted + COUNT_EVERY {
+            self.count_packets(&mut link, &reading, now);
+        }
+        let measured = match self.loss.share() {
+            _ if link.silent_since.is_some() => Grade::Silent,
+            0.4.. => Grade::Bad,
+            0.2.. => Grade::Poor,
+            0.05.. => Grade::Lossy,
+            _ => Grade::Good,
+        };
+        self.link = Some(link);
+        let (grade, round_trip_ms) = (self.damper.review(measured, now), self.round_trips.published_ms);
+        Some(LinkEntry { id: reading.id as u32, grade, round_trip_ms, is_old: reading.is_old })
+    }
+
+    /// Returns whether the link is open and does not answer.
+    pub fn is_silent(&self) -> bool {
+        self.link.as_ref().is_some_and(|link| link.silent_since.is_some())
+    }
+
+    /// Returns the share of lost packets.
+    pub fn loss(&self) -> f64 {
+        self.loss.share()
+    }
+
+    /// Returns the shortest recent round trip.
+    pub fn round_trip(&self) -> Duration {
+        self.round_trips.shortest()
+    }
+
+    /// Returns by how much an answer may be late, judging by the slowest recent ones.
+    pub fn slack(&self) -> Duration {
+        (2 * self.round_trips.longest).min(SLACK_MAX)
+    }
+
+    /// Returns the transport that suits the network towards the node.
+    pub fn best_transport(&self, now: Instant) -> Transport {
+        if self.loss.is_lossy(now) { Transport::Quic } else { Transport::Tcp }
+    }
+
+    fn begin(&mut self, reading: &Reading<'_>, now: Instant) -> Watched {
+        // The other end may have seen losses that this one has not.
+        if reading.transport == Transport::Quic {
+            self.loss.take_for_lossy(now);
+        }
+        self.loss_at_answer = self.loss;
+        Watched {
+            id: reading.id,
+            read: now,
+            answered: reading.proof.answered,
+            paused: Duration::ZERO,
+            silent_since: None,
+            had_outage: false,
+            packets: (0, 0),
+            counted: now,
+        }
+    }
+
+    fn check_answers(&mut self, link: &mut Watched, reading: &Reading<'_>, now: Instant) {
+        let LinkProof { answered, asked } = reading.proof;
+        link.paused +=
+            now.saturating_duration_since(std::mem::replace(&mut link.read, now)).saturating_sub(PAUSE_FROM);
+        if std::mem::replace(&mut link.answered, answered) != answered {
+            if !link.had_outage && link.paused.is_zero() {
+                self.round_trips.handle_answer(answered.saturating_duration_since(asked));
+            }
+            (link.paused, self.loss_at_answer) = (Duration::ZERO, self.loss);
+            // The answer to an earlier ping may have been on its way when the link broke.
+            link.silent_since.take_if(|since| asked > *since);
+        }
+        let silence = now.saturating_duration_since(answered).saturating_sub(link.paused);
+        if silence >= SILENCE_MAX + self.slack() {
+            link.silent_since.get_or_insert(now);
+        }
+        if silence >= OUTAGE_FROM && !link.had_outage && !reading.is_heard {
+            (link.had_outage, self.loss) = (true, self.loss_at_answer);
+        }
+    }
+
+    fn count_packets(&mut self, link: &mut Watched, reading: &Reading<'_>, now: Instant) {
+        link.counted = now;
+        let (sent, lost) = (reading.packets)().unwrap_or(link.packets);
+        let before = std::mem::replace(&mut link.packets, (sent, lost));
+        match link.had_outage {
+            true => link.had_outage = link.silent_since.is_some(),
+            false => {
+                self.loss.handle_packets(sent.saturating_sub(before.0), lost.saturating_sub(before.1), now)
+            }
+        }
+    }
+}
+
+impl RoundTrips {
+    fn handle_answer(&mut self, took: Duration) {
+        self.answers = self.answers.wrapping_add(1);
+        let [present, _] = self.shortest;
+        match self.answers.is_multiple_of(ANSWERS_A_PERIOD) {
+            true => self.shortest = [Some(took), present],
+            false => self.shortest[0] = Some(present.map_or(took, |present| present.min(took))),
+        }
+        self.longest = took.max(self.longest * 7 / 8);
+        let measured = u16::try_from(self.shortest().as_millis()).unwrap_or(u16::MAX);
+        let is_near = measured.abs_diff(self.published_ms) < (self.published_ms / 2).max(DISTANT_FROM_MS);
+        // The first answers wait behind all that two nodes have to tell each other.
+        if !is_near && self.answers >= 3 {
+            self.published_ms = if measured < DISTANT_FROM_MS { 0 } else { measured };
+        }
+    }
+
+    fn shortest(&self) -> Duration {
+        self.shortest.into_iter().flatten().min().unwrap_or_default()
+    }
+}
+
+impl Damper {
+    /// Handles the measured grade, and returns the one to publish.
+    fn review(&mut self, measured: Grade, now: Instant) -> Grade {
+        if measured >= self.grade {
+            if measured > self.grade {
+                let is_forgiven = self.last_setback.replace(now).is_none_or(|at| now >= at + FORGIVEN_AFTER);
+                self.setbacks = if is_forgiven { 1 } else { self.setbacks.saturating_add(1) };
+            }
+            (self.grade, self.better_since) = (measured, None);
+            return self.grade;
+        }
+        let doublings = self.setbacks.checked_sub(2).map(|it| it.min(DOUBLINGS_MAX));
+        let pause = doublings.map_or(Duration::ZERO, |doublings| FIRST_PAUSE * (1 << doublings));
+        self.grade = match now >= *self.better_since.get_or_insert(now) + pause {
+            true => measured,
+            false => self.grade.min(Grade::Shaky),
+        };
+        self.grade
+    }
+}

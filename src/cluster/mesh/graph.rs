@@ -1,0 +1,105 @@
+//! The links that the nodes of a site have published, and the cheapest paths through them.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
+use std::sync::Arc;
+
+use rumormq_gossip::NodeName;
+
+use super::entry::{Delay, Grade, LinkEntry, Links};
+
+/// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_of), so each start is another node.
+#[derive(Debug, Default)]
+pub struct Graph(BTreeMap<u64, (NodeName, Links)>);
+
+/// The cheapest path to a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Path {
+    /// The node at the end of the first link.
+    pub first: u64,
+    /// The nodes in between.
+    pub through: Arc<[NodeName]>,
+    /// It changes with any link on the path.
+    pub id: u64,
+    /// The time that a question and its answer take.
+    pub delay: Delay,
+    /// Whether all its links answer.
+    pub is_sound: bool,
+}
+
+impl Graph {
+    /// Replaces the links of a node.
+    pub fn set(&mut self, node: u64, name: NodeName, links: Links) {
+        match links.is_empty() {
+            true => self.0.remove(&node),
+            false => self.0.insert(node, (name, links)),
+        };
+    }
+
+    /// Returns the paths from the node `me`, whose links are `own`, to all nodes that it reaches (Dijkstra).
+    ///
+    /// A link counts if both ends publish it, so the entry of a dead node leads nowhere. A node knows its own links better than
+    /// the set does, and these count at once.
+    pub fn paths(&self, me: u64, own: &Links) -> BTreeMap<u64, Path> {
+        let mut paths = BTreeMap::<u64, Path>::new();
+        // For each node: the least cost so far, and the last link with the node at which it begins.
+        let mut best = BTreeMap::<u64, (u128, u64, LinkEntry)>::new();
+        let mut next = BinaryHeap::from([Reverse((0, me))]);
+        while let Some(Reverse((cost, node))) = next.pop() {
+            if let Some((least, before, link)) = best.get(&node) {
+                if cost > *least {
+                    continue;
+                }
+                let path = match paths.get(before).zip(self.0.get(before)) {
+                    Some((path, (name, _))) => path.extended(name, node, link),
+                    None => Path::direct(node, link),
+                };
+                paths.insert(node, path);
+            }
+            let links = if node == me { Some(own) } else { self.0.get(&node).map(|(_, links)| links) };
+            for (end, link) in
+                links.into_iter().flatten().filter(|(end, _)| **end != me && !paths.contains_key(end))
+            {
+                let link = match self.0.get(end).and_then(|(_, links)| links.get(&node)) {
+                    Some(back) => link.with(back),
+                    None if node == me || link.is_old => *link,
+                    None => continue,
+                };
+                // All nodes break ties in the same way, and in both directions.
+                let cost =
+                    cost + (u128::from(link.cost()) << 40) + u128::from(mix(mix(node) ^ mix(*end)) >> 36);
+                if best.get(end).is_none_or(|(least, ..)| cost < *least) {
+                    best.insert(*end, (cost, node, link));
+                    next.push(Reverse((cost, *end)));
+                }
+            }
+        }
+        paths
+    }
+}
+
+impl Path {
+    fn direct(end: u64, link: &LinkEntry) -> Path {
+        let (id, is_sound) = (mix(end ^ u64::from(link.id)), link.grade != Grade::Silent);
+        Path { first: end, through: Arc::default(), id, delay: link.delay(), is_sound }
+    }
+
+    /// Returns this path, which ends at the node called `last`, with a further link to `end`.
+    pub fn extended(&self, last: &NodeName, end: u64, link: &LinkEntry) -> Path {
+        let further = Path::direct(end, link);
+        Path {
+            first: self.first,
+            through: self.through.iter().chain([last]).cloned().collect(),
+            id: mix(self.id) ^ further.id,
+            delay: self.delay + further.delay,
+            is_sound: self.is_sound && further.is_sound,
+        }
+    }
+}
+
+/// Mixes the bits of a number (the finisher of SplitMix64).
+fn mix(number: u64) -> u64 {
+    let number = (number ^ (number >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    let number = (number ^ (number >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    number ^ (number >> 31)
+}

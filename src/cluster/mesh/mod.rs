@@ -1,0 +1,127 @@
+//! The links of a site as a graph, and the paths through it. The folder does no I/O.
+//!
+//! Each node judges its own links, and publishes them in a replicated set. From that set, every node computes the same
+//! cheapest paths (link-state routing, as in IS-IS). So a frame that goes from hop to hop arrives, and circles only while a
+//! change spreads. A node does not hold on to a path of its own, because two nodes that did could send a frame to each other
+//! for ever. The published costs hold still instead.
+//!
+//! | file | job |
+//! |---|---|
+//! | `loss` | estimates the share of lost packets on a link |
+//! | `gauge` | judges one link by its pings and its loss, and damps what is published |
+//! | `entry` | is what a node publishes of a link, and what that costs |
+//! | `graph` | has the entries of all nodes, and computes paths |
+
+// Peers write what is read here, and none of them may end the node.
+#![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
+
+mod entry;
+mod gauge;
+mod graph;
+mod loss;
+#[cfg(test)]
+mod tests;
+
+use std::time::Duration;
+
+use rumormq_gossip::{NodeName, ReplicaId};
+use serde::{Deserialize, Serialize};
+
+pub use entry::{Delay, LinkEntry, Links};
+pub use gauge::{Gauge, LinkProof, Reading};
+pub use graph::{Graph, Path};
+
+/// The protocol under a link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Transport {
+    /// TCP, which costs the least processor time.
+    Tcp,
+    /// QUIC, which repairs a loss in a few round trips.
+    Quic,
+}
+
+/// The transport that a node wants for the links within its site.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TransportChoice {
+    /// TCP, and QUIC on a link that loses packets.
+    #[default]
+    Auto,
+    /// Only TCP.
+    Tcp,
+    /// QUIC on every link on which it works.
+    Quic,
+}
+
+/// A link of this node, for operators.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LinkStatus {
+    /// The other end.
+    pub peer: ReplicaId,
+    /// The protocol under the link.
+    pub transport: Transport,
+    /// The shortest recent round trip.
+    pub round_trip: Duration,
+    /// The share of the packets that this end has sent lately that were lost, from 0 to 1.
+    pub loss: f64,
+    /// Whether the link is open, but its pings get no answer.
+    pub is_silent: bool,
+}
+
+/// The path to a member, for operators.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PathStatus {
+    /// The nodes in between. For a member of another site, these are the nodes up to the end of the first line.
+    pub through: Vec<NodeName>,
+    /// The round trip.
+    pub round_trip: Duration,
+}
+
+impl Transport {
+    /// Returns the name that operators see.
+    pub fn name(self) -> &'static str {
+        match self {
+            Transport::Tcp => "tcp",
+            Transport::Quic => "quic",
+        }
+    }
+}
+
+impl TransportChoice {
+    /// All values, in the order of the documentation.
+    pub const ALL: [TransportChoice; 3] =
+        [TransportChoice::Auto, TransportChoice::Tcp, TransportChoice::Quic];
+
+    /// Returns the value as operators write it.
+    pub fn name(self) -> &'static str {
+        match self {
+            TransportChoice::Auto => "auto",
+            TransportChoice::Tcp => "tcp",
+            TransportChoice::Quic => "quic",
+        }
+    }
+
+    /// Returns the transport that the two ends of a link force, if any.
+    pub(crate) fn forced_with(self, other: TransportChoice) -> Option<Transport> {
+        match (self, other) {
+            (TransportChoice::Tcp, _) | (_, TransportChoice::Tcp) => Some(Transport::Tcp),
+            (TransportChoice::Quic, _) | (_, TransportChoice::Quic) => Some(Transport::Quic),
+            (TransportChoice::Auto, TransportChoice::Auto) => None,
+        }
+    }
+}
+
+/// Reads lines of bytes as the entries of nodes, and checks that each path begins at a link of the first node.
+#[cfg(any(test, fuzzing))]
+pub(crate) fn fuzz(data: &[u8]) {
+    let (mut graph, mut own) = (Graph::default(), Links::new());
+    let Ok(name) = NodeName::parse("n@h") else { return };
+    for (number, entry) in (0..).zip(data.split(|byte| *byte == b'\n')) {
+        let elements = entry.split(|byte| *byte == b',').filter_map(|it| it.split_at_checked(8));
+        let links: Links = elements.filter_map(|(key, value)| LinkEntry::read(key, value)).collect();
+        if number == 0 {
+            own.clone_from(&links);
+        }
+        graph.set(number, name.clone(), links);
+    }
+    assert!(graph.paths(0, &own).values().all(|path| own.contains_key(&path.first)));
+}

@@ -1,0 +1,156 @@
+//! The congestion window of QUIC between nodes.
+//!
+//! CUBIC takes each loss for congestion, and at 30 % loss keeps two packets in flight. So its window has a floor here, which
+//! follows the round trip (as in FAST TCP). The floor grows while no queue builds up, and shrinks when one does. On a link that
+//! other traffic fills, it falls below CUBIC's window, and the connection takes the share of any other.
+
+use std::any::Any;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use quinn::congestion::{Controller, ControllerFactory, CubicConfig};
+use quinn_proto::RttEstimator;
+
+/// The queue that the floor may cause, besides a quarter of the shortest round trip. Busy nodes answer that much later.
+const QUEUE: Duration = Duration::from_millis(4);
+/// The largest floor. The window of the stream is no larger.
+const FLOOR_MAX: f64 = (4 << 20) as f64;
+/// The bytes over which losses are counted. If half of them are lost, something drops packets without queueing them.
+const TALLY: u64 = 64 * 1200;
+
+/// Makes the controller of each connection.
+pub(super) struct Patient;
+
+struct Window {
+    cubic: Box<dyn Controller>,
+    floor: Floor,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Floor {
+    bytes: f64,
+    least: f64,
+    /// When the present round trip began, and whether the window has held anything back since.
+    round: (Instant, bool),
+    acked: u64,
+    lost: u64,
+}
+
+impl ControllerFactory for Patient {
+    fn build(self: Arc<Self>, now: Instant, mtu: u16) -> Box<dyn Controller> {
+        let cubic = Arc::new(CubicConfig::default()).build(now, mtu);
+        Box::new(Window { floor: Floor::new(cubic.initial_window(), mtu, now), cubic })
+    }
+}
+
+impl Floor {
+    fn new(bytes: u64, mtu: u16, now: Instant) -> Floor {
+        Floor { bytes: bytes as f64, least: 2.0 * f64::from(mtu), round: (now, false), acked: 0, lost: 0 }
+    }
+
+    /// Handles the acknowledgement of a packet, with the shortest and the present round trip.
+    fn handle_ack(
+        &mut self,
+        sent: Instant,
+        is_limited: bool,
+        (shortest, present): (Duration, Duration),
+        now: Instant,
+    ) {
+        self.round.1 |= is_limited;
+        if sent > self.round.0 {
+            let (_, was_limited) = std::mem::replace(&mut self.round, (now, false));
+            let most = if was_limited { 2.0 } else { 1.0 };
+            self.scale((shortest + shortest / 4 + QUEUE).div_duration_f64(present).clamp(0.5, most));
+        }
+    }
+
+    fn count(&mut self, acked: u64, lost: u64) {
+        (self.acked, self.lost) = (self.acked + acked, self.lost + lost);
+        if self.acked + self.lost >= TALLY.max(self.bytes as u64) {
+            self.scale(if self.lost > self.acked { 0.25 } else { 1.0 });
+            (self.acked, self.lost) = (0, 0);
+        }
+    }
+
+    fn scale(&mut self, factor: f64) {
+        self.bytes = (self.bytes * factor).clamp(self.least, FLOOR_MAX);
+    }
+}
+
+impl Controller for Window {
+    fn on_sent(&mut self, now: Instant, bytes: u64, last_packet_number: u64) {
+        self.cubic.on_sent(now, bytes, last_packet_number);
+    }
+
+    fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
+        self.cubic.on_ack(now, sent, bytes, app_limited, rtt);
+        self.floor.count(bytes, 0);
+        self.floor.handle_ack(sent, !app_limited, (rtt.min(), rtt.get()), now);
+    }
+
+    fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
+        self.cubic.on_congestion_event(now, sent, is_persistent, lost_bytes);
+        self.floor.count(0, lost_bytes);
+    }
+
+    fn on_mtu_update(&mut self, mtu: u16) {
+        self.cubic.on_mtu_update(mtu);
+    }
+
+    fn window(&self) -> u64 {
+        self.cubic.window().max(self.floor.bytes as u64)
+    }
+
+    fn clone_box(&self) -> Box<dyn Controller> {
+        Box::new(Window { cubic: self.cubic.clone_box(), floor: self.floor })
+    }
+
+    fn initial_window(&self) -> u64 {
+        self.cubic.initial_window()
+    }
+
+    fn into_any(self: Box<Self>) -> Box<dyn Any> {
+        self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the floor after 100 round trips of a sender that always has more, on a path of 50 ms. `round_trip` gives the
+    /// present one in milliseconds, and `loss` the share of lost bytes, both for the bytes in flight.
+    fn floor_after(round_trip: impl Fn(f64) -> f64, loss: impl Fn(f64) -> f64) -> f64 {
+        let (mut now, shortest) = (Instant::now(), Duration::from_millis(50));
+        let mut floor = Floor::new(12_000, 1200, now);
+        for _ in 0..100 {
+            let (present, lost) =
+                (Duration::from_secs_f64(round_trip(floor.bytes) / 1000.0), loss(floor.bytes));
+            let sent = now + Duration::from_micros(1);
+            now += present;
+            floor.count((floor.bytes * (1.0 - lost)) as u64, (floor.bytes * lost) as u64);
+            floor.handle_ack(sent, true, (shortest, present), now);
+        }
+        floor.bytes
+    }
+
+    /// The bytes that fill 10 Mbit/s for 50 ms.
+    const PIPE: f64 = 62_500.0;
+
+    #[test]
+    fn random_loss_does_not_keep_the_floor_from_filling_the_path() {
+        let floor = floor_after(|bytes| 50.0 * (bytes / PIPE).max(1.0), |_| 0.3);
+        assert!((PIPE..1.5 * PIPE).contains(&floor), "{floor}");
+    }
+
+    #[test]
+    fn the_floor_gives_way_to_the_queue_of_other_traffic() {
+        assert_eq!(floor_after(|_| 100.0, |_| 0.0), 2400.0);
+    }
+
+    #[test]
+    fn the_floor_is_bounded_where_packets_are_dropped_without_a_queue() {
+        let floor = floor_after(|_| 50.0, |bytes| (1.0 - PIPE / bytes).max(0.0));
+        assert!(floor < 4.0 * PIPE, "{floor}");
+    }
+}

@@ -1,0 +1,165 @@
+//! QUIC connections between nodes. TCP waits 200 ms or more for a lost retransmission, and QUIC a few round trips.
+//!
+//! A connection has one stream, on which the handshake and the frames of a [link](super::link) run as on TCP. So the
+//! cookie and the certificates are checked in one place, and QUIC's own TLS proves nothing.
+//!
+//! | file | job |
+//! |---|---|
+//! | `port` | shares the one UDP socket with the membership gossip |
+//! | `settings` | has the timers, the limits and the TLS of the endpoint |
+//! | `congestion` | does not take a loss for congestion while the round trip stays short |
+
+// Strangers write what is read here, and none of them may end the node.
+#![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
+
+mod congestion;
+mod port;
+mod settings;
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use prometheus::IntCounter;
+use quinn::{ClientConfig, Endpoint, RecvStream, SendStream, TokioRuntime, VarInt};
+use rumormq_gossip::chitchat::Datagrams;
+use tokio::sync::oneshot;
+use tokio::time::timeout;
+
+use crate::cluster::wakeups::wait_while;
+use crate::machine::clock;
+use crate::machine::socket::{DatagramSocket, PacketCount};
+#[cfg(any(test, fuzzing))]
+pub(crate) use port::fuzz;
+use port::{Expected, SharedPort};
+
+/// The longest time for the handshake of a connection that another node opens.
+const OPEN_MAX: Duration = Duration::from_secs(5);
+/// The longest time in which a connection that has ended delivers its last bytes.
+const LINGER: Duration = Duration::from_millis(500);
+
+/// The node's UDP port.
+pub struct QuicEndpoint {
+    /// `None` when the node has ended.
+    endpoint: Mutex<Option<Endpoint>>,
+    client: ClientConfig,
+    port: Arc<SharedPort>,
+}
+
+/// The one stream of a connection.
+pub struct QuicStream {
+    /// The half that reads.
+    pub read: RecvStream,
+    /// The half that writes.
+    pub write: SendStream,
+    /// The connection.
+    pub connection: QuicConnection,
+}
+
+/// A connection. When this is dropped, it delivers what was written and closes.
+pub struct QuicConnection {
+    connection: quinn::Connection,
+    _in_use: oneshot::Sender<()>,
+}
+
+impl QuicEndpoint {
+    /// Begins to read the socket. `accepts` says whether other nodes may connect. `dropped` counts the datagrams that belong to
+    /// no connection.
+    pub fn start(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> io::Result<QuicEndpoint> {
+        let port = Arc::new(SharedPort::new(socket, accepts, dropped));
+        let server = accepts.then(settings::server).transpose()?;
+        let endpoint = Endpoint::new_with_abstract_socket(
+            settings::endpoint(),
+            server,
+            port.clone(),
+            Arc::new(TokioRuntime),
+        )?;
+        Ok(QuicEndpoint { endpoint: Mutex::new(Some(endpoint)), client: settings::client()?, port })
+    }
+
+    /// Returns the socket as the membership gossip sees it.
+    pub fn gossip_socket(&self) -> Arc<dyn Datagrams> {
+        self.port.clone()
+    }
+
+    /// Opens a connection. It tries until the future is dropped.
+    pub async fn connect(&self, address: SocketAddr) -> io::Result<QuicStream> {
+        let (endpoint, expected) =
+            (self.endpoint().ok_or(io::ErrorKind::NotConnected)?, self.port.expect(address));
+        let connecting = endpoint.connect_with(self.client.clone(), address, settings::NAME);
+        let connection = connecting.map_err(io::Error::other)?.await?;
+        Ok(QuicStream::new(connection.open_bi().await?, connection, expected))
+    }
+
+    /// Returns the address of the next node that connects, and the rest of its handshake. Returns `None` when the node has ended.
+    pub async fn accept(&self) -> Option<(SocketAddr, impl Future<Output = io::Result<QuicStream>> + use<>)> {
+        let endpoint = self.endpoint()?;
+        let incoming = loop {
+            match endpoint.accept().await? {
+                incoming if incoming.remote_address_validated() => break incoming,
+                // The sender's address may be forged. Until it repeats a token, it costs no memory and gets less than it sends.
+                incoming => drop(incoming.retry()),
+            }
+        };
+        let address = port::canonical(incoming.remote_address());
+        let expected = self.port.expect(address);
+        let opening = async move {
+            let connection = incoming.await?;
+            Ok(QuicStream::new(connection.accept_bi().await?, connection, expected))
+        };
+        Some((address, async move { timeout(OPEN_MAX, opening).await? }))
+    }
+
+    /// Waits until the connections whose links have ended are closed.
+    pub async fn finish(&self) {
+        if self.port.has_connections() {
+            wait_while(clock::now() + 2 * LINGER, || self.port.has_connections()).await;
+        }
+    }
+
+    /// Closes the socket at once.
+    pub fn abort(&self) {
+        self.port.close();
+        self.endpoint.lock().take().inspect(|endpoint| endpoint.close(VarInt::default(), b""));
+    }
+
+    fn endpoint(&self) -> Option<Endpoint> {
+        self.endpoint.lock().clone()
+    }
+}
+
+impl QuicStream {
+    fn new(
+        (write, read): (SendStream, RecvStream),
+        connection: quinn::Connection,
+        expected: Expected,
+    ) -> QuicStream {
+        let ((in_use, ended), delivered, closing) = (oneshot::channel(), write.stopped(), connection.clone());
+        tokio::spawn(async move {
+            let _ = ended.await;
+            let _ = timeout(LINGER, delivered).await;
+            closing.close(VarInt::default(), b"");
+            // The peer may miss the first notice, and gets another one for each packet that it sends.
+            tokio::time::sleep((3 * closing.rtt()).clamp(LINGER / 50, LINGER)).await;
+            drop(expected);
+        });
+        QuicStream { read, write, connection: QuicConnection { connection, _in_use: in_use } }
+    }
+}
+
+impl QuicConnection {
+    /// Lets the other end, which has proved to be a node, have more bytes on their way.
+    pub fn trust(&self) {
+        self.connection.set_receive_window(settings::WINDOW);
+    }
+
+    /// Returns the counters of its packets.
+    pub fn packets(&self) -> PacketCount {
+        let connection = self.connection.clone();
+        PacketCount::new(move || {
+            Some(connection.stats().path).map(|path| (path.sent_packets, path.lost_packets))
+        })
+    }
+}

@@ -1,0 +1,253 @@
+//! The one UDP socket of a node, shared by QUIC and the membership gossip.
+//!
+//! The task of the QUIC endpoint reads all datagrams. It keeps those that look like QUIC between nodes, and leaves all others
+//! to the gossip, which counts and drops what is not its own.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::fmt;
+use std::io::{self, IoSliceMut};
+use std::net::{IpAddr, SocketAddr};
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+
+use parking_lot::{Mutex, RwLock};
+use prometheus::IntCounter;
+use quinn::udp::{RecvMeta, Transmit};
+use quinn::{AsyncUdpSocket, UdpPoller};
+use rumormq_gossip::chitchat::Datagrams;
+use tokio::sync::Notify;
+
+use crate::machine::socket::DatagramSocket;
+
+/// The beginning of each connection identifier of a node. A datagram of the gossip has `MQ` in that place.
+pub(super) const MARK: [u8; 2] = *b"ql";
+/// The most datagrams, and the most bytes, that wait for the gossip. Further ones are dropped, as by the system.
+const WAITING_MAX: (usize, usize) = (4096, 1 << 20);
+/// The shortest datagram that can open a connection (RFC 9000, 14.1).
+const OPENING_MIN: usize = 1200;
+
+/// The socket.
+pub(super) struct SharedPort {
+    /// `None` when the node has ended, so that the port is free at once.
+    socket: RwLock<Option<DatagramSocket>>,
+    address: SocketAddr,
+    accepts: bool,
+    /// The addresses with connections, each with their number. No other lock is taken while this is held.
+    expected: Mutex<BTreeMap<SocketAddr, usize>>,
+    dropped: IntCounter,
+    gossip: Mutex<Inbox>,
+    arrived: Notify,
+}
+
+#[derive(Default)]
+struct Inbox {
+    datagrams: VecDeque<(SocketAddr, Vec<u8>)>,
+    bytes: usize,
+}
+
+/// Lets the datagrams of an address through to QUIC, until this is dropped.
+pub(super) struct Expected(Arc<SharedPort>, SocketAddr);
+
+/// The protocol of a datagram, by its first bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    /// An Initial packet of QUIC 1 that is long enough to open a connection.
+    Opening,
+    /// Any other packet of QUIC 1 between nodes.
+    Quic,
+    Other,
+}
+
+impl SharedPort {
+    pub fn new(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> SharedPort {
+        let (address, socket) = (socket.address(), RwLock::new(Some(socket)));
+        SharedPort {
+            socket,
+            address,
+            accepts,
+            expected: Mutex::default(),
+            dropped,
+            gossip: Mutex::default(),
+            arrived: Notify::new(),
+        }
+    }
+
+    pub fn expect(self: &Arc<Self>, address: SocketAddr) -> Expected {
+        *self.expected.lock().entry(canonical(address)).or_default() += 1;
+        Expected(self.clone(), canonical(address))
+    }
+
+    pub fn has_connections(&self) -> bool {
+        !self.expected.lock().is_empty()
+    }
+
+    pub fn close(&self) {
+        self.socket.write().take();
+    }
+
+    fn send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
+        self.socket.read().as_ref().ok_or(io::ErrorKind::NotConnected)?.try_send(transmit)
+    }
+
+    /// Returns whether a datagram is for QUIC. Any other is passed on or dropped here.
+    fn sort(&self, datagram: &[u8], from: SocketAddr) -> bool {
+        match Kind::of(datagram) {
+            Kind::Opening if self.accepts => return true,
+            Kind::Opening | Kind::Quic if self.expected.lock().contains_key(&from) => return true,
+            Kind::Opening | Kind::Quic => self.dropped.inc(),
+            Kind::Other => {
+                let mut inbox = self.gossip.lock();
+                if inbox.datagrams.len() < WAITING_MAX.0 && inbox.bytes < WAITING_MAX.1 {
+                    inbox.bytes += datagram.len();
+                    inbox.datagrams.push_back((from, datagram.to_vec()));
+                    self.arrived.notify_one();
+                }
+            }
+        }
+        false
+    }
+
+    fn next_gossip(&self) -> Option<(SocketAddr, Vec<u8>)> {
+        let mut inbox = self.gossip.lock();
+        inbox.datagrams.pop_front().inspect(|(_, datagram)| inbox.bytes -= datagram.len())
+    }
+}
+
+impl Kind {
+    fn of(datagram: &[u8]) -> Kind {
+        // The first bit marks a long header, and the second is always set (RFC 9000, 17.2 and 17.3).
+        match *datagram {
+            [0xc0..=0xcf, 0, 0, 0, 1, ..] if datagram.len() >= OPENING_MIN => Kind::Opening,
+            [0xc0..=0xff, 0, 0, 0, 1, ..] => Kind::Quic,
+            [0x40..=0x7f, first, second, ..] if [first, second] == MARK => Kind::Quic,
+            _ => Kind::Other,
+        }
+    }
+}
+
+/// Keeps the datagrams in `buffer` that `stays` accepts, and returns their length. All but the last have `stride` bytes.
+fn retain_datagrams(buffer: &mut [u8], stride: usize, mut stays: impl FnMut(&[u8]) -> bool) -> usize {
+    let (stride, mut kept) = (stride.max(1), 0);
+    // An empty buffer is one empty datagram.
+    for start in (0..buffer.len().max(1)).step_by(stride) {
+        let range = start..buffer.len().min(start + stride);
+        if stays(buffer.get(range.clone()).unwrap_or_default()) {
+            if kept < start {
+                buffer.copy_within(range.clone(), kept);
+            }
+            kept += range.len();
+        }
+    }
+    kept
+}
+
+/// Returns an address as its sender knows it. A socket that is bound to `[::]` has IPv4 addresses in their mapped form.
+pub(super) fn canonical(address: SocketAddr) -> SocketAddr {
+    SocketAddr::new(address.ip().to_canonical(), address.port())
+}
+
+impl AsyncUdpSocket for SharedPort {
+    fn create_io_poller(self: Arc<Self>) -> Pin<Box<dyn UdpPoller>> {
+        Box::pin(NeverFull)
+    }
+
+    /// Never fails. A datagram that the system does not take at once is lost, as on any network.
+    fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
+        if let Err(error) = self.send(transmit) {
+            tracing::trace!(to = %transmit.destination, %error, "a QUIC datagram was not sent");
+        }
+        Ok(())
+    }
+
+    /// Never fails, because that would end the endpoint and the gossip.
+    fn poll_recv(
+        &self,
+        cx: &mut Context<'_>,
+        buffers: &mut [IoSliceMut<'_>],
+        metas: &mut [RecvMeta],
+    ) -> Poll<io::Result<usize>> {
+        let received = match &*self.socket.read() {
+            Some(socket) => ready!(socket.poll_recv(cx, buffers, metas)),
+            None => return Poll::Pending,
+        };
+        let count = received
+            .inspect_err(|error| tracing::debug!(%error, "the UDP socket failed to receive"))
+            .unwrap_or(0);
+        for (buffer, meta) in buffers.iter_mut().zip(metas).take(count) {
+            let (from, buffer) = (canonical(meta.addr), buffer.get_mut(..meta.len).unwrap_or_default());
+            meta.len = retain_datagrams(buffer, meta.stride, |datagram| self.sort(datagram, from));
+        }
+        Poll::Ready(Ok(count))
+    }
+
+    fn local_addr(&self) -> io::Result<SocketAddr> {
+        Ok(self.address)
+    }
+
+    fn max_transmit_segments(&self) -> usize {
+        self.socket.read().as_ref().map_or(1, |socket| socket.segments().0)
+    }
+
+    fn max_receive_segments(&self) -> usize {
+        self.socket.read().as_ref().map_or(1, |socket| socket.segments().1)
+    }
+}
+
+#[async_trait::async_trait]
+impl Datagrams for SharedPort {
+    async fn ready(&self) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn try_send_to(&self, contents: &[u8], to: SocketAddr) -> io::Result<()> {
+        let destination = match (self.address, to.ip()) {
+            (SocketAddr::V6(_), IpAddr::V4(ip)) => SocketAddr::new(ip.to_ipv6_mapped().into(), to.port()),
+            _ => to,
+        };
+        self.send(&Transmit { destination, ecn: None, contents, segment_size: None, src_ip: None })
+    }
+
+    async fn recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
+        loop {
+            if let Some((from, datagram)) = self.next_gossip() {
+                return Ok((io::Read::read(&mut &datagram[..], buffer)?, from));
+            }
+            self.arrived.notified().await;
+        }
+    }
+}
+
+impl Drop for Expected {
+    fn drop(&mut self) {
+        let mut expected = self.0.expected.lock();
+        expected.entry(self.1).and_modify(|count| *count -= 1);
+        expected.retain(|_, count| *count > 0);
+    }
+}
+
+impl fmt::Debug for SharedPort {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.address.fmt(f)
+    }
+}
+
+#[derive(Debug)]
+struct NeverFull;
+
+impl UdpPoller for NeverFull {
+    fn poll_writable(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Poll::Ready(Ok(()))
+    }
+}
+
+/// Reads the first byte as the size of datagrams, and the others as these. None of the gossip may count as QUIC.
+#[cfg(any(test, fuzzing))]
+pub(crate) fn fuzz(data: &[u8]) {
+    let Some((&stride, datagrams)) = data.split_first() else { return };
+    let (mut buffer, is_quic) = (datagrams.to_vec(), |datagram: &[u8]| Kind::of(datagram) != Kind::Other);
+    let kept = retain_datagrams(&mut buffer, stride.into(), is_quic);
+    let expected: Vec<&[u8]> = datagrams.chunks(stride.max(1).into()).filter(|it| is_quic(it)).collect();
+    assert_eq!(buffer.get(..kept), Some(&*expected.concat()));
+    assert!(expected.iter().all(|datagram| !datagram.starts_with(b"RMQ")));
+}

@@ -1,0 +1,153 @@
+//! The timers, the limits and the TLS of QUIC between nodes.
+
+use std::io;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
+use quinn::{
+    AckFrequencyConfig, ClientConfig, ConnectionId, ConnectionIdGenerator, EndpointConfig, ServerConfig,
+    TimeSource, TransportConfig, VarInt,
+};
+use ring::rand::SystemRandom;
+use ring::signature::Ed25519KeyPair;
+use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
+use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
+use tokio_rustls::rustls::version::TLS13;
+use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
+
+use super::congestion::Patient;
+use super::port::MARK;
+use crate::machine::clock;
+use crate::pki::tls_cryptography;
+
+/// The name of the application protocol, and of every server.
+pub(super) const NAME: &str = "rumormq";
+/// The most bytes that a node may have on their way here, and that this one keeps until they are acknowledged.
+pub(super) const WINDOW: VarInt = VarInt::from_u32(4 << 20);
+/// That number for a stranger.
+const STRANGER_WINDOW: VarInt = VarInt::from_u32(64 << 10);
+/// The most connections that wait to be accepted, and the bytes of their further datagrams.
+const INCOMING_MAX: (usize, u64) = (256, 1 << 20);
+/// The round trip that is assumed at first. The first packet is repeated after three of them.
+const FIRST_ROUND_TRIP: Duration = Duration::from_millis(10);
+/// The longest time for which an acknowledgement is held back. A lost packet is repeated that much later.
+const ACK_DELAY: Duration = Duration::from_millis(1);
+/// The link above ends a silent connection sooner.
+const IDLE_MAX_MS: VarInt = VarInt::from_u32(20_000);
+
+pub(super) fn endpoint() -> EndpointConfig {
+    let mut config = EndpointConfig::default();
+    // The port knows QUIC by its fixed bit, its version and the mark.
+    config.grease_quic_bit(false).supported_versions(vec![1]).cid_generator(|| Box::new(MarkedIds));
+    config
+}
+
+pub(super) fn server() -> io::Result<ServerConfig> {
+    let provider = tls_cryptography();
+    let key = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new())
+        .map_err(|_| io::Error::other("no random bytes"))?;
+    let key = provider.key_provider.load_private_key(PrivatePkcs8KeyDer::from(key.as_ref().to_vec()).into());
+    let certified = CertifiedKey::new(vec![NAME.as_bytes().into()], key.map_err(io::Error::other)?);
+    let builder = rustls::ServerConfig::builder_with_provider(provider).with_protocol_versions(&[&TLS13]);
+    let builder = builder.map_err(io::Error::other)?.with_no_client_auth();
+    let mut tls = builder.with_cert_resolver(Arc::new(SingleCertAndKey::from(certified)));
+    (tls.alpn_protocols, tls.send_tls13_tickets) = (vec![NAME.into()], 0);
+    let mut config =
+        ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls).map_err(io::Error::other)?));
+    config.transport_config(transport()).migration(false).time_source(Arc::new(MachineClock));
+    config.max_incoming(INCOMING_MAX.0).incoming_buffer_size_total(INCOMING_MAX.1);
+    Ok(config)
+}
+
+pub(super) fn client() -> io::Result<ClientConfig> {
+    let builder =
+        rustls::ClientConfig::builder_with_provider(tls_cryptography()).with_protocol_versions(&[&TLS13]);
+    let builder = builder.map_err(io::Error::other)?.dangerous();
+    let mut tls = builder.with_custom_certificate_verifier(Arc::new(AnyServer)).with_no_client_auth();
+    (tls.alpn_protocols, tls.resumption) = (vec![NAME.into()], rustls::client::Resumption::disabled());
+    let mut config = ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).map_err(io::Error::other)?));
+    config.transport_config(transport());
+    Ok(config)
+}
+
+fn transport() -> Arc<TransportConfig> {
+    let (mut config, mut acks) = (TransportConfig::default(), AckFrequencyConfig::default());
+    acks.max_ack_delay(Some(ACK_DELAY));
+    config
+        .initial_rtt(FIRST_ROUND_TRIP)
+        .ack_frequency_config(Some(acks))
+        .max_idle_timeout(Some(IDLE_MAX_MS.into()));
+    config.max_concurrent_bidi_streams(1_u8.into()).max_concurrent_uni_streams(0_u8.into());
+    config.datagram_receive_buffer_size(None);
+    config.receive_window(STRANGER_WINDOW).stream_receive_window(WINDOW).send_window(WINDOW.into());
+    // All datagrams have at most 1,200 bytes, which every network carries. Loss would spoil a search for more.
+    config.mtu_discovery_config(None).congestion_controller_factory(Arc::new(Patient));
+    Arc::new(config)
+}
+
+/// Makes connection identifiers that begin with the [`MARK`].
+struct MarkedIds;
+
+impl ConnectionIdGenerator for MarkedIds {
+    fn generate_cid(&mut self) -> ConnectionId {
+        use std::hash::{BuildHasher, RandomState};
+        ConnectionId::new(&[&MARK[..], &RandomState::new().hash_one(()).to_le_bytes()].concat())
+    }
+
+    fn cid_len(&self) -> usize {
+        MARK.len() + size_of::<u64>()
+    }
+
+    fn cid_lifetime(&self) -> Option<Duration> {
+        None
+    }
+}
+
+struct MachineClock;
+
+impl TimeSource for MachineClock {
+    fn now(&self) -> SystemTime {
+        clock::wall()
+    }
+}
+
+/// Accepts any server, as TCP does. The handshake of the link then proves who has answered, and encrypts the frames.
+#[derive(Debug)]
+struct AnyServer;
+
+impl ServerCertVerifier for AnyServer {
+    fn verify_server_cert(
+        &self,
+        _: &CertificateDer<'_>,
+        _: &[CertificateDer<'_>],
+        _: &ServerName<'_>,
+        _: &[u8],
+        _: UnixTime,
+    ) -> Result<ServerCertVerified, rustls::Error> {
+        Ok(ServerCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        _: &[u8],
+        _: &CertificateDer<'_>,
+        _: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        Err(rustls::PeerIncompatible::Tls13RequiredForQuic.into())
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        _: &[u8],
+        _: &CertificateDer<'_>,
+        _: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        Ok(HandshakeSignatureValid::assertion())
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        vec![SignatureScheme::ED25519]
+    }
+}

@@ -1,0 +1,206 @@
+//! Letters: frames that arrive once and in order, also if the way between two nodes changes or loses them.
+//!
+//! Forwards and copies repeat what is lost by themselves. The steps of a moving session and an operator's questions only
+//! have timeouts, and a client would get an empty session because a link broke at the wrong moment.
+
+use std::collections::VecDeque;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use rumormq_gossip::ReplicaId;
+use serde::{Deserialize, Serialize};
+
+use super::{kind, relay};
+
+/// The most bytes that are kept for one node. Beyond that, the oldest letters are not repeated.
+const BYTES_MAX: usize = 32 << 20;
+/// The time after which no task waits for a letter any more.
+const AGE_MAX: Duration = Duration::from_secs(15);
+
+/// The head of a [`LETTER`](kind::LETTER), which one whole frame follows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LetterHead {
+    number: u64,
+    /// The number of earlier letters that the sender may still repeat.
+    earlier: u64,
+}
+
+/// The letters that one node has not confirmed.
+#[derive(Debug)]
+pub struct LettersOut {
+    to: Option<ReplicaId>,
+    log: VecDeque<(Instant, Vec<u8>)>,
+    bytes: usize,
+    /// The number of the first letter in the log.
+    first: u64,
+    /// How many letters of the log were sent on the present way.
+    sent: usize,
+}
+
+/// The position in the letters from one node.
+#[derive(Debug, Default)]
+pub struct LettersIn {
+    from: Option<ReplicaId>,
+    next: u64,
+}
+
+impl Default for LettersOut {
+    fn default() -> LettersOut {
+        // A node that this one has forgotten may return, and remember the numbers of its earlier letters.
+        static SERIES: AtomicU64 = AtomicU64::new(0);
+        let first = SERIES.fetch_add(1, Ordering::Relaxed) << 40;
+        LettersOut { to: None, log: VecDeque::new(), bytes: 0, first, sent: 0 }
+    }
+}
+
+impl LettersOut {
+    /// Adds a whole frame for an incarnation. The letters for any other one are dropped.
+    pub fn push(&mut self, to: &ReplicaId, frame: Vec<u8>, now: Instant) {
+        if self.to.as_ref() != Some(to) {
+            self.forget_while(|_| true);
+            self.to = Some(to.clone());
+        }
+        self.forget_while(|letters| letters.bytes > BYTES_MAX);
+        self.bytes += frame.len();
+        self.log.push_back((now, frame));
+    }
+
+    /// Returns whether letters wait to be sent on the present way.
+    #[inline]
+    pub fn has_unsent(&self) -> bool {
+        self.sent < self.log.len()
+    }
+
+    /// Appends the letters that were not sent on the present way, while `queue` has less than `limit` bytes. That way leads to
+    /// `to`.
+    pub fn send(&mut self, to: &ReplicaId, queue: &mut Vec<u8>, limit: usize) {
+        while self.to.as_ref() == Some(to)
+            && queue.len() < limit
+            && let Some((_, frame)) = self.log.get(self.sent)
+        {
+            let head = LetterHead { number: self.first + self.sent as u64, earlier: self.sent as u64 };
+            // The limit of letters has room for the head.
+            let _ = relay::append(queue, kind::LETTER, &head, frame);
+            self.sent += 1;
+        }
+    }
+
+    /// Sends all letters again, because they may not have arrived.
+    pub fn rewind(&mut self) {
+        self.sent = 0;
+    }
+
+    /// Handles the confirmation of the letters before `next`. Returns whether it is news.
+    pub fn handle_ack(&mut self, from: &ReplicaId, next: u64) -> bool {
+        let first = self.first;
+        if self.to.as_ref() == Some(from) {
+            self.forget_while(|letters| letters.first < next);
+        }
+        self.first > first
+    }
+
+    /// Drops the letters that are too old.
+    pub fn expire(&mut self, now: Instant) {
+        self.forget_while(|letters| letters.waiting_since().is_some_and(|since| now >= since + AGE_MAX));
+    }
+
+    /// Returns when the oldest letter was added.
+    pub fn waiting_since(&self) -> Option<Instant> {
+        self.log.front().map(|(since, _)| *since)
+    }
+
+    fn forget_while(&mut self, goes: impl Fn(&LettersOut) -> bool) {
+        while goes(self)
+            && let Some((_, frame)) = self.log.pop_front()
+        {
+            (self.bytes, self.first) = (self.bytes - frame.len(), self.first + 1);
+            self.sent = self.sent.saturating_sub(1);
+        }
+        if self.log.is_empty() {
+            self.log.shrink_to(16);
+        }
+    }
+}
+
+impl LettersIn {
+    /// Returns whether a letter is the next one. Any other is dropped.
+    pub fn admit(&mut self, from: &ReplicaId, head: LetterHead) -> bool {
+        if self.from.as_ref() != Some(from) {
+            *self = LettersIn { from: Some(from.clone()), next: 0 };
+        }
+        self.next = self.next.max(head.number.saturating_sub(head.earlier));
+        let is_next = head.number == self.next;
+        self.next = self.next.saturating_add(is_next.into());
+        is_next
+    }
+
+    /// Returns the number with which to confirm the letters so far.
+    pub fn next(&self) -> u64 {
+        self.next
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+    use rumormq_gossip::{Incarnation, NodeName};
+
+    use super::*;
+    use crate::cluster::wire::frame::Frame;
+
+    fn replica(incarnation: u64) -> ReplicaId {
+        ReplicaId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(incarnation) }
+    }
+
+    /// Sends what is due, and returns the letters that the receiver admits of those that `arrives` lets through.
+    fn carry(out: &mut LettersOut, to: &mut LettersIn, mut arrives: impl FnMut() -> bool) -> Vec<u8> {
+        let (mut queue, mut admitted) = (Vec::new(), Vec::new());
+        out.send(&replica(1), &mut queue, usize::MAX);
+        let mut rest = &queue[..];
+        while let Some((frame, length)) = Frame::parse(rest).expect("a frame") {
+            let (head, content) = relay::read(frame.body).expect("a head");
+            if arrives() && to.admit(&replica(9), head) {
+                admitted.extend_from_slice(content);
+            }
+            rest = &rest[length..];
+        }
+        admitted
+    }
+
+    proptest! {
+        #[test]
+        fn letters_arrive_once_and_in_order_whatever_is_lost(steps in vec(any::<(bool, bool, bool)>(), 0..60)) {
+            let (mut out, mut to, mut got, now) = (LettersOut::default(), LettersIn::default(), Vec::new(), Instant::now());
+            for (number, (arrives, is_confirmed, rewinds)) in (0..).zip(&steps) {
+                out.push(&replica(1), vec![number], now);
+                got.extend(carry(&mut out, &mut to, || *arrives));
+                if *is_confirmed {
+                    out.handle_ack(&replica(1), to.next());
+                }
+                if *rewinds {
+                    out.rewind();
+                }
+            }
+            out.rewind();
+            got.extend(carry(&mut out, &mut to, || true));
+            prop_assert_eq!(got, (0..steps.len() as u8).collect::<Vec<_>>());
+        }
+    }
+
+    #[test]
+    fn letters_that_are_given_up_hold_back_no_later_one() {
+        let (mut out, mut to, now) = (LettersOut::default(), LettersIn::default(), Instant::now());
+        out.push(&replica(1), vec![1], now);
+        assert_eq!(carry(&mut out, &mut to, || false), [0; 0]);
+        out.expire(now + AGE_MAX);
+        out.push(&replica(1), vec![2], now + AGE_MAX);
+        assert_eq!(carry(&mut out, &mut to, || true), [2]);
+        // The sender has forgotten the node, and meets it again.
+        let mut anew = LettersOut::default();
+        anew.push(&replica(2), vec![3], now);
+        assert_eq!(carry(&mut anew, &mut to, || true), [0; 0], "it is for another incarnation");
+        anew.push(&replica(1), vec![4], now);
+        assert_eq!(carry(&mut anew, &mut to, || true), [4]);
+    }
+}
