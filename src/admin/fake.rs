@@ -17,6 +17,7 @@ use super::{
     LeaveRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery,
     UserRefused, answer,
 };
+use super::{MemberPageError, MemberPageRequest};
 use crate::access::bans::Bans;
 use crate::access::password::file::User;
 use crate::broker::{Kick, Published, Unpublished};
@@ -162,6 +163,11 @@ impl NodeView for FakeNode {
 
     fn back_up(&self, _: BackupList, _: Option<String>) -> BackupPage {
         BackupPage::default()
+    }
+
+    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
+        let page = serde_json::to_vec(&self.back_up(request.list, request.after)).unwrap();
+        Box::pin(async { Ok(page) })
     }
 
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String> {

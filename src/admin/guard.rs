@@ -118,6 +118,15 @@ impl Guard {
         self.check(self.source_of(request), request.headers()).err().map(|refused| refused.reason().1)
     }
 
+    /// Returns the reason why a caller with this token may not make changes here, although another member lets it. The
+    /// refusal is logged and counted.
+    pub(crate) fn refusal_of_token(&self, given: Option<&[u8]>) -> Option<&'static str> {
+        let (_, error) = check_token(self.tokens.read().change.as_ref()?, given).err()?.reason();
+        tracing::info!("HTTP request through another node refused: {error}");
+        self.refused.iter().for_each(IntCounter::inc);
+        Some(error)
+    }
+
     fn source_of(&self, request: &Request) -> Source {
         let is_proxied =
             is_forwarded(request.version(), request.headers()) || is_of_foreign_page(request.headers());
@@ -186,8 +195,7 @@ impl Guard {
     /// Checks a request that makes changes.
     fn check(&self, source: Source, headers: &HeaderMap) -> Result<(), Refused> {
         if let Some(token) = &self.tokens.read().change {
-            let given = bearer(headers).ok_or(Refused::NoToken)?;
-            return if token.is(given) { Ok(()) } else { Err(Refused::WrongToken) };
+            return check_token(token, bearer(headers));
         }
         match source {
             Source::Local => {}
@@ -216,12 +224,16 @@ impl Source {
     }
 }
 
+fn check_token(token: &AdminToken, given: Option<&[u8]>) -> Result<(), Refused> {
+    token.is(given.ok_or(Refused::NoToken)?).then_some(()).ok_or(Refused::WrongToken)
+}
+
 fn address_of(request: &Request) -> Option<IpAddr> {
     request.extensions().get::<Caller>().map(|caller| caller.address.ip())
 }
 
 /// Returns the token in a request.
-fn bearer(headers: &HeaderMap) -> Option<&[u8]> {
+pub(super) fn bearer(headers: &HeaderMap) -> Option<&[u8]> {
     let (scheme, token) = headers.get(header::AUTHORIZATION)?.as_bytes().split_at_checked(7)?;
     scheme.eq_ignore_ascii_case(b"bearer ").then(|| token.trim_ascii())
 }

@@ -38,6 +38,8 @@ pub use api::router;
 pub(crate) use cursor::Cursor;
 pub use guard::Guard;
 #[doc(hidden)]
+pub use handlers::backup::{MemberPageError, MemberPageRequest};
+#[doc(hidden)]
 pub use inspection::{Inspection, RetainedSearch};
 pub(crate) use page::ListPage;
 pub use page::{
@@ -98,6 +100,12 @@ pub trait NodeView: Send + Sync + 'static {
     fn clear_retained(&self, topic: Topic<'_>) -> bool;
     /// Returns the page of a backup that follows the entry `after`. It may take a while.
     fn back_up(&self, list: BackupList, after: Option<String>) -> BackupPage;
+    /// Fetches a page of a backup from another member. Returns it in JSON.
+    #[doc(hidden)]
+    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
+        let _ = request;
+        Box::pin(async { Err(MemberPageError::EarlierRelease) })
+    }
     /// Takes back a page of a backup, or returns why it does not. It may take a while.
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String>;
     /// Returns a page of the clients with a session on this node. It may take a while, and so may the following

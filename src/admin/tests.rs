@@ -796,7 +796,7 @@ async fn answers_match_the_openapi_description() {
                 ("delete", "/api/v1/bans") => ("?client=a", ""),
                 ("get", "/api/v1/top-topics") => ("?scope=cluster&seconds=1", ""),
                 ("post", "/api/v1/publish") => ("", r#"{"topic": "a/x"}"#),
-                ("post", "/api/v1/backup") => ("", r#"{"list": "sessions"}"#),
+                ("post", "/api/v1/backup" | "/api/v1/backup/nodes/{id}") => ("", r#"{"list": "sessions"}"#),
                 ("post", "/api/v1/forget") => ("", r#"{"node": "node2@h"}"#),
                 ("post", "/api/v1/sinks/{id}") => ("", r#"{"action": "show"}"#),
                 ("post", "/api/v1/restore") => ("", "{}"),

@@ -11,7 +11,7 @@ use clap::Args;
 use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use hyper::header::AUTHORIZATION;
-use hyper::{HeaderMap, Method, Response};
+use hyper::{HeaderMap, Method, Response, StatusCode};
 use percent_encoding::percent_decode_str;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -125,6 +125,22 @@ impl AskedNode {
         self.request(Method::POST, path, body, time)
     }
 
+    /// Like `post_for`. Returns `None` if the request needs a later release, on this node or on another one.
+    pub(super) fn post_if_known(
+        &self,
+        path: &str,
+        body: &str,
+        time: Duration,
+    ) -> Result<Option<String>, Failure> {
+        self.wait(ANSWER_MAX + time, async {
+            let response = self.send(Method::POST, path, body, self.token()?).await?;
+            match response.status() {
+                StatusCode::NOT_FOUND | StatusCode::NOT_IMPLEMENTED => Ok(None),
+                _ => self.text(self.success(response).await?).await.map(Some),
+            }
+        })
+    }
+
     /// Requests an answer that comes as a stream. This needs permission to make changes.
     pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, Failure> {
         let body = self.wait(ANSWER_MAX, self.accepted(Method::POST, path, body))?;
@@ -156,7 +172,11 @@ impl AskedNode {
 
     /// Sends a request with the token. Returns the body of a success, and the reason of a refusal as an error.
     async fn accepted(&self, method: Method, path: &str, body: &str) -> Result<Incoming, Failure> {
-        let (head, body) = self.send(method, path, body, self.token()?).await?.into_parts();
+        self.success(self.send(method, path, body, self.token()?).await?).await
+    }
+
+    async fn success(&self, response: Response<Incoming>) -> Result<Incoming, Failure> {
+        let (head, body) = response.into_parts();
         if head.status.is_success() {
             return Ok(body);
         }

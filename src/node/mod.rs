@@ -3,6 +3,7 @@
 mod authentication;
 mod backlogs;
 mod backup;
+mod backup_transfer;
 mod blocking;
 mod budget;
 mod clients;
@@ -314,7 +315,11 @@ impl Node {
             placement: placement.clone(),
             bridges: bridge_states,
         });
-        let view = Arc::new(View::new(inspector.clone(), departure.clone(), tls_files));
+        let guard = Guard::new(config.http_token.clone(), config.http_read_token.clone())
+            .with_hosts(hosts)
+            .with_counter(broker.context.metrics.http_refused.clone());
+        guard.set_proxy_authenticates(config.http_proxy_authenticates);
+        let view = Arc::new(View::new(inspector.clone(), departure.clone(), tls_files, guard.clone()));
         let drain = DrainDriver {
             broker: broker.clone(),
             cluster: cluster.clone(),
@@ -324,10 +329,6 @@ impl Node {
         };
         let answerer: Arc<dyn Answerer> = view.clone();
         cluster.admin_rpc.answer_by(Arc::downgrade(&answerer));
-        let guard = Guard::new(config.http_token.clone(), config.http_read_token.clone())
-            .with_hosts(hosts)
-            .with_counter(broker.context.metrics.http_refused.clone());
-        guard.set_proxy_authenticates(config.http_proxy_authenticates);
         let http_server = http.spawn(view.clone(), guard.clone());
         let mut tasks = vec![
             tokio::spawn(tick(broker.clone())),

@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Head, LaneStatus, MemberState as State, MemberStatus, NodeName, ReplicaId};
 use tokio::sync::watch;
 
+use super::backup_transfer::{self, OfferedPages};
 use super::clients::{self, ClientPages};
 use super::departure::NodeExit;
 use super::inspection::{Inspected, Inspector};
@@ -28,8 +29,9 @@ use crate::admin::view::{
 };
 use crate::admin::view::{SinkActedView, SinkAction, SinksView};
 use crate::admin::{
-    Answers, ClientsQuery, FirstEntries, ForgetRefused, Later, LeaveRefused, LeaveRequest, NodeView,
-    PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, answer,
+    Answers, ClientsQuery, FirstEntries, ForgetRefused, Guard, Later, LeaveRefused, LeaveRequest,
+    MemberPageError, MemberPageRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery,
+    SlowQuery, SubscriptionsQuery, answer,
 };
 use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, Occurrence};
@@ -59,13 +61,19 @@ pub struct View {
     departure: Arc<NodeExit>,
     inspector: Arc<Inspector>,
     client_pages: ClientPages,
+    offered_pages: OfferedPages,
     /// The files for TLS. The node replaces them when it reads them again.
     pub(super) tls_files: Mutex<TlsFilesInUse>,
 }
 
 impl View {
     /// Creates the view of a node that is not ready yet.
-    pub(super) fn new(inspector: Arc<Inspector>, departure: Arc<NodeExit>, tls_files: TlsFilesInUse) -> View {
+    pub(super) fn new(
+        inspector: Arc<Inspector>,
+        departure: Arc<NodeExit>,
+        tls_files: TlsFilesInUse,
+        guard: Guard,
+    ) -> View {
         let Inspected { broker, cluster, sinks, .. } = &inspector.node;
         let (broker, cluster, sinks) = (broker.clone(), cluster.clone(), sinks.clone());
         let (ready, client_pages) = Default::default();
@@ -77,6 +85,7 @@ impl View {
             departure,
             inspector,
             client_pages,
+            offered_pages: OfferedPages::new(guard),
             tls_files: Mutex::new(tls_files),
         }
     }
@@ -99,6 +108,9 @@ impl Answerer for View {
     fn answer(&self, question: &[u8], max: usize) -> Vec<u8> {
         match serde_json::from_slice::<NodeQuestion>(question) {
             Ok(question) => question.answer(&self.inspector),
+            Err(_) if let Ok(piece) = serde_json::from_slice(question) => {
+                self.offered_pages.answer(piece, |list, after| self.back_up(list, after))
+            }
             Err(_) => answer(self, question, max),
         }
     }
@@ -174,6 +186,11 @@ impl NodeView for View {
             BackupList::Access => backup::access(&self.broker, after),
             BackupList::Sessions => backup::sessions(&self.broker, &self.cluster, &self.client_pages, after),
         }
+    }
+
+    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
+        let cluster = self.cluster.clone();
+        Box::pin(async move { backup_transfer::fetch(&cluster, request).await })
     }
 
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String> {

@@ -17,6 +17,7 @@ use serde_json::json;
 
 use crate::bans::{ban, banned, is_refused};
 use crate::clients::{connect, message, numbers, publish_numbers, subscriber, time_of_puback};
+use crate::leave::{http, rumormq};
 use crate::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 use crate::retained::found;
 use crate::support::client::{Client, Q0, Q1, Q2, ack, lasting, options, publish};
@@ -223,6 +224,21 @@ fn users_of_either_version_log_in_on_the_other() {
         assert!(!users::logs_in(other, user, "guess"));
     }
     std::fs::remove_file(&file).expect("removed");
+}
+
+#[test]
+fn an_export_through_either_version_has_the_sessions_of_both() {
+    let Some(command) = released() else { return };
+    let nodes = start_pair(&command, |launch| launch);
+    for node in &nodes {
+        open(node, lasting(node.name(), 1000), false).disconnects();
+    }
+    let file = format!("{}/mixed-backup-{}", env!("CARGO_TARGET_TMPDIR"), std::process::id());
+    for node in &nodes {
+        let said = rumormq(&["export", &file, "--http", &http(node)]).1;
+        assert!(said.contains("2 sessions of 2 nodes"), "{said}");
+        std::fs::remove_file(&file).expect("removed");
+    }
 }
 
 /// Connects as a peer with these protocol versions, and sends a greeting.

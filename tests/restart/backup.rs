@@ -4,9 +4,10 @@ use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
 use rumormq::admin::view::MemberState;
+use rumormq::codec::packet::Packet;
 
 use super::DataDir;
-use super::processes::{Launch, PATIENCE, Process, await_converged, awaits};
+use super::processes::{Launch, PATIENCE, Process, await_converged, awaits, free_address};
 use super::support::client::{Client, Q1, Q2, connect, lasting, options, publish};
 
 const RUMORMQ: &str = env!("CARGO_BIN_EXE_rumormq");
@@ -234,4 +235,42 @@ fn a_backup_has_each_session_once_while_sessions_move() {
         }
     }
     assert!(moving.wait().expect("a status").success());
+}
+
+/// Each node advertises an HTTP address at which it does not listen.
+#[test]
+fn an_export_needs_the_http_port_of_one_node_only() {
+    let dir = DataDir::new("backup-through");
+    std::fs::create_dir_all(&dir.0).expect("a directory");
+    let path = |name: &str| dir.0.join(name).to_str().expect("a path").to_owned();
+    let (file, token) = (path("backup"), path("token"));
+    std::fs::write(&token, "a-token-for-tests-only").expect("a file");
+    let closed = free_address().to_string();
+    let launch =
+        |name| Launch::new(name).flag("--advertise-http", &closed).flag("--max-packet-size", "4000000");
+    let first = launch("n1").start();
+    let second = launch("n2").flag("--http-token-file", &token).join(first.cluster_addr()).start();
+    await_converged(&[&first, &second]);
+    let mut subscriber = Client::connect(second.mqtt_addr(), lasting("a", 3600));
+    subscriber.subscribes(&[("t", options(Q1))], "0x01");
+    subscriber.disconnects();
+    let large: String = (0..400_000).map(|number| format!("{number} ")).collect();
+    Client::connect(second.mqtt_addr(), connect("p")).publishes(publish(1, Q1, "t", &large));
+
+    fails(&rumormq(&first, &["export", &file]), &["403", "n2@127.0.0.1 gives no backup", "admin token"]);
+    std::fs::write(path("wrong"), "another-token-for-tests").expect("a file");
+    fails(
+        &rumormq(&first, &["export", &file, "--http-token-file", &path("wrong")]),
+        &["not the admin token"],
+    );
+    succeeds(&rumormq(&first, &["export", &file, "--http-token-file", &token]), &["1 sessions of 2 nodes"]);
+    assert_eq!(first.call("POST", "/api/v1/backup/nodes/n9", r#"{"list": "sessions"}"#).0, 503);
+    drop((first, second));
+
+    let node = launch("n1").start();
+    succeeds(&rumormq(&node, &["import", "backup", &file]), &["back: 1 sessions"]);
+    let mut subscriber = Client::start(node.mqtt_addr(), lasting("a", 3600));
+    subscriber.gets("CONNACK 0x00 present");
+    let frame = subscriber.frame().expect("a message");
+    assert!(matches!(frame.packet(), Packet::Publish(it) if it.payload == large.as_bytes()));
 }

@@ -2,17 +2,42 @@
 
 use axum::Json;
 use axum::body::Body;
-use axum::extract::State;
-use axum::http::StatusCode;
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse, Response};
 
 use super::confirmation::confirm_access;
 use crate::admin::body::{json, whole, whole_of};
+use crate::admin::guard::bearer;
 use crate::admin::parameters::part;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::view::{BackupPage, BackupRequest, RestoredView};
+use crate::admin::view::{BackupList, BackupPage, BackupRequest, RestoredView};
 use crate::machine::spawn_blocking;
 use crate::text_file::Kind;
+
+/// A request for a page of another member's backup.
+pub struct MemberPageRequest {
+    /// The member's name.
+    pub member: String,
+    /// The list.
+    pub list: BackupList,
+    /// The last entry of the page before.
+    pub after: Option<String>,
+    /// The caller's token. A member that has an admin token requires it, as it does over HTTP.
+    pub token: Option<Vec<u8>>,
+}
+
+/// The reason why another member gives no page.
+pub enum MemberPageError {
+    /// It does not accept the token, for this reason.
+    Refused(String),
+    /// It gives pages only over HTTP.
+    EarlierRelease,
+    /// Its page does not arrive, for this reason.
+    Unavailable(String),
+}
 
 pub(in crate::admin) async fn back_up(
     State(shared): ApiView,
@@ -23,6 +48,31 @@ pub(in crate::admin) async fn back_up(
     let page = spawn_blocking(move || shared.view.back_up(request.list, after)).await;
     // The task does not panic. If it did, there would be no answer that looks like a backup.
     page.map(Json).map_err(failed)
+}
+
+pub(in crate::admin) async fn back_up_member(
+    State(shared): ApiView,
+    member: Result<Path<String>, PathRejection>,
+    headers: HeaderMap,
+    body: Body,
+) -> Result<Response, ApiError> {
+    let Path(member) = member?;
+    if member == shared.view.name() {
+        return Ok(back_up(State(shared), body).await?.into_response());
+    }
+    let BackupRequest { list, cursor } = json(&whole(body).await?)?;
+    let (after, token) = (part(None, cursor)?.after, bearer(&headers).map(<[u8]>::to_vec));
+    let request = MemberPageRequest { member: member.clone(), list, after, token };
+    let (status, why) = match shared.view.back_up_member(request).await {
+        Ok(page) => return Ok(([(header::CONTENT_TYPE, "application/json")], page).into_response()),
+        Err(MemberPageError::Refused(why)) => (StatusCode::FORBIDDEN, why),
+        Err(MemberPageError::EarlierRelease) => (
+            StatusCode::NOT_IMPLEMENTED,
+            "it runs an earlier release, so ask at its own HTTP address".to_owned(),
+        ),
+        Err(MemberPageError::Unavailable(why)) => (StatusCode::SERVICE_UNAVAILABLE, why),
+    };
+    Err(ApiError(status, format!("{member} gives no backup: {why}")))
 }
 
 pub(in crate::admin) async fn clients(State(shared): ApiView) -> Result<Json<Vec<String>>, ApiError> {

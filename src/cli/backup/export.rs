@@ -8,8 +8,9 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::file::{BackupCoverage, Entries, Writer};
-use super::sessions::{SessionSaver, page};
-use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView, TargetGroup};
+use super::sessions::SessionSaver;
+use super::source::{Source, cluster};
+use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
 use crate::cli::client::{AskedNode, AskedNodes, parse};
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::{print, tell};
@@ -21,26 +22,17 @@ pub(in crate::cli) struct Export {
     /// The file to write, which must not exist yet
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// The nodes whose sessions are saved. Other nodes are asked at the HTTP addresses that they advertise
+    /// The nodes whose sessions are saved
     #[arg(long, value_enum, default_value = "cluster")]
     scope: AskedNodes,
     #[command(flatten)]
     target: AskedNode,
 }
 
-/// A node whose sessions are saved.
-struct Source {
-    name: String,
-    target: AskedNode,
-}
-
 impl Export {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
         let before = cluster(&self.target)?;
-        let mut sources = vec![Source { name: before.node.clone(), target: self.target.clone() }];
-        if self.scope == AskedNodes::Cluster {
-            sources.extend(peers(&self.target, &before)?);
-        }
+        let sources = self.sources(&before);
         let file = fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&self.file);
         let file = file.map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => {
@@ -75,7 +67,7 @@ impl Export {
         for list in [BackupList::Retained, BackupList::Access] {
             let mut cursor = None;
             loop {
-                let mut page = page(&self.target, list, cursor)?;
+                let mut page = sources[0].page(list, cursor)?;
                 cursor = page.next.take();
                 writer.add(&page).map_err(failed)?;
                 if cursor.is_none() {
@@ -84,12 +76,9 @@ impl Export {
             }
         }
         let mut sessions = SessionSaver::new(|page: &BackupPage| writer.add(page).map_err(failed));
-        sources.iter().try_for_each(|source| sessions.save(&source.target, None))?;
+        sources.iter().try_for_each(|source| sessions.save(source, None))?;
         if self.scope == AskedNodes::Cluster {
-            sessions.save_moved(&self.target, || {
-                let peers = peers(&self.target, &cluster(&self.target)?)?.into_iter();
-                Ok(peers.map(|peer| peer.target).chain([self.target.clone()]).collect())
-            })?;
+            sessions.save_moved(&self.target, || Ok(self.sources(&cluster(&self.target)?)))?;
         }
         // A node may have joined meanwhile.
         let after = cluster(&self.target)?;
@@ -102,36 +91,19 @@ impl Export {
         Ok((entries, note))
     }
 
+    /// Returns the nodes in the scope that are not away. The first is the node that is asked.
+    fn sources(&self, view: &ClusterView) -> Vec<Source> {
+        let present =
+            view.members.iter().filter(|it| matches!(it.state, MemberState::Alive | MemberState::Suspect));
+        let others = present
+            .map(|it| &it.name)
+            .filter(|name| self.scope == AskedNodes::Cluster && **name != view.node);
+        [&view.node].into_iter().chain(others).map(|name| Source::new(name, &self.target, view)).collect()
+    }
+
     fn failed(&self, error: io::Error) -> Failure {
         Failure::File { path: self.file.clone(), error }
     }
-}
-
-fn cluster(target: &AskedNode) -> Result<ClusterView, Failure> {
-    parse(&target.ask("/api/v1/cluster", &[])?)
-}
-
-/// Returns the other nodes of the cluster that are not away.
-fn peers(target: &AskedNode, view: &ClusterView) -> Result<Vec<Source>, Failure> {
-    const REMEDY: &str = "(advertise_http): save the sessions of each node with --scope node";
-    let groups: Vec<TargetGroup> = parse(&target.ask("/api/v1/prometheus/targets", &[])?)?;
-    let present =
-        view.members.iter().filter(|it| matches!(it.state, MemberState::Alive | MemberState::Suspect));
-    let source = |name: &String| {
-        let group = groups.iter().find(|group| group.labels.get("node") == Some(name));
-        let Some(address) = group.and_then(|group| group.targets.first()) else {
-            return Err(Failure::Answer(format!("{name} has no HTTP address that others reach {REMEDY}")));
-        };
-        let target = AskedNode { http: format!("http://{address}"), ..target.clone() };
-        // The end mark must not name a node that was never asked.
-        match cluster(&target)?.node {
-            other if other != *name => Err(Failure::Answer(format!(
-                "{other} answers at {address}, the HTTP address of {name} {REMEDY}"
-            ))),
-            name => Ok(Source { name, target }),
-        }
-    };
-    present.map(|member| &member.name).filter(|name| **name != view.node).map(source).collect()
 }
 
 /// Returns which members were asked and which were not. A node that has left has no sessions.

@@ -5,6 +5,7 @@ mod export;
 mod file;
 mod import;
 mod sessions;
+mod source;
 #[cfg(test)]
 mod tests;
 

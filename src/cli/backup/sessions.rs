@@ -5,9 +5,10 @@ use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
 use super::PAGE_TIME;
-use crate::admin::view::{BackupList, BackupPage, BackupRequest};
+use super::source::Source;
+use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{Cursor, next_page};
-use crate::cli::client::{AskedNode, parse, unparse};
+use crate::cli::client::{AskedNode, parse};
 use crate::cli::failure::Failure;
 use crate::cli::remote::ask::tell;
 
@@ -20,25 +21,16 @@ pub(super) struct SessionSaver<W> {
     saved: HashSet<String>,
 }
 
-/// Asks a node for a page.
-pub(super) fn page(
-    node: &AskedNode,
-    list: BackupList,
-    cursor: Option<String>,
-) -> Result<BackupPage, Failure> {
-    parse(&node.post_for("/api/v1/backup", &unparse(&BackupRequest { list, cursor })?, PAGE_TIME)?)
-}
-
 impl<W: FnMut(&BackupPage) -> Result<(), Failure>> SessionSaver<W> {
     pub fn new(write: W) -> Self {
         SessionSaver { write, saved: HashSet::new() }
     }
 
     /// Saves the sessions of a node, or `only` that of one client.
-    pub fn save(&mut self, node: &AskedNode, only: Option<&str>) -> Result<(), Failure> {
+    pub fn save(&mut self, node: &Source, only: Option<&str>) -> Result<(), Failure> {
         let (mut cursor, mut unfinished) = (only.map(|id| next_page(&format!("{id}\0"))), None);
         loop {
-            let mut page = page(node, BackupList::Sessions, cursor)?;
+            let mut page = node.page(BackupList::Sessions, cursor)?;
             if let Some(id) = unfinished.filter(|_| page.sessions.is_empty()) {
                 return Err(Failure::Answer(format!(
                     "the session of {id:?} has moved or ended while its backlog was saved: export again"
@@ -60,7 +52,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), Failure>> SessionSaver<W> {
     pub fn save_moved(
         &mut self,
         target: &AskedNode,
-        nodes: impl Fn() -> Result<Vec<AskedNode>, Failure>,
+        nodes: impl Fn() -> Result<Vec<Source>, Failure>,
     ) -> Result<(), Failure> {
         let claimed =
             || parse::<HashSet<String>>(&target.ask_after(PAGE_TIME, "/api/v1/backup/clients", &[])?);

@@ -1,0 +1,203 @@
+//! Carries a page of a backup from the member that has it to the node that an operator asks.
+//!
+//! A page can be far larger than an answer between nodes. So the member keeps it under the asker's number for the
+//! transfer, and the asker fetches it piece by piece. Each question may be repeated.
+//!
+//! | `offset` of the question | the member |
+//! |---|---|
+//! | 0 | checks the token, makes the page unless it has begun that, and answers with the first piece |
+//! | within the page | checks the token, and answers with the piece there |
+//! | the length of the page | drops the page |
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::task::AbortHandle;
+
+use crate::admin::view::{BackupList, BackupPage};
+use crate::admin::{Guard, MemberPageError, MemberPageRequest};
+use crate::cluster::{Cluster, Unanswered};
+use crate::machine::clock;
+use crate::text_file::Kind;
+
+/// The longest time for a transfer. The member drops the page after it.
+const TRANSFER_MAX: Duration = Duration::from_secs(60);
+/// The most pages that a member keeps. Further transfers wait.
+const PAGES_MAX: usize = 4;
+/// The bytes of the first piece, which crosses a thin line in time, and those of the largest one.
+const PIECE_MIN: usize = 4 << 10;
+const PIECE_MAX: usize = 512 << 10;
+/// Pieces grow while they arrive within this time.
+const PACE: Duration = Duration::from_millis(500);
+/// The time before a question is repeated.
+const RETRY: Duration = Duration::from_millis(100);
+
+/// A question for a piece of a page.
+#[derive(Serialize, Deserialize)]
+pub(super) struct PieceQuestion {
+    transfer: u64,
+    list: BackupList,
+    after: Option<String>,
+    token: Option<Vec<u8>>,
+    offset: usize,
+    bytes: usize,
+}
+
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+enum PieceAnswer {
+    /// The length of the page, and its bytes from the offset on.
+    Piece(usize, #[serde(with = "serde_bytes")] Vec<u8>),
+    /// The member is making the page, or has no room for it yet.
+    Wait,
+    /// The member does not accept the token, for this reason.
+    Refused(String),
+    /// The member has dropped the page.
+    Gone,
+}
+
+/// The pages that other nodes are fetching from this one.
+pub(super) struct OfferedPages {
+    guard: Guard,
+    /// The pages by their transfers. A page that is being made is `None`.
+    pages: Arc<Mutex<BTreeMap<u64, Option<OfferedPage>>>>,
+}
+
+struct OfferedPage {
+    json: Vec<u8>,
+    expiry: AbortHandle,
+}
+
+impl OfferedPages {
+    pub fn new(guard: Guard) -> OfferedPages {
+        OfferedPages { guard, pages: Arc::default() }
+    }
+
+    /// Answers a question of another node. It blocks while `make` makes the page.
+    pub fn answer(
+        &self,
+        question: PieceQuestion,
+        make: impl FnOnce(BackupList, Option<String>) -> BackupPage,
+    ) -> Vec<u8> {
+        postcard::to_stdvec(&self.piece(question, make)).expect("memory takes any bytes")
+    }
+
+    fn piece(
+        &self,
+        PieceQuestion { transfer, list, after, token, offset, bytes }: PieceQuestion,
+        make: impl FnOnce(BackupList, Option<String>) -> BackupPage,
+    ) -> PieceAnswer {
+        if let Some(reason) = self.guard.refusal_of_token(token.as_deref()) {
+            return PieceAnswer::Refused(reason.to_owned());
+        }
+        let mut pages = self.pages.lock();
+        if offset == 0 && !pages.contains_key(&transfer) {
+            if pages.len() >= PAGES_MAX {
+                return PieceAnswer::Wait;
+            }
+            pages.insert(transfer, None);
+            drop(pages);
+            let json = serde_json::to_vec(&make(list, after)).expect("a page is plain data");
+            let expiring = self.pages.clone();
+            let expiry = tokio::spawn(async move {
+                tokio::time::sleep(TRANSFER_MAX).await;
+                expiring.lock().remove(&transfer);
+            });
+            pages = self.pages.lock();
+            pages.insert(transfer, Some(OfferedPage { json, expiry: expiry.abort_handle() }));
+        }
+        match pages.get(&transfer) {
+            Some(Some(OfferedPage { json, .. })) if offset < json.len() => {
+                let end = json.len().min(offset + bytes.min(PIECE_MAX));
+                PieceAnswer::Piece(json.len(), json[offset..end].to_vec())
+            }
+            Some(Some(OfferedPage { expiry, .. })) => {
+                expiry.abort();
+                pages.remove(&transfer);
+                PieceAnswer::Gone
+            }
+            Some(None) => PieceAnswer::Wait,
+            None => PieceAnswer::Gone,
+        }
+    }
+}
+
+/// Fetches a page from another member. Returns it in JSON.
+pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Result<Vec<u8>, MemberPageError> {
+    let MemberPageRequest { member, list, after, token } = request;
+    let unavailable = |why: &str| MemberPageError::Unavailable(why.to_owned());
+    let transfer = getrandom::u64().map_err(|error| unavailable(&error.to_string()))?;
+    let mut question = PieceQuestion { transfer, list, after, token, offset: 0, bytes: PIECE_MIN };
+    let (mut page, began) = (Vec::new(), clock::now());
+    while clock::since(began) < TRANSFER_MAX {
+        let asked = clock::now();
+        let answer = match ask(cluster, &member, &question).await {
+            Some(Ok(answer)) => postcard::from_bytes(&answer).map_err(|_| MemberPageError::EarlierRelease)?,
+            Some(Err(Unanswered::Late | Unanswered::Busy | Unanswered::NoWay)) => PieceAnswer::Wait,
+            Some(Err(dead)) => return Err(unavailable(&dead.to_string())),
+            None => return Err(unavailable("it is no running member of this cluster")),
+        };
+        match answer {
+            PieceAnswer::Piece(length, piece) if length <= Kind::BACKUP_PAGE.max_len() => {
+                page.extend(piece);
+                question.offset = page.len();
+                if page.len() >= length {
+                    ask(cluster, &member, &question).await;
+                    return Ok(page);
+                }
+                if clock::since(asked) < PACE + cluster.context.round_trip() {
+                    question.bytes = PIECE_MAX.min(2 * question.bytes);
+                }
+            }
+            PieceAnswer::Piece(..) => return Err(unavailable("its page is larger than a backup allows")),
+            PieceAnswer::Wait => {
+                question.bytes = PIECE_MIN.max(question.bytes / 4);
+                tokio::time::sleep(RETRY).await;
+            }
+            PieceAnswer::Refused(reason) => return Err(MemberPageError::Refused(reason)),
+            PieceAnswer::Gone => return Err(unavailable("it has restarted meanwhile")),
+        }
+    }
+    Err(unavailable(&format!("its page has not arrived within {} s", TRANSFER_MAX.as_secs())))
+}
+
+/// Returns the answer of a member, or `None` if there is no such member.
+async fn ask(
+    cluster: &Cluster,
+    member: &str,
+    question: &PieceQuestion,
+) -> Option<Result<Vec<u8>, Unanswered>> {
+    let question = serde_json::to_vec(question).expect("a question is plain data");
+    Some(cluster.admin_rpc.ask_some(&question, |name| name.as_str() == member).await.pop()?.result)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Asks for 4 bytes of a page that is `{"next":"a"}`, if it has to be made.
+    fn ask(pages: &OfferedPages, transfer: u64, offset: usize) -> PieceAnswer {
+        let (list, after, token) = Default::default();
+        pages.piece(PieceQuestion { transfer, list, after, token, offset, bytes: 4 }, |_, _| BackupPage {
+            next: Some("a".to_owned()),
+            ..BackupPage::default()
+        })
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn few_pages_are_kept_until_they_are_fetched_or_expire() {
+        let pages = OfferedPages::new(Guard::default());
+        let first = PieceAnswer::Piece(12, b"{\"ne".to_vec());
+        for transfer in [1, 1, 2, 3, 4] {
+            assert_eq!(ask(&pages, transfer, 0), first);
+        }
+        assert_eq!(ask(&pages, 5, 0), PieceAnswer::Wait);
+        assert_eq!(ask(&pages, 1, 10), PieceAnswer::Piece(12, b"\"}".to_vec()));
+        assert_eq!(ask(&pages, 1, 12), PieceAnswer::Gone);
+        assert_eq!(ask(&pages, 5, 0), first);
+        tokio::time::sleep(2 * TRANSFER_MAX).await;
+        assert_eq!(ask(&pages, 2, 4), PieceAnswer::Gone);
+    }
+}
