@@ -351,6 +351,21 @@ fn dev_runs_a_cluster_and_stops_it() {
 }
 
 #[test]
+fn dev_lays_a_chain_that_loses_packets_and_keeps_its_shape() {
+    let base = free_base(3);
+    let mut dev = Running::start(&["dev", "--nodes=3", "--shape=chain", &format!("--base-port={base}")]);
+    dev.line_with("The cluster is up:");
+    let nodes = || output(&["nodes", "--http", &format!("127.0.0.1:{}", base + 16_200)]).1;
+    wait_until("the second passes on between the ends", || nodes().contains("via node2@127.0.0.1"));
+    dev.types("lose 20");
+    dev.line_with("the cables lose 20 %");
+    dev.types("cut 2 3");
+    wait_until("the third is gone", || nodes().contains("dead"));
+    dev.types("heal");
+    wait_until("the chain is back", || nodes().contains("via node2@127.0.0.1"));
+}
+
+#[test]
 fn nodes_do_not_outlive_a_dev_that_is_killed() {
     let base = free_base(1);
     let mut dev = Running::start(&["dev", "--nodes=1", &format!("--base-port={base}")]);

@@ -12,24 +12,32 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use socket2::SockRef;
+use tokio::io::AsyncReadExt;
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::lines::Lines;
+use super::loss::Loss;
 use super::owner;
+use super::shape::Shape;
 
 /// How often to look for a port that is free for both TCP and UDP.
 const ATTEMPTS: usize = 100;
 /// Most bytes that are read from a connection at a time.
 const CHUNK: usize = 64 * 1024;
+/// The receive buffer of a plug, for the bursts of QUIC from all nodes. The kernel may grant less.
+const DATAGRAM_BUFFER: usize = 4 << 20;
 
 /// All cables.
 pub(super) struct Cables {
     plugs: Arc<[Plug]>,
-    /// The cut cables.
+    /// The pairs that have no cable in the network's shape.
+    absent: Pairs,
+    /// The cables that are cut or absent.
     cut: watch::Sender<Pairs>,
+    loss: watch::Sender<Loss>,
     /// The lines between the sites.
     pub lines: Arc<Lines>,
     /// The tasks that carry the traffic. They end when this is dropped.
@@ -52,22 +60,35 @@ struct Pairs(BTreeSet<(u16, u16)>);
 
 impl Cables {
     /// Creates a plug for each node. `nodes` are the addresses at which they listen.
-    pub(super) async fn lay(nodes: impl Iterator<Item = SocketAddr>, lines: Lines) -> io::Result<Cables> {
+    pub(super) async fn lay(
+        nodes: impl Iterator<Item = SocketAddr>,
+        shape: Shape,
+        lines: Lines,
+    ) -> io::Result<Cables> {
         let (mut plugs, mut listeners) = (Vec::new(), Vec::new());
         for node in nodes {
             let (listener, udp) = open().await?;
+            SockRef::from(&udp).set_recv_buffer_size(DATAGRAM_BUFFER)?;
             let address = udp.local_addr()?;
             plugs.push(Plug { address, node, udp, process: RwLock::default() });
             listeners.push(listener);
         }
         let (plugs, lines): (Arc<[Plug]>, _) = (plugs.into(), Arc::new(lines));
-        let cut = watch::Sender::new(Pairs::default());
+        let absent = Pairs(shape.absent_cables(plugs.len() as u16).collect());
+        let (cut, loss) = (watch::Sender::new(absent.clone()), watch::Sender::default());
         let mut carriers = JoinSet::new();
         for (to, listener) in (0..).zip(listeners) {
-            carriers.spawn(carry_datagrams(plugs.clone(), to, cut.subscribe()));
-            carriers.spawn(carry_connections(plugs.clone(), listener, to, cut.subscribe(), lines.clone()));
+            carriers.spawn(carry_datagrams(plugs.clone(), to, cut.subscribe(), loss.subscribe()));
+            carriers.spawn(carry_connections(
+                plugs.clone(),
+                listener,
+                to,
+                cut.subscribe(),
+                loss.subscribe(),
+                lines.clone(),
+            ));
         }
-        Ok(Cables { plugs, cut, lines, _carriers: carriers })
+        Ok(Cables { plugs, absent, cut, loss, lines, _carriers: carriers })
     }
 
     /// Returns the address of a node's plug.
@@ -99,9 +120,16 @@ impl Cables {
         self.cut.send_modify(|cut| apart.for_each(|(one, other)| cut.insert(one, other)));
     }
 
-    /// Repairs all cables.
+    /// Makes all cables lose packets. After an error they lose only datagrams.
+    pub(super) fn lose(&self, loss: Loss) -> io::Result<()> {
+        self.loss.send_replace(loss);
+        loss.try_on_tcp()
+    }
+
+    /// Repairs all cables of the network's shape, and ends their loss.
     pub(super) fn mend(&self) {
-        self.cut.send_replace(Pairs::default());
+        self.loss.send_replace(Loss::default());
+        self.cut.send_replace(self.absent.clone());
     }
 }
 
@@ -130,16 +158,21 @@ async fn open() -> io::Result<(TcpListener, UdpSocket)> {
     }
 }
 
-async fn carry_datagrams(plugs: Arc<[Plug]>, to: u16, cut: watch::Receiver<Pairs>) {
+async fn carry_datagrams(
+    plugs: Arc<[Plug]>,
+    to: u16,
+    cut: watch::Receiver<Pairs>,
+    loss: watch::Receiver<Loss>,
+) {
     let plug = &plugs[usize::from(to)];
     let mut datagram = vec![0; usize::from(u16::MAX)];
     loop {
         // Errors here are about earlier datagrams, which may be lost.
         let Ok((len, source)) = plug.udp.recv_from(&mut datagram).await else { continue };
         let from = (0..).zip(plugs.iter()).find(|(_, plug)| plug.node == source).map(|(index, _)| index);
-        if !cut.borrow().has(from, to) {
+        if !cut.borrow().has(from, to) && !loss.borrow().drops() {
             let sender = from.map_or(plug, |from: u16| &plugs[usize::from(from)]);
-            let _ = sender.udp.try_send_to(&datagram[..len], plug.node);
+            let _ = sender.udp.send_to(&datagram[..len], plug.node).await;
         }
     }
 }
@@ -149,6 +182,7 @@ async fn carry_connections(
     listener: TcpListener,
     to: u16,
     cut: watch::Receiver<Pairs>,
+    loss: watch::Receiver<Loss>,
     lines: Arc<Lines>,
 ) {
     let mut connections = JoinSet::new();
@@ -156,12 +190,12 @@ async fn carry_connections(
         tokio::select! {
             accepted = listener.accept() => match accepted {
                 Ok((stream, source)) => {
-                    let (plugs, cut, lines) = (plugs.clone(), cut.clone(), lines.clone());
+                    let (plugs, cut, loss, lines) = (plugs.clone(), cut.clone(), loss.clone(), lines.clone());
                     connections.spawn(async move {
                         let from = dialler(plugs.clone(), source, to).await;
                         // The connection has ended, which tells both ends.
                         let line = from.filter(|from| lines.site_of(*from) != lines.site_of(to)).map(|_| &*lines);
-                        let _ = carry(stream, from, to, plugs[usize::from(to)].node, cut, line).await;
+                        let _ = carry(stream, from, to, plugs[usize::from(to)].node, cut, loss, line).await;
                     });
                 }
                 // There are too many open files. The only remedy is to wait.
@@ -190,6 +224,7 @@ async fn carry(
     to: u16,
     node: SocketAddr,
     mut cut: watch::Receiver<Pairs>,
+    loss: watch::Receiver<Loss>,
     line: Option<&Lines>,
 ) -> io::Result<()> {
     if cut.borrow().has(from, to) {
@@ -206,20 +241,34 @@ async fn carry(
     stream.set_nodelay(true)?;
     onward.set_nodelay(true)?;
     let (there, back) = (stream.split(), onward.split());
+    let losing = follow_loss([there.1.as_ref(), back.1.as_ref()], loss);
     let is_cut = |cut: &Pairs| cut.has(from, to);
     if let Some(line) = line {
         let ((to_there, from_there), (to_back, from_back)) =
             (tokio::io::duplex(CHUNK), tokio::io::duplex(CHUNK));
         return tokio::select! {
+            () = losing => Ok(()),
             ended = line.delay(there.0, to_there) => ended,
             ended = line.delay(back.0, to_back) => ended,
-            ended = pump(from_there, back.1, cut.clone(), is_cut) => ended,
-            ended = pump(from_back, there.1, cut, is_cut) => ended,
+            ended = pump(from_there, back.1.as_ref(), cut.clone(), is_cut) => ended,
+            ended = pump(from_back, there.1.as_ref(), cut, is_cut) => ended,
         };
     }
     tokio::select! {
-        ended = pump(there.0, back.1, cut.clone(), is_cut) => ended,
-        ended = pump(back.0, there.1, cut, is_cut) => ended,
+        () = losing => Ok(()),
+        ended = pump(there.0, back.1.as_ref(), cut.clone(), is_cut) => ended,
+        ended = pump(back.0, there.1.as_ref(), cut, is_cut) => ended,
+    }
+}
+
+/// Keeps the loss of a connection's sockets up to date, for as long as there are cables.
+async fn follow_loss(sockets: [&TcpStream; 2], mut loss: watch::Receiver<Loss>) {
+    loss.mark_changed();
+    while loss.changed().await.is_ok() {
+        for socket in sockets {
+            // `Cables::lose` reports a kernel that refuses.
+            let _ = loss.borrow().apply(SockRef::from(socket));
+        }
     }
 }
 
@@ -227,7 +276,7 @@ async fn carry(
 /// as with TCP. So does the end of the stream.
 async fn pump(
     mut from: impl AsyncReadExt + Unpin,
-    mut to: impl AsyncWriteExt + Unpin,
+    to: &TcpStream,
     mut cut: watch::Receiver<Pairs>,
     is_cut: impl Fn(&Pairs) -> bool,
 ) -> io::Result<()> {
@@ -235,9 +284,16 @@ async fn pump(
     loop {
         let len = from.read(&mut bytes).await?;
         cut.wait_for(|cut| !is_cut(cut)).await.map_err(io::Error::other)?;
-        match len {
-            0 => return Ok(()),
-            _ => to.write_all(&bytes[..len]).await?,
+        if len == 0 {
+            return Ok(());
+        }
+        let mut rest = &bytes[..len];
+        while !rest.is_empty() {
+            to.writable().await?;
+            match to.try_write(rest) {
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
+                written => rest = &rest[written?..],
+            }
         }
     }
 }
@@ -246,6 +302,7 @@ async fn pump(
 mod tests {
     use std::time::Duration;
 
+    use tokio::io::AsyncWriteExt;
     use tokio::time::timeout;
 
     use super::*;
@@ -265,7 +322,9 @@ mod tests {
     async fn bytes_under_way_when_a_cable_is_cut_arrive_after_mending() {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let address = |node: &(TcpListener, UdpSocket)| node.1.local_addr().unwrap();
-        let cables = Cables::lay([address(&one), address(&two)].into_iter(), Lines::new(9)).await.unwrap();
+        let cables = Cables::lay([address(&one), address(&two)].into_iter(), Shape::Full, Lines::new(9))
+            .await
+            .unwrap();
         cables.runs_as(0, Some(std::process::id()));
         let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
@@ -288,5 +347,34 @@ mod tests {
         let mut datagram = [0; 16];
         let (len, source) = timeout(PATIENCE, two.1.recv_from(&mut datagram)).await.unwrap().unwrap();
         assert_eq!((&datagram[..len], source), (&b"kept"[..], cables.plug(0)));
+    }
+
+    #[tokio::test]
+    async fn a_lossy_cable_drops_a_share_of_datagrams_and_makes_tcp_retransmit() {
+        let (one, two) = (open().await.unwrap(), open().await.unwrap());
+        let nodes = [&one, &two].map(|node| node.1.local_addr().unwrap());
+        let cables = Cables::lay(nodes.into_iter(), Shape::Chain, Lines::new(9)).await.unwrap();
+        let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
+        let (mut accepted, _) = two.0.accept().await.unwrap();
+        let _ = cables.lose(Loss(20));
+        let mut arrived = 0;
+        for _ in 0..10 {
+            for _ in 0..100 {
+                one.1.send_to(b"x", cables.plug(1)).await.unwrap();
+            }
+            while timeout(Duration::from_millis(100), two.1.recv(&mut [0])).await.is_ok() {
+                arrived += 1;
+            }
+        }
+        assert!((700..900).contains(&arrived), "{arrived} of 1000");
+
+        if let Err(error) = cables.lose(Loss(100)) {
+            return eprintln!("SKIPPED: the kernel drops no TCP segments for this user: {error}");
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
+        dialled.write_all(b"x").await.unwrap();
+        assert!(timeout(Duration::from_millis(300), accepted.read_u8()).await.is_err());
+        cables.mend();
+        assert_eq!(timeout(PATIENCE, accepted.read_u8()).await.unwrap().unwrap(), b'x');
     }
 }

@@ -4,11 +4,12 @@ use std::io::{self, IsTerminal};
 
 use tokio::sync::mpsc;
 
+use super::loss::Loss;
 use crate::text_file::{Kind, Lines};
 
 /// The help text for these commands.
-pub(super) const HELP: &str = "cut N cuts node N off from all others, cut N M those two from each other; heal mends all; kill N ends a node like a power \
-     cut, start N starts it again; between sites: cut line, slow MS for its round trip, thin KBITS for its rate";
+pub(super) const HELP: &str = "cut N cuts node N off from all others, cut N M those two from each other; lose PERCENT drops packets; heal mends all; \
+     kill N ends a node like a power cut, start N starts it again; between sites: cut line, slow MS for its round trip, thin KBITS for its rate";
 
 /// A command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +24,8 @@ pub(super) enum ConsoleCommand {
     Slow(u16),
     /// Sets their rate in kbit/s, or 0 for no limit.
     Thin(u16),
+    /// Drops a share of the packets on all cables.
+    Lose(Loss),
     /// Repairs all cables.
     Heal,
     /// Kills the process of a node.
@@ -51,6 +54,10 @@ impl ConsoleCommand {
             ["cut", one, other] => {
                 Some(index(one).and_then(|one| index(other).map(|other| ConsoleCommand::Cut(one, other))))
             }
+            ["lose", share] => Some(match share.trim_end_matches('%').parse() {
+                Ok(percent @ 0..=100) => Ok(ConsoleCommand::Lose(Loss(percent))),
+                _ => Err(format!("{share} is not a percentage from 0 to 100")),
+            }),
             ["heal"] => Some(Ok(ConsoleCommand::Heal)),
             ["kill", node] => Some(index(node).map(ConsoleCommand::Kill)),
             ["start", node] => Some(index(node).map(ConsoleCommand::Start)),
@@ -86,6 +93,7 @@ mod tests {
     fn commands_are_parsed_and_mistakes_are_explained() {
         assert_eq!(ConsoleCommand::parse("cut 3", 3), Some(Ok(ConsoleCommand::CutOff(2))));
         assert_eq!(ConsoleCommand::parse(" cut  node1 2 ", 3), Some(Ok(ConsoleCommand::Cut(0, 1))));
+        assert_eq!(ConsoleCommand::parse("lose 20", 3), Some(Ok(ConsoleCommand::Lose(Loss(20)))));
         assert_eq!(ConsoleCommand::parse("heal", 3), Some(Ok(ConsoleCommand::Heal)));
         assert_eq!(ConsoleCommand::parse("kill 2", 3), Some(Ok(ConsoleCommand::Kill(1))));
         assert_eq!(ConsoleCommand::parse("start 2", 3), Some(Ok(ConsoleCommand::Start(1))));
@@ -96,6 +104,7 @@ mod tests {
             ("cut x", "1 to 3"),
             ("kill 4", "1 to 3"),
             ("cut 1 1", "itself"),
+            ("lose 101", "0 to 100"),
             ("slow 1s", "0 to 65535"),
             ("cut", "heal mends all"),
             ("help", "heal mends all"),

@@ -5,8 +5,10 @@ mod console;
 mod data;
 mod edges;
 mod lines;
+mod loss;
 mod owner;
 mod ports;
+mod shape;
 mod traffic;
 
 use std::collections::BTreeMap;
@@ -25,7 +27,9 @@ use self::cables::Cables;
 use self::console::ConsoleCommand;
 use self::data::DataDirs;
 use self::lines::Lines as SiteLines;
+use self::loss::Loss;
 use self::ports::Ports;
+use self::shape::Shape;
 use super::failure::Failure;
 use super::run::{StopSignals, runtime_with};
 use std::sync::atomic::Ordering;
@@ -36,6 +40,9 @@ pub(super) struct Dev {
     /// Number of nodes; each joins the previous one
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_NODES)))]
     nodes: u16,
+    /// The cables between the nodes
+    #[arg(long, value_enum, default_value = "full", conflicts_with = "sites")]
+    shape: Shape,
     /// Number of sites, each with that many nodes and with a line of 150 ms to the others
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=8))]
     sites: u16,
@@ -105,6 +112,7 @@ impl Dev {
         let ports = nodes.ports;
         let cables = Cables::lay(
             (0..self.nodes).map(|index| ports.cluster(index)),
+            self.shape,
             SiteLines::new(self.nodes / self.sites),
         )
         .await;
@@ -170,6 +178,13 @@ impl Dev {
                     format!("lines carry {rate} kbit/s")
                 }
             }
+            Some(Ok(ConsoleCommand::Lose(loss @ Loss(percent)))) => match cables.lose(loss) {
+                Err(error) if percent > 0 => format!(
+                    "the cables lose {percent} % of the datagrams, but nothing of TCP, so links over TCP notice no loss: the kernel \
+                     refuses a filter on a TCP socket ({error}). On Linux, run dev as root or with CAP_NET_ADMIN"
+                ),
+                _ => format!("the cables lose {percent} % of the packets"),
+            },
             Some(Ok(ConsoleCommand::Heal)) => {
                 cables.mend();
                 "all cables are whole".to_owned()
@@ -219,6 +234,7 @@ impl Dev {
                 "Type here to cut cables and kill nodes, and see what the others say:\n  \
                  cut {}          node {0} off from all others\n  \
                  cut 1 2        those two from each other\n  \
+                 lose 20        drops 20 % of the packets between nodes; lose 0 ends that\n  \
                  heal           mends all\n  \
                  kill 1         ends node 1 like a power cut; its clients' sessions are on its disk\n  \
                  start 1        brings it back with them\n",

@@ -1,0 +1,37 @@
+//! The shapes of a development cluster's network.
+
+/// The cables that a development cluster has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(super) enum Shape {
+    /// A cable between each two nodes
+    Full,
+    /// A cable from each node to the next
+    Chain,
+    /// A chain, and a cable from the last node to the first
+    Ring,
+}
+
+impl Shape {
+    /// Returns the pairs of `nodes` nodes that have no cable, each with the lower index first.
+    pub fn absent_cables(self, nodes: u16) -> impl Iterator<Item = (u16, u16)> {
+        let pairs = (0..nodes).flat_map(move |one| (one + 2..nodes).map(move |other| (one, other)));
+        pairs.filter(move |pair| match self {
+            Shape::Full => false,
+            Shape::Chain => true,
+            Shape::Ring => *pair != (0, nodes - 1),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_neighbours_have_cables_in_a_chain_and_a_ring() {
+        let absent = |shape: Shape| shape.absent_cables(4).collect::<Vec<_>>();
+        assert_eq!(absent(Shape::Full), []);
+        assert_eq!(absent(Shape::Chain), [(0, 2), (0, 3), (1, 3)]);
+        assert_eq!(absent(Shape::Ring), [(0, 2), (1, 3)]);
+    }
+}
