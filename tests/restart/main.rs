@@ -13,6 +13,7 @@ mod lost;
 #[path = "../processes/mod.rs"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod processes;
+mod release_5ee85b1;
 #[path = "../support"]
 #[allow(dead_code, reason = "other targets use it, too")]
 mod support {
