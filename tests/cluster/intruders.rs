@@ -234,7 +234,7 @@ fn p7_bounded_strangers_and_nonsense_over_quic() {
     let over_quic = |launch: Launch| launch.flag("--cluster-transport", "quic");
     let mut fortress = Fortress::build(|launch| over_quic(launch.cookie(COOKIE)));
     let metric = |fortress: &Fortress, name, labels| fortress.nodes[0].metric(name, labels);
-    awaits("QUIC is used", PATIENCE, || metric(&fortress, "link_transport", &[("transport", "quic")]) == 1.0);
+    awaits("QUIC is used", PATIENCE, || metric(&fortress, "link_transport", &["transport=\"quic\""]) == 1.0);
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a free port");
     let forged = |address| {
         // The first packet of a connection, a later one of its handshake, and one of a connection that is open.
