@@ -25,7 +25,7 @@ use super::parameters::{
 use super::refusal::ApiError;
 use super::shared::{ApiView, Shared, Watchers};
 use super::view::{
-    AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoryView, MessagesView,
+    AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoryView, MeshView, MessagesView,
     OverviewView, RightsView, RuleTestRequest, RuleTestView, SearchView,
 };
 use super::view::{AddedEdgeView, EdgeRequest, EdgesView, PurgedQueueView, QueuesView, RevokedEdgeView};
@@ -292,6 +292,13 @@ fn console_endpoints() -> Vec<ApiEndpoint> {
         )
         .query::<OverviewParameter>()
         .answers::<OverviewView>(OK, "The state of the cluster."),
+        ApiEndpoint::get(
+            "/api/v1/mesh",
+            "mesh",
+            "This node's path to each member, and the links of all nodes.",
+            diagnosis::mesh,
+        )
+        .answers::<MeshView>(OK, "The paths and the links."),
         ApiEndpoint::get(
             "/api/v1/history",
             "history",

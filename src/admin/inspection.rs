@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::refusal::ApiError;
 use super::view::{
-    ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MessageView, OverviewView,
-    PurgedQueueView, QueuesView, RetainedMessagesView, Sample,
+    ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MeshView, MessageView,
+    OverviewView, PurgedQueueView, QueuesView, RetainedMessagesView, Sample,
 };
 use super::{Later, NodeView};
 use crate::access::explanation::Attempt;
@@ -20,6 +20,8 @@ use crate::topic::TopicFilter;
 pub trait Inspection: Send + Sync + 'static {
     /// Returns the state of the cluster. With `wait`, answers that take longer are replaced by earlier ones.
     fn overview(self: Arc<Self>, wait: Option<Duration>) -> Later<OverviewView>;
+    /// Returns the node's paths, and the links of all nodes.
+    fn mesh(self: Arc<Self>) -> Later<MeshView>;
     /// Returns the node's samples after this time, in seconds since 1970.
     fn history(&self, after: u64) -> Vec<Sample>;
     /// Returns the node's first clients whose identifier, user, address or subscription matches a text.

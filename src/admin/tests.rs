@@ -764,6 +764,7 @@ async fn answers_match_the_openapi_description() {
             // `tests/operator`.
             let inspects = ["overview", "history", "search", "diagnosis", "messages", "access", "config"];
             let also_inspects = [
+                "mesh",
                 "/topics",
                 "system-topics",
                 "tables",

@@ -15,6 +15,7 @@ mod diagnosis;
 mod edges;
 mod events;
 mod leaving;
+mod mesh;
 mod overview;
 mod publish;
 mod sinks;
@@ -50,6 +51,7 @@ pub use events::{EventKind, EventView, EventsView};
 pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
+pub use mesh::{LinkView, MeshView, PathView};
 pub use overview::{
     DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView, Sample, WorkView,
 };

@@ -334,6 +334,7 @@ impl Node {
             tokio::spawn(tick(broker.clone())),
             tokio::spawn(serving),
             tokio::spawn(configuration.clone().follow()),
+            tokio::spawn(inspector.clone().watch_paths()),
             tokio::spawn(inspector.record()),
             tokio::spawn(spread::run(broker.clone(), cluster.clone())),
             tokio::spawn(paging::load_runs(broker.clone())),

@@ -22,6 +22,7 @@ mod incarnations;
 mod intruders;
 mod leave;
 mod meeting;
+mod mesh_views;
 mod messages;
 mod mixed_versions;
 mod ordering;

@@ -241,6 +241,23 @@ fn an_export_through_either_version_has_the_sessions_of_both() {
     }
 }
 
+#[test]
+fn each_version_reads_the_report_of_the_other() {
+    let Some(command) = released() else { return };
+    let [new, old] = start_pair(&command, |launch| launch);
+    for node in [&new, &old] {
+        let overview = node.call("GET", "/api/v1/overview", "").1;
+        assert!([0, 1].iter().all(|at| overview["nodes"][at]["report"].is_object()), "{overview}");
+        assert!(rumormq(&["nodes", "--http", &http(node)]).1.contains("direct"));
+    }
+    let mesh = new.call("GET", "/api/v1/mesh", "").1;
+    assert_eq!(
+        (&mesh["links"][0]["to"], &mesh["links"][0]["transport"]),
+        (&json!(old.name()), &json!("tcp"))
+    );
+    assert_eq!(mesh["missing"], json!([{"node": old.name(), "reason": "it runs 0.1.1"}]));
+}
+
 /// Connects as a peer with these protocol versions, and sends a greeting.
 fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
     let hello = Hello {

@@ -19,8 +19,8 @@ use crate::admin::question::{Question, Replies, Reply};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::{ApiView, Shared};
 use crate::admin::view::{
-    AccessView, DiagnosisView, HistoryView, MessagesView, OverviewView, RightsView, RuleTestRequest,
-    RuleTestView, SearchView, TestMessage, TestResult,
+    AccessView, DiagnosisView, HistoryView, MeshView, MessagesView, OverviewView, RightsView,
+    RuleTestRequest, RuleTestView, SearchView, TestMessage, TestResult,
 };
 use crate::machine::{clock, spawn_blocking};
 use crate::rules::{Statement, TrialMessage, Value};
@@ -36,6 +36,10 @@ pub(in crate::admin) async fn overview(
     given: OverviewParameter,
 ) -> Answer<OverviewView> {
     Ok(Json(inspection::of(&shared.view)?.overview(given.wait_ms.map(Duration::from_millis)).await))
+}
+
+pub(in crate::admin) async fn mesh(State(shared): ApiView) -> Answer<MeshView> {
+    Ok(Json(inspection::of(&shared.view)?.mesh().await))
 }
 
 pub(in crate::admin) async fn history(

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{MemberState, Missing, NodeStats, SinkView, SiteView};
+use super::{LinkView, MemberState, Missing, NodeStats, PathView, SinkView, SiteView};
 
 /// `GET /api/v1/overview`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -33,7 +33,7 @@ pub struct OverviewView {
 pub struct Finding {
     /// Whether messages are lost, or parts of the cluster do not work.
     pub critical: bool,
-    /// Its subject: `members`, `losses`, `backlogs`, `copies`, `work`, `sinks`, `bridges` or `config`.
+    /// Its subject: `members`, `paths`, `losses`, `backlogs`, `copies`, `work`, `sinks`, `bridges` or `config`.
     pub subject: String,
     /// A sentence with the fact.
     pub text: String,
@@ -61,8 +61,17 @@ pub struct NodeOverview {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct NodeReport {
-    /// Its statistics. `peers` has only the eight busiest members, and those that are away, behind, relayed or waited for.
+    /// Its statistics. `peers` has only the eight busiest members, and those that are away, behind or waited for.
     pub stats: NodeStats,
+    /// Its links within its site; null if it runs 0.1.1.
+    #[serde(default)]
+    pub links: Option<Vec<LinkView>>,
+    /// Its paths to the members in `stats.peers`.
+    #[serde(default)]
+    pub paths: Vec<PathView>,
+    /// The live members to which it has had no path for five seconds.
+    #[serde(default)]
+    pub without_path: Vec<String>,
     /// The changes of routes that it has made since its start.
     pub changes: u64,
     /// The node that has its copy.

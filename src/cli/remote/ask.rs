@@ -6,11 +6,11 @@ use std::io::{self, Write};
 use clap::Args;
 
 use super::backlogs::{BACKLOGS, losses};
-use super::sites;
+use super::{mesh, sites};
 use crate::admin::view::OverviewView;
 use crate::admin::view::SitesView;
-use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView};
-use crate::cli::client::{ApiClient, parse};
+use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
+use crate::cli::client::{ApiClient, parse, unparse};
 use crate::cli::failure::Failure;
 use crate::cli::table::{TextTable, terminal_width};
 
@@ -39,22 +39,22 @@ impl Status {
                 .and_then(losses)
                 .into_iter()
                 .chain(super::sinks::troubles(&self.client))
-                .chain(configuration_troubles(&self.client))
+                .chain(findings(&self.client))
                 .collect(),
             terminal_width(),
         ))
     }
 }
 
-/// Returns a row for each fault and difference in the configurations, each backlog without a copy, long work, and each
-/// failing bridge. A node of release a0e3e2a has none.
-fn configuration_troubles(client: &ApiClient) -> impl Iterator<Item = Vec<String>> {
+/// Returns a row for missing paths, each fault and difference in the configurations, each backlog without a copy, long work,
+/// and each failing bridge. A node of release a0e3e2a has none.
+fn findings(client: &ApiClient) -> impl Iterator<Item = Vec<String>> {
     let view: OverviewView =
         client.ask("/api/v1/overview", &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
     let findings = view
         .findings
         .into_iter()
-        .filter(|finding| ["config", "copies", "work", "bridges"].contains(&&*finding.subject));
+        .filter(|finding| ["paths", "config", "copies", "work", "bridges"].contains(&&*finding.subject));
     findings.flat_map(|finding| {
         [vec![finding.subject.to_uppercase(), finding.text], vec![String::new(), finding.advice]]
     })
@@ -70,14 +70,17 @@ pub(in crate::cli) struct Nodes {
 impl Nodes {
     pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
         let body = self.client.ask(CLUSTER, &[])?;
+        // A node of 0.1.1 has no such path.
+        let mesh: Option<MeshView> =
+            self.client.ask("/api/v1/mesh", &[]).ok().and_then(|body| parse(&body).ok());
         if self.client.json {
-            return print(&body);
+            let mut all: serde_json::Map<_, _> = parse(&body)?;
+            all.insert("mesh".to_owned(), serde_json::json!(mesh));
+            return print(&unparse(&all)?);
         }
-        print(
-            &members(&parse::<ClusterView>(&body)?.members, &sites::ask(&self.client))
-                .within(terminal_width())
-                .to_string(),
-        )
+        let (cluster, width): (ClusterView, _) = (parse(&body)?, terminal_width());
+        let members = members(&cluster.members, &sites::ask(&self.client), mesh.as_ref()).within(width);
+        print(&format!("{members}{}", mesh.map(|it| mesh::links(&it, width)).unwrap_or_default()))
     }
 }
 
@@ -131,7 +134,11 @@ fn summary(
     } else {
         format!("{}\n", sites::table(sites).within(width))
     };
-    format!("{}\n{lines}{}\n{LEGEND}", table.within(width), members(&cluster.members, sites).within(width))
+    format!(
+        "{}\n{lines}{}\n{LEGEND}",
+        table.within(width),
+        members(&cluster.members, sites, None).within(width)
+    )
 }
 
 /// The meaning of the columns in the table of members.
@@ -147,8 +154,11 @@ fn site_of<'a>(member: &MemberView, sites: &'a SitesView) -> Option<&'a str> {
     sites.sites.iter().find(|site| site.members.contains(&member.name)).map(|site| site.name.as_str())
 }
 
-fn members(members: &[MemberView], sites: &SitesView) -> TextTable {
-    let mut table = TextTable::new(&["NAME", "STATE", "LINK", "RTT MS", "ROUTES", "APPLIED", "HEAD", "LAG"]);
+/// Returns the table of members. With `mesh`, it has their paths.
+fn members(members: &[MemberView], sites: &SitesView, mesh: Option<&MeshView>) -> TextTable {
+    let mut headings = vec!["NAME", "STATE", "LINK", "RTT MS", "ROUTES", "APPLIED", "HEAD", "LAG"];
+    headings.extend(mesh.map(|_| "PATH"));
+    let mut table = TextTable::new(&headings);
     for member in members {
         let link = match (&member.via, member.link) {
             _ if let Some(site) = site_of(member, sites) => format!("site {site}"),
@@ -165,16 +175,20 @@ fn members(members: &[MemberView], sites: &SitesView) -> TextTable {
             0 => unknown(),
             ops => format!("{ops} ops, {:.1} s", set.lag_seconds),
         };
-        table.push(vec![
+        let path = mesh.and_then(|it| it.paths.iter().find(|path| path.to == member.name));
+        let path = path.filter(|_| member.state < MemberState::Dead);
+        let mut row = vec![
             member.name.clone(),
             state_name(member.state).to_owned(),
             link,
-            member.rtt_ms.map_or_else(unknown, |rtt| format!("{rtt:.1}")),
+            member.rtt_ms.or(path.map(|it| it.rtt_ms)).map_or_else(unknown, |rtt| format!("{rtt:.1}")),
             member.routes.to_string(),
             seq(&set.applied),
             seq(&set.head),
             lag,
-        ]);
+        ];
+        row.extend(mesh.map(|_| path.map_or_else(unknown, mesh::describe)));
+        table.push(row);
     }
     table
 }

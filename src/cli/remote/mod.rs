@@ -10,6 +10,7 @@ pub(super) mod forget;
 pub(super) mod kick;
 pub(super) mod leave;
 pub(super) mod lists;
+mod mesh;
 pub(super) mod queues;
 pub(super) mod sinks;
 pub(super) mod sites;

@@ -261,7 +261,7 @@ fn link(model: &Model, names: &[String], from: &str, to: &str) -> (String, Style
         ),
         LinkKind::Relayed => {
             let via = names.iter().position(|name| Some(name) == peer.via.as_ref());
-            (via.map_or(">?".to_owned(), |place| format!(">{}", place + 1)), DOUBTFUL)
+            (via.map_or(">?".to_owned(), |place| format!(">{}", place + 1)), GOOD)
         }
         LinkKind::None => ("--".to_owned(), BAD),
     }

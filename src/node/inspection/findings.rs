@@ -8,7 +8,8 @@ use rumormq_gossip::NodeName;
 
 use super::overview::Settings;
 use crate::admin::view::{
-    DeclinedView, Difference, Finding, MemberState, NodeOverview, NodeReport, OverviewView, WorkView,
+    DeclinedView, Difference, Finding, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView,
+    WorkView,
 };
 use crate::broker::{KnownEdge, Revision};
 use crate::cluster::sites::SiteName;
@@ -48,6 +49,7 @@ pub(super) fn of(
         let advice = "No message passes between them. If they are in different places, give each place its own --site; otherwise check their network.";
         found.add(true, "config", text, advice);
     }
+    found.paths(old);
     found.members();
     found.admission();
     found.losses();
@@ -127,6 +129,32 @@ impl<'a> Findings<'a> {
         Some((self.reports().map(number).fold(0, u64::saturating_add), nodes))
     }
 
+    fn paths(&mut self, old: &BTreeSet<NodeName>) {
+        let nodes: BTreeMap<&str, &NodeOverview> = self.view.nodes.iter().map(|it| (&*it.name, it)).collect();
+        let live = |name: &str| nodes.get(name).copied().filter(|it| it.state < MemberState::Dead);
+        let (mut from, mut to) = (BTreeSet::new(), BTreeSet::new());
+        for (node, report) in self.view.nodes.iter().filter_map(|node| Some((node, node.report.as_ref()?))) {
+            // A node of 0.1.1 reports no paths, but the age of its messages says how long one has been missing.
+            let stuck =
+                report.stats.peers.iter().filter(|it| it.link == LinkKind::None && it.oldest_seconds > LATE);
+            let stuck = stuck
+                .filter_map(|it| live(&it.node))
+                .filter(|it| it.site == node.site && report.links.is_none());
+            for member in report.without_path.iter().filter_map(|name| live(name)).chain(stuck) {
+                from.insert(&*node.name);
+                to.insert(&*member.name);
+            }
+        }
+        let (Some(from), Some(to)) = (names(from.into_iter()), names(to.into_iter())) else { return };
+        let mut advice = "Messages wait, and sessions cannot move. `rumormq nodes` shows the links: check that the firewalls let TCP \
+            reach the cluster ports, and that each node advertises an address that its neighbours reach."
+            .to_owned();
+        if let Some(old) = names(old.iter().map(NodeName::as_str)) {
+            advice += &format!(" Upgrade {old}: 0.1.1 relays over one hop only.");
+        }
+        self.add(true, "paths", format!("Alive, but without a path from {from}: {to}."), &advice);
+    }
+
     fn members(&mut self) {
         if self.view.stranded {
             let advice = "Until then it lacks the cluster's access rules, users and bans: start the other nodes, or correct --join.";
@@ -162,15 +190,10 @@ impl<'a> Findings<'a> {
                 "Messages wait for a stopped node: start it again, or say `rumormq forget NODE`.",
             );
         }
-        let is_relayed = |report: &&NodeReport| {
-            let site = |name: &str| nodes.iter().find(|node| node.name == name).map(|node| &node.site);
-            report.stats.peers.iter().any(|peer| {
-                peer.via.is_some() && nodes.len() <= 64 && site(&peer.node) == site(&report.stats.node)
-            })
-        };
+        let links = self.reports().filter_map(|it| it.links.as_ref()).flatten();
         let doubtful: BTreeSet<&str> = with(MemberState::Suspect)
             .map(|node| &*node.name)
-            .chain(self.reports().filter(is_relayed).map(|it| &*it.stats.node))
+            .chain(links.filter(|link| link.silent).map(|link| &*link.from))
             .collect();
         if let Some(doubtful) = names(doubtful.into_iter()) {
             self.add(
@@ -276,11 +299,18 @@ impl<'a> Findings<'a> {
                 advice,
             );
         }
+        if self.all.iter().any(|finding| finding.subject == "paths") {
+            return;
+        }
         let late = |it: &NodeReport| {
             it.stats
                 .peers
                 .iter()
-                .filter(|peer| peer.state < MemberState::Dead && peer.oldest_seconds > LATE)
+                .filter(|peer| {
+                    peer.state < MemberState::Dead
+                        && peer.link != LinkKind::None
+                        && peer.oldest_seconds > LATE
+                })
                 .map(|peer| peer.unacked)
                 .max()
         };
@@ -464,6 +494,36 @@ mod tests {
             sentence(vec![dropping(), node("b", "s", dead, &[]), node("c", "ship", dead, &[])]),
             "Site ship and b cannot be reached: down, or beyond a cut."
         );
+    }
+
+    /// Returns the findings of two nodes, if the first has had messages for the second for a minute.
+    fn findings_with(link: LinkKind, change: impl Fn(&mut NodeReport), old: &[&str]) -> Vec<Finding> {
+        let mut nodes = ["a@h", "b@h"].map(|name| node(name, "s", MemberState::Alive, &[]));
+        let peer = serde_json::json!({
+            "node": "b@h", "state": "alive", "link": link, "via": "c@h", "lag_ops": 0, "lag_seconds": 0, "unacked": 3,
+            "unacked_bytes": 3, "oldest_seconds": 60, "sent_total": 0, "received_total": 0, "dropped_total": 0,
+        });
+        let report = nodes[0].report.as_mut().unwrap();
+        (report.stats.peers, report.links) = (vec![serde_json::from_value(peer).unwrap()], Some(Vec::new()));
+        change(report);
+        let old = old.iter().map(|name| NodeName::parse(name).unwrap()).collect();
+        of(&OverviewView { nodes: nodes.into(), ..OverviewView::default() }, &[], &[], &BTreeMap::new(), &old)
+    }
+
+    #[test]
+    fn a_live_member_without_a_path_is_critical_and_no_catching_up() {
+        let found = findings_with(LinkKind::None, |it| it.without_path = vec!["b@h".to_owned()], &[]);
+        let [Finding { critical: true, text, advice, .. }] = &found[..] else { panic!("{found:?}") };
+        assert_eq!(text, "Alive, but without a path from a@h: b@h.");
+        assert!(advice.contains("firewalls") && !advice.contains("0.1.1"), "{advice}");
+        let found = findings_with(LinkKind::None, |it| it.links = None, &["a@h"]);
+        assert!(found[0].critical && found[0].advice.contains("Upgrade a@h: 0.1.1"), "{found:?}");
+    }
+
+    #[test]
+    fn a_member_that_is_reached_through_others_is_no_fault() {
+        assert_eq!(findings_with(LinkKind::Relayed, |it| it.stats.peers[0].oldest_seconds = 0.0, &[]), []);
+        assert!(findings_with(LinkKind::Relayed, |_| (), &[])[0].text.starts_with("The cluster catches up"));
     }
 
     #[test]

@@ -4,23 +4,27 @@ mod clients;
 pub(super) mod edges;
 mod findings;
 mod history;
+mod missing_paths;
 mod overview;
 pub(super) mod queues;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 
 use self::history::History;
+use self::missing_paths::MissingPaths;
 use self::overview::Reports;
 use super::configuration::{BridgePlacement, Configuration};
 use super::questions::NodeQuestion;
 use super::stats::Stats;
 use crate::access::explanation::{Attempt, Explanation, RuleSource};
 use crate::admin::view::{
-    ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MessageView, Missing,
-    OverviewView, PurgedQueueView, QueuesView, RetainedMessagesView, RevisionView, Sample, SinksView,
+    ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, MeshView, MessageView,
+    Missing, OverviewView, PurgedQueueView, QueuesView, RetainedMessagesView, RevisionView, Sample,
+    SinksView,
 };
 use crate::admin::{Inspection, Later, RetainedSearch};
 use crate::bridge::BridgeStates;
@@ -46,6 +50,7 @@ pub(super) struct Inspector {
     pub stats: Stats,
     history: History,
     reports: Reports,
+    missing_paths: Mutex<MissingPaths>,
 }
 
 impl Inspector {
@@ -55,6 +60,7 @@ impl Inspector {
             stats: Stats::new(),
             history: History::default(),
             reports: Reports::default(),
+            missing_paths: Mutex::default(),
         })
     }
 
@@ -95,6 +101,10 @@ impl Inspector {
 impl Inspection for Inspector {
     fn overview(self: Arc<Self>, wait: Option<Duration>) -> Later<OverviewView> {
         Box::pin(self.gather(wait))
+    }
+
+    fn mesh(self: Arc<Self>) -> Later<MeshView> {
+        Box::pin(self.gather_mesh())
     }
 
     fn history(&self, after: u64) -> Vec<Sample> {

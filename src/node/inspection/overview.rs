@@ -12,10 +12,11 @@ use tokio::sync::watch;
 
 use super::{Inspector, findings};
 use crate::admin::view::{
-    DeclinedView, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView, PeerStats, WorkView,
+    DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport, OverviewView,
+    PeerStats, WorkView,
 };
 use crate::machine::{clock, spawn_blocking};
-use crate::node::members::{sites, state_of};
+use crate::node::members::{mesh, sites, state_of};
 use crate::node::questions::NodeQuestion;
 
 /// The age from which a report is not shown.
@@ -69,6 +70,23 @@ impl Inspector {
         self.assemble()
     }
 
+    pub(super) async fn gather_mesh(self: Arc<Self>) -> MeshView {
+        let (overview, cluster) = (self.clone().gather(None).await, &self.node.cluster);
+        let paths = mesh::path_views(&mesh::paths(cluster, &cluster.sets.status(clock::now()))).collect();
+        let mut view = MeshView { node: overview.node, paths, ..MeshView::default() };
+        for NodeOverview { name: node, report, silent, .. } in overview.nodes {
+            match report.map(|report| report.links) {
+                Some(Some(links)) => view.links.extend(links),
+                Some(None) => view.missing.push(Missing { node, reason: "it runs 0.1.1".to_owned() }),
+                None => view.missing.push(Missing {
+                    node,
+                    reason: silent.unwrap_or_else(|| "it is down or unreachable".to_owned()),
+                }),
+            }
+        }
+        view
+    }
+
     /// Returns the round that runs or is younger than `pause`, or else begins one.
     fn round(self: &Arc<Self>, group: Group, pause: Duration) -> watch::Receiver<()> {
         let mut rounds = self.reports.rounds.lock();
@@ -115,7 +133,7 @@ impl Inspector {
         let mut stats = self.stats.look(broker, cluster, cluster.transport.is_ready());
         let is_plain = |peer: &PeerStats| {
             peer.state == MemberState::Alive
-                && peer.link != LinkKind::Relayed
+                && peer.link != LinkKind::None
                 && peer.lag_ops == 0
                 && peer.oldest_seconds < 1.0
         };
@@ -134,10 +152,17 @@ impl Inspector {
             left: progress.left as u64,
             seconds_left: progress.seconds_left(clock::now()),
         });
+        let status = cluster.sets.status(clock::now());
+        let paths = mesh::paths(cluster, &status);
         NodeReport {
+            links: Some(mesh::links(cluster)),
+            paths: mesh::path_views(&paths)
+                .filter(|path| stats.peers.iter().any(|it| it.node == path.to))
+                .collect(),
+            without_path: self.missing_paths.lock().handle_paths(&paths, clock::now()),
             stats,
             refusing: broker.intake.exceeded_limit().or(is_full.then_some("max_connections")).map(Into::into),
-            changes: cluster.sets.status(clock::now()).heads.first().map_or(0, |(_, head)| head.seq),
+            changes: status.heads.first().map_or(0, |(_, head)| head.seq),
             copy: cluster.copies.copy_of(&cluster.context.me()),
             declined: declined
                 .map(|it| DeclinedView {

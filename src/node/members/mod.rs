@@ -1,5 +1,6 @@
 //! Members of the cluster and their sites, in the terms of the HTTP API.
 
+pub(super) mod mesh;
 pub(super) mod sites;
 
 use rumormq_gossip::{LinkState, MemberState as State, MemberStatus};

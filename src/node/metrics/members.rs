@@ -55,7 +55,7 @@ impl Page {
         );
         self.gauges(
             "link_relayed",
-            "1 if the peer is reached through a third node instead.",
+            "1 if the peer is reached through other nodes instead.",
             &["peer"],
             links(is_relayed),
         );
@@ -65,16 +65,6 @@ impl Page {
             "Round trip of the last ping over the link.",
             &["peer"],
             linked.filter_map(|member| Some((vec![member.replica.name.as_str()], member.rtt?.as_secs_f64()))),
-        );
-    }
-
-    pub fn links(&mut self, cluster: &Cluster) {
-        let links = cluster.context.link_statuses();
-        self.gauges(
-            "link_transport",
-            "1 for the transport of the link to the peer: tcp or quic.",
-            &["peer", "transport"],
-            links.iter().map(|link| (vec![link.peer.name.as_str(), link.transport.name()], 1.0)),
         );
     }
 

@@ -7,6 +7,7 @@ mod convergence;
 mod edges;
 mod forwards;
 mod members;
+mod mesh;
 mod page;
 #[cfg(target_os = "linux")]
 mod process;
@@ -23,6 +24,7 @@ use prometheus::TextEncoder;
 use prometheus::proto::MetricFamily;
 
 use super::inspection;
+use super::members::mesh::{links, paths};
 use super::tls_files::TlsFilesInUse;
 use crate::admin::view::SinksView;
 use crate::broker::Broker;
@@ -43,6 +45,7 @@ pub(super) fn render(
     let snapshot = cluster.sets.status(now);
     page.convergence(&snapshot);
     page.members(&snapshot, cluster.sets.unheard_members().len());
+    page.mesh(&links(cluster), &paths(cluster, &snapshot));
     page.forwards(cluster, now);
     page.sites(cluster, &snapshot);
     page.sinks(sinks);
@@ -57,7 +60,6 @@ pub(super) fn render(
     );
     page.gossip(cluster);
     page.clock_skews(cluster);
-    page.links(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census.take());
     page.backlogs(&broker.context.blocks);

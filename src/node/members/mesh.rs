@@ -1,0 +1,53 @@
+//! This node's links and paths, in the terms of the HTTP API.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use rumormq_gossip::{MemberState, NodeName};
+
+use crate::admin::view::{LinkView, PathView};
+use crate::cluster::mesh::PathStatus;
+use crate::cluster::{Cluster, ClusterStatus};
+
+/// The path to each other live member, or `None` if there is none.
+pub(in crate::node) type MemberPaths = BTreeMap<NodeName, Option<PathStatus>>;
+
+/// Returns the paths to the live members of a snapshot.
+pub(in crate::node) fn paths(cluster: &Cluster, snapshot: &ClusterStatus) -> MemberPaths {
+    let mut paths = MemberPaths::new();
+    for member in snapshot.members.iter().filter(|it| it.state.is_some_and(MemberState::is_live)) {
+        // An earlier start of a node counts as alive for a moment.
+        let path = paths.entry(member.replica.name.clone()).or_default();
+        *path = cluster.context.path_to(&member.replica).or(path.take());
+    }
+    paths.remove(&snapshot.me.name);
+    paths
+}
+
+/// Returns the paths that exist.
+pub(in crate::node) fn path_views(paths: &MemberPaths) -> impl Iterator<Item = PathView> {
+    paths.iter().filter_map(|(to, path)| {
+        let PathStatus { through, round_trip } = path.as_ref()?;
+        let through = through.iter().map(NodeName::to_string).collect();
+        Some(PathView { to: to.to_string(), through, rtt_ms: milliseconds(*round_trip) })
+    })
+}
+
+/// Returns this node's links, sorted by their other end.
+pub(in crate::node) fn links(cluster: &Cluster) -> Vec<LinkView> {
+    let mut links = cluster.context.link_statuses();
+    links.sort_by(|one, other| one.peer.cmp(&other.peer));
+    let views = links.into_iter().map(|link| LinkView {
+        from: cluster.context.name_of_node().to_string(),
+        to: link.peer.name.to_string(),
+        transport: link.transport.name().to_owned(),
+        rtt_ms: milliseconds(link.round_trip),
+        loss: (link.loss * 1e3).round() / 1e3,
+        silent: link.is_silent,
+    });
+    views.collect()
+}
+
+fn milliseconds(time: Duration) -> f64 {
+    time.as_micros() as f64 / 1e3
+}

@@ -1,0 +1,44 @@
+//! Metrics of this node's links, and of its paths to the other members.
+
+use super::page::Page;
+use crate::admin::view::LinkView;
+use crate::node::members::mesh::MemberPaths;
+
+impl Page {
+    pub fn mesh(&mut self, links: &[LinkView], paths: &MemberPaths) {
+        self.gauges(
+            "link_transport",
+            "1, with the transport of the link to the peer.",
+            &["peer", "transport"],
+            links.iter().map(|link| (vec![&*link.to, &*link.transport], 1.0)),
+        );
+        self.gauges(
+            "link_loss_ratio",
+            "The share of the packets lately sent on the link that were lost.",
+            &["peer"],
+            links.iter().map(|link| (vec![&*link.to], link.loss)),
+        );
+        self.gauges(
+            "link_silent",
+            "1 if the link is open, but its pings get no answer.",
+            &["peer"],
+            links.iter().map(|link| (vec![&*link.to], f64::from(link.silent))),
+        );
+        self.gauges(
+            "path_hops",
+            "The links on the path to a live member; 0 if there is no path.",
+            &["peer"],
+            paths.iter().map(|(to, path)| {
+                (vec![to.as_str()], path.as_ref().map_or(0, |it| it.through.len() + 1) as f64)
+            }),
+        );
+        self.gauges(
+            "path_rtt_seconds",
+            "The round trip of the path to a live member.",
+            &["peer"],
+            paths
+                .iter()
+                .filter_map(|(to, path)| Some((vec![to.as_str()], path.as_ref()?.round_trip.as_secs_f64()))),
+        );
+    }
+}
