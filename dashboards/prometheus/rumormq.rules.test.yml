@@ -300,3 +300,30 @@ tests:
             exp_annotations:
               summary: "The edge shop17 needs an operator"
               description: Two boxes claim to be it, or its grant is gone. `rumormq edges` says which.
+
+  - name: a path is missing, and a link loses packets
+    interval: 15s
+    input_series:
+      - {series: 'rumormq_path_hops{cluster="c", node="n1@h", peer="n2@h"}', values: "1 0 0 3x5 0x10"}
+      - {series: 'rumormq_link_loss_ratio{cluster="c", node="n1@h", peer="n2@h"}', values: "0.25x60"}
+      - {series: 'rumormq_link_loss_ratio{cluster="c", node="n2@h", peer="n1@h"}', values: "0.02x60"}
+    alert_rule_test:
+      - {eval_time: 30s, alertname: RumorMQNoPath}
+      - {eval_time: 2m, alertname: RumorMQNoPath}
+      - {eval_time: 5m, alertname: RumorMQLinkLossy}
+      - eval_time: 4m
+        alertname: RumorMQNoPath
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, node: n1@h, peer: n2@h}
+            exp_annotations:
+              summary: "n1@h has no path to the live member n2@h"
+              description: >-
+                Messages for it wait, and sessions cannot move. Check the firewalls of the cluster ports and the advertised
+                addresses. Nodes of 0.1.1 relay over one hop only.
+      - eval_time: 12m
+        alertname: RumorMQLinkLossy
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, node: n1@h, peer: n2@h}
+            exp_annotations:
+              summary: "The link from n1@h to n2@h loses 25% of its packets"
+              description: Messages still arrive, but later. Check the cable, the radio or the VPN between the two.

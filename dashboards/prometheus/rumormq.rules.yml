@@ -42,6 +42,26 @@ groups:
             The network is split, or Prometheus cannot reach a node that the others reach. Both sides of a split serve
             their clients. Messages for the other side wait in the forward buffers, for forward_buffer_age.
 
+      - alert: RumorMQNoPath
+        expr: max by (cluster, node, peer) (rumormq_path_hops) == 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.node }} has no path to the live member {{ $labels.peer }}"
+          description: >-
+            Messages for it wait, and sessions cannot move. Check the firewalls of the cluster ports and the advertised
+            addresses. Nodes of 0.1.1 relay over one hop only.
+
+      - alert: RumorMQLinkLossy
+        expr: max by (cluster, node, peer) (avg_over_time(rumormq_link_loss_ratio[5m])) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The link from {{ $labels.node }} to {{ $labels.peer }} loses {{ $value | humanizePercentage }} of its packets"
+          description: Messages still arrive, but later. Check the cable, the radio or the VPN between the two.
+
       - alert: RumorMQSiteAway
         expr: max by (cluster, site) (rumormq_site_backlog_oldest_seconds and rumormq_site_up == 0)
         for: 5m

@@ -4,6 +4,7 @@ mod broker;
 mod cluster;
 mod convergence;
 mod edges;
+mod mesh;
 mod sinks;
 mod sites;
 
@@ -11,6 +12,7 @@ mod sites;
 pub const DASHBOARDS: &[Dashboard] = &[
     convergence::DASHBOARD,
     cluster::DASHBOARD,
+    mesh::DASHBOARD,
     broker::DASHBOARD,
     sites::DASHBOARD,
     sinks::DASHBOARD,

@@ -80,10 +80,9 @@ const PANELS: &[Panel] = &[
             "max by (node, peer) (2 * rumormq_link_up{@} + rumormq_link_relayed{@})",
             "{{node}} to {{peer}}",
         )],
-        values: &[(0, "none", "red"), (1, "relayed", "yellow"), (2, "direct", "green")],
-        shows: "How each node reaches every other one: over a link, through a third node, or not at all.",
-        healthy: "direct everywhere, and in clusters of more than 64 nodes for some of the pairs. Relayed means a \
-                 partial cut, which only costs time.",
+        values: &[(0, "none", "red"), (1, "relayed", "blue"), (2, "direct", "green")],
+        shows: "How each node reaches every other one: over a link, through other nodes, or not at all.",
+        healthy: "direct or relayed. *Mesh* has the paths.",
         ..LINES
     },
     Panel {
