@@ -154,6 +154,31 @@ fn the_console_follows_a_cut_and_finds_a_client_beyond_it() {
 }
 
 #[test]
+fn the_console_draws_a_chain_with_its_lossy_link() {
+    let Some(network) = browser::is_there().then(Network::new).flatten() else { return };
+    let (hosts, mut nodes) = ([(); 4].map(|()| network.host()), Vec::<Process>::new());
+    for (one, other) in [(0, 2), (0, 3), (1, 3)] {
+        hosts[one].separate(&hosts[other]);
+    }
+    for (name, host) in ["c", "a", "d", "b"].iter().zip(&hosts) {
+        let launch = Launch::within(host, name).cookie("a cookie for a test");
+        nodes.push(nodes.last().map_or(launch.clone(), |last| launch.join(last.cluster_addr())).start());
+    }
+    let mut browser = Browser::on("chain", &nodes[0]);
+    browser.agrees_with(&nodes[0], "All is well: 4 nodes");
+    browser.shows("3 links");
+    browser.awaits(
+        "['cadb', 'bdac'].includes([...document.querySelectorAll('.node .body')]\
+         .sort((one, other) => one.getBoundingClientRect().x - other.getBoundingClientRect().x)\
+         .map(it => it.closest('a').dataset.name[0]).join(''))",
+    );
+    hosts[3].lose(0.2);
+    browser.awaits("document.querySelector('.edge.quic.lossy text')?.textContent.includes('%')");
+    browser.is_accessible();
+    assert_eq!(browser.complaints, [""; 0]);
+}
+
+#[test]
 fn the_console_follows_a_cut_between_two_sites() {
     follow_a_cut("sites", ["land", "land", "ship"], |browser| browser.shows("Site ship cannot be reached"));
 }

@@ -43,8 +43,26 @@ export interface Site {
   received_bytes: number;
 }
 
+export interface Link {
+  from: string;
+  to: string;
+  transport: string;
+  rtt_ms: number;
+  loss: number;
+  silent: boolean;
+}
+
+export interface Path {
+  to: string;
+  through: string[];
+  rtt_ms: number;
+}
+
 export interface Report {
   stats: Stats;
+  links: Link[] | null;
+  paths: Path[];
+  without_path: string[];
   changes: number;
   copy: string | null;
   sites: Site[];

@@ -8,6 +8,7 @@ export const sum = (numbers: number[]): number => numbers.reduce((total, number)
 export const number = (value: number): string => whole.format(Math.round(value));
 export const brief = (value: number): string =>
   compact.format(value < 10 ? Math.round(value * 10) / 10 : Math.round(value));
+export const percent = (share: number): string => `${Math.round(100 * share)} %`;
 export const precise = (value: number): string => significant.format(value);
 export const shortened = (text: string, most: number): string =>
   text.length > most ? `${text.slice(0, most)}…` : text;

@@ -1,10 +1,11 @@
 // One node: its numbers, its last hour, its links, and the hashes of its sets.
 
 import type { JSX } from "preact";
-import { brief, duration, number, shortened } from "../format";
+import { brief, duration, number, percent, shortened, someNames } from "../format";
 import { usePolled } from "../hooks";
 import { useLive } from "../live";
 import { Card, Facts, NodeLink, Note, Table } from "../parts";
+import { linksOf } from "./edges";
 import { History } from "./history";
 import { State } from "./page";
 
@@ -27,19 +28,23 @@ export function NodePage({ name }: { name: string }): JSX.Element {
       </Card>
     );
   const { report } = member;
-  const links = (report?.stats.peers ?? []).map((peer) => [
-    <NodeLink name={peer.node} />,
-    peer.via ? (
-      <>
-        through <NodeLink name={peer.via} />
-      </>
-    ) : (
-      peer.link
-    ),
-    peer.rtt_ms === null ? undefined : duration(peer.rtt_ms),
-    brief(rates.get(name)?.sent.get(peer.node) ?? 0),
-    number(peer.unacked),
+  const links = linksOf(name, report).map((link) => [
+    <NodeLink name={link.to} />,
+    link.transport.toUpperCase(),
+    duration(link.rtt_ms),
+    link.silent ? "no answer" : percent(link.loss),
   ]);
+  const paths = (report?.stats.peers ?? []).map((peer) => {
+    const path = report?.paths.find((it) => it.to === peer.node);
+    const [through, ms] = [path?.through ?? (peer.via ? [peer.via] : []), path?.rtt_ms ?? peer.rtt_ms];
+    return [
+      <NodeLink name={peer.node} />,
+      through.length > 0 ? `through ${someNames(through)}` : peer.link,
+      ms === null ? undefined : duration(ms),
+      brief(rates.get(name)?.sent.get(peer.node) ?? 0),
+      number(peer.unacked),
+    ];
+  });
   const hashes = Object.entries(sets).map(([set, { head, applied }]) => [
     set,
     applied?.seq,
@@ -74,8 +79,11 @@ export function NodePage({ name }: { name: string }): JSX.Element {
       </Card>
       <History node={name} />
       <div class="columns">
-        <Card title="Its busiest and troubled links">
-          <Table columns={["To", "Link", "#Round trip", "#Sent/s", "#Waiting"]} rows={links} empty="None is known." />
+        <Card title="Its links">
+          <Table columns={["To", "Transport", "#Round trip", "#Loss"]} rows={links} empty="None is known." />
+        </Card>
+        <Card title="Its busiest and troubled paths">
+          <Table columns={["To", "Path", "#Round trip", "#Sent/s", "#Waiting"]} rows={paths} empty="None is known." />
         </Card>
         <Card title="Its changes, as they are applied here">
           <Table columns={["Set", "#Applied", "#Newest", "Hash"]} rows={hashes} empty="None is known." />

@@ -1,33 +1,35 @@
 // The picture of the cluster: islands, nodes, and the traffic between them.
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Member } from "../answers";
 import { brief, counted, shortened, shortName, sum } from "../format";
 import { link, useWidth } from "../hooks";
 import { isAway, siteNames, useLive } from "../live";
-import { type Box, type Caption, captionOf, type Island, layOut, NAMED_MAX } from "./layout";
+import { type Box, type Caption, captionOf, type Island, islandsOf, layOut } from "./layout";
+import { Flow, Legend, Links } from "./links";
+import type { Point } from "./shape";
 import { describe, waitingFor } from "./waiting";
 
-/** The most links with traffic that are drawn on an island with many nodes. */
-const BUSIEST = 24;
 const GLIDE_MS = 700;
 
 type Boxes = Map<string, Box>;
-type Point = { x: number; y: number };
 
 export function Picture(): JSX.Element {
   const [frame, width] = useWidth();
+  const { overview } = useLive();
+  const islands = useMemo(() => islandsOf(overview), [overview]);
   return (
     <div ref={frame} class="picture">
-      {width > 0 && <Islands width={width} />}
+      {width > 0 && <Islands islands={islands} width={width} />}
+      <Legend edges={islands.flatMap((island) => island.edges)} />
     </div>
   );
 }
 
-function Islands({ width }: { width: number }): JSX.Element {
-  const { overview, rates } = useLive();
-  const layout = layOut(overview, width - 2);
+function Islands({ islands, width }: { islands: Island[]; width: number }): JSX.Element {
+  const { rates } = useLive();
+  const layout = useMemo(() => layOut(islands, width - 2), [islands, width]);
   const boxes = useGliding(layout.boxes);
   const home = layout.islands.find((island) => island.isHome);
   const sent = (from: Island, to: Island): number =>
@@ -60,14 +62,9 @@ function Islands({ width }: { width: number }): JSX.Element {
       {layout.islands.map((island) => (
         <Links key={island.id} island={island} boxes={boxes} />
       ))}
-      {layout.islands.flatMap(({ members }) =>
-        members.map((member, place) => (
-          <Node
-            key={member.name}
-            member={member}
-            box={boxes.get(member.name)}
-            caption={captionOf(place, members.length)}
-          />
+      {layout.islands.flatMap((island) =>
+        island.members.map((member, place) => (
+          <Node key={member.name} member={member} box={boxes.get(member.name)} caption={captionOf(place, island)} />
         )),
       )}
     </svg>
@@ -171,55 +168,6 @@ function Line({
   );
 }
 
-function Links({ island, boxes }: { island: Island; boxes: Boxes }): JSX.Element {
-  const { rates } = useLive();
-  const names = new Set(island.members.map((member) => member.name));
-  const all = island.members.flatMap(({ name, report }) =>
-    (report?.stats.peers ?? [])
-      .filter((peer) => names.has(peer.node))
-      .map((peer) => ({ name, peer, rate: rates.get(name)?.sent.get(peer.node) ?? 0 })),
-  );
-  const busiest = (): typeof all =>
-    all
-      .filter(({ rate }) => rate > 0)
-      .sort((one, other) => other.peer.sent_total - one.peer.sent_total)
-      .slice(0, BUSIEST);
-  return (
-    <g class={names.size > NAMED_MAX ? "links many" : "links"}>
-      {(names.size > NAMED_MAX ? busiest() : all).map(({ name, peer, rate }) => {
-        const [from, to] = [boxes.get(name), boxes.get(peer.node)];
-        return (
-          from &&
-          to && (
-            <g key={`${name} ${peer.node}`}>
-              <line class={`wire ${peer.link}`} x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
-              {peer.link === "direct" && <Flow from={from} to={to} rate={rate} />}
-            </g>
-          )
-        );
-      })}
-    </g>
-  );
-}
-
-/** Dots that run along a link, the closer the more messages it carries. Each direction has its own side. */
-function Flow({ from, to, rate }: { from: Point; to: Point; rate: number }): JSX.Element | null {
-  if (rate <= 0) return null;
-  const scale = 4 / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
-  const [dx, dy] = [(from.y - to.y) * scale, (to.x - from.x) * scale];
-  const spacing = rate < 3 ? 60 : rate < 100 ? 30 : rate < 3000 ? 15 : 7.5;
-  return (
-    <line
-      class="flow"
-      x1={from.x + dx}
-      y1={from.y + dy}
-      x2={to.x + dx}
-      y2={to.y + dy}
-      stroke-dasharray={`0 ${spacing}`}
-    />
-  );
-}
-
 /** A node. A ring goes out from it when its routes change, so a new subscription is seen to reach one node after the other. */
 function Node({ member, box, caption }: { member: Member; box?: Box; caption: Caption }): JSX.Element | null {
   const { overview, rates } = useLive();
@@ -241,7 +189,8 @@ function Node({ member, box, caption }: { member: Member; box?: Box; caption: Ca
     member.silent ||
     report?.faults.length ||
     report?.stats.peers.some((peer) => peer.state === "alive" && peer.lag_ops > 0);
-  const tone = isAway(member) ? "bad" : isTroubled ? "warn" : report ? "good" : "plain";
+  const lacksPath = overview.nodes.some((node) => node.report?.without_path.includes(name));
+  const tone = isAway(member) || lacksPath ? "bad" : isTroubled ? "warn" : report ? "good" : "plain";
   const facts = report
     ? `${counted(report.stats.connections, "client")} · ${rates.has(name) ? brief(rates.get(name)?.received ?? 0) : "…"}/s`
     : state === "dead"
@@ -267,7 +216,7 @@ function Node({ member, box, caption }: { member: Member; box?: Box; caption: Ca
         ) : (
           radius >= 9 && (
             <text class="number" y="3.500">
-              {/\d{1,3}$/.exec(shortName(name))?.[0]}
+              {/\d{1,3}$/.exec(shortName(name))?.[0] ?? shortName(name).slice(0, 2)}
             </text>
           )
         )}
