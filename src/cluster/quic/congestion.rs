@@ -11,8 +11,17 @@ use std::time::{Duration, Instant};
 use quinn::congestion::{Controller, ControllerFactory, CubicConfig};
 use quinn_proto::RttEstimator;
 
-/// The queue that the floor may cause, besides a quarter of the shortest round trip. Busy nodes answer that much later.
+/// The queue that the floor may cause, besides an eighth of the shortest round trip. Busy nodes answer that much later.
 const QUEUE: Duration = Duration::from_millis(4);
+/// The shortest time for which the floor stays as it is. The quickest answer in it tells of a queue. Slower ones may come from a lost
+/// acknowledgement or a busy node.
+const ROUND_MIN: Duration = Duration::from_millis(8);
+/// After this time and this many round trips, the floor is left out for [`PAUSE_ROUNDS`]. If the queue is its own, the shortest
+/// round trip then shows. A connection that began behind a queue would otherwise never give way.
+const PAUSE_AFTER: (Duration, u32) = (Duration::from_secs(1), 10);
+const PAUSE_ROUNDS: u32 = 2;
+/// The smallest floor, in packets. With fewer, most losses would be noticed only by a timer.
+const PACKETS_MIN: f64 = 4.0;
 /// The largest floor. The window of the stream is no larger.
 const FLOOR_MAX: f64 = (4 << 20) as f64;
 /// The bytes over which losses are counted. If half of them are lost, something drops packets without queueing them.
@@ -24,44 +33,74 @@ pub(super) struct Patient;
 struct Window {
     cubic: Box<dyn Controller>,
     floor: Floor,
+    /// Whether CUBIC is in its first slow start.
+    is_starting: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Floor {
     bytes: f64,
     least: f64,
-    /// When the present round trip began, and whether the window has held anything back since.
-    round: (Instant, bool),
+    round: Round,
+    /// When the last pause began, and the round trips since.
+    paused: (Instant, u32),
     acked: u64,
     lost: u64,
+}
+
+/// The present round trip.
+#[derive(Clone, Copy, Debug)]
+struct Round {
+    began: Instant,
+    /// Whether the window has held anything back.
+    is_limited: bool,
+    quickest: Duration,
+}
+
+impl Round {
+    fn new(began: Instant) -> Round {
+        Round { began, is_limited: false, quickest: Duration::MAX }
+    }
 }
 
 impl ControllerFactory for Patient {
     fn build(self: Arc<Self>, now: Instant, mtu: u16) -> Box<dyn Controller> {
         let cubic = Arc::new(CubicConfig::default()).build(now, mtu);
-        Box::new(Window { floor: Floor::new(cubic.initial_window(), mtu, now), cubic })
+        Box::new(Window { floor: Floor::new(cubic.initial_window(), mtu, now), cubic, is_starting: true })
     }
 }
 
 impl Floor {
     fn new(bytes: u64, mtu: u16, now: Instant) -> Floor {
-        Floor { bytes: bytes as f64, least: 2.0 * f64::from(mtu), round: (now, false), acked: 0, lost: 0 }
+        Floor {
+            bytes: bytes as f64,
+            least: PACKETS_MIN * f64::from(mtu),
+            round: Round::new(now),
+            paused: (now, PAUSE_ROUNDS),
+            acked: 0,
+            lost: 0,
+        }
     }
 
-    /// Handles the acknowledgement of a packet, with the shortest and the present round trip.
-    fn handle_ack(
-        &mut self,
-        sent: Instant,
-        is_limited: bool,
-        (shortest, present): (Duration, Duration),
-        now: Instant,
-    ) {
-        self.round.1 |= is_limited;
-        if sent > self.round.0 {
-            let (_, was_limited) = std::mem::replace(&mut self.round, (now, false));
-            let most = if was_limited { 2.0 } else { 1.0 };
-            self.scale((shortest + shortest / 4 + QUEUE).div_duration_f64(present).clamp(0.5, most));
+    /// Handles the acknowledgement of a packet, with the shortest round trip so far. Returns whether it ends a round trip
+    /// that was held up by a queue.
+    fn handle_ack(&mut self, sent: Instant, is_limited: bool, shortest: Duration, now: Instant) -> bool {
+        self.round.is_limited |= is_limited;
+        self.round.quickest = self.round.quickest.min(now.saturating_duration_since(sent));
+        if sent > self.round.began && now >= self.round.began + ROUND_MIN {
+            let Round { is_limited, quickest, .. } = std::mem::replace(&mut self.round, Round::new(now));
+            let most = if is_limited && self.paused.1 > PAUSE_ROUNDS { 2.0 } else { 1.0 };
+            let is_due = now >= self.paused.0 + PAUSE_AFTER.0 && self.paused.1 >= PAUSE_AFTER.1;
+            self.paused = if is_due { (now, 0) } else { (self.paused.0, self.paused.1 + 1) };
+            let room = (shortest + shortest / 8 + QUEUE).div_duration_f64(quickest);
+            self.scale(room.clamp(0.5, most));
+            return room < 1.0;
         }
+        false
+    }
+
+    fn window(&self) -> u64 {
+        (if self.paused.1 < PAUSE_ROUNDS { self.least } else { self.bytes }) as u64
     }
 
     fn count(&mut self, acked: u64, lost: u64) {
@@ -85,12 +124,17 @@ impl Controller for Window {
     fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
         self.cubic.on_ack(now, sent, bytes, app_limited, rtt);
         self.floor.count(bytes, 0);
-        self.floor.handle_ack(sent, !app_limited, (rtt.min(), rtt.get()), now);
+        // The slow start ends at the first sign of a queue, as in Linux. It would otherwise crowd other connections out.
+        if self.floor.handle_ack(sent, !app_limited, rtt.min(), now) && std::mem::take(&mut self.is_starting)
+        {
+            self.cubic.on_congestion_event(now, sent, false, 0);
+        }
     }
 
     fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
         self.cubic.on_congestion_event(now, sent, is_persistent, lost_bytes);
         self.floor.count(0, lost_bytes);
+        self.is_starting = false;
     }
 
     fn on_mtu_update(&mut self, mtu: u16) {
@@ -98,11 +142,11 @@ impl Controller for Window {
     }
 
     fn window(&self) -> u64 {
-        self.cubic.window().max(self.floor.bytes as u64)
+        self.cubic.window().max(self.floor.window())
     }
 
     fn clone_box(&self) -> Box<dyn Controller> {
-        Box::new(Window { cubic: self.cubic.clone_box(), floor: self.floor })
+        Box::new(Window { cubic: self.cubic.clone_box(), ..*self })
     }
 
     fn initial_window(&self) -> u64 {
@@ -129,7 +173,7 @@ mod tests {
             let sent = now + Duration::from_micros(1);
             now += present;
             floor.count((floor.bytes * (1.0 - lost)) as u64, (floor.bytes * lost) as u64);
-            floor.handle_ack(sent, true, (shortest, present), now);
+            floor.handle_ack(sent, true, shortest, now);
         }
         floor.bytes
     }
@@ -145,7 +189,20 @@ mod tests {
 
     #[test]
     fn the_floor_gives_way_to_the_queue_of_other_traffic() {
-        assert_eq!(floor_after(|_| 100.0, |_| 0.0), 2400.0);
+        assert_eq!(floor_after(|_| 100.0, |_| 0.0), 4800.0);
+    }
+
+    #[test]
+    fn a_floor_that_began_behind_a_queue_finds_the_true_round_trip() {
+        let (mut now, mut shortest) = (Instant::now(), Duration::MAX);
+        let mut floor = Floor::new(3 * PIPE as u64, 1200, now);
+        for _ in 0..100 {
+            let (sent, took) = (now + Duration::from_micros(1), (floor.window() as f64 / PIPE).max(1.0));
+            now += Duration::from_millis(50).mul_f64(took);
+            shortest = shortest.min(now - sent);
+            floor.handle_ack(sent, true, shortest, now);
+        }
+        assert!((PIPE..1.5 * PIPE).contains(&floor.bytes), "{floor:?}");
     }
 
     #[test]

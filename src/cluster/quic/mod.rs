@@ -6,6 +6,7 @@
 //! | file | job |
 //! |---|---|
 //! | `port` | shares the one UDP socket with the membership gossip |
+//! | `sender` | keeps the data that waits in a connection short |
 //! | `settings` | has the timers, the limits and the TLS of the endpoint |
 //! | `congestion` | does not take a loss for congestion while the round trip stays short |
 
@@ -14,6 +15,7 @@
 
 mod congestion;
 mod port;
+mod sender;
 mod settings;
 
 use std::io;
@@ -34,6 +36,7 @@ use crate::machine::socket::{DatagramSocket, PacketCount};
 #[cfg(any(test, fuzzing))]
 pub(crate) use port::fuzz;
 use port::{Expected, SharedPort};
+pub use sender::QuicSender;
 
 /// The longest time for the handshake of a connection that another node opens.
 const OPEN_MAX: Duration = Duration::from_secs(5);
@@ -53,7 +56,7 @@ pub struct QuicStream {
     /// The half that reads.
     pub read: RecvStream,
     /// The half that writes.
-    pub write: SendStream,
+    pub write: QuicSender,
     /// The connection.
     pub connection: QuicConnection,
 }
@@ -145,6 +148,7 @@ impl QuicStream {
             tokio::time::sleep((3 * closing.rtt()).clamp(LINGER / 50, LINGER)).await;
             drop(expected);
         });
+        let write = QuicSender::new(write, connection.clone());
         QuicStream { read, write, connection: QuicConnection { connection, _in_use: in_use } }
     }
 }

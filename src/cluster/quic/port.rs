@@ -154,7 +154,10 @@ impl AsyncUdpSocket for SharedPort {
 
     /// Never fails. A datagram that the system does not take at once is lost, as on any network.
     fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
-        if let Err(error) = self.send(transmit) {
+        // A stateless reset has no mark, so the receiver would count it as malformed gossip.
+        if Kind::of(transmit.contents) != Kind::Other
+            && let Err(error) = self.send(transmit)
+        {
             tracing::trace!(to = %transmit.destination, %error, "a QUIC datagram was not sent");
         }
         Ok(())
